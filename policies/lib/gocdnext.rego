@@ -27,8 +27,8 @@ more_approvals(job, minimum) := data.lib.commits.more_approvals(gate, minimum) i
 	[gate] := data.lib.jobs.gates(job)
 	data.lib.gates.is_pull_request(gate)
 } else := {
-	"fix": sprintf("Set `required: %v` in `%v`%v. List one group for each approval; %v.", [
-		minimum, gate_name, _reason(job), "you can list the same group several times",
+	"fix": sprintf("Set `required: %v` in `%v`%v. List as many approver groups as required approvals. %v.", [
+		minimum, gate_name, _reason(job), "You can repeat a group",
 	]),
 	"example": sprintf(
 		`jobs:

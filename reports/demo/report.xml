@@ -57,7 +57,7 @@ How to fix it: Correct the existing policy, or add this one. Replace the key wit
             .all(image, verifyImageSignatures(image, [attestors.release]) &gt; 0)</failure></testcase>
     <testcase classname="signatures.running_images_signed" name="organization/image/ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf (implementation)"><failure message="A production image is not signed by a trusted signer. A signature of `ghcr.io/my-org/shop:v1.4.0` does not count: it was not created by a trusted signer." type="critical">A production image is not signed by a trusted signer
 cosign download signature ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf: A signature of `ghcr.io/my-org/shop:v1.4.0` does not count: it was not created by a trusted signer.
-How to fix it: If your release built the image, sign it; otherwise, find its origin and replace it. To sign it, run `cosign sign --key cosign.key ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf`.</failure></testcase>
+How to fix it: If your release did not build the image, find its origin and replace the image. Otherwise, sign it with `cosign sign --key cosign.key ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf`.</failure></testcase>
     <testcase classname="signatures.key_custody" name="my-org/shop#release/cosign-sign (design)"><failure message="Other programs and jobs can copy the signing key. Job `cosign-sign` reads the signing key from a file, not from a secret." type="high">Other programs and jobs can copy the signing key
 my-org/shop/.gocdnext/release.yaml:91: Job `cosign-sign` reads the signing key from a file, not from a secret.
 How to fix it: Pass the key as a secret instead of a file, and only to the signing job. Or sign without a key.
@@ -70,8 +70,8 @@ How to fix it: Pass the key as a secret instead of a file, and only to the signi
         key-password: ${{ COSIGN_PASSWORD }}</failure></testcase>
     <testcase classname="signatures.no_exceptions" name="production/ClusterPolicy/require-cosign-signature#verify-image-signature/skipImageReferences (design)"><failure message="Some production images can bypass signature verification. `skipImageReferences` exempts images from verification. The exemption affects `ghcr.io/my-org/*` in namespace `prod`." type="high">Some production images can bypass signature verification
 prod-cluster/signatures.yaml:23: `skipImageReferences` exempts images from verification. The exemption affects `ghcr.io/my-org/*` in namespace `prod`.
-How to fix it: Remove the exception, or limit it to namespaces and images outside production. If you need it for a
-limited time, add a waiver.
+How to fix it: Remove the exception, or limit it to namespaces and images outside production. If you need the exception
+for a limited time, add a waiver.
 
     waivers:
       - control: signatures.no_exceptions
@@ -152,7 +152,7 @@ How to fix it: Sign the digest after the scan and before the promotion.
   <testsuite name="Digest pinning" tests="106" failures="8" errors="6" skipped="3" timestamp="2026-11-24T14:30:00">
     <testcase classname="digests.deploy_by_digest" name="my-org/shop#main/deploy-preview (design)"><failure message="A deployment can run a different image than the one that was built. Job `deploy-preview` sets the image by tag in `image.tag`." type="critical">A deployment can run a different image than the one that was built
 my-org/shop/.gocdnext/main.yaml:41: Job `deploy-preview` sets the image by tag in `image.tag`.
-How to fix it: Write the digest to the output file after the push, and declare it in `outputs`. If a plugin builds the image, replace it with this script. The next audit shows how to deploy this digest.
+How to fix it: Write the digest to the output file after the push, and declare it in `outputs`. If a plugin builds the image, replace it with this script. Then audit again to see how to deploy this digest.
 
     build:
       outputs:
@@ -172,7 +172,7 @@ How to fix it: Add the digest of the image. To find it, run `crane digest docker
     <testcase classname="digests.preflight_match" name="my-org/shop#main/deploy-preview (design)"><failure message="A moved release tag is not detected before a production deployment. Job `deploy-preview` deploys to production without a check of the release digest." type="high">A moved release tag is not detected before a production deployment
 my-org/shop/.gocdnext/main.yaml:33: Job `deploy-preview` deploys to production without a check of the release digest.
 How to fix it: Add a job that compares the digest of the tag with the digest that the release recorded. Make the
-deployment wait for it.
+deployment wait for this job.
 
     preflight:
       stage: preflight
@@ -187,7 +187,7 @@ deployment wait for it.
     <testcase classname="digests.preflight_match" name="my-org/shop#prod/deploy-prod (design)"><failure message="A moved release tag is not detected before a production deployment. The digest check before job `deploy-prod` has no effect: gocdnext 0.93 does not support this input, so the digests are not compared." type="high">A moved release tag is not detected before a production deployment
 my-org/shop/.gocdnext/prod.yaml:40: The digest check before job `deploy-prod` has no effect: gocdnext 0.93 does not support this input, so the digests are not compared.
 How to fix it: Add a job that compares the digest of the tag with the digest that the release recorded. Make the
-deployment wait for it.
+deployment wait for this job.
 
     preflight:
       stage: preflight
@@ -205,20 +205,18 @@ How to fix it: Find out who moved or deleted the tag, and why. If production run
 `crane tag IMAGE@DIGEST TAG`. If the tag now points to the right image, release that image under a new
 tag and deploy it by digest.
 
-To prevent this, turn on immutable tags in the registry. Amazon ECR, Google Artifact Registry, Harbor
-and Quay support them.</failure></testcase>
+To prevent tags from being moved, turn on immutable tags in the registry. Amazon ECR, Google Artifact
+Registry, Harbor and Quay support them.</failure></testcase>
     <testcase classname="digests.running_by_digest" name="production/prod-shop/Rollout/shop (implementation)"><failure message="New Pods in production can start with a different image. Container `shop` uses `ghcr.io/my-org/shop:v1.4.0` without a digest. It runs sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf now." type="high">New Pods in production can start with a different image
 kubectl get rollout shop -n prod-shop: Container `shop` uses `ghcr.io/my-org/shop:v1.4.0` without a digest. It runs sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf now.
-How to fix it: Add the digest to the manifest or chart of the workload, and apply it. If it already contains the
-digest, apply it again: the cluster was changed manually, or the file was never applied. If no file
-defines the workload, create one or delete the workload. To preview the change, run `kubectl diff -f
-FILE`.</failure></testcase>
+How to fix it: Add the digest to the manifest or chart of the workload, and apply it. If the file already contains the
+digest, the cluster has drifted, so apply the file again. If no file defines the workload, write a
+manifest or delete the workload. To preview the change, run `kubectl diff -f FILE`.</failure></testcase>
     <testcase classname="digests.running_by_digest" name="production/prod/Deployment/pay-debug (implementation)"><failure message="New Pods in production can start with a different image. Container `pay` uses `ghcr.io/my-org/pay:v1.4.0` without a digest. It runs sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c now." type="high">New Pods in production can start with a different image
 kubectl get deployment pay-debug -n prod: Container `pay` uses `ghcr.io/my-org/pay:v1.4.0` without a digest. It runs sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c now.
-How to fix it: Add the digest to the manifest or chart of the workload, and apply it. If it already contains the
-digest, apply it again: the cluster was changed manually, or the file was never applied. If no file
-defines the workload, create one or delete the workload. To preview the change, run `kubectl diff -f
-FILE`.</failure></testcase>
+How to fix it: Add the digest to the manifest or chart of the workload, and apply it. If the file already contains the
+digest, the cluster has drifted, so apply the file again. If no file defines the workload, write a
+manifest or delete the workload. To preview the change, run `kubectl diff -f FILE`.</failure></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/_notify_0 (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
 my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
@@ -337,8 +335,8 @@ How to fix it: Remove the part of the script that hides the error, so that a fai
 my-org/shop/migrations/004_rename_customer.sql:3: This migration renames `carts.customer`, which exists in main at 2ba943c, and no comment names an earlier migration that prepares this change. `carts.customer` may still be in use: this repository does not contain the code that uses it.
 How to fix it: Release the migration that adds the replacement first. Remove the old table or column in a later
 release, when no code uses it. If the code uses the same name for something else, or if other
-repositories use the database, name the migration that added the replacement in a comment. In a
-Python or Ruby migration, this comment starts with `#`. Do not edit
+repositories use the database, add a `contract-of` comment. In the comment, name the migration that
+added the replacement. In a Python or Ruby migration, this comment starts with `#`. Do not edit
 migrations that have already been applied. Instead, add a waiver with a reason, for example with
 `subjects: ["my-org/my-app/migrations/00*"]`.
 
@@ -509,12 +507,12 @@ How to fix it: Start with a small share of the traffic, and add a pause and an a
           - analysis: {templates: [{templateName: error-rate}]}</failure></testcase>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/shop#main/deploy-preview (design)"><failure message="A production deployment bypasses progressive delivery. Job `deploy-preview` does not pass `rollout.enabled=true`, so the chart renders no Rollout." type="high">A production deployment bypasses progressive delivery
 my-org/shop/.gocdnext/main.yaml:40: Job `deploy-preview` does not pass `rollout.enabled=true`, so the chart renders no Rollout.
-How to fix it: Add the following option to the command that deploys the chart. Remove any other value for it.
+How to fix it: Add the following option to the command that deploys the chart. Remove conflicting options.
 
     --set rollout.enabled=true</failure></testcase>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/shop#prod/deploy-prod (design)"><failure message="A production deployment bypasses progressive delivery. Job `deploy-prod` does not pass `rollout.enabled=true`, so the chart renders no Rollout." type="high">A production deployment bypasses progressive delivery
 my-org/shop/.gocdnext/prod.yaml:53: Job `deploy-prod` does not pass `rollout.enabled=true`, so the chart renders no Rollout.
-How to fix it: Add the following option to the command that deploys the chart. Remove any other value for it.
+How to fix it: Add the following option to the command that deploys the chart. Remove conflicting options.
 
     --set rollout.enabled=true</failure></testcase>
     <testcase classname="rollouts.deployments_forbidden" name="production/prod#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod`. No admission policy rejects every Deployment in namespace `prod` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
@@ -555,7 +553,7 @@ How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or new
         - {expression: "false", message: Use a Rollout.}</failure></testcase>
     <testcase classname="rollouts.production_uses_rollouts" name="production/prod/Deployment/pay-debug (implementation)"><failure message="A faulty release can reach all users of a service at once. No Rollout or Canary manages Deployment `pay-debug`." type="high">A faulty release can reach all users of a service at once
 kubectl get deployment pay-debug -n prod: No Rollout or Canary manages Deployment `pay-debug`.
-How to fix it: Add this Rollout beside the Deployment. The cluster needs Argo Rollouts. The Rollout scales the Deployment to 0, so remove `replicas` there and point autoscalers to the Rollout. For a complete example, run `auditor explain release-workflow chart`.
+How to fix it: Add this Rollout beside the Deployment. The cluster needs Argo Rollouts. The Rollout scales the Deployment to 0. Remove `replicas` from the Deployment, and point autoscalers to the Rollout. For a complete example, run `auditor explain release-workflow chart`.
 
     apiVersion: argoproj.io/v1alpha1
     kind: Rollout
@@ -576,8 +574,8 @@ How to fix it: Add a job that tests the service after the rollout. If the test f
             helm rollback shop-preview --namespace shop-preview --wait --timeout 10m
             exit 1
           fi</failure></testcase>
-    <testcase classname="rollouts.smoke_and_rollback" name="my-org/shop#prod/deploy-prod (design)"><failure message="A broken release can stay in production or go unnoticed. The job succeeds even if the smoke test fails: the script uses its exit code only as a condition." type="high">A broken release can stay in production or go unnoticed
-my-org/shop/.gocdnext/prod.yaml:91: The job succeeds even if the smoke test fails: the script uses its exit code only as a condition.
+    <testcase classname="rollouts.smoke_and_rollback" name="my-org/shop#prod/deploy-prod (design)"><failure message="A broken release can stay in production or go unnoticed. The job succeeds even if the smoke test fails: the script uses the command&#x27;s exit code only as a condition." type="high">A broken release can stay in production or go unnoticed
+my-org/shop/.gocdnext/prod.yaml:91: The job succeeds even if the smoke test fails: the script uses the command's exit code only as a condition.
 How to fix it: Test the service after the rollout. If the test fails, roll back the deployment and exit with an error
 in the same script.
 
@@ -815,7 +813,7 @@ my-org/shop/.gocdnext/release.yaml:67: Job `build` publishes `ghcr.io/my-org/sho
 my-org/shop/.gocdnext/release.yaml:67: Job `build` publishes `ghcr.io/my-org/shop:v1.4.0` before the image has signed provenance.
 my-org/shop/.gocdnext/release.yaml:67: Job `build` publishes `ghcr.io/my-org/shop:v1.4.0` before the image is scanned.
 my-org/shop/.gocdnext/release.yaml:67: Job `build` publishes `ghcr.io/my-org/shop:v1.4.0` before the image is signed.
-How to fix it: Add the jobs that scan, sign and attest the image to `needs` of the promotion.
+How to fix it: Add the jobs that scan, sign and attest the image to `needs` of the job that publishes the release tag.
 
     promote:
       needs: [build, trivy-image, cosign-sign, attest-sbom, attest-slsa]</failure></testcase>
@@ -861,20 +859,22 @@ a new release, because provenance cannot be corrected afterwards. If the builder
 `scope.builders` in auditor.yaml.
 
 If the commit differs from that of the tag, find out whether the tag was moved. If your release job
-commits a new version number, it must tag that commit first and then build the tag.</failure></testcase>
+commits a new version number, make the job tag that commit and then build from the tag.</failure></testcase>
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf (implementation)"><failure message="A production image lacks a trusted SBOM or provenance. `ghcr.io/my-org/shop:v1.4.0` has no SBOM from a trusted signer. `ghcr.io/my-org/shop:v1.4.0` has no provenance from a trusted signer." type="high">A production image lacks a trusted SBOM or provenance
 kubectl get rollout shop -n prod-shop: `ghcr.io/my-org/shop:v1.4.0` has no SBOM from a trusted signer.
 kubectl get rollout shop -n prod-shop: `ghcr.io/my-org/shop:v1.4.0` has no provenance from a trusted signer.
 How to fix it: In the release pipeline, attest the SBOM and the provenance one after the other
 (`attestations.sbom_attested`, `attestations.provenance_attested`), and deploy the new release. To add
 an SBOM to an image that is already running, use `cosign attest --key cosign.key --type cyclonedx
---predicate sbom.cdx.json IMAGE@DIGEST`. Do not add provenance afterwards, because it proves nothing.</failure></testcase>
+--predicate sbom.cdx.json IMAGE@DIGEST`. Do not add provenance to such an image: provenance that is
+created after the build proves nothing.</failure></testcase>
     <testcase classname="attestations.sbom_attested" name="my-org/shop#main (design)"><failure message="A released image can lack a reliable SBOM. The pipeline pushes `ghcr.io/my-org/shop`, but no job attests a CycloneDX SBOM for it." type="high">A released image can lack a reliable SBOM
 my-org/shop/.gocdnext/main.yaml:26: The pipeline pushes `ghcr.io/my-org/shop`, but no job attests a CycloneDX SBOM for it.
 How to fix it: First, add the image digest to the outputs of job `build` (`auditor explain digests.build_exports_digest`).</failure></testcase>
     <testcase classname="attestations.sbom_attested" name="my-org/shop#release (design)"><failure message="A released image can lack a reliable SBOM. The SBOM of job `attest-sbom` is generated from `dir:.`, not from an image by digest." type="high">A released image can lack a reliable SBOM
 my-org/shop/.gocdnext/release.yaml:125: The SBOM of job `attest-sbom` is generated from `dir:.`, not from an image by digest.
-How to fix it: Generate the SBOM from the image digest, and attest it between the signature and the promotion.
+How to fix it: Generate the SBOM from the image digest, and attest the SBOM. Do this after the image is signed and
+before it gets its release tag.
 
     sbom:
       stage: attest
@@ -902,9 +902,9 @@ cosign download attestation ghcr.io/my-org/shop@sha256:4f49eb5066b0f03e5e2a31dec
 How to fix it: Generate the SBOM from the image, not from a directory, and attest it: `syft
 ghcr.io/my-org/my-app@DIGEST -o cyclonedx-json=sbom.cdx.json`. If the image contains no package manager,
 the tool may also need the lock files of the build.</failure></testcase>
-    <testcase classname="attestations.isolated_builder" name="my-org/mail#release.yml/build (design)"><failure message="An image build can falsify its own provenance. Job `build` creates the provenance in a workflow that this repository can change." type="low">An image build can falsify its own provenance
-my-org/mail/.github/workflows/release.yml:13: Job `build` creates the provenance in a workflow that this repository can change.
-How to fix it: Build and attest the image in a workflow of another repository, and call it by its commit.</failure></testcase>
+    <testcase classname="attestations.isolated_builder" name="my-org/mail#release.yml/build (design)"><failure message="An image build can falsify its own provenance. Job `build` creates the provenance in a workflow that the repository&#x27;s writers can edit." type="low">An image build can falsify its own provenance
+my-org/mail/.github/workflows/release.yml:13: Job `build` creates the provenance in a workflow that the repository's writers can edit.
+How to fix it: Build and attest the image in a reusable workflow of another repository. Pin the call to a commit.</failure></testcase>
     <testcase classname="attestations.admission_requires" name="production/prod-orders|ghcr.io/my-org/* (design)"/>
     <testcase classname="attestations.admission_requires" name="production/prod|ghcr.io/my-org/* (design)"/>
     <testcase classname="attestations.admission_requires" name="production/prod-orders|ghcr.io/my-org/* (implementation)"/>
@@ -941,7 +941,7 @@ How to fix it: Build and attest the image in a workflow of another repository, a
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/deploy-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
-How to fix it: Set `required: 2` in `approve-release-manager`, because one person can approve all gates. List one group for each approval; you can list the same group several times.
+How to fix it: Set `required: 2` in `approve-release-manager`, because one person can approve all gates. List as many approver groups as required approvals. You can repeat a group.
 
     jobs:
       approve-release-manager:
@@ -951,7 +951,7 @@ How to fix it: Set `required: 2` in `approve-release-manager`, because one perso
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/migrate-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
-How to fix it: Set `required: 2` in `approve-release-manager`, because one person can approve all gates. List one group for each approval; you can list the same group several times.
+How to fix it: Set `required: 2` in `approve-release-manager`, because one person can approve all gates. List as many approver groups as required approvals. You can repeat a group.
 
     jobs:
       approve-release-manager:
@@ -961,7 +961,7 @@ How to fix it: Set `required: 2` in `approve-release-manager`, because one perso
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/smoke-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
-How to fix it: Set `required: 2` in `approve-release-manager`, because one person can approve all gates. List one group for each approval; you can list the same group several times.
+How to fix it: Set `required: 2` in `approve-release-manager`, because one person can approve all gates. List as many approver groups as required approvals. You can repeat a group.
 
     jobs:
       approve-release-manager:
@@ -1191,9 +1191,10 @@ How to fix it: Turn on "Do not allow bypassing the above settings" for branch `m
     gh api -X POST repos/my-org/shop/branches/main/protection/enforce_admins</failure></testcase>
     <testcase classname="branches.conventional_titles" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="The title of a merged change does not state its type. The title of pull request 7, `Rename customers (#7)`, does not begin with a type such as `fix:`." type="low">The title of a merged change does not state its type
 https://github.com/my-org/shop/pulls?q=is:merged: The title of pull request 7, `Rename customers (#7)`, does not begin with a type such as `fix:`.
-How to fix it: Check the titles in the pull request pipeline, and start them with a type such as `fix:`. To use them
-for squashed commits, select "Default to pull request title" below "Allow squash merging" under Settings
-&gt; General. Merged changes keep their titles and are reported until they are older than the audit period.</failure></testcase>
+How to fix it: Start each pull request title with a type such as `fix:`, and check the title in the pipeline. To use
+this title for the squashed commit, select "Default to pull request title" below "Allow squash merging"
+under Settings &gt; General. Merged changes keep their titles and are reported until they are older than
+the audit period.</failure></testcase>
     <testcase classname="branches.no_long_lived" name="my-org/shop@redesign (operation)"><failure message="Old branches lead to large merges that are hard to test. Branch `redesign` was created more than a month ago. The maximum age is 2 days." type="low">Old branches lead to large merges that are hard to test
 https://github.com/my-org/shop/branches: Branch `redesign` was created more than a month ago. The maximum age is 2 days.
 How to fix it: Merge finished work in small parts, behind a feature flag if necessary. Then delete the branch, for
@@ -1255,8 +1256,8 @@ example with `git push origin --delete BRANCH`. To delete branches automatically
     <testcase classname="branches.small_changes" name="my-org/shop@main/09c1b67427ec (operation)"/>
   </testsuite>
   <testsuite name="Pipelines" tests="64" failures="9" errors="2" skipped="3" timestamp="2026-11-24T14:30:00">
-    <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#preview.yml/preview (design)"><failure message="People without write access can use the secrets or token of a workflow. Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too. Job `preview` runs text from people without write access (`github.event.comment.body`) as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="critical">People without write access can use the secrets or token of a workflow
-my-org/mail/.github/workflows/preview.yml:17: Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too.
+    <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#preview.yml/preview (design)"><failure message="People without write access can use the secrets or token of a workflow. Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential. Job `preview` runs text from people without write access (`github.event.comment.body`) as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="critical">People without write access can use the secrets or token of a workflow
+my-org/mail/.github/workflows/preview.yml:17: Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential.
 my-org/mail/.github/workflows/preview.yml:18: Job `preview` runs text from people without write access (`github.event.comment.body`) as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
 How to fix it: Give job `preview.yml/preview` a role of its own that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.
 How to fix it: Pass the text in `env`, and use it only as a quoted argument, such as `"$TEXT"`, or as `process.env.TEXT`. Do not pass it to `eval` or write it to `GITHUB_ENV`.</failure></testcase>
@@ -1272,8 +1273,9 @@ How to fix it: Set `push` of job `build` to `false`.
 my-org/shop/.gocdnext/prod.yaml:18: The file is rejected by gocdnext. Job "approve-release-manager": unknown key `exclude_pr_author` in `approval`.
 my-org/shop/.gocdnext/prod.yaml:38: The setting does not work as written. Job "preflight": `tag` never finds a run of "release", because no pushed tag starts that pipeline.
 my-org/shop/.gocdnext/prod.yaml:40: The setting does not work as written. Plugin check-pipeline-run has no input `require-digest-match`, so this key is ignored.
-How to fix it: If the setting refers to something that is missing, such as a job in `needs`, declare it. Otherwise, use
-a supported setting. If the file cannot be parsed, correct it at the location of the finding.
+How to fix it: If the setting refers to something that is missing, such as a job in `needs`, add the missing item.
+Otherwise, use a supported setting. If the file cannot be parsed, correct it at the location of the
+finding.
 
     sources:
       gocdnext: {path: .gocdnext, version: "0.93"}</failure></testcase>
@@ -1312,8 +1314,8 @@ my-org/shop/.gocdnext/main.yaml:4: A push can start pipeline `main`, which chang
 How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. It counts as a production job because of these credentials.</failure></testcase>
     <testcase classname="pipelines.scan_before_publish" name="my-org/shop#release (design)"><failure message="An image can be released before it is scanned and signed. The build publishes `ghcr.io/my-org/shop:v1.4.0` before the image is scanned and signed." type="high">An image can be released before it is scanned and signed
 my-org/shop/.gocdnext/release.yaml:67: The build publishes `ghcr.io/my-org/shop:v1.4.0` before the image is scanned and signed.
-How to fix it: Push the image with a temporary tag. After it has been scanned and signed, copy it by digest to the
-release tag.
+How to fix it: Push the image with a temporary tag. After the image has been scanned and signed, copy it by digest to
+the release tag.
 
     jobs:
       build:
@@ -1408,15 +1410,15 @@ Example for curl:
 Example for goose:
 
     GOOSE_DRIVER=postgres GOOSE_DBSTRING="$DB_URL" goose -dir migrations up</failure></testcase>
-    <testcase classname="credentials.scoped" name="my-org/mail#preview.yml/preview#prod-deployer@my-prod.iam.gserviceaccount.com (design)"><failure message="Unrelated jobs or pull requests can read production secrets. Job `preview` runs for pull requests, so unreviewed code can use the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too." type="high">Unrelated jobs or pull requests can read production secrets
-my-org/mail/.github/workflows/preview.yml:17: Job `preview` runs for pull requests, so unreviewed code can use the role `prod-deployer@my-prod.iam.gserviceaccount.com`. The production job `deploy.yml/deploy` uses it too.
+    <testcase classname="credentials.scoped" name="my-org/mail#preview.yml/preview#prod-deployer@my-prod.iam.gserviceaccount.com (design)"><failure message="Unrelated jobs or pull requests can read production secrets. Job `preview` runs for pull requests, so unreviewed code can use the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential." type="high">Unrelated jobs or pull requests can read production secrets
+my-org/mail/.github/workflows/preview.yml:17: Job `preview` runs for pull requests, so unreviewed code can use the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential.
 How to fix it: Give job `preview.yml/preview` a role of its own that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.</failure></testcase>
     <testcase classname="credentials.scoped" name="my-org/shop#main/test#PROD_DB_URL (design)"><failure message="Unrelated jobs or pull requests can read production secrets. Job `test` can read `PROD_DB_URL`, but neither changes production nor signs artifacts." type="high">Unrelated jobs or pull requests can read production secrets
 my-org/shop/.gocdnext/main.yaml:12: Job `test` can read `PROD_DB_URL`, but neither changes production nor signs artifacts.
-How to fix it: Remove `PROD_DB_URL` from `secrets` of job `test`, or from the template that it extends. Move steps that need it to a job that changes production or signs artifacts, in a pipeline that no pull request starts.</failure></testcase>
+How to fix it: Remove `PROD_DB_URL` from `secrets` of job `test`, or from the template that it extends. Move steps that need the secret to a job that changes production or signs artifacts. That job must not run for pull requests.</failure></testcase>
     <testcase classname="credentials.trust_condition" name="my-org/shop/infra/trust.tf#google_service_account_iam_member.deployer (design)"><failure message="Unreviewed code can access the cloud account. More than one branch can match, because `sub` is not compared with an exact value." type="high">Unreviewed code can access the cloud account
 my-org/shop/infra/trust.tf:15: More than one branch can match, because `sub` is not compared with an exact value.
-How to fix it: Compare the whole subject (`sub`) with that of one branch, as in this example.
+How to fix it: Require the subject (`sub`) to match one branch exactly, as in this example.
 
     attribute_condition = "assertion.sub == 'project:shop:pipeline:prod:ref_type:branch:ref:main'"</failure></testcase>
     <testcase classname="credentials.workload_identity" name="my-org/shop#main/deploy-preview (design)"><failure message="A leaked deployment secret gives long-term access to production. Job `deploy-preview` authenticates with the long-lived secret `PROD_KUBECONFIG`." type="medium">A leaked deployment secret gives long-term access to production
@@ -1563,14 +1565,14 @@ How to fix it: Run `auditor access` to list the accounts, and ask their holders 
   <testsuite name="Audit integrity" tests="12" failures="3" errors="0" skipped="2" timestamp="2026-11-24T14:30:00">
     <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-cosign-signature (implementation)"><failure message="The cluster has drifted from its manifests. ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but not set in signatures.yaml." type="medium">The cluster has drifted from its manifests
 prod-cluster/signatures.yaml:10: ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but not set in signatures.yaml.
-How to fix it: Apply the manifest again with `kubectl apply -f FILE`, or add the state of the cluster to the manifest.
-To see all changes first, run `kubectl diff -f FILE`. Flux, and Argo CD with `selfHeal`, revert manual
-changes automatically.</failure></testcase>
+How to fix it: Apply the manifest again with `kubectl apply -f FILE`, or update the manifest to match the cluster.
+To see all changes first, run `kubectl diff -f FILE`. Flux reverts manual changes automatically, and so
+does Argo CD with `selfHeal`.</failure></testcase>
     <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/rollouts-only (implementation)"><failure message="The cluster has drifted from its manifests. ClusterPolicy `rollouts-only` is missing from the cluster." type="medium">The cluster has drifted from its manifests
 prod-cluster/rollouts.yaml:4: ClusterPolicy `rollouts-only` is missing from the cluster.
-How to fix it: Apply the manifest again with `kubectl apply -f FILE`, or add the state of the cluster to the manifest.
-To see all changes first, run `kubectl diff -f FILE`. Flux, and Argo CD with `selfHeal`, revert manual
-changes automatically.</failure></testcase>
+How to fix it: Apply the manifest again with `kubectl apply -f FILE`, or update the manifest to match the cluster.
+To see all changes first, run `kubectl diff -f FILE`. Flux reverts manual changes automatically, and so
+does Argo CD with `selfHeal`.</failure></testcase>
     <testcase classname="audit.waivers_sound" name="organization/waiver/pipelines.pr_never_publishes:my-org/shop#pr (design)"><failure message="A waiver is invalid, expired or no longer needed. The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it." type="medium">A waiver is invalid, expired or no longer needed
 auditor.yaml:65: The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it.
 How to fix it: Let another person approve the waiver, and enter their name under `approved_by`.</failure></testcase>

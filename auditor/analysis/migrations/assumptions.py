@@ -41,7 +41,7 @@ def assume_branch_released(place: RepositoryRoot, branch: str) -> Assumed:
 def assume_merges_released(place: RepositoryRoot, branch: str) -> Assumed:
     """Return the assumption that each merge is a release, because a pipeline deploys it to production."""
     return Assumed(
-        what=f"releases of {place.name} (a pipeline deploys each merge to production)",
+        what=f"releases of {place.name}, whose pipeline deploys each merge to production",
         value=f"the commits of {branch}",
         line='scope: {production: {excluded_jobs: ["PIPELINE/JOB"]}}',
     )

@@ -95,7 +95,7 @@ def list_repositories(
         yield Assumed(
             what=f"repositories of {owner}",
             value=f"only the {len(available):,} that the token can read",
-            line=f"to read all of them, use a token of an owner of {owner} for all repositories",
+            line=f"use a token that belongs to an owner of {owner} and has access to all repositories",
         )
     yield from sorted(by_name.values())
 

@@ -36,7 +36,8 @@
 #     slsa-1.2: [isolated, provenance-unforgeable]
 #     nis2-2024-2690: [6.2.2(c)]
 #   remediation: |
-#     Generate the provenance where the image build, and people who change the code, cannot influence it.
+#     Generate the provenance in an isolated job. Neither the image build nor the authors of the code may
+#     influence that job.
 #   remediation_examples:
 #     gocdnext: |
 #       slsa-provenance:
@@ -92,10 +93,10 @@ failures contains {"subject": made.id, "message": message, "at": maker.at, "fix"
 	maker := input.job[_maker(made)]
 	data.lib.ci.is_github(maker)
 	maker.isolated == ""
-	message := sprintf("Job `%v` creates the provenance in a workflow that this repository can change.", [
+	message := sprintf("Job `%v` creates the provenance in a workflow that the repository's writers can edit.", [
 		maker.name,
 	])
-	fix := "Build and attest the image in a workflow of another repository, and call it by its commit."
+	fix := "Build and attest the image in a reusable workflow of another repository. Pin the call to a commit."
 }
 
 # The job that creates the predicate, or else the job that attests it.

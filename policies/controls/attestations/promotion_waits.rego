@@ -32,7 +32,7 @@
 #     nis2-2024-2690: [6.2.2(d)]
 #     cra-2024-2847: [I(2)(a), II(7)]
 #   remediation: |
-#     Add the jobs that scan, sign and attest the image to `needs` of the promotion.
+#     Add the jobs that scan, sign and attest the image to `needs` of the job that publishes the release tag.
 #   remediation_examples:
 #     gocdnext: |
 #       promote:

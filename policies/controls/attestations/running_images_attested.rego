@@ -51,7 +51,8 @@
 #     In the release pipeline, attest the SBOM and the provenance one after the other
 #     (`attestations.sbom_attested`, `attestations.provenance_attested`), and deploy the new release. To add
 #     an SBOM to an image that is already running, use `cosign attest --key cosign.key --type cyclonedx
-#     --predicate sbom.cdx.json IMAGE@DIGEST`. Do not add provenance afterwards, because it proves nothing.
+#     --predicate sbom.cdx.json IMAGE@DIGEST`. Do not add provenance to such an image: provenance that is
+#     created after the build proves nothing.
 #   examples:
 #     passes: |
 #       sha256-4c9a75cc....att:

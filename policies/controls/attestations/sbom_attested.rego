@@ -47,7 +47,8 @@
 #     nis2-2024-2690: [6.10.1]
 #     cra-2024-2847: [II(1)]
 #   remediation: |
-#     Generate the SBOM from the image digest, and attest it between the signature and the promotion.
+#     Generate the SBOM from the image digest, and attest the SBOM. Do this after the image is signed and
+#     before it gets its release tag.
 #   remediation_examples:
 #     gocdnext: |
 #       sbom:

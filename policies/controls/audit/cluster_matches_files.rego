@@ -26,9 +26,9 @@
 #     iso27001-2022: [A.8.9]
 #     nis2-2024-2690: [6.3.1]
 #   remediation: |
-#     Apply the manifest again with `kubectl apply -f FILE`, or add the state of the cluster to the manifest.
-#     To see all changes first, run `kubectl diff -f FILE`. Flux, and Argo CD with `selfHeal`, revert manual
-#     changes automatically.
+#     Apply the manifest again with `kubectl apply -f FILE`, or update the manifest to match the cluster.
+#     To see all changes first, run `kubectl diff -f FILE`. Flux reverts manual changes automatically, and so
+#     does Argo CD with `selfHeal`.
 #   examples:
 #     passes: |
 #       verifyImages: [{imageReferences: ["*"], failureAction: Enforce}]    # also in the cluster

@@ -48,7 +48,7 @@
 #     deployer -n prod --clusterrole=edit --serviceaccount=ci:deployer`. Then delete the binding that the
 #     finding names. Use a separate account to install cluster-wide resources. If no one deploys with the
 #     account, delete it, or list the deployment accounts in `scope.deployers` in auditor.yaml. If the finding
-#     names another ServiceAccount, remove the excessive permissions of that one.
+#     names another ServiceAccount, remove the excessive permissions of that ServiceAccount.
 #   examples:
 #     passes: |
 #       kind: RoleBinding

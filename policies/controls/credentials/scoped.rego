@@ -49,8 +49,8 @@
 #     nis2-2024-2690: [11.2.2(a), 11.6.2(b)]
 #   remediation: |
 #     Remove the secret from `secrets` or `env` of the job, of the workflow, and of the templates that the job
-#     extends. Move steps that need it to a job that changes production or signs artifacts, in a pipeline that
-#     no pull request starts.
+#     extends. Move steps that need the secret to a job that changes production or signs artifacts. That job
+#     must not run for pull requests.
 #   examples:
 #     passes: |
 #       unit: {stage: test, script: [go test ./...]}
@@ -297,8 +297,8 @@ _fix(held) := sprintf("%v %v", [
 	"Remove `%v` from `secrets` of job `%v`, or from the template that it extends. %v %v",
 	[
 		held.secret.name, held.job_name,
-		"Move steps that need it to a job that changes production or signs artifacts,",
-		"in a pipeline that no pull request starts.",
+		"Move steps that need the secret to a job that changes production or signs artifacts.",
+		"That job must not run for pull requests.",
 	],
 ) if {
 	data.lib.ci.is_gocdnext(held.job)

@@ -297,9 +297,9 @@ _repositories(trust) := " To separate the repositories too, give each one a role
 } else := ""
 
 _compares := {
-	"gocdnext": "Compare the whole subject (`sub`) with that of one branch, as in this example.",
+	"gocdnext": "Require the subject (`sub`) to match one branch exactly, as in this example.",
 	"GitHub Actions": concat(" ", [
-		"Compare the whole subject (`sub`) with that of one branch, as in this example, or with that of an",
+		"Require the subject (`sub`) to match one branch exactly, as in this example. It can also match one",
 		"environment (`repo:OWNER/NAME:environment:production`).",
 	]),
 }

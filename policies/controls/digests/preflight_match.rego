@@ -39,7 +39,7 @@
 #     nis2-2024-2690: [6.4.2]
 #   remediation: |
 #     Add a job that compares the digest of the tag with the digest that the release recorded. Make the
-#     deployment wait for it.
+#     deployment wait for this job.
 #   remediation_examples:
 #     gocdnext: |
 #       preflight:

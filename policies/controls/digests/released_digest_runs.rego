@@ -36,8 +36,8 @@
 #     `crane tag IMAGE@DIGEST TAG`. If the tag now points to the right image, release that image under a new
 #     tag and deploy it by digest.
 #
-#     To prevent this, turn on immutable tags in the registry. Amazon ECR, Google Artifact Registry, Harbor
-#     and Quay support them.
+#     To prevent tags from being moved, turn on immutable tags in the registry. Amazon ECR, Google Artifact
+#     Registry, Harbor and Quay support them.
 #   examples:
 #     passes: |
 #       v1.4.0 -> sha256:4c9a75cc...    # production runs sha256:4c9a75cc...

@@ -31,10 +31,9 @@
 #     iso27001-2022: [A.8.9, A.8.19]
 #     nis2-2024-2690: [6.3.1]
 #   remediation: |
-#     Add the digest to the manifest or chart of the workload, and apply it. If it already contains the
-#     digest, apply it again: the cluster was changed manually, or the file was never applied. If no file
-#     defines the workload, create one or delete the workload. To preview the change, run `kubectl diff -f
-#     FILE`.
+#     Add the digest to the manifest or chart of the workload, and apply it. If the file already contains the
+#     digest, the cluster has drifted, so apply the file again. If no file defines the workload, write a
+#     manifest or delete the workload. To preview the change, run `kubectl diff -f FILE`.
 #   examples:
 #     passes: |
 #       kubectl -n prod get deployment my-app -o jsonpath='{..image}'

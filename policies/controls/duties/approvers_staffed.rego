@@ -28,8 +28,8 @@
 #     nist-800-53-r5: [AC-5]
 #     iso27001-2022: [A.5.3]
 #   remediation: |
-#     On the gocdnext server, add people who do not write changes to the approver groups. Each of them needs
-#     an enabled account with the role `maintainer`.
+#     On the gocdnext server, add more people to the approver groups. Choose people who do not write changes.
+#     Each of them needs an enabled account with the role `maintainer`.
 #   examples:
 #     passes: |
 #       approval: {approver_groups: [release-approvers, sre], required: 2}

@@ -33,7 +33,7 @@
 #     nis2-2024-2690: [6.4.3]
 #   remediation: |
 #     Review what was changed. If the bypass was necessary, add a waiver to auditor.yaml. Another person must
-#     approve it.
+#     approve the waiver.
 #   remediation_examples:
 #     auditor.yaml: |
 #       waivers:

@@ -34,7 +34,8 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Review what was deployed. If it was necessary, add a waiver to auditor.yaml. Another person must approve
-#     it. gocdnext enforces a freeze only if its name is exactly the `environment` of the job.
+#     the waiver. gocdnext enforces a freeze only if the name of the frozen environment exactly matches
+#     `environment` in the job.
 #   remediation_examples:
 #     auditor.yaml: |
 #       waivers:

@@ -53,7 +53,7 @@
 #     nis2-2024-2690: [6.4.1, 6.4.3]
 #   remediation: |
 #     Review what was deployed. If the bypass was necessary, add a waiver to auditor.yaml. Another person must
-#     approve it. To prevent bypasses on GitHub, see `duties.environments_guarded`.
+#     approve the waiver. To prevent bypasses on GitHub, see `duties.environments_guarded`.
 #   remediation_examples:
 #     auditor.yaml: |
 #       waivers:

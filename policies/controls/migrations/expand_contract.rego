@@ -68,8 +68,8 @@
 #   remediation: |
 #     Release the migration that adds the replacement first. Remove the old table or column in a later
 #     release, when no code uses it. If the code uses the same name for something else, or if other
-#     repositories use the database, name the migration that added the replacement in a comment. In a
-#     Python or Ruby migration, this comment starts with `#`. Do not edit
+#     repositories use the database, add a `contract-of` comment. In the comment, name the migration that
+#     added the replacement. In a Python or Ruby migration, this comment starts with `#`. Do not edit
 #     migrations that have already been applied. Instead, add a waiver with a reason, for example with
 #     `subjects: ["my-org/my-app/migrations/00*"]`.
 #   remediation_examples:

@@ -40,8 +40,8 @@
 #     dora-2024-1774: [17(1)(c)(iii)]
 #     nis2-2024-2690: [6.4.2]
 #   remediation: |
-#     Add a job that checks the commit before the job that creates the tag or release. It can be in the same
-#     stage or in an earlier one.
+#     Add a job that checks the commit before the job that creates the tag or release. The new job can be in
+#     the same stage or in an earlier stage.
 #   remediation_examples:
 #     gocdnext: |
 #       jobs:

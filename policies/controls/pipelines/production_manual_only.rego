@@ -42,7 +42,7 @@
 #     iso27001-2022: [A.8.32]
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
-#     Allow only manual starts, and remove all others.
+#     Remove all automatic triggers, so that only a person can start the pipeline.
 #   remediation_examples:
 #     gocdnext: |
 #       when:

@@ -30,7 +30,7 @@
 #   remediation: |
 #     As an administrator of the gocdnext server, send `{"enabled": false}` to
 #     `PUT /api/v1/projects/SLUG/pr-head-config`. Then review the pull requests that changed pipeline files
-#     while it was on.
+#     while the setting was on.
 #   examples:
 #     passes: |
 #       GET /api/v1/projects/my-app/pr-head-config: {enabled: false}

@@ -31,8 +31,8 @@
 #     nis2-2024-2690: [6.2.2(d), 6.10.1]
 #     cra-2024-2847: [I(2)(a), II(3)]
 #   remediation: |
-#     Push the image with a temporary tag. After it has been scanned and signed, copy it by digest to the
-#     release tag.
+#     Push the image with a temporary tag. After the image has been scanned and signed, copy it by digest to
+#     the release tag.
 #   remediation_examples:
 #     gocdnext: |
 #       jobs:

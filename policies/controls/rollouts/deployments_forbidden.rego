@@ -35,8 +35,8 @@
 #     cis-sscs-1.0: [5.2.1]
 #     iso27001-2022: [A.8.32]
 #   remediation: |
-#     Add an admission policy that rejects Deployments in every production namespace. Exclude Deployments that
-#     a Canary manages by name.
+#     Add an admission policy that rejects Deployments in every production namespace. If a Canary manages a
+#     Deployment, exclude that Deployment by name.
 #   remediation_examples:
 #     Kyverno: |
 #       # Kyverno 1.17 or newer

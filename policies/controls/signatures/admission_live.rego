@@ -39,12 +39,12 @@
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Repair the admission controller, not the policy. If no replica is available, or if the controller
-#     receives no requests, restart its Deployment. It then recreates its webhooks and their certificates.
+#     receives no requests, restart its Deployment. The controller then recreates its webhooks and their
+#     certificates.
 #
 #     If the policy is not applied, run `kubectl describe` for the policy and read the log of the controller.
 #
-#     If another tool overwrites the webhooks, such as a GitOps tool with an old copy, exclude them from that
-#     tool.
+#     If another tool overwrites the webhooks, such as a GitOps tool, configure that tool to ignore them.
 #   examples:
 #     passes: |
 #       status: {conditions: [{type: Ready, status: "True"}]}

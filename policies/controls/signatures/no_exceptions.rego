@@ -37,8 +37,8 @@
 #     iso27001-2022: [A.8.19]
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
-#     Remove the exception, or limit it to namespaces and images outside production. If you need it for a
-#     limited time, add a waiver.
+#     Remove the exception, or limit it to namespaces and images outside production. If you need the exception
+#     for a limited time, add a waiver.
 #   remediation_examples:
 #     auditor.yaml: |
 #       waivers:

@@ -36,8 +36,8 @@
 #     iso27001-2022: [A.8.19]
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
-#     Turn on the three settings, or remove them, because they are on by default. In Connaisseur, remove the
-#     mode `insecureValidateOnly`.
+#     Turn on `required`, `mutateDigest` and `verifyDigest`. You can also remove these settings, because they
+#     are on by default. In Connaisseur, remove the mode `insecureValidateOnly`.
 #   remediation_examples:
 #     Kyverno ImageValidatingPolicy: |
 #       spec:

@@ -97,6 +97,6 @@ _why(made) := sprintf("it signs only %v, which is one platform of the image", [m
 }
 
 _sign(image) := concat(" ", [
-	"If your release built the image, sign it; otherwise, find its origin and replace it.",
-	sprintf("To sign it, run `cosign sign --key cosign.key %v`.", [data.lib.images.called(image)]),
+	"If your release did not build the image, find its origin and replace the image.",
+	sprintf("Otherwise, sign it with `cosign sign --key cosign.key %v`.", [data.lib.images.called(image)]),
 ])

@@ -31,8 +31,8 @@
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
 #     Resolve the findings of `signatures.admission_policy`, `signatures.fail_closed` and
-#     `signatures.no_exceptions`. If these controls pass, the test image may be signed. Then set another image
-#     under `sources.kubernetes.probe`.
+#     `signatures.no_exceptions`. If these controls pass, the test image may be signed. In that case, set an
+#     unsigned image under `sources.kubernetes.probe`.
 #   examples:
 #     passes: |
 #       $ kubectl run x -n prod --dry-run=server --image ghcr.io/my-org/unsigned@sha256:4c9a75cc...
