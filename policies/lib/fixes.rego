@@ -34,7 +34,7 @@ by_credential(id, job) := sprintf(
 	"In `%v`, replace %v with non-production credentials. The job changes only %v. %v",
 	[
 		name(id), data.lib.words.code(credentials), data.lib.words.code(namespaces),
-		"It counts as a production job because of these credentials.",
+		"Its access to production still makes it a production job.",
 	],
 ) if {
 	touches := [touch |

@@ -334,9 +334,9 @@ How to fix it: Remove the part of the script that hides the error, so that a fai
     <testcase classname="migrations.expand_contract" name="my-org/shop/migrations/004_rename_customer.sql#rename carts.customer (design)"><failure message="A migration can break the release that is still running. This migration renames `carts.customer`, which exists in main at 2ba943c, and no comment names an earlier migration that prepares this change. `carts.customer` may still be in use: this repository does not contain the code that uses it." type="high">A migration can break the release that is still running
 my-org/shop/migrations/004_rename_customer.sql:3: This migration renames `carts.customer`, which exists in main at 2ba943c, and no comment names an earlier migration that prepares this change. `carts.customer` may still be in use: this repository does not contain the code that uses it.
 How to fix it: Release the migration that adds the replacement first. Remove the old table or column in a later
-release, when no code uses it. If the code uses the same name for something else, or if other
-repositories use the database, add a `contract-of` comment. In the comment, name the migration that
-added the replacement. In a Python or Ruby migration, this comment starts with `#`. Do not edit
+release, when no code uses it. If the code cannot show that the removal is safe, confirm this with a
+comment, as in this example. The comment starts with `contract-of:`, and names the migration that
+added the replacement. In a Python or Ruby migration, use `#` instead of `--`. Do not edit
 migrations that have already been applied. Instead, add a waiver with a reason, for example with
 `subjects: ["my-org/my-app/migrations/00*"]`.
 
@@ -858,8 +858,8 @@ How to fix it: Correct the job that creates the provenance (`attestations.proven
 a new release, because provenance cannot be corrected afterwards. If the builder is trusted, add it to
 `scope.builders` in auditor.yaml.
 
-If the commit differs from that of the tag, find out whether the tag was moved. If your release job
-commits a new version number, make the job tag that commit and then build from the tag.</failure></testcase>
+If the provenance names another commit than the Git tag, check whether someone moved the tag. If your
+release job commits a new version number, make the job tag that commit and then build from the tag.</failure></testcase>
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf (implementation)"><failure message="A production image lacks a trusted SBOM or provenance. `ghcr.io/my-org/shop:v1.4.0` has no SBOM from a trusted signer. `ghcr.io/my-org/shop:v1.4.0` has no provenance from a trusted signer." type="high">A production image lacks a trusted SBOM or provenance
 kubectl get rollout shop -n prod-shop: `ghcr.io/my-org/shop:v1.4.0` has no SBOM from a trusted signer.
 kubectl get rollout shop -n prod-shop: `ghcr.io/my-org/shop:v1.4.0` has no provenance from a trusted signer.
@@ -970,7 +970,7 @@ How to fix it: Set `required: 2` in `approve-release-manager`, because one perso
           required: 2</failure></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#main/deploy-preview (design)"><failure message="A multi-purpose pipeline can change production. The main branch pipeline runs production job `deploy-preview`." type="critical">A multi-purpose pipeline can change production
 my-org/shop/.gocdnext/main.yaml:33: The main branch pipeline runs production job `deploy-preview`.
-How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. It counts as a production job because of these credentials.</failure></testcase>
+How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. Its access to production still makes it a production job.</failure></testcase>
     <testcase classname="duties.production_gated" name="my-org/mail#deploy.yml/deploy (design)"><failure message="Production can be changed without an approval. Job `deploy` can start without job `approve`." type="critical">Production can be changed without an approval
 my-org/mail/.github/workflows/deploy.yml:27: Job `deploy` can start without job `approve`.
 How to fix it: Add environment `production` to job `deploy`, so that this job waits for the approval.
@@ -980,7 +980,7 @@ How to fix it: Add environment `production` to job `deploy`, so that this job wa
         environment: production</failure></testcase>
     <testcase classname="duties.production_gated" name="my-org/shop#main/deploy-preview (design)"><failure message="Production can be changed without an approval. Job `deploy-preview` does not wait for an approval." type="critical">Production can be changed without an approval
 my-org/shop/.gocdnext/main.yaml:33: Job `deploy-preview` does not wait for an approval.
-How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. It counts as a production job because of these credentials.</failure></testcase>
+How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. Its access to production still makes it a production job.</failure></testcase>
     <testcase classname="duties.bypasses_explained" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="Branch protection was bypassed without a documented reason. Branch protection was bypassed on 2026-11-03 by ada." type="high">Branch protection was bypassed without a documented reason
 https://github.com/my-org/shop/rules/insights: Branch protection was bypassed on 2026-11-03 by ada.
 How to fix it: Review commit `09c1b67427ec`. If the bypass was necessary, add a waiver to auditor.yaml. Another person must approve the waiver.
@@ -1299,7 +1299,7 @@ How to fix it: Before `create-tag`, verify that pipeline `main` succeeded for th
         needs: [validate, verify-main-green]</failure></testcase>
     <testcase classname="pipelines.main_never_releases" name="my-org/shop#main (design)"><failure message="A push or merge can trigger a release or change production. Pipeline `main` runs on pushes and changes production with helm." type="high">A push or merge can trigger a release or change production
 my-org/shop/.gocdnext/main.yaml:40: Pipeline `main` runs on pushes and changes production with helm.
-How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. It counts as a production job because of these credentials.</failure></testcase>
+How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. Its access to production still makes it a production job.</failure></testcase>
     <testcase classname="pipelines.pr_validates" name="my-org/shop#pr (design)"><failure message="Faulty changes can pass the pull request checks. The vulnerability scan cannot reliably block a change: the exit code for findings is 0." type="high">Faulty changes can pass the pull request checks
 my-org/shop/.gocdnext/pr.yaml:29: The vulnerability scan cannot reliably block a change: the exit code for findings is 0.
 How to fix it: Make the job fail if the check fails, as in this example.
@@ -1311,7 +1311,7 @@ How to fix it: Make the job fail if the check fails, as in this example.
         with: {exit-code: "1"}</failure></testcase>
     <testcase classname="pipelines.production_manual_only" name="my-org/shop#main (design)"><failure message="Production can change automatically, without a decision by a person. A push can start pipeline `main`, which changes production." type="high">Production can change automatically, without a decision by a person
 my-org/shop/.gocdnext/main.yaml:4: A push can start pipeline `main`, which changes production.
-How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. It counts as a production job because of these credentials.</failure></testcase>
+How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. Its access to production still makes it a production job.</failure></testcase>
     <testcase classname="pipelines.scan_before_publish" name="my-org/shop#release (design)"><failure message="An image can be released before it is scanned and signed. The build publishes `ghcr.io/my-org/shop:v1.4.0` before the image is scanned and signed." type="high">An image can be released before it is scanned and signed
 my-org/shop/.gocdnext/release.yaml:67: The build publishes `ghcr.io/my-org/shop:v1.4.0` before the image is scanned and signed.
 How to fix it: Push the image with a temporary tag. After the image has been scanned and signed, copy it by digest to

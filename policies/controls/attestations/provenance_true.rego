@@ -63,8 +63,8 @@
 #     a new release, because provenance cannot be corrected afterwards. If the builder is trusted, add it to
 #     `scope.builders` in auditor.yaml.
 #
-#     If the commit differs from that of the tag, find out whether the tag was moved. If your release job
-#     commits a new version number, make the job tag that commit and then build from the tag.
+#     If the provenance names another commit than the Git tag, check whether someone moved the tag. If your
+#     release job commits a new version number, make the job tag that commit and then build from the tag.
 #   examples:
 #     passes: |
 #       "buildDefinition": {"externalParameters": {"source": "https://github.com/my-org/my-app"},

@@ -67,9 +67,9 @@
 #     dora-2024-1774: [17(1)(c)(ii), 17(1)(e)]
 #   remediation: |
 #     Release the migration that adds the replacement first. Remove the old table or column in a later
-#     release, when no code uses it. If the code uses the same name for something else, or if other
-#     repositories use the database, add a `contract-of` comment. In the comment, name the migration that
-#     added the replacement. In a Python or Ruby migration, this comment starts with `#`. Do not edit
+#     release, when no code uses it. If the code cannot show that the removal is safe, confirm this with a
+#     comment, as in this example. The comment starts with `contract-of:`, and names the migration that
+#     added the replacement. In a Python or Ruby migration, use `#` instead of `--`. Do not edit
 #     migrations that have already been applied. Instead, add a waiver with a reason, for example with
 #     `subjects: ["my-org/my-app/migrations/00*"]`.
 #   remediation_examples:
