@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import sys
+from importlib import metadata
 from pathlib import Path
 
 import pytest
@@ -205,7 +206,8 @@ def test_workflow_without_bucket_continues_the_latest_runs(
 )
 def test_workflows_use_the_installed_commit(url, action, tmp_path, monkeypatch):
     origin = json.dumps({"url": url, "vcs_info": {"commit_id": "c" * 40}})
-    monkeypatch.setattr("importlib.metadata.PathDistribution.read_text", lambda _, name: origin * ("direct" in name))
+    installed = type(metadata.distribution("auditor"))  # importing Dask replaces this class
+    monkeypatch.setattr(installed, "read_text", lambda _, name: origin * ("direct" in name))
     folder = repository(tmp_path / "here")
     generate(folder, monkeypatch, "--github-check")
     assert f"uses: {action}" in (folder / ".github/workflows/auditor.yml").read_text()

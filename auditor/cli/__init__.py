@@ -17,7 +17,7 @@ COMMANDS = {
     "report": "Convert a report to other formats.",
     "diff": "Compare two reports.",
     "history": "Show when each control passed and failed.",
-    "changes": "Write the register of changes to production.",
+    "changes": "List the changes that reached production, as a register.",
     "access": "List who can change production.",
     "store": "List, verify, search and prune the runs in a run store.",
     "export": "Write an evidence bundle for an assessor.",

@@ -51,7 +51,7 @@ def command(
     no_wait: bool,
     exit_zero: bool,
 ) -> int:
-    """Write the register of changes to production.
+    """List the changes that reached production, as a register.
 
     The register has one row for each change: who wrote, approved and merged it, and whether it was tested and deployed
     with approval. The data is saved in the run store, because GitHub deletes much of it. A period that is already

@@ -172,7 +172,7 @@ class Selection(Record, frozen=True, kw_only=True):
     advise: list[str] = []
     """Controls that are reported, but do not affect the exit code."""
     require: list[str] = []
-    """Controls whose result is unknown, instead of not evaluated, if no source for them is configured. Globs skip
+    """Controls that must be evaluated. If such a control has no configured source, its result is unknown. Globs skip
     controls that lack only `sources.gocdnext.url`. To require such a control, list its ID."""
     parameters: dict[str, dict[str, Any]] = {}
     """Limits of controls: control ID -> parameter -> value."""
