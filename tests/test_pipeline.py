@@ -163,9 +163,10 @@ def _create_services(folder, count):
 
 
 @pytest.mark.slow
-def test_memory_grows_by_about_the_size_of_the_evidence(tmp_path):
+def test_memory_grows_by_about_the_size_of_the_evidence(tmp_path, monkeypatch):
     """Collecting, judging and writing the report of more services takes about as much memory for each as the bytes of
     its evidence. Facts as objects would take several times as much."""
+    monkeypatch.setattr("auditor.readers.text.memo._Cache.has_room", lambda *_: False)  # the cache has its own limit
 
     def cost(count):
         folder = _create_services(tmp_path / f"{count}-{len(list(tmp_path.iterdir()))}", count)

@@ -84,7 +84,7 @@ def test_a_chart_that_ends_a_used_process_is_tried_in_a_new_one(
     rendered(tmp_path / "a", PART)
     monkeypatch.setattr(sdk_process, "TIMEOUT_SECONDS", 0)
     with pytest.raises(RenderError, match="took longer than"):
-        rendered(tmp_path / "c", PART)
+        rendered(tmp_path / "c", endless)
     assert len(started) == 3
 
 
