@@ -107,6 +107,7 @@ def _collect_folder(
         )
         pipeline_context.read_values = files.values_finder(pipeline_files, context)
         analyzed.append((pipeline_context, analyze_jobs(pipeline_context)))
+    workspace.memo.clear()  # its results refer to the workspace, so only the garbage collector would free them
     yield from decide([job for _, jobs in analyzed for job in jobs.values()], context.scope)
     for pipeline_context, jobs in analyzed:
         yield from _pipeline_facts(pipeline_context, jobs)
