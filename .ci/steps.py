@@ -20,7 +20,7 @@ import outcomes
 import selection
 
 ROOT = Path(__file__).resolve().parent.parent
-SMALL_PROGRAMS = ("opa", "helm", "kustomize", "actionlint", "cosign", "minio", "docker-registry", "postgres")
+SMALL_PROGRAMS = ("opa", "jq", "helm", "kustomize", "actionlint", "cosign", "minio", "docker-registry", "postgres")
 PROGRAMS = {
     "lint": ("opa",),
     "misconfigurations": ("opa", "helm"),

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests import auditing
+from tests import auditing, real
 from tests.repositories import git
 
 
@@ -30,9 +30,9 @@ def shell(script, folder):
     )
 
 
-@pytest.mark.skipif(shutil.which("jq") is None, reason="needs jq")
 def test_an_agent_finds_the_cause_and_the_fix(tmp_path):
     """The fields that the page names exist, and the check passes after the fix."""
+    real.tool("jq")
     page, folder = read("coding-agents.md").replace("/tmp/", f"{tmp_path}/"), tmp_path / "pay"
     check, query = blocks(page, "sh")
     shutil.copytree(auditing.FIXTURES / "demo/my-org/pay", folder)
