@@ -123,3 +123,10 @@ def test_a_folder_is_applied_with_the_manifests_that_the_job_writes(actions):
     script = "export TAG=1\ncat k8s/templates/a.yml | envsubst > k8s/a.yml\nTAG=2\nkubectl apply -f k8s/"
     (touch,) = actions(script, {"k8s/templates/a.yml": template}).touches
     assert [image.trace.text for image in touch.images] == ["r/a:1"]
+
+
+@pytest.mark.parametrize("deployment", ["docker run -d --name a r/a:1", "git pull && sudo systemctl restart a"])
+def test_request_after_a_deployment_on_a_server_may_be_a_smoke_test(actions, deployment):
+    request = "curl -f https://shop.example.com/health"
+    assert "smokes" in actions(f"ssh host '{deployment} && {request}'").unknown_lists
+    assert "smokes" not in actions(f"ssh host '{request} && {deployment}'").unknown_lists

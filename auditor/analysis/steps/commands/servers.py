@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import Any
 
 from auditor.analysis.steps import manifests, messages, options
@@ -24,8 +24,7 @@ _SERVICE_MANAGERS = frozenset({"pm2", "service", "supervisorctl", "systemctl"})
 def describe_deployment(commands: Iterable[Command], context: JobContext) -> dict[str, Any]:
     """Return the arguments of `record_touch` for commands that start a new version, none for other commands. If a request
     follows, it is unknown whether the script waits for the new version and tests it."""
-    remaining = iter(commands)
-    details = _find_deployment(remaining, context)
+    details, remaining = _find_deployment(list(commands), context)
     request = next((command for command in remaining if options.HTTP_CLIENTS & set(command.words[:3])), None)
     if details and request is not None and not messages.is_message(request.words):
         reason = "a script on the server sends a request after the deployment, and its conditions are not evaluated"
@@ -34,22 +33,24 @@ def describe_deployment(commands: Iterable[Command], context: JobContext) -> dic
     return details
 
 
-def _find_deployment(commands: Iterator[Command], context: JobContext) -> dict[str, Any]:
-    has_new_code, details = any(touch.tool in {"rsync", "scp"} for touch in context.actions.touches), dict[str, Any]()
-    for command in commands:
+def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict[str, Any], list[Command]]:
+    """Return the details of the deployment, and the commands after it."""
+    has_new_code = any(touch.tool in {"rsync", "scp"} for touch in context.actions.touches)
+    details, end = dict[str, Any](), 0
+    for number, command in enumerate(commands, 1):
         words = command.words[1:]
         if command.name == "docker-compose" or (command.name in {"docker", "podman"} and words[:1] == ["compose"]):
             arguments = options.parse(words, _COMPOSE_OPTIONS)
             if "up" in arguments.positional[:2]:
                 images = [] if arguments.has("--build") else _find_compose_images(arguments, command, context)
-                return _describe(images, "deployment" if arguments.has("--wait") else "")
+                return _describe(images, "deployment" if arguments.has("--wait") else ""), commands[number:]
         elif command.name in {"docker", "podman"} and words[:1] == ["run"] and {"-d", "--detach"} & set(words):
-            return _describe(referenced_images(command, skip_options(words[1:])[:1], context), "")
+            return _describe(referenced_images(command, skip_options(words[1:])[:1], context), ""), commands[number:]
         elif command.name == "git" and {"pull", "checkout", "reset"} & set(words):
             has_new_code = True
         elif has_new_code and command.name in _SERVICE_MANAGERS and {"restart", "reload"} & set(words):
-            details = {"platform": "source", "waits": "unknown"}
-    return details
+            details, end = {"platform": "source", "waits": "unknown"}, number
+    return details, commands[end:]
 
 
 def _describe(images: list[ImageSetting], waits: str) -> dict[str, Any]:
