@@ -117,6 +117,8 @@ def test_builders_with_and_without_rules(tmp_path):
         ("controls:\n  disable: [a.b]\n", "auditor.yaml:2: unknown key `disable`", "`ignore: [CONTROL]`"),
         ("controls:\n  a.b: off\n", "auditor.yaml:2: unknown key `a.b`", "`ignore: [a.b]`"),
         ("ignore: [a.b]\n", "auditor.yaml:1: unknown key `ignore`", "below `controls:`"),
+        ("fail_on: high\nregistry: {}\n", "auditor.yaml:2: unknown key `registry`", "below `sources:`"),
+        ("schedule: daily\n", "auditor.yaml:1: unknown key `schedule`", "Known keys:"),
         ("every: 24h\n", "auditor.yaml:1: unknown key `every`", "below `store:`"),
         ("scope: {namespaces: [a]}\n", "unknown key `namespaces`", "below `production:` or `stage:`"),
         ("store: runs\n", "auditor.yaml:1: store must be a mapping", "Known keys: place"),

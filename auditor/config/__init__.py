@@ -48,6 +48,8 @@ from auditor.readers.text.durations import parse_duration
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.regular_expressions import find_pattern_error
 from auditor.readers.text.yaml import Node, decode, parse, split_lines
+from auditor.sources import load_module
+from auditor.sources import names as source_names
 
 NAME = "auditor.yaml"
 OTHER_NAME = "auditor.yml"
@@ -222,6 +224,7 @@ def redact_configuration(text: str, scope: CommonScope) -> str:
 
 def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -> Configuration:
     reject_path_as_leavers(node)
+    _check_source_keys(node)
     _check_control_keys(node)
     root: _Root = decode_node(_Root, node, "the configuration")
     if not root.organization.strip():
@@ -290,6 +293,15 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         leavers=leavers,
         document=node,
     )
+
+
+def _check_source_keys(node: Node) -> None:
+    """Raise Mismatch for a source that is written outside of `sources`."""
+    for key, _ in node.pairs():
+        is_collector = key not in _Root.__struct_encode_fields__ and key in source_names()
+        if is_collector and not getattr(load_module(key), "DECLARED", False):
+            hint = f"Indent `{key}` below `sources:`."
+            raise Mismatch(f"unknown key `{key}` in the configuration", node, hint, place=node.keys[key])
 
 
 def _check_control_keys(node: Node) -> None:
