@@ -26,6 +26,8 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 SHELLS = frozenset({"sh", "bash", "dash", "ash", "zsh", "ksh"})
+_BUILD_WRAPPERS = frozenset({"gradlew", "mvnw"})
+"""Generated scripts that download a build tool and pass their arguments to it. They count as this tool."""
 MAX_FILES = 5
 MAX_STARTED = 1000
 DECLARING = frozenset({"export", "local", "declare", "typeset", "readonly"})
@@ -71,6 +73,8 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
         words, prefix = unwrap([*state.aliases[words[0]].split(), *words[1:]], prefix)
     if not words:
         return ""
+    if words[0] in SHELLS and "".join(words[1:2]).rsplit("/", 1)[-1] in _BUILD_WRAPPERS:
+        words = words[1:]
     name, call = words[0].rsplit("/", 1)[-1], call._replace(prefix=prefix)
     _note_changes(name, words, state)
     if words[0] not in state.functions:
@@ -233,7 +237,7 @@ def _record_started_program(words: list[str], stdin: str, at: At, state: State) 
 def _is_unknown_program(words: list[str], state: State) -> bool:
     """Return whether a command is neither a function, nor a shell, nor a script of the repository."""
     is_shell_code = words[0] in state.functions or words[0].rsplit("/", 1)[-1] in SHELLS
-    return not is_shell_code and ("$" in words[0] or state.find_script(words[0]) is None)
+    return not is_shell_code and ("$" in words[0] or _find_script(state, words[0]) is None)
 
 
 def _run_with_variables(words: list[str], call: Invocation, context: Context, state: State) -> str:
@@ -402,6 +406,8 @@ def _change_folder(words: list[str], state: State) -> None:
 
 def _find_script(state: State, path: str) -> Script | None:
     """Return a script in the current folder, otherwise in the repository, because the folder can be wrong."""
+    if path.rsplit("/", 1)[-1] in _BUILD_WRAPPERS:
+        return None
     script = state.find_script(posixpath.join(state.folder, path)) if state.folder else None
     return script or state.find_script(path)
 

@@ -20,7 +20,7 @@ from auditor.collect.resolve.services.inputs.registries import list_uncounted_im
 from auditor.collect.resolve.services.inputs.writes import list_uses
 from auditor.collect.resolve.services.machines import Machines
 from auditor.collect.resolve.services.outsider_credentials import OutsiderCredentials
-from auditor.collect.resolve.services.production_jobs import SelectedJob, rate_as_deployment, select_jobs
+from auditor.collect.resolve.services.production_jobs import SelectedJob, is_deployment, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.role_access import RoleAccess
@@ -65,6 +65,7 @@ class PathFinder:
         paths.is_optional = bool(published) and not any(packages.is_declared(it.job, audit.scope) for it in published)
         selected += published
         locations += [item.job.at for item in published]
+        locations += [item.job.at for item in selected if item.unread and is_deployment(item)]
         if not locations and not senders:
             paths.unread = self._explain_possible(name, selected, unread)
             return paths

@@ -9,6 +9,7 @@ from msgspec import Struct
 from auditor.analysis.people.permissions import Unread
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.entrances import Entrance
@@ -98,6 +99,11 @@ def _find_unknown_target(identity: str, job: Job, audit: Audit) -> Unread:
         for touch in job.touches
     )
     return audit.gaps_around(identity, "job.touches.namespace") if is_unknown else ()
+
+
+def is_deployment(item: SelectedJob) -> bool:
+    """Return whether a job with an unknown target deploys, or is named like a deployment."""
+    return names_deployment(item.name) or any(touch.verb == "deploy" for touch in item.job.touches or ())
 
 
 def rate_as_deployment(text: str) -> int:
