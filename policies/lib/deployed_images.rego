@@ -26,7 +26,19 @@ _precedes(earlier, id) if {
 
 _deployed contains image if {
 	some deployment in _deployments
-	some image in pushed_before(deployment.job)
+	pushed := pushed_before(deployment.job)
+	some image in _preferred(pushed, {other | some other in pushed; not _is_for_staging(other)})
+}
+
+_preferred(all, some_of_them) := some_of_them if {
+	count(some_of_them) > 0
+} else := all
+
+_is_for_staging(image) if {
+	some build in input.job[image.job].builds
+	build.at == image.at
+	count(build.tags) > 0
+	every tag in build.tags { regex.match(`^(dev|develop|preview|qa|stage|staging|test|uat)($|-)`, tag) }
 }
 
 # Another pipeline builds the image.  If a repository releases images, these are the ones in production.
@@ -36,7 +48,8 @@ _of_others contains image if {
 	repository := data.lib.scope.repository_of(deployment.job)
 	not repository in _releasing_repositories
 	candidates := {pushed | some pushed in _pushed; data.lib.scope.repository_of(pushed.job) == repository}
-	some image in candidates
+	named := {other | some other in candidates; _has_name(deployment, other.image)}
+	some image in _preferred(candidates, named)
 	not data.lib.pipelines.starts_only_by(input.pipeline[image.pipeline], "pull_request")
 	_is_meant(image, deployment, {other.image | some other in candidates})
 }
@@ -45,6 +58,11 @@ _releasing_repositories contains data.lib.scope.repository_of(id) if some id, _ 
 
 _releasing_repositories contains data.lib.scope.repository_of(publication.id) if {
 	some publication in data.lib.releases.publications
+}
+
+_has_name(deployment, name) if {
+	some setting in deployment.touch.images
+	startswith(setting.trace.text, concat("", [name, ":"]))
 }
 
 # The deployment names the image, starts after its pipeline, or sets only the tag of the only image.

@@ -53,8 +53,17 @@ possibly_gated contains id if {
 
 possibly_gated contains id if some id in undecided.unread
 
-# The receiver of a commit or a dispatch can do anything.
-_effects(touch) := {"change", "deploy", "images", "migrate"} if {
+# Jobs that may change production, in a workflow that only people start.
+undecided_manual contains id if {
+	some id in undecided.change
+	data.lib.ci.is_github(input.job[id])
+	starts := input.pipeline[input.job[id].pipeline].starts
+	is_array(starts)
+	{start.cause | some start in starts} == {"manual"}
+}
+
+# A commit can deploy any image, and the receiver of a dispatch can do anything.
+_effects(touch) := {"change", "deploy", "images"} if {
 	is_commit(touch)
 } else := {"change", "deploy", "images", "migrate"} if {
 	touch.tool in {"repository_dispatch", "workflow_dispatch"}

@@ -221,3 +221,15 @@ checking[id] := pipeline if {
 	some job in jobs(id)
 	job.checks != []
 }
+
+# The same without workflows that only report vulnerabilities, such as that of CodeQL.
+testing[id] := pipeline if {
+	some id, pipeline in checking
+	some job in jobs(id)
+	not _only_reports(job)
+}
+
+_only_reports(job) if {
+	is_array(job.checks)
+	every check in job.checks { [check.of, check.blocks] == ["vulnerabilities", false] }
+}

@@ -44,6 +44,7 @@ from auditor.readers.text.word_lists import WordLists
 
 _GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools") | {TYPED_COMMAND}
 _DEPLOYING_COMMANDS = WordLists(__file__, "decision.yaml").words("deploying_commands")
+_PRODUCTION = frozenset({"prd", "prod", "production"})
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
 _PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
@@ -71,6 +72,8 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     named = [change for change in changes if change.status in {"declared", "named"}]
     credentials = {name for change in named for name in _list_credentials(change.touch, change.job)}
     has_named = not is_complete or any(_deploys(change.touch, change.job) for change in named)
+    # Beside an environment `production`, another one for the same tool is usually a stage with its own secrets.
+    staged_tools = {each.touch.tool for each in named if each.job.context.environment.lower() in _PRODUCTION}
     by_pipeline: dict[str, dict[_Status, set[str]]] = {}
     for change in changes:
         tools = by_pipeline.setdefault(change.job.pipeline, {})
@@ -79,8 +82,11 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     assumptions: dict[str, Assumed] = {}
     for change in changes:
         job, touch, status = change.job, change.touch, change.status
-        reason = _find_assumption(touch, job, scope, credentials, has_named=has_named) if status == "unnamed" else ""
-        if status == "unnamed" and not reason and _is_other_component(change, by_pipeline[job.pipeline]):
+        if status == "unnamed" and has_named and touch.tool in _PAGES_TOOLS and job.follows_documentation:
+            status = "other"
+        is_open = status == "unnamed" and not (job.context.environment and touch.tool in staged_tools)
+        reason = _find_assumption(touch, job, scope, credentials, has_named=has_named) if is_open else ""
+        if is_open and not reason and _is_other_component(change, by_pipeline[job.pipeline]):
             reason = "its pipeline deploys only to production"
         if reason and not on_production(touch, scope):
             what = PRODUCTION_JOB + job.identity
@@ -239,6 +245,8 @@ def _list_credentials(touch: Touch, job: JobSigns) -> set[str]:
 def _has_access(touch: Touch, job: JobSigns) -> bool:
     """Return whether a change can reach a system outside of the job. A migration needs a secret or login for this."""
     context = job.context
+    if touch.tool == "git":  # the token of the job can push
+        return True
     if touch.credential or _list_credentials(touch, job) or context.login_credentials() or context.identity_tokens:
         return not (touch.verb == "migrate" and context.actions.has_services and not context.environment)
     has_secrets = any(map(may_deploy_with, context.secrets - job.git_credentials))

@@ -16,7 +16,7 @@ from auditor.analysis.production.purposes import (
     stages_of_secret,
     stages_of_title,
 )
-from auditor.analysis.steps.context import Clues, JobContext
+from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.model.configuration import Scope
 from auditor.model.place import At
 
@@ -83,8 +83,13 @@ class JobSigns(Struct, kw_only=True):
     @property
     def is_for_documentation(self) -> bool:
         """Whether the names or commands of the job or its pipeline indicate documentation or reports."""
-        texts = [text for clues in self.context.actions.clues.values() for text in (*clues.titles, *clues.arguments)]
-        return any(map(names_documentation, [*self.names, *self.pipeline_names, *texts]))
+        return any(map(names_documentation, [*self.names, *self.pipeline_names, *_list_texts(self.context.actions)]))
+
+    @property
+    def follows_documentation(self) -> bool:
+        """Whether the commands of an earlier job indicate documentation or reports."""
+        earlier = self.context.earlier_jobs.values()
+        return any(names_documentation(text) for actions in earlier for text in _list_texts(actions))
 
     def clues(self, at: At) -> Clues:
         """Return what is known about the command or action at a location."""
@@ -143,6 +148,10 @@ class JobSigns(Struct, kw_only=True):
         ]
         decided = next((stages for stages in levels if len(stages) == 1), None)
         return min(decided) if decided else "production" if any(levels) else None
+
+
+def _list_texts(actions: Actions) -> list[str]:
+    return [text for clues in actions.clues.values() for text in (*clues.titles, *clues.arguments)]
 
 
 def _unite(stages: Iterable[set[Stage]]) -> set[Stage]:

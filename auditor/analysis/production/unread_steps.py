@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
-
-from msgspec.structs import replace
+from typing import Any, NamedTuple
 
 from auditor.analysis.production.access import (
     is_for_git_host,
@@ -14,6 +12,7 @@ from auditor.analysis.production.access import (
     may_deploy_with,
 )
 from auditor.analysis.production.declared import on_production
+from auditor.analysis.production.named_deployments import mark_named_deployment
 from auditor.analysis.production.purposes import (
     find_program,
     names_deployment,
@@ -24,6 +23,8 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
+from auditor.analysis.steps.commands.platforms import find_target
+from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.deployments import record_touch
@@ -97,6 +98,8 @@ def _select_deployments(steps: list[UnreadStep], job: JobSigns) -> list[UnreadSt
 def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | None:
     """Record the deployments of unknown commands. Return the question about a command that may deploy."""
     context = job.context
+    if not any(step.deploys for step in steps):
+        mark_named_deployment(job)
     for effect, credentials, deploys in steps:
         if not deploys:
             if all(step.effect.runs not in {"hidden", "deployment"} for step in steps):
@@ -107,10 +110,18 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
             return job.ask(reason, effect.at, job.clues(effect.at).hint)
         verb = "change" if _is_maintenance(effect, job) or _is_typed(effect) else "deploy"
         tool = TYPED_COMMAND if _is_typed(effect) else find_program(effect.command)
-        record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True)
+        details = _describe_platform(tool, effect, job) if verb == "deploy" else {}
+        record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)
         if verb == "deploy":
-            _mark_later_probes(effect, context.actions)
+            mark_later_probes(effect.at, context.actions)
     return None
+
+
+def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict[str, Any]:
+    """Return what a tool deploys and waits for, as arguments of `record_touch`. Return none if this is unknown."""
+    words = job.clues(effect.at).arguments or effect.command.split()
+    target = find_target(tool.lower(), words[words.index(tool) + 1 :] if tool in words else [])
+    return {"platform": target.platform, "waits": target.waiting(words)} if target.waits else {}
 
 
 def _list_names(effect: UnknownCommand, job: JobSigns) -> list[str]:
@@ -124,20 +135,16 @@ def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
     return names_maintenance(next(names, ""))
 
 
-def limit_question(actions: Actions, names: list[str], *, may_deploy: bool) -> None:
-    """Record what a job can do if it changes production, so that other controls do not become unknown."""
+def limit_question(actions: Actions, names: list[str], *, may_deploy: bool, is_call: bool = False) -> None:
+    """Record what a job can do if it changes production, so that other controls do not become unknown. `is_call`: it
+    calls a workflow that was not read."""
     if actions.touches or "touches" in actions.unknown_lists:
         return
     actions.possible_changes = ["change"]
     actions.possible_changes += ["deploy"] if may_deploy else []
+    actions.possible_changes += ["images"] if may_deploy and is_call else []
+    actions.possible_changes += ["unread"] if is_call else []
     actions.possible_changes += ["migrate"] if any(map(_DATABASE.search, names)) else []
-
-
-def _mark_later_probes(deployment: UnknownCommand, actions: Actions) -> None:
-    """Mark the requests and tests that ran after an unknown command, because they follow a deployment."""
-    for index, probe in enumerate(actions.probes):
-        if "deploy" not in probe.follows and deployment.at in actions.unknown_before.get(probe.at, ()):
-            actions.probes[index] = replace(probe, follows=["deploy", *probe.follows])
 
 
 def _is_named_deployment(effect: UnknownCommand, job: JobSigns) -> bool:
@@ -161,7 +168,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     is_pages = _PAGES.search(effect.command) is not None
     if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
-        return UnreadStep(effect, ["a token for GitHub"], False) if is_possible else None
+        is_certain = is_in_deployment and not is_pages and job.find_stage(effect.at) == "production"
+        return UnreadStep(effect, ["" if is_certain else "a token for GitHub"], is_certain) if is_possible else None
     if (
         job.has_own_runner and job.is_releasing and _IIS.search(" ".join([effect.command, *clues.arguments]))
     ):  # the runner is the server

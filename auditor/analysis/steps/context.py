@@ -191,6 +191,8 @@ class Clues(Struct):
     """Whether a value that the files do not contain decides if it runs, or with which target."""
     handles_failure: bool = False
     """Whether it runs only after a failure."""
+    server_commands: list[Command] = []
+    """The commands that it runs over SSH."""
     hint: str = ""
     """How to make an unknown action readable, or to declare its effect."""
 
@@ -283,8 +285,8 @@ class Actions(Struct):
 
     probes: list[Smoke] = []
     """Requests and test scripts. They are smoke tests if they run after a deployment."""
-    unknown_before: dict[At, set[At]] = {}
-    """Location of a probe -> the locations of the unknown commands before it, which may turn out to deploy."""
+    effects_before: dict[At, set[At]] = {}
+    """Location of a probe -> the locations of the changes and unknown commands before it, which may turn out to deploy."""
     rollback_commands: set[Command] = set()
     """Commands that restore the previous version after a failed smoke test."""
     has_formatted: bool = False

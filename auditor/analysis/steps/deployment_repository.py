@@ -70,10 +70,13 @@ def _checkout_at(context: JobContext, path: str) -> Checkout:
     return checkouts[max(containing, key=len)] if containing else checkouts.get(".", Checkout("."))
 
 
-def record_push(context: JobContext, at: At, checkout: Checkout, *, is_certain: bool = True) -> None:
+def record_push(
+    context: JobContext, at: At, checkout: Checkout, *, is_certain: bool = True, has_edits: bool = True
+) -> None:
     """Record a push of the current branch of a checkout. It deploys the images that the job wrote there.
 
-    `is_certain`: whether the folder of the command is known to belong to this checkout.
+    `is_certain`: whether the folder of the command is known to belong to this checkout. `has_edits`: whether the pushed
+    commit can contain the edits of the job.
     """
     commit = Commit(
         repository=checkout.repository,
@@ -81,7 +84,7 @@ def record_push(context: JobContext, at: At, checkout: Checkout, *, is_certain: 
         way="push",
         new_branch=checkout.branch not in {checkout.base, *_USUAL_BRANCHES},
     )
-    edits = _edits_in(checkout, context)
+    edits = _edits_in(checkout, context) if has_edits else []
     if checkout.repository or not is_certain or any(edit.images for edit in edits):
         _record_commit(context, at, commit, checkout, edits, is_foreign=bool(checkout.repository) or not is_certain)
     elif _HOSTED_BRANCH.fullmatch(checkout.branch):

@@ -11,6 +11,7 @@ from auditor.analysis.production.access import is_for_infrastructure, is_harmles
 from auditor.analysis.production.purposes import (
     names_deployment,
     names_documentation,
+    names_maintenance,
     names_other_work,
     stages_of_title,
 )
@@ -28,9 +29,11 @@ from auditor.model.configuration import Scope
 from auditor.model.place import At
 from auditor.readers.text.located import Text
 
-# Names of called workflows that manage issues and pull requests.
+# Names of called workflows that manage issues and pull requests, or send messages.
 _HARMLESS_CALL = re.compile(
-    r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references|auto-?merge|dependabot", re.IGNORECASE
+    r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references|auto-?merge|dependabot"
+    r"|asana|jira|slack|notif",
+    re.IGNORECASE,
 )
 # Names of calls that publish a chart, or deploy it.
 _CHART = re.compile(r"helm|chart", re.IGNORECASE)
@@ -51,7 +54,8 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     file_name = name.rpartition("/")[2]
     if _HARMLESS_CALL.search(file_name) and not suggests_deployment(file_name):
         return
-    context.mark_unknown(("checks", "disclosures") if context.secrets else ("checks",), node.problem, at, node.hint)
+    has_secrets = not all(map(is_harmless, context.secrets))
+    context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
     is_named = any(map(names_deployment, [file_name, *job.names]))
     secrets = [name for name in context.secrets.difference(job.git_tokens) if may_deploy_with(name)]
     secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
@@ -67,8 +71,9 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     if job.declaration(scope) == "production":
         context.actions.clues[at] = Clues(credentials=set(context.secrets))
     elif may_deploy and not (is_for_other_stage or job.declaration(scope)):
-        if is_other_work and not is_named:
-            limit_question(context.actions, [file_name, *job.names], may_deploy=False)
+        texts = [file_name, *job.names, *node.job.inputs, *secrets]
+        is_deployment = is_named or not (is_other_work or any(map(names_maintenance, names)))
+        limit_question(context.actions, texts, may_deploy=is_deployment, is_call=True)
         hint = f"{node.hint} {suggest_declaration(name, node.job.inputs, {})}".strip()
         context.mark_unknown(("touches",), f"{node.problem}. It receives credentials", at, hint)
 

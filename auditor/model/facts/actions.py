@@ -167,7 +167,7 @@ class Dispatch(Record, frozen=True, kw_only=True):
     at: At
 
 
-PossibleChange = Literal["change", "deploy", "migrate"]
+PossibleChange = Literal["change", "deploy", "images", "migrate", "unread"]
 Platform = Literal["containers", "source", "task", "other"]
 
 

@@ -220,7 +220,8 @@ class Job(Fact, frozen=True, kw_only=True):
     """Deployments, migrations and other actions on external systems."""
     possible_changes: list[PossibleChange] | UnsetType = UNSET
     """What the job can do if `touches` is `null` because of unknown commands or an unread workflow, according to their
-    names and credentials. Missing if it can do anything, or if `touches` is known."""
+    names and credentials. `images`: deploy an image that no known job builds; `unread`: wait for approval gates that its
+    file does not show. Missing if it can do anything, or if `touches` is known."""
     builds: list[Build] | None
     """Image builds."""
     publishes: list[Publish] | None

@@ -26,6 +26,12 @@ def deployments(report: Report) -> list[Result]:
     return list({result.subject: result for result in results if result.subject != WHOLE_CONTROL}.values())
 
 
+def has_unknown_target(report: Report, job: Result) -> bool:
+    """Return whether it is unknown if a job changes production."""
+    kinds = (report.gaps[reason.gap].kind for reason in job.reasons if reason.gap is not None)
+    return any(kind.startswith("job.touches") for kind in kinds)
+
+
 def needs_settings(report: Report) -> bool:
     """Return whether a token for GitHub would show more about the deployments."""
     collectors = {source.collector for source in report.sources.values()}

@@ -135,7 +135,11 @@ def _deployments(report: Report, width: int) -> Part:
     order = {"fail": 0, "unknown": 1}
     jobs = sorted(
         unverified.deployments(report),
-        key=lambda job: (order.get(job.status, 2), "prod" not in job.subject.lower().partition("#")[2]),
+        key=lambda job: (
+            order.get(job.status, 2),
+            unverified.has_unknown_target(report, job),
+            "prod" not in job.subject.lower().partition("#")[2],
+        ),
     )
     count = len(unverified.jobs(report))
     missing = f"{plural(count, 'job')} may run without an approval" if count else "branch rules"
@@ -177,6 +181,8 @@ def _deployment_rows(report: Report, jobs: Sequence[Result], triggers: dict[str,
 
 
 def _approval(report: Report, job: Result) -> str:
+    if unverified.has_unknown_target(report, job):
+        return "may change production"
     if job.status in ("unknown", "error"):
         return "approval not verified" if lacks_gate_settings(job, report.gaps) else "approval unknown"
     return "after an approval" if job.status == "pass" else "without an approval"

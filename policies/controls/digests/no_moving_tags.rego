@@ -70,6 +70,6 @@ _jobs[id] := job if {
 	data.lib.pipelines.release[job.pipeline]
 }
 
-_by_default(publish) := ", which is the default of the plugin" if publish.defaulted == true
+_by_default(publish) := ", which is the default tag" if publish.defaulted == true
 
 _by_default(publish) := "" if publish.defaulted != true

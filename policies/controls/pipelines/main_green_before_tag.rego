@@ -27,7 +27,7 @@
 #   severity: high
 #   step: 3
 #   aspects: [design]
-#   subjects: [pipeline.starts, job.pipeline, job.tag_creations, job.publishes]
+#   subjects: [pipeline.starts, job.pipeline, job.tag_creations.what, job.publishes]
 #   subjects_description: pipelines that create a tag or publish a release image
 #   reads: [job.pipeline, job.tag_creations, job.publishes, job.after, job.run_checks]
 #   looks_up: [job.tag_creations, absent pipeline.starts, absent pipeline.name, absent job.builds]
@@ -161,7 +161,7 @@ _cuts contains {"pipeline": publication.pipeline, "job": publication.job, "at": 
 	causes := _causes(publication.pipeline)
 	"tag" in causes
 	not data.lib.scope.repository_of(publication.pipeline) in _tagging
-	what := sprintf("publishes `%v` for every pushed tag", [data.lib.releases.reference(publish)])
+	what := sprintf("publishes `%v` for every tag", [data.lib.releases.reference(publish)])
 }
 
 _cuts contains {"pipeline": publication.pipeline, "job": publication.job, "at": publish.at, "what": what} if {
@@ -294,7 +294,7 @@ _any_workflow(cut, check) if {
 _main_names := {split(pipeline.name, " (")[0] | some pipeline in data.lib.pipelines.main}
 
 _absent := [
-	"job.run_checks", "job.after", "job.builds", "job.tag_creations", "pipeline.name",
+	"job.run_checks", "job.after", "job.builds", "job.tag_creations.what", "pipeline.name",
 	"pipeline.starts",
 ]
 

@@ -400,7 +400,7 @@ _unshared(id, upload) := sprintf(
 	upload.what == "layers"
 }
 
-_by_default(publish) := ", which is the default of the plugin" if publish.defaulted == true
+_by_default(publish) := ", which is the default tag" if publish.defaulted == true
 
 _by_default(publish) := "" if publish.defaulted != true
 

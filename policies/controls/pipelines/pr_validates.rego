@@ -244,7 +244,7 @@ _selects(paths) if {
 	not startswith(path, "!")
 }
 
-_paths(start) := data.lib.words.code([path | some path in start.paths; is_string(path)])
+_paths(start) := data.lib.words.code([path | some path in start.paths; not startswith(path, "!")])
 
 # The checks of all pull request pipelines together, because they can share the work.
 _checks := {check | some checks in _checks_of; some check in checks}

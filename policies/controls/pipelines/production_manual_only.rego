@@ -63,6 +63,9 @@ subjects contains id if some id, _ in _pipelines
 
 subjects contains id if some id, _ in _on_server
 
+# These jobs pass whether or not they change production.
+subjects contains id if some id in data.lib.jobs.undecided_manual
+
 _on_server[id] := pipeline if {
 	some id, pipeline in input.server_pipeline
 	pipeline.production == true
@@ -144,6 +147,9 @@ _cause(start) := sprintf("%v, through job `%v`,", [sender, start.sender]) if {
 	sender := object.get(_causes, start.sender_cause, "An event")
 } else := sprintf("Event `%v`", [start.event]) if {
 	start.cause == "event"
+} else := "A merged pull request" if {
+	start.cause == "push"
+	start.event in {"pull_request", "pull_request_target"}
 } else := _events[start.event] if {
 	_events[start.event]
 } else := object.get(_causes, start.cause, start.cause)

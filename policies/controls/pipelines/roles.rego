@@ -135,7 +135,7 @@ _using_github contains id if {
 }
 
 _checks_requests(id) if {
-	some path, _ in data.lib.pipelines.checking
+	some path, _ in data.lib.pipelines.testing
 	data.lib.scope.repository_of(path) == id
 }
 

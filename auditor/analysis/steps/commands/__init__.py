@@ -92,6 +92,7 @@ TOOLS: dict[str, Handler] = {
 
 HARMLESS = _LISTS.words("harmless")
 _INTERPRETERS = _LISTS.words("interpreters")
+_AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
 _TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
 _TEST_SCRIPT = compile_lazily(
     rf"(?:^|/)(?:(?:run|check|verify)[-_]?)?(?i:test(?![-_]?data)|{_TESTS.pattern})[^/]*\.\w+$"
@@ -127,6 +128,8 @@ def interpret(command: Command, context: JobContext) -> None:
     for nested_command in nested.nested_commands(command):
         migrations.forget_local_database(context)
         migrations.record_migration(_started_tool(nested_command) or nested_command, context)
+        if name in {"fly", "flyctl", "heroku", "kamal"} and nested_command.name in HTTP_CLIENTS:
+            smoke_tests.record_remote_request(nested_command, context)
     contained = nested.container_command(command)
     if contained is not None:
         checks.record_container_check(_started_tool(contained) or contained, context)
@@ -176,7 +179,8 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
     if command.name == "bundle" and command.words[1:2] == ["audit"]:
         scanning.record_other_scan(replace(command, words=["bundler-audit", *command.words[2:]]), context)
         return True
-    if command.name in {"npm", "yarn", "pnpm", "cargo", "composer"} and "audit" in command.words[1:3]:
+    is_audit = command.name in _AUDITING and "audit" in command.words[1:3]
+    if is_audit or command.words[:2] in (["mix", "sobelow"], ["mix", "deps.audit"]):
         scanning.record_other_scan(replace(command, words=["npm-audit", *command.words[2:]]), context)
         return True
     return False
@@ -220,16 +224,8 @@ def _record_request(command: Command, context: JobContext) -> None:
     )
     sends = sends or any(map(may_be_deploy_hook, context.secrets_in(" ".join(words))))
     if not sends and not _saves_response(command.name, words):
-        lenient = command.name == "curl" and not any(
-            word.startswith("--fail") or (word[:1] == "-" and word[1:2] != "-" and "f" in word) for word in words
-        )
-        smoke_tests.record_probe(
-            command,
-            context,
-            command.name,
-            "without `--fail`, error responses count as success" if lenient and not command.nested else "",
-            smoke_targets.requested_host(command.words),
-        )
+        why = smoke_tests.NO_FAIL if smoke_tests.ignores_errors(command.words) and not command.nested else ""
+        smoke_tests.record_probe(command, context, command.name, why, smoke_targets.requested_host(command.words))
     if sends and not git.record_api_request(command, context) and not messages.is_message(command.words):
         _record_sent_request(command, text, context)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from typing import Literal
 
 from auditor.analysis.production.purposes import names_documentation
 from auditor.analysis.steps import exit_codes, ineffective_checks, options
@@ -29,6 +30,23 @@ _COMMANDS = {
 }
 _PHRASES = [(kind, text.split()) for kind, texts in _COMMANDS.items() for text in sorted(texts)]
 _KIND_OF_COMMAND = {"lint": "lint", "test": "tests", "build": "build"}
+_BESIDE_CHECKS = frozenset(
+    {
+        "annotations",
+        "badge",
+        "build",
+        "cache",
+        "comment",
+        "coverage",
+        "install",
+        "pr",
+        "report",
+        "reporter",
+        "setup",
+        "title",
+    }
+)
+"""Words for actions that prepare a check, show its results, or check something other than code."""
 _MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
 _TASK_OPTIONS = frozenset(
     {"-C", "-F", "-f", "-p", "--base", "--directory", "--exclude", "--file", "--filter", "--projects"}
@@ -47,8 +65,8 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
         "tests",
         compile_lazily(
             r"^(?!(?:notify|seed|upload)[:_-](?!and))(?:.*[:_-])?"
-            r"(?:tests?|verify|check|e2e|integration|unit|spec|coverage|pytest|jest|vitest|mocha)"
-            r"(?:$|[:_-])|^test|Test$|^verify$"
+            r"(?:tests?|verify|check|e2e|integration|unit|spec|coverage|coveralls|pytest|jest|vitest|mocha)"
+            r"(?:$|[:_.-])|^test|Test$|^verify$"
         ),
     ),
     (
@@ -92,6 +110,7 @@ have other commands."""
 def record_check(command: Command, context: JobContext) -> bool:
     """Record the checks of a linter, a test runner or a build tool. Returns False for other commands."""
     name, words = command.name, command.words[1:]
+    name = name.removesuffix(".js") if "node_modules/" in command.words[0] else name
     if name == "auditor" and words[:1] and words[0] in _OWN:
         if words[0] in _JUDGING:
             _add_check("lint", command, context)
@@ -154,6 +173,15 @@ def record_unknown_check(command: Command, context: JobContext) -> None:
         _add_check(kind, command, context)
 
 
+def find_named_checks(name: str) -> list[Literal["lint", "tests"]]:
+    """Return the checks whose tools the name of an action contains, as in `someone/eslint-action`."""
+    words = set(re.split(r"[/_-]", name))
+    if not _BESIDE_CHECKS.isdisjoint(words):
+        return []
+    is_linter = any(word.endswith(("lint", "linter")) for word in words) or not words.isdisjoint(LINTERS - {"standard"})
+    return ["lint"] if is_linter else ["tests"] if words & TESTERS else []
+
+
 def record_container_check(command: Command, context: JobContext) -> None:
     """Record a linter or test runner that runs in a container. Other commands there often prepare the tests."""
     record_check_command(command, context)
@@ -207,6 +235,8 @@ def _check_kinds(name: str, words: list[str]) -> list[str]:
         tasks += [word.partition("=")[2] for word in words if word.startswith(("--target=", "--targets="))]
         names = [part.rsplit("/", 1)[-1] for task in tasks if "=" not in task for part in task.split(",")]
         return list(dict.fromkeys(kind for part in names for kind in _kinds(part)))
+    if name == "cargo" and plain[1:] and not _kinds(plain[0]) and plain[1] in _KIND_OF_COMMAND:  # that of a plugin
+        return [_KIND_OF_COMMAND[plain[1]]]
     return _kinds(plain[0].rsplit("/", 1)[-1]) if plain else ["tests"] if name == "tox" else []
 
 

@@ -22,13 +22,17 @@ linters:
   - golangci-lint
   - haml-lint
   - helm-docs
+  - hlint
   - isort
+  - knip
   - ktlint
   - kubeconform
   - kubeval
+  - luacheck
   - markdownlint
   - markdownlint-cli2
   - mypy
+  - oxfmt
   - oxlint
   - phpcs
   - phpstan
@@ -44,6 +48,7 @@ linters:
   - ruff
   - shellcheck
   - spectral
+  - sqlfluff
   - standard
   - standardrb
   - staticcheck
@@ -153,20 +158,20 @@ harmless_build_tools:
 # Programs that check code only with certain arguments: the program, and the words that its command must contain. Unknown
 # programs with the command `lint`, `test` or `build` need no entry. Add a command that lints.
 lint_commands: [
-  astro check, dart analyze, dprint check, flutter analyze, helm lint, lefthook run, mix credo,
-  php-cs-fixer --dry-run, php-cs-fixer check, pint --test, pre-commit run, prek run, terraform fmt -check,
-  terraform validate, tofu fmt -check, tofu validate, ty check,
+  astro check, dart analyze, dprint check, flutter analyze, helm lint, lefthook run, mix credo, mix dialyzer,
+  nix --fail-on-change fmt, php-cs-fixer --dry-run, php-cs-fixer check, pint --test, pre-commit run, prek run,
+  terraform fmt -check, terraform validate, tofu fmt -check, tofu validate, ty check,
 ]
 
 # The same for tests. Add a command that runs tests.
 tests_commands: [
-  cargo llvm-cov, cargo nextest run, cargo tarpaulin, codecept run, node --test, terraform test, tofu test,
-  xcodebuild test,
+  cargo llvm-cov, cargo nextest run, cargo tarpaulin, codecept run, nix flake check, node --test, terraform test,
+  tofu test, xcodebuild test,
 ]
 
 # The same for builds. Add a command that builds an application, not its documentation.
 build_commands: [
   cmake --build, docker buildx bake, docker compose --build, docker-compose --build, docker-compose build, eleventy,
-  goreleaser --snapshot, goreleaser build, hugo, nuxi generate, nuxt generate, rails assets:precompile,
-  rake assets:precompile, rollup, tsup, vercel build, webpack, wrangler deploy --dry-run,
+  goreleaser --snapshot, goreleaser build, hugo, nix build, nix-build, nuxi generate, nuxt generate,
+  rails assets:precompile, rake assets:precompile, rollup, tsup, vercel build, webpack, wrangler deploy --dry-run,
 ]

@@ -19,6 +19,7 @@ _PULL_REQUEST = frozenset(
     {"-R", "--repo", "-B", "--base", "-H", "--head", "-t", "--title", "-b", "--body", "-F", "--body-file", "--subject"}
 )
 _WORKFLOW_RUN = frozenset({"-R", "--repo", "-r", "--ref", "-f", "--raw-field", "-F", "--field"})
+_COMMIT_OF_RUN = frozenset({"$GITHUB_SHA", "${GITHUB_SHA}", "${{ github.sha }}", "${CI_COMMIT_SHA}"})
 _PUT = frozenset({"PUT", "-XPUT", "--method=PUT", "--request=PUT"})
 _YAML_CONTENTS = compile_lazily(r"(?:^|/)repos/(.{1,200}?)/contents/(.{1,400}\.ya?ml)$")
 
@@ -97,7 +98,8 @@ def _push_branch(command: Command, operands: list[str], checkout: Checkout, cont
         credentials=tuple(credentials) or checkout.credentials,
     )
     is_certain = bool(url or target.repository) or not context.actions.has_cloned
-    repositories.record_push(context, command.at, target, is_certain=is_certain)
+    has_edits = "".join(operands[1:2]).lstrip("+").rpartition(":")[0] not in _COMMIT_OF_RUN
+    repositories.record_push(context, command.at, target, is_certain=is_certain, has_edits=has_edits)
 
 
 def _is_tag(spec: str, index: int, specs: list[str], context: JobContext) -> bool:

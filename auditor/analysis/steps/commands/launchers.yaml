@@ -28,6 +28,7 @@ launchers:
   - uv run
   - uv tool run
   - uvx
+  - vp exec
   - yarn dlx
   - yarn exec
 
@@ -97,6 +98,7 @@ package_programs:
   - semantic-release
   - serverless
   - sls
+  - sst
   - stylelint
   - tsc
   - turbo

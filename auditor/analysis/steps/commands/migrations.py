@@ -140,7 +140,7 @@ def record_migration(command: Command, context: JobContext) -> bool:
             executed_verbs.append("down")
         if tool == "tern" and any(_is_backward_target(word) for word in words):
             executed_verbs.append("down")
-        if tool in {"flask", "mix", "console"} and not is_change:
+        if tool in {"flask", "mix", "console", "rake"} and not is_change:
             return False
     else:
         return False

@@ -37,10 +37,9 @@ class Target(msgspec.Struct, frozen=True):
     waits: str = ""
     deploys: bool = False
 
-    def waiting(self, command: Command) -> Literal["", "deployment", "unknown"]:
-        """Return what the command waits for, as in `Touch.waits`."""
+    def waiting(self, words: list[str]) -> Literal["", "deployment", "unknown"]:
+        """Return what a command with these words waits for, as in `Touch.waits`."""
         rule, _, names = self.waits.partition(" ")
-        words = command.words
         given = {*words, *(f"{option}={value}" for option, value in pairwise(words))}
         is_set = any({name, f"{name}=true"} & given and f"{name}=false" not in given for name in names.split())
         waits = {"always": True, "never": False, "unless": not is_set, "with": is_set}.get(rule)
@@ -52,9 +51,9 @@ def _targets() -> dict[str, Target]:
     return msgspec.convert(load_table(Path(__file__).with_name("platforms.yaml")), dict[str, Target], strict=False)
 
 
-def find_target(command: Command, words: list[str]) -> Target:
-    """Return what is known about a command. `words`: its positional arguments."""
-    words = [command.name, *(word for word in words if word not in {"alpha", "beta"})]
+def find_target(program: str, words: list[str]) -> Target:
+    """Return what is known about a command or action. `words`: its positional arguments."""
+    words = [program, *(word for word in words if word not in {"alpha", "beta"})]
     phrases = (" ".join(words[:length]) for length in range(4, 0, -1))
     return next((_targets()[phrase] for phrase in phrases if phrase in _targets()), Target())
 
@@ -89,7 +88,7 @@ def find_images(command: Command, words: list[str], target: Target, context: Job
     arguments = options.parse(command.words[1:], _OPTIONS)
     if command.name == "kamal":  # the tag is the commit by default
         trace = Trace(kind="tag", text=arguments.last("--version")[:300])
-        return [ImageSetting(key="--version", form="tag", trace=trace, at=command.at)]
+        return [ImageSetting(key="--version" if trace.text else "kamal deploy", form="tag", trace=trace, at=command.at)]
     if words[:1] == ["ecs"] and (definition := arguments.last("--task-definition", "--cli-input-json")):
         file = definition if words[1:2] == ["deploy"] else context.actions.current.get(_REGISTERED, "")
         images = task_definitions.find_images(file, command, context) if file else []

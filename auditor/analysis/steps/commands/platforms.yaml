@@ -1,4 +1,4 @@
-# What the deployment commands of cloud clients run, and whether they wait until it is healthy. The row with the most
+# What the deployment commands of cloud clients, other tools and actions run, and whether they wait until it is healthy. The row with the most
 # words applies. For a command without a row, both are unknown. Keep the rows sorted.
 #
 # platform: as in `Touch.platform`. An option such as `--image` also sets an image on the platform `source`.
@@ -28,10 +28,13 @@ az spring: {platform: source, waits: unless --no-wait}
 az webapp: {platform: source, waits: unless --async}
 az webapp config: {platform: containers, waits: never}
 az webapp up: {platform: source, waits: always, deploys: "true"}
+azd: {platform: source, waits: always}
 cdk: {platform: other, waits: always}
 cf: {platform: source, waits: unless --no-wait}
 copilot: {platform: source, waits: unless --detach}
+docker: {platform: other, waits: with --wait}
 doctl apps create-deployment: {platform: other, waits: with --wait, deploys: "true"}
+dokku/github-action: {platform: source, waits: always}
 eb: {platform: source, waits: unless --nohang}
 firebase: {platform: source, waits: always}
 fly: {platform: source, waits: unless --detach --strategy=immediate}
@@ -42,11 +45,19 @@ gcloud run: {platform: source, waits: unless --async}
 gcloud run jobs: {platform: task}
 gcloud run services replace: {platform: other, waits: unless --async, deploys: "true"}
 heroku: {platform: source, waits: always}
+jakejarvis/s3-sync-action: {platform: source, waits: always}
 kamal: {platform: containers, waits: always}
 netlify: {platform: source, waits: always}
 nomad: {platform: other, waits: unless -detach --detach}
+railway up: {platform: source, waits: unless --detach -d --ci -c}
 sam: {platform: other, waits: always}
 serverless: {platform: source, waits: always}
+shopify: {platform: source, waits: always}
 skaffold: {platform: source, waits: unless --status-check=false}
 sls: {platform: source, waits: always}
+sst: {platform: source, waits: always}
+supabase: {platform: source, waits: always}
+surge: {platform: source, waits: always}
+swa: {platform: source, waits: always}
 vercel: {platform: source, waits: unless --no-wait}
+zappa: {platform: source, waits: always}

@@ -9,6 +9,7 @@ harmless:
   - "["
   - "[["
   - alias
+  - ansible-galaxy
   - apk
   - apt
   - apt-get
@@ -18,6 +19,7 @@ harmless:
   - bc
   - break
   - brew
+  - bsdtar
   - bundle
   - cargo
   - cat
@@ -33,11 +35,13 @@ harmless:
   - conform
   - continue
   - corepack
+  - coverage
   - cp
   - crc32
   - cut
   - cyclonedx
   - cyclonedx-py
+  - cygpath
   - date
   - df
   - diff
@@ -92,8 +96,10 @@ harmless:
   - mkdir
   - mktemp
   - mockgen
+  - mongodump
   - more
   - mv
+  - mysqldump
   - nc
   - nl
   - npm
@@ -101,6 +107,8 @@ harmless:
   - od
   - openssl
   - paste
+  - pg_dump
+  - pg_dumpall
   - pg_isready
   - ping
   - pip
@@ -128,6 +136,7 @@ harmless:
   - set
   - sha1sum
   - sha256sum
+  - shasum
   - shift
   - shopt
   - sleep
@@ -142,6 +151,7 @@ harmless:
   - strings
   - swag
   - sync
+  - sysctl
   - tail
   - tar
   - tee
@@ -165,8 +175,11 @@ harmless:
   - unzip
   - update-ca-certificates
   - uv
+  - venv
+  - virtualenv
   - wait
   - wait-for-it
+  - wait-on
   - wc
   - wget
   - which
@@ -178,6 +191,7 @@ harmless:
   - yq
   - yum
   - zip
+  - zstd
 
 # Programs that run other code. Their effect is unknown unless they only print their version.
 # Add a language's interpreter or a task runner.

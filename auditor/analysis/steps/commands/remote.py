@@ -70,7 +70,7 @@ def ssh(command: Command, context: JobContext) -> None:
         return
     key = arguments.last("-i")
     secrets = context.secrets_in(key + command.files.get(key, ""))
-    details = servers.describe_deployment(nested_commands(command), context)
+    details = servers.describe_deployment(nested_commands(command), command.at, context)
     verb = "deploy" if details else "change"
     record_touch(context, command.at, verb, command.name, credentials=secrets or context.secrets_like(_SSH), **details)
 
@@ -92,10 +92,12 @@ def ansible(command: Command, context: JobContext) -> None:
             else "change"
         )
         credentials = context.secrets_like(_SSH)
-        playbooks = [word.rpartition("/")[2] for word in command.words if word.endswith((".yml", ".yaml"))]
-        if verb == "change" and any(map(names_deployment, [*playbooks, context.identity.rpartition("/")[2]])):
+        playbooks = [word for word in command.words if word.endswith((".yml", ".yaml"))]
+        names = [path.rpartition("/")[2] for path in (*playbooks, context.identity)]
+        if verb == "change" and any(map(names_deployment, names)):
+            waits = "unknown" if servers.may_playbooks_wait(playbooks, context) else ""
             record_touch(
-                context, command.at, "deploy", "ansible", credentials=credentials, platform="source", waits="unknown"
+                context, command.at, "deploy", "ansible", credentials=credentials, platform="other", waits=waits
             )
         else:
             record_touch(context, command.at, verb, "ansible", credentials=credentials)
@@ -174,7 +176,7 @@ def cloud(command: Command, context: JobContext) -> None:
         return
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
-    known, is_waiter = platforms.find_target(command, words), platforms.waits_for_deployment(command, words)
+    known, is_waiter = platforms.find_target(command.name, words), platforms.waits_for_deployment(command, words)
     verb = "observe" if is_waiter else "deploy" if known.deploys else cloud_effect(command, words)
     verb = verb or _record_variable_command(command, words, context)
     if not verb and command.name in _HOSTING and words and not _PREPARATION.search(" ".join(words[:2])):
@@ -205,7 +207,7 @@ def cloud(command: Command, context: JobContext) -> None:
             credentials=cloud_credentials(command, context),
             images=images or platforms.find_images(command, words, known, context) if verb == "deploy" else [],
             platform=known.platform if verb == "deploy" else UNSET,
-            waits=known.waiting(command) if verb == "deploy" else "deployment" if is_waiter else "",
+            waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",
         )
 

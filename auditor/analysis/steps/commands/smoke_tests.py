@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from auditor.analysis.steps import smoke_targets
 from auditor.analysis.steps.commands import launchers
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.model.facts.actions import Smoke
+from auditor.model.place import At
 from auditor.readers.shell.state import SOMETIMES, Command
 
 _REQUESTS = HTTP_CLIENTS | {"grpcurl", "grpc_health_probe", "httpie"}
+NO_FAIL = "without `--fail`, error responses count as success"
 _WITH_ROLLBACK = frozenset({"argocd", "heroku", "kamal", "serverless", "sls", "vercel", "wrangler"})
 
 
@@ -41,7 +45,15 @@ def record_probe(command: Command, context: JobContext, tool: str, why: str = ""
         at=command.at,
     )
     context.actions.probes.append(probe)
-    context.actions.unknown_before.setdefault(command.at, {effect.at for effect in context.actions.unknown_effects})
+    earlier = {effect.at for effect in context.actions.unknown_effects} | {touch.at for touch in touches}
+    context.actions.effects_before.setdefault(command.at, earlier)
+
+
+def mark_later_probes(deployment: At, actions: Actions) -> None:
+    """Mark the requests and tests that ran after a command that turns out to be a deployment."""
+    for index, probe in enumerate(actions.probes):
+        if "deploy" not in probe.follows and deployment in actions.effects_before.get(probe.at, ()):
+            actions.probes[index] = replace(probe, follows=["deploy", *probe.follows])
 
 
 def is_rollback(command: Command) -> bool:
@@ -65,18 +77,27 @@ def is_rollback(command: Command) -> bool:
     return name in _WITH_ROLLBACK and bool({"rollback", "releases:rollback"} & set(words))
 
 
+def record_remote_request(request: Command, context: JobContext) -> None:
+    """Record a request that runs beside the deployed application, where `localhost` is this application."""
+    record_probe(request, context, request.name, NO_FAIL if ignores_errors(request.words) else "")
+
+
+def ignores_errors(words: list[str]) -> bool:
+    """Return whether a request with curl succeeds for an error response."""
+    return words[0].endswith("curl") and not any(
+        word.startswith("--fail") or (word[:1] == "-" and word[1:2] != "-" and "f" in word) for word in words
+    )
+
+
 def record_request_in_pod(command: Command, context: JobContext) -> None:
     """Record a request from a Pod in the cluster, such as `kubectl exec POD -- curl URL`."""
     words = command.words
     request = words[words.index("--") + 1 :] if "--" in words else []
     if request and request[0].rsplit("/", 1)[-1] in _REQUESTS:
-        lenient = request[0].endswith("curl") and not any(
-            word.startswith("--fail") or (word[:1] == "-" and word[1:2] != "-" and "f" in word) for word in request
-        )
         detached = command.words[1:2] == ["run"] and not {"-i", "-it", "--stdin", "--attach", "-ti"} & set(words)
         why = (
-            "without `--fail`, error responses count as success"
-            if lenient
+            NO_FAIL
+            if ignores_errors(request)
             else "the Pod runs in the background, so its failure is not detected"
             if detached
             else ""

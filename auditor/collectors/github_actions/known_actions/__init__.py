@@ -43,7 +43,9 @@ _ACTIONS: dict[str, Callable[[ActionStep], None]] = {
     **delegating.ACTIONS,
 }
 _QUIET = WordLists(__file__, "quiet.yaml").words("quiet_actions")
-_INSTALLS = re.compile(r"[^/]+/(?:(?:action-)?setup-[^/]+|[^/]+-(?:setup|installer)(?:-action)?)")
+_INSTALLS = re.compile(
+    r"[^/]+/(?:(?:action-|actions/)?setup-[^/]+|[^/]+-(?:setup|installer)(?:-action)?|install-[^/]*cli-action)"
+)
 _QUIET_PREFIXES = tuple(name[:-1] for name in _QUIET if name.endswith("*"))
 
 
@@ -79,6 +81,7 @@ def run_action(step: ActionStep) -> bool:
     step.context.actions.storage.has_unknown_artifacts |= not is_known(step.name)
     if not is_known(step.name):
         running.run_possible_commands(step)
+        scanning.record_named_checks(step)
         return False
     if (handler := _find_handler(step.name)) is not None:
         run_with_inputs(step, handler)

@@ -29,6 +29,7 @@ from auditor.model.place import At
 from auditor.readers.text.references import split_words
 
 _VARIABLE = re.compile(r"\$(?:(\w+)|\{(\w+)\})")
+_COPYING_TOOLS = {"ftp-deploy-action": "sftp", "rsync-deployments": "rsync", "scp-action": "scp", "ssh-deploy": "rsync"}
 
 
 def record_change(
@@ -160,9 +161,10 @@ def run_over_ssh(step: ActionStep) -> None:
     verb = "observe" if is_dry_run and not (step.value("script_before") or step.value("script_after")) else "change"
     script = "\n".join(map(step.value, ("script", "script_after"))).replace("\\\n", " ")
     lines = "\n".join(line for line in script.splitlines() if not line.lstrip().startswith("#"))
-    details = servers.describe_deployment(nested.split_commands(step.command([]), lines), step.context)
+    details = servers.describe_deployment(nested.split_commands(step.command([]), lines), step.at, step.context)
+    tool = "ssh" if lines.strip() else _COPYING_TOOLS.get(step.tool, "ssh")
     record_change(
-        step, "ssh", *keys, verb="deploy" if details else verb, cluster=host if "$" not in host else "", **details
+        step, tool, *keys, verb="deploy" if details else verb, cluster=host if "$" not in host else "", **details
     )
 
 

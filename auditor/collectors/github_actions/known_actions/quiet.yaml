@@ -25,6 +25,7 @@ quiet_actions:
   - aws-actions/aws-secretsmanager-get-secrets
   - azure/k8s-bake
   - azure/use-kubelogin
+  - bahmutov/npm-install
   - bats-core/bats-action
   - bobheadxi/deployments
   - buildjet/cache
@@ -107,6 +108,7 @@ quiet_actions:
   - release-drafter/release-drafter/autolabeler
   - renovatebot/github-action
   - rust-lang/crates-io-auth-action
+  - shimataro/ssh-key-action
   - sigstore/cosign-installer
   - sigstore/scaffolding/actions/setup
   - sliteteam/github-action-git-crypt-unlock
@@ -118,6 +120,7 @@ quiet_actions:
   - superfly/flyctl-actions/setup-flyctl
   - swatinem/rust-cache
   - taiki-e/install-action
+  - tailscale/github-action
   - tibdex/github-app-token
   - tj-actions/branch-names
   - tj-actions/changed-files

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from typing import Literal
+
 from auditor.analysis.steps.commands import interpret
+from auditor.analysis.steps.commands.checks import find_named_checks
 from auditor.analysis.steps.digest_origin import NOTHING
 from auditor.analysis.steps.ineffective_checks import parse_settings
 from auditor.analysis.steps.scanning import record_scan
@@ -130,7 +133,36 @@ def run_reviewdog(step: ActionStep) -> None:
 
 def lint(step: ActionStep) -> None:
     """Record an action that runs the linters in a configuration file."""
-    step.context.actions.checks.append(Check(of="lint", blocks=not step.why, why=step.why, at=step.at))
+    _record_check(step, "lint")
+
+
+def run_super_linter(step: ActionStep) -> None:
+    """Record Super-Linter. It also runs Gitleaks, unless a variable disables it or selects only other linters."""
+    lint(step)
+    variables = step.context.variables
+    chosen = {name for name, values in variables.items() if name.startswith("VALIDATE_") and values != ("false",)}
+    chosen -= {"VALIDATE_ALL_CODEBASE"}
+    is_default = not chosen and "VALIDATE_GITLEAKS" not in variables and (step.version or 9) >= 4
+    if is_default or variables.get("VALIDATE_GITLEAKS") == ("true",):
+        _record_check(step, "secrets")
+
+
+def analyze_with_codeql(step: ActionStep) -> None:
+    """Record `github/codeql-action/analyze`, which uploads its alerts."""
+    _record_check(step, "vulnerabilities", "CodeQL does not fail the job if it finds a vulnerability")
+
+
+def record_named_checks(step: ActionStep) -> None:
+    """Record the linter or test runner that the name of an unknown action contains."""
+    for kind in find_named_checks(step.name.partition("/")[2]):
+        _record_check(step, kind)
+
+
+def _record_check(
+    step: ActionStep, kind: Literal["lint", "secrets", "tests", "vulnerabilities"], why: str = ""
+) -> None:
+    why = why or step.why
+    step.context.actions.checks.append(Check(of=kind, blocks=not why, why=why, at=step.at))
 
 
 ACTIONS = {
@@ -155,14 +187,17 @@ ACTIONS = {
     "davidanson/markdownlint-cli2-action": run_program("markdownlint-cli2"),
     "py-actions/flake8": run_program("flake8 {args}"),
     "reviewdog/*": run_reviewdog,
+    "github/codeql-action/analyze": analyze_with_codeql,
+    "embarkstudios/cargo-deny-action": run_program("cargo audit"),
+    "r-lib/actions/check-r-package": lambda step: _record_check(step, "tests"),
+    **dict.fromkeys(
+        (f"{owner}/super-linter{image}" for owner in ("github", "super-linter") for image in ("", "/slim")),
+        run_super_linter,
+    ),
     "psf/black": run_program("black {options:--check}"),
     **dict.fromkeys(
         (
             "pre-commit/action",
-            "super-linter/super-linter",
-            "super-linter/super-linter/slim",
-            "github/super-linter",
-            "github/super-linter/slim",
             "clowdhaus/terraform-composite-actions/pre-commit",
             "j178/prek-action",
             "erzz/dockle-action",

@@ -12,6 +12,7 @@ from auditor.analysis.steps.deployments import record_touch
 from auditor.collectors.github_actions.known_actions.deploying import find_images, record_change
 from auditor.collectors.github_actions.known_actions.running import build_arguments
 from auditor.collectors.github_actions.known_actions.step import ActionStep
+from auditor.model.facts.actions import Check
 from auditor.readers.text.references import split_words
 
 
@@ -70,10 +71,18 @@ def deploy_to_heroku(step: ActionStep) -> None:
     name = step.value("heroku_app_name")
     environment = name if "$" not in name and stages_of_name(name) else ""
     record_change(step, "heroku", "heroku_api_key", environment=environment, platform="source", waits="deployment")
+    if url := step.value("healthcheck"):
+        request = step.command(["curl", "--fail", url], at=step.input_location("healthcheck"))
+        if step.is_enabled("rollbackonhealthcheckfailed"):
+            request.on_failure = {step.command(["heroku", "rollback"])}
+            record_change(step, "heroku", "heroku_api_key", verb="rollback", environment=environment)
+        interpret(request, step.context)
 
 
 def deploy_static_web_app(step: ActionStep) -> None:
     """Record `Azure/static-web-apps-deploy`. Pull requests and other branches than `production_branch` get previews."""
+    if not step.is_enabled("skip_app_build"):
+        step.context.actions.checks.append(Check(of="build", blocks=not step.why, why=step.why, at=step.at))
     is_production = _may_run_for(step, *step.items("production_branch"))
     environment = step.value("deployment_environment", _production_of(step) if is_production else "preview")
     record_change(

@@ -1,0 +1,56 @@
+"""Find the deployment of a job that only copies files or runs commands on a server, from the names around them."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from auditor.analysis.production.purposes import names_deployment, names_maintenance, names_other_work
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.commands import servers
+from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
+from auditor.model.facts.actions import Platform, Touch
+from auditor.readers.text.regex import compile_lazily
+
+_COPIES = compile_lazily(r"^(?:rsync|scp|sftp) |\b(?:s3|gsutil|storage)\b.* (?:cp|r?sync|upload-batch) ")
+
+
+def mark_named_deployment(job: JobSigns) -> None:
+    """Mark the last such change as a deployment, if the job is named like one and has no other deployment."""
+    actions = job.context.actions
+    if any(touch.verb == "deploy" for touch in actions.touches):
+        return
+    changes = [touch for touch in actions.touches if _may_deploy(touch, job) and _is_named(touch, job)]
+    if not changes:
+        return
+    at, remote = changes[-1].at, {touch.at: job.clues(touch.at) for touch in changes if touch.tool == "ssh"}
+    commands = [command for clues in remote.values() for command in clues.server_commands]
+    waits = servers.find_waiting(commands) if remote else "deployment"
+    platform: Platform = "source" if waits == "deployment" else "other"
+    for index, touch in enumerate(actions.touches):
+        if touch.at == at and touch in changes:
+            actions.touches[index] = replace(touch, verb="deploy", platform=platform, waits=waits)
+    mark_later_probes(at, actions)
+    servers.mark_requests(commands, job.context)
+
+
+def _may_deploy(touch: Touch, job: JobSigns) -> bool:
+    is_remote = touch.tool == "ssh" or _copies_files(touch, job)
+    return touch.verb == "change" and is_remote and not job.clues(touch.at).handles_failure
+
+
+def _copies_files(touch: Touch, job: JobSigns) -> bool:
+    return (
+        touch.tool != "ssh" and _COPIES.search(" ".join([touch.tool, *job.clues(touch.at).arguments, ""])) is not None
+    )
+
+
+def _is_named(touch: Touch, job: JobSigns) -> bool:
+    """Return whether the nearest name that shows a purpose names a deployment, and the pipeline is not for maintenance."""
+    if any(map(names_maintenance, job.pipeline_names[:1])):
+        return False
+    for name in (*job.clues(touch.at).titles, *job.telling_names, *job.pipeline_names):
+        if names_other_work(name) or names_maintenance(name):
+            return False
+        if names_deployment(name):
+            return True
+    return False
