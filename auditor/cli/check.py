@@ -54,8 +54,9 @@ def command(
 ) -> int:
     """Report the regressions of a change, such as a pull request.
 
-    Compares the current files with the merge base, without a checkout. Configuration, waivers and policies are those of
-    the merge base. The exit code is 1 for a new or worse finding, and 3 for a new unknown result.
+    The command compares your files with the commit at which your branch left the target branch (the merge base). It
+    uses the configuration, waivers and policies of that commit, and does not change your files. The exit code is 1 for
+    a new or worse finding, and 3 for a new unknown result.
     """
     targets = output.parse_targets(formats)
     report = api.check(

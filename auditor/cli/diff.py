@@ -23,9 +23,9 @@ def command(old: Path, new: Path, store: str | None, formats: tuple[str, ...], e
     OLD and NEW are two JSON reports, two evidence files, or two runs in the run store: a number, `latest`, `previous`
     or a date. The output names the cause of each difference, and all changes of the rules.
 
-    A commit is named as the cause only if it made the whole change. In a shallow clone, fewer commits can be named. Git
-    does not verify a commit's author. More causes are unknown if you compare JSON reports instead of runs or evidence
-    files.
+    The output names a commit as the cause only if that commit made the whole change. Git does not verify a commit's
+    author. To find as many causes as possible, use a full clone, and compare runs or evidence files instead of JSON
+    reports.
 
     The exit code is 1 if NEW has a new or worse finding.
     """

@@ -22,8 +22,8 @@ from auditor.cli import common, options, output
 def command(evidence: Path, everything: bool, formats: tuple[str, ...], exit_zero: bool, **selection: Any) -> int:
     """Evaluate collected evidence offline.
 
-    EVIDENCE is a file that `auditor collect` wrote, or - for stdin. Its configuration applies, unless you specify
-    another one with --config.
+    EVIDENCE is a file that `auditor collect` wrote, or - for stdin. The configuration that is stored in this file
+    applies, unless you use --config.
     """
     targets = output.parse_targets(formats)
     report = api.evaluate(evidence, common.open_runtime(**selection))

@@ -65,7 +65,8 @@ def command(
     The ZIP file contains the runs and the register of changes in the run store, and a report for the assessor. To
     verify it, run `auditor verify`.
 
-    EVIDENCE is a file that `auditor collect` wrote. It is evaluated and exported instead of the run store.
+    EVIDENCE is a file that `auditor collect` wrote. If you specify EVIDENCE, the bundle contains the results for this
+    file instead of the stored runs.
     """
     signing = api.Signing(
         private_key=sign_key, command=sign_command or "", public_key=key, keyless=sign_keyless, sigstore=sigstore

@@ -30,7 +30,7 @@ def command(control: str | None, store: str | None, since: str | None, form: str
     """Show when each control passed and failed.
 
     The data comes from the runs in the run store. With the ID of a CONTROL, the output lists each of its resources.
-    Without it, the output ends with the months of the register of changes, if the store has one.
+    Without CONTROL, the output also summarizes the register of changes by month, if the store has a register.
     """
     timeline = load_history(store, since, common.open_runtime(), with_register=control is None)
     if control is not None and control not in timeline.controls:

@@ -27,7 +27,8 @@ def command() -> None:
 def check() -> int:
     """Check the source code of your policies.
 
-    Without policies of your own, the built-in ones are checked. The exit code is 1 if there is a problem.
+    If you have no policies of your own, the command checks the built-in policies. The exit code is 1 if there is a
+    problem.
     """
     folders = policy_folders(common.open_runtime())
     library = load(folders)

@@ -261,8 +261,8 @@ def _duration(option: str, written: str) -> int:
 def check(store: str | None, max_age: str | None) -> int:
     """Check that the latest run is recent and complete.
 
-    The exit code is 1 if it is not. Use this command in a monitoring system. If a run is overdue, a notification is
-    sent to AUDITOR_NOTIFY_URL.
+    The exit code is 1 if the latest run is missing, too old or incomplete. Use this command in a monitoring system. If
+    a run is overdue, a notification is sent to AUDITOR_NOTIFY_URL.
     """
     limit = _duration("--max-age", max_age) if max_age else 0
     runtime = common.open_runtime()

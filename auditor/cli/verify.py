@@ -73,8 +73,8 @@ def command(
     """Verify an evidence bundle offline.
 
     BUNDLE is a ZIP file that `auditor export` wrote. The command checks its hashes, its signature and the order of its
-    runs. It then evaluates the evidence again and compares the results. It also derives the pages, tables, workbooks and
-    the register of changes again. The last line states what is proven and what is not.
+    runs. It then evaluates the evidence again and compares the results. It also rebuilds the pages, tables, workbooks
+    and the register of changes to check them. The last line states what is proven and what is not.
 
     The exit code is 0 if the bundle is valid, 1 if it is not, and 2 if this version cannot verify it completely.
     """

@@ -130,7 +130,8 @@ class _Scope(CommonScope, frozen=True, kw_only=True):
     builders: list[str | BuilderSpec] = []
     """Trusted builders: a builder ID (`builder.id`), or a mapping with its signers and build types."""
     leavers: dict[str, str] = {}
-    """Person who has left -> their last day (YYYY-MM-DD). A person is a name in `people`, a login or an address."""
+    """The people who have left, each with their last day (YYYY-MM-DD). Identify a person by their name in `people`, a
+    login or an e-mail address."""
     leavers_file: str | LeaversFile = ""
     """CSV file with further leavers: its path, or a mapping with the path and the format."""
 
@@ -141,7 +142,7 @@ class _Root(Record, frozen=True, kw_only=True):
     organization: str = ORGANIZATION
     """Name of your organization, such as `my-org`."""
     scope: _Scope = msgspec.field(default_factory=_Scope)
-    """What counts as production, and which people, accounts and signers belong to it."""
+    """What counts as production, who owns which accounts, and which signers you trust."""
     sources: dict[str, Any] = {}
     """The folders and servers to read. Each source takes one mapping or a list of them. Without this key, `auditor`
     searches the folder of `auditor.yaml` for supported files. Servers are read only if they are listed here."""
@@ -155,7 +156,8 @@ class _Root(Record, frozen=True, kw_only=True):
     `audit.waivers_sound` reports waivers that are incomplete, expired or unused."""
     responses: list[DeclaredResponse] = []
     """Management's responses to deviations, for `auditor export`. A response changes no result, and you can write it
-    after the audit period. With `--pseudonyms`, the bundle shows its date, but not its text or author."""
+    after the audit period. With `--pseudonyms`, the bundle shows only the date of each response, not its text or
+    author."""
     baseline: str = baseline.NAME
     """File with the existing findings, which `auditor baseline` writes."""
     store: StoreSettings | None = None

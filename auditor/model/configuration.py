@@ -33,24 +33,24 @@ class Production(Record, frozen=True, kw_only=True):
     environments: list[str] = msgspec.field(default_factory=lambda: ["prod", "production"])
     """Deployment environments."""
     images: list[str] = []
-    """Images that may run in production, such as `ghcr.io/my-org/*`. They count as first-party images. Set `[]` if you
-    build none, and remove the comment that `auditor init` wrote beside it."""
+    """Images that may run in production, such as `ghcr.io/my-org/*`. They count as first-party images. If you build no
+    images, set `[]`. In that case, also remove any comment that `auditor init` wrote on the same line."""
     clusters: list[str] = []
     """Kubernetes clusters. Empty for all."""
     repositories: list[str] = []
-    """Repositories to evaluate. If empty, every repository that `sources` lists by name is evaluated. A repository that
-    only a glob matches is evaluated if it contains pipelines."""
+    """Repositories to evaluate. If empty, every repository that `sources` lists by name is evaluated. If `sources`
+    selects repositories with a glob, only those with pipelines are evaluated."""
     branches: list[str] = []
     """Production branches in addition to the default branch."""
     secrets: list[str] = msgspec.field(default_factory=lambda: ["PROD_*", "COSIGN_*"])
-    """Secrets that give access to production or sign production images. Secrets that reach a production deployment
-    count without being listed."""
+    """Secrets that give access to production or sign production images. You do not need to list the secrets that a
+    production deployment uses."""
     jobs: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Jobs that change production, whatever their target is named: `PIPELINE/JOB` or `REPOSITORY#PIPELINE/JOB`.
-    You can omit the events and the environment that a job's ID has in parentheses."""
+    If a job's ID contains a part in parentheses, such as `(push)`, you can omit that part."""
     excluded_jobs: list[str] | msgspec.UnsetType = msgspec.UNSET
-    """Jobs that do not change production. You cannot exclude a job whose target or credential is listed under
-    `scope.production`."""
+    """Jobs that do not change production. You cannot exclude a job if `scope.production` lists its target or one of its
+    credentials."""
 
 
 class Stage(Record, frozen=True, kw_only=True):
@@ -81,7 +81,7 @@ class BuilderSpec(Record, frozen=True, kw_only=True):
     id: str
     """Builder ID (`builder.id`) in the provenance."""
     signers: list[str] = []
-    """Names of the `signers` that sign the provenance. Empty for any trusted signer."""
+    """Names of the `signers` that sign the provenance. By default, any trusted signer is accepted."""
     build_types: list[str] = []
     """Accepted build types (`buildType`). Empty for all."""
 
@@ -94,12 +94,13 @@ class LeaversFile(Record, frozen=True, kw_only=True):
     path: str
     """Path, relative to `auditor.yaml`."""
     date_order: Literal["DMY", "MDY", "YMD", ""] = ""
-    """Order of day, month and year in dates such as `01/02/2026`. Empty if the dates in the file show it."""
+    """Order of day, month and year in dates such as `01/02/2026`. You can omit this key if the dates in the file are
+    unambiguous."""
     name_column: str = ""
-    """Header of the column with the login, e-mail address or name. Empty for the usual headers."""
+    """Header of the column with the login, e-mail address or name. By default, common headers are recognized."""
     date_column: str = ""
-    """Header of the column with the last day. Empty for the usual headers. If a row has several dates, the first in
-    this order counts: `Last day`, `Termination date`, `Contract end date`."""
+    """Header of the column with the last day. By default, common headers are recognized. If a row has several dates,
+    `auditor` uses the first of these columns: `Last day`, `Termination date`, `Contract end date`."""
 
 
 class CommonScope(Record, frozen=True, kw_only=True):
@@ -120,25 +121,25 @@ class CommonScope(Record, frozen=True, kw_only=True):
     gocdnext. Their approvals do not count. GitHub Apps and service accounts of gocdnext are recognized without this
     setting."""
     people: dict[str, list[str]] = {}
-    """Name of a person -> all their accounts. List logins on GitHub, e-mail addresses in Git and gocdnext, and user
-    names in clusters. Also list the machine accounts, Apps (`NAME[bot]`) and deploy keys (`deploy-key:TITLE`) whose key
-    they hold. A service account of gocdnext is `NAME@service-account`. You can list the same machine account for
-    several people: each of them has its permissions, and its activity is attributed to none of them. A deploy key that
-    is not listed belongs to the person who added it. The permissions of other unlisted machine accounts and Apps are
-    not attributed to any person."""
+    """All accounts of each person, by the person's name. List logins on GitHub, e-mail addresses in Git and gocdnext,
+    and user names in clusters. Also list the machine accounts, Apps (`NAME[bot]`) and deploy keys (`deploy-key:TITLE`)
+    that the person can use. A service account of gocdnext is `NAME@service-account`. You can list the same machine
+    account for several people. Each of these people then has the account's permissions, but `auditor` does not
+    attribute the account's activity to any of them. A deploy key that is not listed belongs to the person who added it.
+    Machine accounts and Apps that are not listed belong to no one."""
     credentials: dict[str, str] | msgspec.UnsetType = msgspec.UNSET
-    """Name of a secret -> the account on GitHub that it acts as: a login, `NAME[bot]` for an App, or
+    """The GitHub account behind each secret, by the secret's name. Write a login, `NAME[bot]` for an App, or
     `deploy-key:TITLE`. Everyone who can read the secret has the permissions of this account. An entry applies to the
-    secrets with this name in all repositories. Without an entry, the number of people is unknown if a step approves,
-    merges or pushes with the secret."""
+    secrets with this name in all repositories. If a step approves, merges or pushes with a secret that is not listed
+    here, `auditor` cannot count the people that a change needs."""
     trusted_owners: list[str] | msgspec.UnsetType = msgspec.UNSET
-    """Third parties whose unpinned code may run in production jobs. List owners on GitHub or in registries, and
-    download hosts, as names or globs. The list replaces the default: the makers of the clouds, Docker, Helm and
-    Sigstore. The makers of GitHub Actions and gocdnext are always trusted. Unpinned code of other owners makes the
-    number of people unknown."""
+    """Third parties whose unpinned code may run in production jobs. Each entry is an owner on GitHub, an owner in a
+    registry, or a download host. You can use globs. By default, the large cloud providers, Docker, Helm and Sigstore
+    are trusted. Your list replaces this default. The makers of GitHub Actions and gocdnext are always trusted. If a
+    production job runs unpinned code from anyone else, the number of people that a change needs is unknown."""
     deployers: list[str] = []
     """Accounts that deploy to production clusters: `NAMESPACE/NAME` for a ServiceAccount, the name of a user, or
-    `group:NAME`. Empty for the ServiceAccounts that pipelines appear to use."""
+    `group:NAME`. By default, `auditor` evaluates the ServiceAccounts that pipelines appear to use."""
     hotfix_labels: list[str] = msgspec.field(default_factory=lambda: ["hotfix"])
     """Pull request labels that may reduce the number of required approvals."""
 
@@ -172,10 +173,11 @@ class Selection(Record, frozen=True, kw_only=True):
     advise: list[str] = []
     """Controls that are reported, but do not affect the exit code."""
     require: list[str] = []
-    """Controls that must be evaluated. If such a control has no configured source, its result is unknown. Globs skip
-    controls that lack only `sources.gocdnext.url`. To require such a control, list its ID."""
+    """Controls that must be evaluated. If such a control has no configured source, its result is unknown. A glob does
+    not require the controls that are missing only `sources.gocdnext.url`. To require such a control, list its full
+    ID."""
     parameters: dict[str, dict[str, Any]] = {}
-    """Limits of controls: control ID -> parameter -> value."""
+    """Parameter values for each control, such as `duties.gate_quorum: {minimum: 3}`."""
 
 
 class DeclaredWaiver(Record, frozen=True, kw_only=True):
@@ -184,16 +186,17 @@ class DeclaredWaiver(Record, frozen=True, kw_only=True):
     control: str
     """ID of the control."""
     subject: str = ""
-    """Resource exactly as the report prints it. This covers all deployments of a chart, all files that define a
-    Kubernetes object, and all providers of a pool in Google Cloud. To cover only one, add its file, as in
-    `my-org/shop/chart (chart/values-eu.yaml)`, or add `@PROVIDER`."""
+    """Resource exactly as the report prints it. A waiver for a chart covers all deployments of the chart. To cover only
+    one, add its values file, as in `my-org/shop/chart (chart/values-eu.yaml)`. If several files define the same
+    Kubernetes object, add a file name in the same way. For a pool in Google Cloud, add `@PROVIDER` to cover only one
+    provider."""
     subjects: list[str] = []
     """Several resources, as names or globs. Brackets are literal characters."""
     authors: list[str] = []
-    """Accounts or globs, such as `renovate[bot]`. The waiver covers a change only if all its contributors are
-    listed: those who opened the pull request, pushed to it, wrote a commit or are named as co-authors. It applies to
-    `duties.changes_reviewed`, `duties.no_direct_pushes`, `branches.small_changes` and `branches.conventional_titles`.
-    Without `subject` and `subjects`, it covers all changes of these accounts."""
+    """Accounts or globs, such as `renovate[bot]`. The waiver covers a change only if all its contributors are listed. A
+    contributor is anyone who opened the pull request, pushed to it, or wrote or co-wrote a commit. You can use this key
+    with `duties.changes_reviewed`, `duties.no_direct_pushes`, `branches.small_changes` and
+    `branches.conventional_titles`. Without `subject` and `subjects`, it covers all changes of these accounts."""
     reason: str = ""
     """Why the finding is accepted."""
     requested_by: str = ""
@@ -215,7 +218,7 @@ class DeclaredResponse(Record, frozen=True, kw_only=True):
     """Several resources, as names or globs."""
     deviation: str
     """A day on which the deviation existed, or the day of the event (YYYY-MM-DD, in UTC). A bundle contains the
-    response only if this day is in its period. If a resource deviated twice, write two responses."""
+    response only if this day is in its period. If the same resource had two deviations, write two responses."""
     response: str
     """What management states about the deviation."""
     by: str
@@ -239,17 +242,17 @@ class StoreSettings(Record, frozen=True, kw_only=True):
     `az://CONTAINER/PATH`."""
     every: str = ""
     """Interval between scheduled runs, such as `24h`. Empty if the audit has no schedule. It can be 1, 2, 3, 4, 6,
-    8, 12 or 24 hours, or `7d`. A run that you add afterward with `--as-of` does not replace a missing run."""
+    8, 12 or 24 hours, or `7d`. You cannot make up for a missing run by backdating an audit with `--as-of`."""
     keep: str = "400d"
     """How long evidence and reports are kept, such as `400d`. Whole months are deleted. The month of the last run and
-    the register of changes are always kept. So are the runs that an access review refers to, and all later runs."""
+    the register of changes are always kept. All runs since the oldest access review are kept too."""
     renamed: dict[str, str] = {}
-    """Former name -> current name of a repository, cluster or namespace. A renamed resource then keeps its history.
-    Waivers and baseline entries apply to the current name only if the former name no longer exists. Waivers for the
-    register of changes need the current name."""
+    """Renamed repositories, clusters and namespaces, as `OLD: NEW`. A renamed resource then keeps its history. It also
+    keeps its waivers and baseline entries, unless the old name is still in use. In waivers for the register of changes,
+    you must write the new name."""
     timestamp_url: str = ""
     """URL of a timestamp authority (RFC 3161) that confirms when each run was stored. Empty for no timestamps. If a
-    request fails, the run is kept, and the next timestamp covers it."""
+    request fails, the run is still saved. The timestamp of the next run then covers both runs."""
 
 
 class ChangeSettings(Record, frozen=True, kw_only=True):

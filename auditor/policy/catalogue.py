@@ -19,13 +19,13 @@ from auditor.readers.text.decode import did_you_mean
 from auditor.words import join_quoted
 
 _USES = {
-    "population": "determines the resources",
-    "requires": "read from the resource",
-    "finds": "expected in the resource",
-    "consults": "looked up elsewhere",
-    "seeks": "expected elsewhere",
+    "population": ("determines the resources", "Facts that select the resources"),
+    "requires": ("read from the resource", "Facts about each resource"),
+    "finds": ("expected in the resource", "Facts searched for in each resource"),
+    "consults": ("looked up elsewhere", "Other facts that are read"),
+    "seeks": ("expected elsewhere", "Other facts that are searched for"),
 }
-"""Key of `Control.fact_types` -> how the control uses these facts."""
+"""Key of `Control.fact_types` -> how the control uses these facts, in a terminal and in the catalog."""
 ASPECTS: dict[Aspect, str] = {
     "design": "configuration",
     "implementation": "live system",
@@ -133,7 +133,7 @@ def explain(control: Control) -> str:
 
 def _data(control: Control) -> list[tuple[list[str], str]]:
     """Return the fact types that a control reads, with their use."""
-    return [(names, _USES[key]) for key, names in control.fact_types().items() if names]
+    return [(names, _USES[key][0]) for key, names in control.fact_types().items() if names]
 
 
 def _framework(key: str) -> str:
@@ -224,7 +224,7 @@ def docs(controls: Mapping[str, Control], vocabulary: str) -> str:
 
 def _section(control: Control) -> list[str]:
     evidence = " and ".join(ASPECTS[aspect] for aspect in control.aspects)
-    lines = [f"### `{control.id}`", "", f"**{control.title}.** Severity {control.severity}, evaluates {evidence}.", ""]
+    lines = [f"### `{control.id}`", "", f"**{control.title}.** Severity: {control.severity}. Evidence: {evidence}.", ""]
     if control.risk:
         lines += [f"Risk: {control.risk}.", ""]
     if control.summary:
@@ -235,9 +235,11 @@ def _section(control: Control) -> list[str]:
     if control.examples:
         passes, fails = _yaml_block(control.examples.passes), _yaml_block(control.examples.fails)
         lines += ["Passes:", "", *passes, "", "Fails:", "", *fails, ""]
-    facts = [f"{join_quoted(names)} ({use})" for names, use in _data(control)]
-    sources = f"source: {' or '.join(control.sources)}" if control.sources else "evaluated in every audit"
-    rows = [f"Data: {'; '.join(facts)}; {sources}; one evaluation per {control.per}"]
+    facts = [f"{_USES[key][1]}: {join_quoted(names)}" for key, names in control.fact_types().items() if names]
+    needed = " or ".join(dict.fromkeys(control.sources))
+    sources = f"Source: {needed}" if needed else "No source is needed"
+    per = "repository or cluster" if control.per == "either" else control.per
+    rows = [f"{sources}. The control runs once for each {per}", *facts]
     rows += [
         f"Parameter `{name}` (default {json_module.dumps(parameter.default)}): {parameter.description}".rstrip(" :")
         for name, parameter in control.parameters.items()

@@ -36,12 +36,13 @@ class Declaration(Record, frozen=True, kw_only=True):
     path: str
     """Path or glob of a folder or changelog, relative to the root of the repository."""
     tool: Literal["goose", "flyway", "liquibase", "sql", "code", "none"] | None = None
-    """Tool that runs the migrations. `sql`: any tool that runs SQL files in the order of their numbers; `code`: migrations
-    in a programming language; `none`: the SQL files are not migrations. By default, the files determine it."""
+    """Tool that runs the migrations. Use `sql` for any tool that runs SQL files in numerical order. Use `code` for
+    migrations in a programming language, and `none` for SQL files that are not migrations. By default, `auditor`
+    detects the tool."""
     database: (
         Literal["postgres", "cockroachdb", "mysql", "mariadb", "sqlite", "sqlserver", "oracle", "clickhouse"] | None
     ) = None
-    """Database for which the migrations are written. By default, the files determine it."""
+    """Database for which the migrations are written. By default, `auditor` detects the database."""
     shared: bool = False
     """Whether other repositories also use this database."""
 

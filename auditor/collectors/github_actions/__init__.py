@@ -64,18 +64,20 @@ class DeclaredAction(Record, frozen=True, kw_only=True):
     """The environment or cluster that the action deploys to. If a variable or input contains this name, write
     `env.NAME` or `with.NAME`. Write `true` for the environment of the job, or `false` if the action deploys nothing."""
     image: str = ""
-    """`env.NAME` or `with.NAME` for the variable or input that contains the deployed image. Without it, the origin
+    """The variable (`env.NAME`) or input (`with.NAME`) that contains the deployed image. Without this key, the origin
     of the image is unknown."""
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Workflows of GitHub Actions. The reviewers of their environments need the source `github`."""
+    """Workflows of GitHub Actions. To read the required reviewers of their environments, also add the source
+    `github`."""
 
     path: str = PIPELINES
     """The folder with workflows, or a glob of such folders, relative to the folder of the configuration."""
     actions: dict[str, DeclaredAction] = {}
-    """The effects of actions and called workflows, by their name in `uses` without `@REF`. A name can be a glob. A
-    declaration replaces only unknown effects. The approval gates in a declared workflow remain unknown."""
+    """What each action or called workflow does. The key is its name in `uses`, without `@REF`. A name can be a glob. A
+    declaration applies only if `auditor` cannot determine the effect itself. You cannot declare the approval gates of a
+    called workflow, so they remain unknown."""
 
 
 def check(config: Config, node: Node) -> None:

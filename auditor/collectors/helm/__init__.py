@@ -40,16 +40,17 @@ class ChartSpec(Record, frozen=True, kw_only=True):
     values: list[str] = []
     """Values files, relative to the folder of the configuration or of the chart."""
     values_assumed: bool = False
-    """Whether `values` is only a guess from file names. If so, and a pipeline passes values files in a production
-    deployment, those files are used instead."""
+    """Whether `values` is only a guess from file names. If it is a guess, `auditor` prefers the values files that a
+    pipeline uses to deploy to production."""
     set: dict[str, str] = {}
     """Values as with `--set`. `${TAG}` and `${DIGEST}` stand for a tag and a digest that the pipeline sets."""
     digest_value: str | None = None
     """The value that contains the digest of the image; "" if there is none. By default, `image.digest` is used. If the
-    chart lacks it, all values such as `web.image.digest` are used."""
+    chart has no such value, `auditor` uses all similar values, such as `web.image.digest`."""
     production: bool | Literal["if_deployed", "unknown"] = True
-    """Whether the chart is deployed to production. With `if_deployed`, it counts as deployed only if a pipeline deploys
-    it there. With `unknown`, this is unknown unless a pipeline deploys it there."""
+    """Whether the chart is deployed to production. With `if_deployed` or `unknown`, the chart counts as production if a
+    pipeline deploys it to production. If no pipeline does, `if_deployed` skips the chart, and `unknown` gives unknown
+    results."""
     release: str = "release-name"
     """Name of the release that the chart is rendered for."""
     namespace: str = DEFAULT_NAMESPACE

@@ -77,14 +77,15 @@ class Probe(Record, frozen=True, kw_only=True):
     image: str
     """REPOSITORY@DIGEST of the unsigned image."""
     context: str = ""
-    """Context of the kubeconfig whose account may create Pods. "" uses the context of the audit."""
+    """A kubeconfig context with permission to create Pods. "" uses the context of the audit."""
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Manifests of a Kubernetes cluster and, with `context` or `in_cluster`, the running cluster."""
+    """Manifests of a Kubernetes cluster. If you set `context` or `in_cluster`, the running cluster is read too."""
 
     cluster: str = "default"
-    """Name of the cluster. Manifests and a running cluster with the same name belong together."""
+    """Name of the cluster. If manifests and a running cluster have the same name, `auditor` treats them as the same
+    cluster."""
     manifests: list[str] = []
     """Paths and globs below the folder of auditor.yaml."""
     admission: bool | Literal["if_whole"] = True
@@ -93,12 +94,12 @@ class Config(Record, frozen=True, kw_only=True):
     context: str = ""
     """Context of the kubeconfig for the running cluster."""
     in_cluster: bool = False
-    """Whether to read the cluster in which `auditor` runs."""
+    """Whether `auditor` runs in a Pod, and should read that Pod's cluster."""
     secrets: bool = False
     """Whether to read names, types and ages of Secrets. This requires a permission that also allows reading their
     values."""
     probe: Probe | None = None
-    """Test that `--probe` runs in the cluster."""
+    """Settings for `--probe`, which tests whether the cluster rejects an unsigned image."""
 
     @property
     def live(self) -> bool:

@@ -40,12 +40,12 @@ class Config(Record, frozen=True, kw_only=True):
     """Additional images, with a tag or digest. With `*` in the tag (`ghcr.io/my-org/pay:v*`), the latest version is
     read."""
     signatures: dict[str, str] = msgspec.field(default_factory=dict)
-    """Image pattern -> a further repository with signatures (`COSIGN_REPOSITORY`)."""
+    """For each image pattern, another repository that contains the signatures (`COSIGN_REPOSITORY`)."""
     trusted_root: str = ""
     """The path of Sigstore's trusted root, to verify keyless signatures. Create it with `gh attestation
     trusted-root`."""
     hosts: dict[str, Host] = msgspec.field(default_factory=dict)
-    """Connection settings by the name of the registry in image references."""
+    """Connection settings for each registry. The key is the registry's host name, as written in image references."""
 
 
 def check(config: Config, node: Node) -> None:

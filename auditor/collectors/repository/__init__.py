@@ -31,9 +31,9 @@ class Config(Record, frozen=True, kw_only=True):
     """A folder or glob, or a list of them, relative to the folder of the configuration. All repositories below it are
     read."""
     migrations: list[Declaration] = []
-    """Migrations that are not detected automatically, in each of these repositories. Detected folders remain
-    included. If several entries match a folder, the closest one wins. A path without migrations gives unknown
-    results."""
+    """Migration folders that `auditor` does not detect automatically. The list applies to each repository, in addition
+    to the detected folders. If several entries match a folder, the closest one wins. A path without migrations gives
+    unknown results."""
 
 
 class MergedConfig(Config, frozen=True, kw_only=True):
