@@ -21,7 +21,7 @@ origin(id, credential) := "" if {
 
 # How to take a credential from a job.
 withhold(id, job, credential) := concat(" ", [
-	sprintf("Give job `%v` a role of its own that cannot change production.", [data.lib.pipelines.name(id)]),
+	sprintf("Give job `%v` a separate role that cannot change production.", [data.lib.pipelines.name(id)]),
 	sprintf("In the trust policy of `%v`, accept only production jobs.", [credential.name]),
 ]) if {
 	credential.kind == "role"

@@ -22,12 +22,12 @@ deploy(id, touch, setting) := {"fix": _kamal, "example": ""} if {
 
 _keep := "Keep your own expressions for the repository and the tag."
 
-_next := "Then audit again to see how to deploy this digest."
+_next := "Then run the audit again to get the next fix, which deploys this digest."
 
 _kamal := "Kamal deploys tags. Make them immutable in the registry, and add a waiver."
 
 _release := concat(" ", [
-	"Add a job that outputs the released digest, then deploy that digest.",
+	"Add a job that outputs the released digest. Then deploy the image by this digest.",
 	"See `auditor explain digests.preflight_match`.",
 ])
 

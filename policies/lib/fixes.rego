@@ -31,10 +31,10 @@ waiver(control, subject) := sprintf(
 # The fix, which needs no example, for a job that counts as a production job only because of its credentials;
 # "" for any other job.
 by_credential(id, job) := sprintf(
-	"In `%v`, replace %v with non-production credentials. The job changes only %v. %v",
+	"In `%v`, replace %v with non-production credentials. The job deploys only to %v. %v",
 	[
 		name(id), data.lib.words.code(credentials), data.lib.words.code(namespaces),
-		"Its access to production still makes it a production job.",
+		"It counts as a production job because its credentials also give access to production.",
 	],
 ) if {
 	touches := [touch |

@@ -27,8 +27,8 @@ more_approvals(job, minimum) := data.lib.commits.more_approvals(gate, minimum) i
 	[gate] := data.lib.jobs.gates(job)
 	data.lib.gates.is_pull_request(gate)
 } else := {
-	"fix": sprintf("Set `required: %v` in `%v`%v. List as many approver groups as required approvals. %v.", [
-		minimum, gate_name, _reason(job), "You can repeat a group",
+	"fix": sprintf("Set `required: %v` in `%v`%v. List one approver group for each required approval. %v.", [
+		minimum, gate_name, _reason(job), "You can list the same group more than once",
 	]),
 	"example": sprintf(
 		`jobs:
@@ -48,7 +48,7 @@ more_approvals(job, minimum) := data.lib.commits.more_approvals(gate, minimum) i
 	}
 }
 
-_reason(job) := ", because one person can approve all gates" if count(job.gates) > 1
+_reason(job) := ", because one person can currently approve all gates" if count(job.gates) > 1
 
 _reason(job) := "" if count(job.gates) == 1
 
@@ -122,8 +122,8 @@ default digest_output(_, _) := {"fix": "", "example": ""}
 
 digest_output(job, build) := {
 	"fix": concat(" ", [
-		"Write the digest to the output file after the push, and declare it in `outputs`.",
-		"If a plugin builds the image, replace it with this script.",
+		"After the push, write the digest to the job's output file. Declare the digest in `outputs`.",
+		"If a plugin builds the image, replace the plugin with this script.",
 	]),
 	"example": sprintf(
 		`%v:
@@ -148,7 +148,7 @@ manual_start(start) := {
 } else := {"fix": "Remove this entry from `materials`, and keep `when: {event: [manual]}`.", "example": ""}
 
 build_only(id, job) := {
-	"fix": sprintf("Set `push` of job `%v` to `false`.", [data.lib.fixes.name(id)]),
+	"fix": sprintf("In job `%v`, set `push` to `false`.", [data.lib.fixes.name(id)]),
 	"example": sprintf(
 		`jobs:
   %v:
@@ -208,7 +208,7 @@ _checks := {
 
 # For scripts, the remediation of the control applies.
 scan_input(id, job, input_name, value) := {
-	"fix": sprintf("Set `%v` of job `%v` to `%v`.", [input_name, name, value]),
+	"fix": sprintf("In job `%v`, set `%v` to `%v`.", [name, input_name, value]),
 	"example": sprintf(
 		`jobs:
   %v:

@@ -57,7 +57,7 @@ test_the_digest_needs_an_output_of_the_other_job if {
 	doc := data.lib.github_sample_test.with_job("deploy.yml", "image", [], {"builds": builds})
 	advice := data.lib.digest_fixes.deploy(_id, {"tool": "kubectl"}, _setting) with input as doc
 	contains(advice.example, "digest-1: ${{ steps.push-1.outputs.digest }}")
-	endswith(advice.fix, "Then audit again to see how to deploy this digest.")
+	endswith(advice.fix, "Then run the audit again to get the next fix, which deploys this digest.")
 }
 
 _sign(build, fields) := data.lib.workflow_images.steps(job, _build(build).image, "sign") if {

@@ -1,15 +1,16 @@
 # METADATA
 # title: People who have left cannot change production
 # description: |
-#   - Leavers are the people in `scope.leavers` and in the CSV file `scope.leavers_file`, from the day after
-#     their last day. Without leavers, this control is not applicable. Remove people who have returned.
+#   - List the people who have left (leavers) in `scope.leavers`, or in the CSV file `scope.leavers_file`. The
+#     control evaluates each person after their last day. Without leavers, this control is not applicable.
+#     If a person returns, remove them from the list.
 #   - The control evaluates the accounts, invitations and deploy keys of each leaver. It also evaluates the
 #     machine accounts that `scope.people` lists for them. A renamed login is recognized by its numeric ID.
-#   - A production secret counts if the person could read it in a stored run, and it was not changed since.
-#     Each writer can read the secrets of a repository. Only administrators and people who can deploy alone
-#     can read the secrets of an environment or of gocdnext.
-#   - The result is unknown if the name matches no account in any stored run, if a list was not read,
-#     or if a last day is more than a year ahead.
+#   - If a stored run shows that the person could read a production secret, this secret must have been changed
+#     since then. Each writer can read the secrets of a repository. Only administrators and people who can
+#     deploy alone can read the secrets of an environment or of gocdnext.
+#   - The result is unknown if no stored run contains an account with the person's name. It is also unknown if
+#     a list of accounts could not be read, or if the last day is more than a year ahead.
 #   - Permissions in a cloud, and Secrets in clusters, are not evaluated.
 # custom:
 #   risk: A person who has left can still change production

@@ -1,22 +1,24 @@
 # METADATA
 # title: Access is reviewed regularly, and ordered removals take place
 # description: |
-#   - A review is a file in the folder `access-reviews` beside auditor.yaml. Without such a file, this
-#     control is not applicable, unless one of its parameters is set.
+#   - A review is a file in the folder `access-reviews` beside auditor.yaml. Until the first review exists,
+#     this control is not applicable. To require a first review, set one of the control's parameters.
 #   - A review is complete if it has a date, and a decision for each entry of the list. No one can review
-#     their own access, a second account from `scope.people`, or a key that they hold.
-#   - A machine, or a leaver whose last day is before `reviewed_on`, cannot be a reviewer. The result names
-#     reviewers who are neither in the reviewed list nor in `scope.people`.
-#   - A review is not accepted if its run is not stored, its hash differs, or its date is in the future.
-#   - A faulty review is a finding until a later review is complete. A draft has no date and no decisions. It
-#     is not a finding as long as an earlier review is recent enough.
-#   - Each decision to remove access gets its own result as soon as the removal is proven or overdue. The
-#     result is unknown if a list that could contain the account was not read.
+#     their own access. This includes their other accounts in `scope.people`, and the keys that they hold.
+#   - Machine accounts cannot be reviewers, and neither can people who left before the date in `reviewed_on`.
+#     If a reviewer is in neither the reviewed list nor `scope.people`, the result points this out.
+#   - A review must refer to a stored run, and contain the hash of that run's access list. Its date must not
+#     be in the future.
+#   - A faulty review is a finding until a later review is complete. A review without a date and decisions is
+#     a draft. A draft is not a finding while an earlier review is recent enough.
+#   - Each decision to remove access gets its own result. It passes when the access is gone, and fails when
+#     the removal is overdue. The result is unknown if `auditor` could not check whether the account still has
+#     access.
 # custom:
 #   risk: People can keep access to production that they no longer need
 #   summary: >-
-#     A complete review of who can change production must be at most {max_days} days old. Access that a
-#     review removes must be gone within {removal_days} days.
+#     A complete review of who can change production must be at most {max_days} days old. If the review
+#     decides to remove access, you must remove it within {removal_days} days.
 #   severity: high
 #   step: 3
 #   aspects: [design]
@@ -32,14 +34,14 @@
 #     removal_days:
 #       default: 14
 #       schema: {type: integer, minimum: 0, maximum: 3660}
-#       description: Days after a review until the removals that it orders must be done.
+#       description: Number of days that you have to remove access after a review.
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.2, CC6.3]
 #     pci-4.0.1: [7.2.4]
 #     iso27001-2022: [A.5.18]
 #   remediation: |
 #     Run `auditor access --start-review`. Enter the decisions and the date in the new file, and merge it with
-#     a pull request. Then remove the access that the review does not keep.
+#     a pull request. Then remove each access that has the decision `remove`.
 #   examples:
 #     passes: |
 #       decisions:

@@ -2,11 +2,12 @@
 # title: Accounts that can change production have a second factor
 # description: |
 #   - The control evaluates the people and machine users on GitHub that have a permission for a service.
-#   - The control passes if the organization requires two-factor authentication, unless people in another
-#     organization can change an input of a production job.
+#   - The control passes if the organization requires two-factor authentication. That setting is not enough if
+#     people in another organization can change an input of a production job, such as an action.
 #   - The finding contains no names, because findings are published. `auditor access` lists the accounts.
-#   - The result is unknown for managed users, for personal accounts, and if the token cannot read which
-#     accounts have no second factor. These unknown results do not affect the exit code.
+#   - The result is unknown for Enterprise Managed Users and for repositories of personal accounts. It is also
+#     unknown if the token cannot list the accounts without a second factor. These unknown results do not
+#     affect the exit code.
 # related_resources:
 #   - ref: https://docs.github.com/organizations/keeping-your-organization-secure
 #     description: Keeping your organization secure

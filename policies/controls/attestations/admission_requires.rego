@@ -1,15 +1,15 @@
 # METADATA
 # title: Admission policies require an SBOM and provenance in production
 # description: |
-#   - There is one result for each production namespace and image pattern in auditor.yaml. Images must be
-#     covered by tag and by digest.
+#   - There is one result for each production namespace and image pattern in auditor.yaml. It must cover
+#     references by tag and by digest.
 #   - The predicate type must be exactly `https://cyclonedx.org/bom`, `https://slsa.dev/provenance/v1` or
 #     `https://slsa.dev/provenance/v0.2`. Other spellings match no attestation.
 #   - Each attestation needs its own attestors. It does not inherit the attestors of the image signature.
 #     Without attestors, anyone can sign the attestation.
-#   - Policies that only report, attestations that no validation uses, and settings in the wrong place do not
-#     count.
-#   - `attestations.builder_pinned` evaluates the conditions for the builder.
+#   - A policy does not count if it only reports violations. An attestation does not count if no validation
+#     uses it, or if it is defined in the wrong part of the policy.
+#   - `attestations.builder_pinned` checks which builders the policy accepts.
 # related_resources:
 #   - ref: https://kyverno.io/docs/policy-types/cluster-policy/verify-images/sigstore/
 #     description: Kyverno, verifying attestations
@@ -63,7 +63,7 @@
 #           - {name: sbom, intoto: {type: https://cyclonedx.org/bom}}
 #           - {name: provenance, intoto: {type: https://slsa.dev/provenance/v1}}
 #         validations:
-#           - message: The image has no SBOM or no provenance of the release pipeline.
+#           - message: The image needs an SBOM and provenance from the release pipeline.
 #             expression: >-
 #               (images.containers + images.initContainers + images.ephemeralContainers).all(image,
 #               verifyAttestationSignatures(image, attestations.sbom, [attestors.release]) > 0 &&
@@ -129,7 +129,7 @@ _example(coverage) := sprintf(
     - {name: sbom, intoto: {type: https://cyclonedx.org/bom}}
     - {name: provenance, intoto: {type: https://slsa.dev/provenance/v1}}
   validations:
-    - message: The image has no SBOM or no provenance of the release pipeline.
+    - message: The image needs an SBOM and provenance from the release pipeline.
       expression: >-
         (images.containers + images.initContainers + images.ephemeralContainers).all(image,
         verifyAttestationSignatures(image, attestations.sbom, [attestors.release]) > 0 &&

@@ -2,22 +2,23 @@
 # title: Admission policies accept provenance only from trusted builders
 # description: |
 #   - The builder ID is in `runDetails.builder.id` of a v1 predicate, and in `builder.id` of a v0.2 predicate.
-#   - In a ClusterPolicy, the path starts inside the predicate. If the path starts with `predicate.`, the
-#     condition is never met, and every Pod is rejected.
+#   - In a ClusterPolicy, the path to the builder ID is relative to the predicate. If you start the path with
+#     `predicate.`, the condition is never met, and every Pod is rejected.
 #   - In an ImageValidatingPolicy, `extractPayload` returns the complete statement, so the path starts with
 #     `predicate.`.
 #   - For GitHub Actions, the builder is the workflow file with its branch or tag. Only the branch or tag may
 #     be a wildcard: `https://github.com/OWNER/REPO/.github/workflows/release.yml@*`.
-#   - The control fails if a condition accepts other builders. Examples are an empty list, another condition
-#     in `any` that is always met, `NotEquals`, a wildcard and a default value (`|| 'id'`).
+#   - The control fails if a condition accepts other builders. This happens with an empty list, `NotEquals`, a
+#     wildcard or a default value (`|| 'id'`). It also happens if `any` contains another condition that is
+#     always met.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/verifying-artifacts
 #     description: SLSA, verifying artifacts
 # custom:
 #   risk: Admission policies can accept untrusted builders or reject trusted ones
 #   summary: >-
-#     Policies that require SLSA provenance must compare the builder ID exactly with a builder in
-#     `scope.builders`. Wildcards, default values and missing conditions fail.
+#     If a policy requires SLSA provenance, it must accept only the exact builder IDs in `scope.builders`. The
+#     control fails if this condition is missing, or uses a wildcard or a default value.
 #   severity: high
 #   step: 3
 #   aspects: [design, implementation]

@@ -1,14 +1,14 @@
 # METADATA
 # title: Provenance is generated separately from the image build
 # description: |
-#   - In gocdnext, the job needs an agent profile that no job with an image build uses. Every command in the
-#     job must be visible in the pipeline file. The control fails if the job uses `make`, a script from the
-#     repository or a command in a variable. People who change the code can change those commands too.
+#   - In gocdnext, the job must not share its agent profile with a job that builds images. Every command in
+#     the job must be visible in the pipeline file. The control fails if the job uses `make`, a script from
+#     the repository or a command in a variable. People who change the code can change those commands too.
 #   - In GitHub Actions, the job must be in a called workflow of another repository. People who change the
 #     code then cannot change that workflow.
 #   - Without isolation, provenance meets only SLSA Build L1.
-#   - In gocdnext, the control is not sufficient for L3, because users can change the pipeline file, and its
-#     jobs have access to the signing key.
+#   - In gocdnext, passing this control is not sufficient for L3. Users can still edit the pipeline file,
+#     whose jobs have access to the signing key.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/build-requirements
 #     description: SLSA, requirements for build platforms
@@ -36,8 +36,8 @@
 #     slsa-1.2: [isolated, provenance-unforgeable]
 #     nis2-2024-2690: [6.2.2(c)]
 #   remediation: |
-#     Generate the provenance in an isolated job. Neither the image build nor the authors of the code may
-#     influence that job.
+#     Generate the provenance in an isolated job. The image build and the authors of the code must not be able
+#     to influence that job.
 #   remediation_examples:
 #     gocdnext: |
 #       slsa-provenance:
@@ -96,7 +96,7 @@ failures contains {"subject": made.id, "message": message, "at": maker.at, "fix"
 	message := sprintf("Job `%v` creates the provenance in a workflow that the repository's writers can edit.", [
 		maker.name,
 	])
-	fix := "Build and attest the image in a reusable workflow of another repository. Pin the call to a commit."
+	fix := "Build and attest the image in another repository's reusable workflow. Pin that workflow to a commit."
 }
 
 # The job that creates the predicate, or else the job that attests it.

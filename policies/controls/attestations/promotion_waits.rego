@@ -2,7 +2,7 @@
 # title: Images are scanned, signed and attested before they get a release tag
 # description: |
 #   - The order can be defined by stages or by `needs`. Jobs in the same stage run at the same time. In GitHub
-#     Actions, so do all jobs without `needs`.
+#     Actions, all jobs without `needs` run at the same time.
 #   - The control also fails if the scan, the signature, the SBOM or the provenance is missing.
 #   - If the build itself pushes the release tag, the control always fails.
 # related_resources:
@@ -11,8 +11,8 @@
 # custom:
 #   risk: Images can be released unscanned, unsigned or unattested
 #   summary: >-
-#     The job that publishes an image under its release tag must run after the jobs that scan it, sign it, and
-#     attest its SBOM and provenance.
+#     An image must get its release tag last. Earlier jobs must scan the image, sign it, and attest its SBOM
+#     and provenance.
 #   severity: high
 #   step: 3
 #   prerequisite: 5
@@ -32,7 +32,8 @@
 #     nis2-2024-2690: [6.2.2(d)]
 #     cra-2024-2847: [I(2)(a), II(7)]
 #   remediation: |
-#     Add the jobs that scan, sign and attest the image to `needs` of the job that publishes the release tag.
+#     Publish the release tag last. In the publishing job's `needs`, list the jobs that scan, sign and attest
+#     the image.
 #   remediation_examples:
 #     gocdnext: |
 #       promote:

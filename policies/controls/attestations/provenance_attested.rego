@@ -4,22 +4,24 @@
 #   - The job must fail if the attestation fails.
 #   - The predicate file must match its type. In cosign, `slsaprovenance` is v0.2, and `slsaprovenance1` is
 #     v1.
-#   - The file must contain only the predicate, because cosign creates the statement around it. The pipeline
-#     must create the file, and the file must contain the builder ID.
+#   - The file must contain only the predicate, not a complete in-toto statement. cosign adds the rest of the
+#     statement itself. The pipeline must create the file, and the file must contain the builder ID.
 #   - If an admission policy requires another version or another builder, it rejects every image of this
-#     pipeline. Only policies for the namespaces that the repository deploys to count.
+#     pipeline. The control considers only the policies of the namespaces that the repository deploys to.
 #   - Provenance from BuildKit (`--provenance=mode=max`) is not signed.
 #   - In GitHub Actions, `actions/attest` stores attestations in the registry only with `push-to-registry:
 #     true`. Otherwise, admission policies do not find them.
-#   - An image that is built for a deployment to production counts as released, even without a release tag.
+#   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
+#     a release tag.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/build-provenance
 #     description: SLSA, build provenance
 # custom:
 #   risk: A released image can lack usable SLSA provenance
 #   summary: >-
-#     A release must attest SLSA provenance for the digest of every image it pushes, in the version that
-#     admission policies require. Unsigned provenance from BuildKit does not count.
+#     A release must attest SLSA provenance for the digest of every image that it pushes. It must use the
+#     provenance version that your admission policies require. Unsigned provenance from BuildKit does not
+#     count.
 #   severity: high
 #   step: 3
 #   prerequisite: 5
@@ -54,7 +56,8 @@
 #     iso27001-2022: [A.8.32]
 #     cra-2024-2847: [II(7)]
 #   remediation: |
-#     Attest the provenance of each image digest, in the version that your admission policy requires.
+#     Attest the provenance of each image digest. Use the SLSA provenance version that your admission policy
+#     requires.
 #   remediation_examples:
 #     gocdnext: |
 #       slsa-provenance:
@@ -167,7 +170,7 @@ failures contains {"subject": resource, "message": message, "at": attest.at} if 
 	body in {"provenance v1", "provenance v0.2"}
 	body != _form[attest.predicate_type]
 	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
-	message := sprintf("The predicate file of job `%v` contains %v, but its type is %v.", [
+	message := sprintf("The predicate file of job `%v` contains %v, but the job attests it as type %v.", [
 		made.job,
 		body,
 		attest.predicate_type,

@@ -105,7 +105,7 @@ test_fail_weakness_3 if {
 test_fail_weakness_4 if {
 	doc := _attesting({"body": "provenance v0.2"})
 	messages := {f.message | some f in data.controls.attestations.provenance_attested.failures} with input as doc
-	_says(messages, "contains provenance v0.2, but its type is")
+	_says(messages, "contains provenance v0.2, but the job attests it as type")
 }
 
 test_fail_weakness_5 if {

@@ -1,16 +1,17 @@
 # METADATA
 # title: Provenance identifies the source, the commit and a trusted builder
 # description: |
-#   - A valid signature is not enough. `cosign verify-attestation` also accepts an empty predicate and a
-#     statement inside another statement.
-#   - The commit must be in the resolved dependencies or materials. A commit that appears only in a build
-#     parameter does not count.
-#   - If `scope.builders` lists signers or build types for a builder, no others count. If `scope.builders` is
-#     empty, the result is unknown.
+#   - A valid signature is not enough. For example, `cosign verify-attestation` also accepts provenance that
+#     is empty or malformed (a statement inside a statement).
+#   - The provenance must list the commit under `resolvedDependencies` or `materials`. A commit that appears
+#     only in a build parameter does not count.
+#   - If `scope.builders` lists signers or build types for a builder, only the listed ones are accepted. If
+#     `scope.builders` is empty, the result is unknown.
 #   - If you set the parameter `sources`, the provenance must name one of the listed repositories.
-#   - If the source repository was read and contains the tag of the image, the commit must be that of the tag.
-#   - If an image has several attestations of provenance, one valid attestation is enough for the image or
-#     platform that it describes.
+#   - An image with the tag `v1.4.0` must be built from the Git tag `v1.4.0`. The control compares the commits
+#     if it can read that Git tag.
+#   - An image can have several provenance attestations. One valid attestation is enough for each image or
+#     platform.
 #   - `attestations.running_images_attested` evaluates whether an image has provenance.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/verifying-artifacts
@@ -18,9 +19,8 @@
 # custom:
 #   risk: A production image does not have the expected provenance
 #   summary: >-
-#     The signed provenance of each first-party image in production must identify a builder in
-#     `scope.builders`, the source repository and the commit. If the commit of the release tag is known, it
-#     must match.
+#     The signed provenance of a first-party image in production must name the source repository, the commit
+#     and a builder in `scope.builders`. The commit must match the release tag, if that tag was read.
 #   severity: high
 #   step: 3
 #   prerequisite: 5
@@ -63,8 +63,9 @@
 #     a new release, because provenance cannot be corrected afterwards. If the builder is trusted, add it to
 #     `scope.builders` in auditor.yaml.
 #
-#     If the provenance names another commit than the Git tag, check whether someone moved the tag. If your
-#     release job commits a new version number, make the job tag that commit and then build from the tag.
+#     If the provenance and the Git tag name different commits, check whether someone moved the tag. The
+#     commits also differ if your release job commits a new version number. In that case, tag the new commit
+#     first, and then build from the tag.
 #   examples:
 #     passes: |
 #       "buildDefinition": {"externalParameters": {"source": "https://github.com/my-org/my-app"},

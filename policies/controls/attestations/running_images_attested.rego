@@ -9,8 +9,7 @@
 #     `attestations.provenance_attested` or `attestations.sbom_attested` fails for the workflow.
 #   - If two jobs attest the same image with cosign at the same time, one attestation can be lost, although
 #     both jobs succeed.
-#   - If an attestation is not found and one of the possible locations could not be read, the result is
-#     unknown.
+#   - If `auditor` finds no attestation, but could not search every location, the result is unknown.
 #   - `attestations.provenance_true` and `attestations.sbom_complete` evaluate the content of the
 #     attestations.
 # related_resources:
@@ -19,8 +18,8 @@
 # custom:
 #   risk: A production image lacks a trusted SBOM or provenance
 #   summary: >-
-#     Each first-party image in production must have an SBOM and SLSA provenance in the registry or at
-#     GitHub, both signed by a trusted signer. Unsigned attestations from BuildKit do not count.
+#     Each first-party image in production needs an SBOM and SLSA provenance, stored in the registry or at
+#     GitHub. A trusted signer must sign both. Unsigned attestations from BuildKit do not count.
 #   severity: high
 #   step: 3
 #   prerequisite: 5
@@ -48,8 +47,8 @@
 #     nis2-2024-2690: [6.10.1]
 #     cra-2024-2847: [II(1)]
 #   remediation: |
-#     In the release pipeline, attest the SBOM and the provenance one after the other
-#     (`attestations.sbom_attested`, `attestations.provenance_attested`), and deploy the new release. To add
+#     In the release pipeline, attest the SBOM and then the provenance. For examples, see
+#     `attestations.sbom_attested` and `attestations.provenance_attested`. Then deploy a new release. To add
 #     an SBOM to an image that is already running, use `cosign attest --key cosign.key --type cyclonedx
 #     --predicate sbom.cdx.json IMAGE@DIGEST`. Do not add provenance to such an image: provenance that is
 #     created after the build proves nothing.

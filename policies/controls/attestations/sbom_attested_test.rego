@@ -77,7 +77,7 @@ test_fail_weakness_4 if {
 test_fail_from_a_directory if {
 	doc := _attesting({"source": object.union(data.lib.sample_test.source("other", ""), {"text": "dir:."})})
 	messages := {f.message | some f in data.controls.attestations.sbom_attested.failures} with input as doc
-	_says(messages, "is generated from `dir:.`, not from an image by digest.")
+	_says(messages, "is generated from `dir:.` instead of the image's digest.")
 }
 
 test_fail_weakness_5 if {

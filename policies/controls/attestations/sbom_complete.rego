@@ -2,7 +2,7 @@
 # title: SBOMs list components and describe the right image
 # description: |
 #   - The control fails if the SBOM has another format, even if it is attested as CycloneDX.
-#   - If an image has several SBOMs, one valid SBOM is enough for the image or platform that it describes.
+#   - An image can have several SBOMs. One valid SBOM is enough for each image or platform.
 #   - `attestations.running_images_attested` evaluates whether an image has an SBOM.
 # related_resources:
 #   - ref: https://cyclonedx.org/docs/1.6/json/
@@ -38,9 +38,9 @@
 #     nis2-2024-2690: [6.10.1]
 #     cra-2024-2847: [II(1)]
 #   remediation: |
-#     Generate the SBOM from the image, not from a directory, and attest it: `syft
-#     ghcr.io/my-org/my-app@DIGEST -o cyclonedx-json=sbom.cdx.json`. If the image contains no package manager,
-#     the tool may also need the lock files of the build.
+#     Generate the SBOM from the image, not from a directory: `syft ghcr.io/my-org/my-app@DIGEST -o
+#     cyclonedx-json=sbom.cdx.json`. Then attest the SBOM. If the image contains no package manager, `syft`
+#     may also need your lock files to find the components.
 #   examples:
 #     passes: |
 #       {"bomFormat": "CycloneDX", "components": [{"type": "library", "name": "log4j-core"}],

@@ -1,12 +1,12 @@
 # METADATA
 # title: The cluster matches its manifests
 # description: |
-#   - Manifests and cluster are compared if `auditor` reads both. Policies include policy exceptions.
-#   - Only fields that other controls evaluate are compared.
+#   - Manifests and cluster are compared if `auditor` reads both. Policy exceptions are compared too.
+#   - The control compares only the fields that other controls evaluate.
 #   - These differences are ignored: numbers of Pods, image tags (but not digests), labels of delivery tools,
 #     defaults of the API server, injected containers, and the order of unordered lists.
-#   - Objects are skipped if they exist only in the cluster, if a Kustomize overlay can change or remove them,
-#     or if they are hooks of a delivery tool.
+#   - The control skips the hooks of delivery tools, and objects that exist only in the cluster. It also skips
+#     objects that a Kustomize overlay can change or remove.
 # custom:
 #   risk: The cluster has drifted from its manifests
 #   summary: >-
@@ -70,13 +70,13 @@ _text(difference) := sprintf("`%v` is %v in the cluster, not %v as in %v", [
 	difference.live != ""
 }
 
-_text(difference) := sprintf("`%v` is not set in the cluster, but %v in %v", [
+_text(difference) := sprintf("`%v` is not set in the cluster, but is %v in %v", [
 	difference.field, difference.written, difference.file,
 ]) if {
 	difference.live == ""
 }
 
-_text(difference) := sprintf("`%v` is %v in the cluster, but not set in %v", [
+_text(difference) := sprintf("`%v` is %v in the cluster, but is not set in %v", [
 	difference.field, difference.live, difference.file,
 ]) if {
 	difference.written == ""

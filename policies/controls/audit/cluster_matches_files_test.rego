@@ -43,8 +43,8 @@ test_fail_other_value if {
 test_fail_once_for_an_object if {
 	_messages(true, [_difference("Fail", ""), _difference("", "Ignore")]) == {concat(" ", [
 		"ClusterPolicy `signed` differs from its manifest:",
-		"`spec.failurePolicy` is not set in the cluster, but Fail in signed.yaml:12;",
-		"`spec.failurePolicy` is Ignore in the cluster, but not set in signed.yaml:12.",
+		"`spec.failurePolicy` is not set in the cluster, but is Fail in signed.yaml:12;",
+		"`spec.failurePolicy` is Ignore in the cluster, but is not set in signed.yaml:12.",
 	])}
 }
 

@@ -1,9 +1,11 @@
 # METADATA
 # title: Audits run on schedule, without errors or lost results
 # description: |
-#   - Each audit evaluates the run before it, because a missing run cannot report itself.
+#   - Each audit checks the previous run. A missing run is therefore reported by the next audit that takes
+#     place.
 #   - `store.every` in auditor.yaml is the interval between runs. Without it, this control is not evaluated.
-#   - A run may be late by one twelfth of the interval or by 30 minutes, whichever is longer.
+#   - A run may be late by one twelfth of the interval, such as 2 hours for a daily audit. A delay of 30
+#     minutes is always allowed.
 #   - If the previous run has a later date than the current run, the number of missing runs is unknown.
 # custom:
 #   risk: A scheduled audit did not run, failed or lost results

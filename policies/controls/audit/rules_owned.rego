@@ -2,9 +2,10 @@
 # title: Audit rules have code owners who do not own the pipelines
 # description: |
 #   - People who can change both the pipelines and the audit rules can make any pipeline pass.
-#   - CODEOWNERS is included because its owners can make themselves code owners of the audit rules.
-#   - Only the last line of CODEOWNERS that matches a file counts. A last line for all files therefore assigns
-#     pipelines and audit rules to the same people.
+#   - CODEOWNERS itself counts as an audit rule, because its owners can make themselves the owners of any
+#     file.
+#   - Only the last line of CODEOWNERS that matches a file counts. If the file ends with a line for `*`, the
+#     same people own both the pipelines and the audit rules.
 #   - If the pipelines have no code owner, any code owner of the audit rules is enough.
 #   - Without a CODEOWNERS file, this control is not applicable. `duties.code_owners_valid` then fails.
 # related_resources:

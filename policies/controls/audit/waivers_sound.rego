@@ -2,8 +2,8 @@
 # title: Waivers are justified, limited in time and independently approved
 # description: |
 #   - A waiver accepts findings of one control until its expiry date. An invalid waiver accepts no findings.
-#   - If the control of a waiver was not evaluated or has unknown results, `auditor` may be unable to tell
-#     whether the waiver is still needed.
+#   - `auditor` may be unable to tell whether a waiver is still needed. This happens if the waived control was
+#     not evaluated or has unknown results.
 # custom:
 #   risk: A waiver is invalid, expired or no longer needed
 #   summary: >-

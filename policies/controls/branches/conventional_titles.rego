@@ -25,10 +25,10 @@
 #   frameworks:
 #     nist-800-53-r5: [CM-3]
 #   remediation: |
-#     Start each pull request title with a type such as `fix:`, and check the title in the pipeline. To use
-#     this title for the squashed commit, select "Default to pull request title" below "Allow squash merging"
-#     under Settings > General. Merged changes keep their titles and are reported until they are older than
-#     the audit period.
+#     Start each pull request title with a type such as `fix:`, and check the title in the pipeline. Then make
+#     GitHub use this title for the squashed commit: under Settings > General > "Allow squash merging", select
+#     "Default to pull request title". You cannot rename a merged change, so its finding remains until the
+#     merge is older than the audit period.
 #   examples:
 #     passes: |
 #       feat(payments): reject expired cards (#123)

@@ -3,8 +3,8 @@
 # description: |
 #   - Without this rule, a reviewer can push a commit to another person's pull request and then approve it.
 #     GitHub counts this approval, because the reviewer is not the author of the pull request.
-#   - The result is unknown if a rule requires approval of the last push, but no rule requires approvals.
-#     GitHub does not document this case.
+#   - The result is unknown if this rule is on, but the number of required approvals is 0. GitHub does not
+#     document how this combination behaves.
 # related_resources:
 #   - ref: https://docs.github.com/repositories/configuring-branches-and-merges-in-your-repository/managing-rulesets/available-rules-for-rulesets
 #     description: Available rules for rulesets

@@ -1,17 +1,19 @@
 # METADATA
 # title: Merge commits are blocked on production branches
 # description: |
-#   - A merge commit adds commits that were made on another branch. It can also contain changes of its own.
-#   - Merge commits can be disabled in the repository settings, in a rule for pull requests, or by a merge
-#     queue with another merge method. These settings count only if a rule requires pull requests.
+#   - A merge commit adds commits that were made on another branch. The merge commit itself can also contain
+#     changes.
+#   - You can also disable merge commits in the repository settings, in a pull request rule, or in the merge
+#     queue. These settings count only if a rule requires pull requests.
 # related_resources:
 #   - ref: https://docs.github.com/repositories/configuring-branches-and-merges-in-your-repository/managing-rulesets/available-rules-for-rulesets
 #     description: Available rules for rulesets
 # custom:
 #   risk: A merge commit can add changes that no pull request shows
 #   summary: >-
-#     A branch rule must require a linear history, or require pull requests that can only be squashed or
-#     rebased. Merge commits also make it harder to see what a release contains, and to revert it.
+#     A branch rule must require a linear history. Alternatively, it must require pull requests and allow only
+#     squashing or rebasing. Merge commits also make it harder to see what a release contains, and to revert
+#     it.
 #   severity: medium
 #   step: 3
 #   aspects: [implementation]

@@ -3,8 +3,9 @@
 # description: |
 #   - All active rules are evaluated together. A bypass of one rule does not count if another rule enforces
 #     the same requirement.
-#   - Classic branch protection does not apply to administrators unless "Do not allow bypassing the above
-#     settings" is on. It can also exempt specified people, teams and apps from pull requests.
+#   - By default, administrators can bypass classic branch protection. The setting "Do not allow bypassing the
+#     above settings" prevents this. Classic branch protection can also allow selected people, teams and apps
+#     to push without a pull request.
 #   - Everyone on the bypass list of a ruleset counts. For actors with the mode `exempt`, GitHub does not
 #     record when they bypass the rules.
 #   - If workflows can approve pull requests, their approvals count like those of a person.
@@ -14,8 +15,8 @@
 # custom:
 #   risk: Unauthorized people, apps or workflows can bypass branch protection
 #   summary: >-
-#     Only people and apps in `scope.bypass_actors` may bypass the rules of a production branch. Classic
-#     branch protection, rulesets and workflows that can approve pull requests are evaluated.
+#     Only people and apps in `scope.bypass_actors` may bypass the rules of a production branch. The control
+#     checks classic branch protection and rulesets, and whether workflows can approve pull requests.
 #   severity: high
 #   aspects: [implementation]
 #   subjects: [branch.production, hosted_repository.named]

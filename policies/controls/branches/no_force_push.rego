@@ -2,16 +2,15 @@
 # title: Force pushes to production branches are blocked
 # description: |
 #   - A force push replaces reviewed commits and removes the record of what the branch contained.
-#   - A rule that requires pull requests also blocks force pushes, but not for people and apps that can bypass
-#     it. Force pushes must therefore be blocked separately.
+#   - Requiring pull requests also blocks most force pushes. However, people and apps that can bypass that
+#     rule can still force-push. Force pushes must therefore be blocked separately.
 # related_resources:
 #   - ref: https://docs.github.com/repositories/configuring-branches-and-merges-in-your-repository/managing-rulesets/available-rules-for-rulesets
 #     description: Available rules for rulesets
 # custom:
 #   risk: A force push can overwrite reviewed commits
 #   summary: >-
-#     A branch rule must block force pushes for everyone. A rule that still allows some people to force-push
-#     fails.
+#     A branch rule must block force pushes for everyone. The control fails if even one person can force-push.
 #   severity: high
 #   aspects: [implementation]
 #   subjects: [branch.production, hosted_repository.named]

@@ -1,18 +1,18 @@
 # METADATA
 # title: Branches are merged and deleted within a few days
 # description: |
-#   - The age of a branch counts from its creation, even if it has recent commits. GitHub records the
-#     creation, so the people who push cannot change the date.
+#   - The age of a branch is the time since it was created, even if it has recent commits. GitHub records this
+#     date, so no one can falsify it.
 #   - The control also fails for merged branches that still exist, because others cannot tell that these
 #     branches are obsolete.
-#   - Branches that are kept on purpose need a waiver, which can name them by a pattern.
+#   - To keep a branch on purpose, add a waiver. One waiver can cover several branches with a pattern.
 # related_resources:
 #   - ref: https://trunkbaseddevelopment.com/short-lived-feature-branches/
 #     description: Short-lived feature branches
 # custom:
 #   risk: Old branches lead to large merges that are hard to test
 #   summary: >-
-#     Branches other than production branches must be merged and deleted early (maximum age in days: {days}).
+#     Merge and delete each branch early, unless it is a production branch. The maximum age in days is {days}.
 #     Changes that are merged late are large and were never tested together.
 #   severity: low
 #   step: 3

@@ -4,18 +4,18 @@
 #   - gocdnext reports the status check as `gocdnext / PIPELINE` or `ci/gocdnext/PROJECT/PIPELINE`.
 #   - In GitHub Actions, each job of a workflow for pull requests reports a status check with its name. A
 #     branch rule must require at least one of these checks. GitHub treats a skipped job as successful.
-#   - A required job with `if: always()` must evaluate the results of the jobs in `needs`.
+#   - If a required job has `if: always()`, it must fail when one of the jobs in its `needs` fails.
 #   - The control also fails if a required check never reports a result. Such a check blocks every merge until
 #     an administrator bypasses the rules.
-#   - A workflow that a ruleset requires counts as a status check.
+#   - If a ruleset requires a workflow to pass, this workflow counts as a status check.
 # related_resources:
 #   - ref: https://docs.github.com/repositories/configuring-branches-and-merges-in-your-repository/managing-rulesets/available-rules-for-rulesets
 #     description: Available rules for rulesets
 # custom:
 #   risk: Status checks do not reliably block faulty changes
 #   summary: >-
-#     A branch rule must require a status check of the pull request pipeline and specify the app that
-#     reports it. Otherwise, anyone with write access can report the check as passed.
+#     A branch rule must require a status check from the pull request pipeline. The rule must also name the
+#     app that reports the check. Otherwise, anyone with write access can report the check as passed.
 #   severity: high
 #   aspects: [implementation]
 #   subjects: [branch.production, hosted_repository.named]

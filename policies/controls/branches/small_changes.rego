@@ -26,8 +26,8 @@
 #   frameworks:
 #     nist-800-53-r5: [CM-3]
 #   remediation: |
-#     Split large changes into several pull requests. First, move or generate code. Then change its behavior.
-#     If a large change was unavoidable, add a waiver to `auditor.yaml`.
+#     Split large changes into several pull requests. For example, move or generate code in one pull request,
+#     and change its behavior in another. If a large change was unavoidable, add a waiver to `auditor.yaml`.
 #   examples:
 #     passes: |
 #       {"additions": 210, "deletions": 35}

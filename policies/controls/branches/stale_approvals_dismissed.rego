@@ -9,8 +9,8 @@
 # custom:
 #   risk: Changes made after an approval can be merged unreviewed
 #   summary: >-
-#     A branch rule must dismiss existing approvals when new commits are pushed. Requiring approval of the
-#     last push does not replace this rule.
+#     A branch rule must dismiss existing approvals when new commits are pushed. It is not enough to require
+#     an approval of the last push.
 #   severity: high
 #   aspects: [implementation]
 #   subjects: [branch.production, hosted_repository.named]

@@ -27,8 +27,8 @@
 #     iso27001-2022: [A.8.4]
 #     nis2-2024-2690: [11.2.2(a)]
 #   remediation: |
-#     Add a tag ruleset that only the app that publishes releases can bypass, and list that app under
-#     `scope.releasers` in auditor.yaml.
+#     Add a tag ruleset, and allow only your release app to bypass it. List that app under `scope.releasers`
+#     in auditor.yaml.
 #   remediation_examples:
 #     GitHub CLI: |
 #       # To find APP_ID: gh api apps/NAME-OF-THE-APP --jq .id

@@ -2,7 +2,8 @@
 # title: The gocdnext server rejects requests without credentials
 # description: |
 #   - `auditor` requests the list of projects without a token. The server must reject this request.
-#   - The list of login providers does not count, because it is the same if authentication is turned off.
+#   - A configured login provider proves nothing, because the server lists its providers even if
+#     authentication is turned off.
 #   - Without authentication, anyone who can reach the server can start pipelines, change secrets and approve
 #     deployments.
 # related_resources:
@@ -28,8 +29,8 @@
 #     iso27001-2022: [A.5.15, A.8.5]
 #     nis2-2024-2690: [11.6.1]
 #   remediation: |
-#     Configure a login provider, set `GOCDNEXT_AUTH_ENABLED=true`, and restart the server. Then replace its
-#     secrets, and review the deployments since authentication was turned off.
+#     Configure a login provider, set `GOCDNEXT_AUTH_ENABLED=true`, and restart the server. Then replace the
+#     secrets on the server, and review all deployments that were made without authentication.
 #   examples:
 #     passes: |
 #       GET /api/v1/projects: 401    # without a token

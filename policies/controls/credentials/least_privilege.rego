@@ -1,25 +1,27 @@
 # METADATA
 # title: Deployment accounts have no excessive permissions in the cluster
 # description: |
-#   - The control fails if an account can do everything, change workloads in every namespace, run commands in
-#     every Pod, read every Secret, create PersistentVolumes or impersonate others.
+#   - The control fails if an account has full access, can change workloads in every namespace, or can run
+#     commands in every Pod. It also fails if the account can read every Secret, create PersistentVolumes or
+#     impersonate others.
 #   - The control also fails if an account can get such permissions, for example with a token, a RoleBinding
 #     or a client certificate.
 #   - The control fails if an account can change admission control: policies and exceptions, webhooks, the
 #     admission controller, namespace labels or cluster roles.
-#   - The control accepts permissions in a single namespace, including Roles that a chart creates, unless they
-#     allow everything in production.
+#   - The control accepts permissions that are limited to one namespace, such as a Role from a chart. The
+#     exception is full access to a production namespace.
 #   - The control fails if a ServiceAccount of a production namespace can do everything in the cluster. The
 #     deployment account could start a Pod with that ServiceAccount.
 #   - An account may install CustomResourceDefinitions.
-#   - An account that can create namespaces may change workloads in every namespace, because it cannot be
-#     bound to a namespace in advance.
+#   - If an account can create namespaces, the control allows it to change workloads in every namespace. You
+#     cannot grant such an account access to namespaces that do not exist yet.
 #   - Such an account can still change the Deployment of the admission controller. Use another account to
 #     deploy to production.
 #   - The accounts in `scope.deployers` are evaluated. If that list is empty, the control evaluates the
 #     ServiceAccounts of CI runners. It also evaluates ServiceAccounts that are unused, or used only by
 #     manually created Pods.
-#   - People, accounts of Kubernetes and its provider, and controllers such as Argo CD are then not evaluated.
+#   - Without `scope.deployers`, the control skips people and controllers such as Argo CD. It also skips the
+#     system accounts of Kubernetes and your cloud provider.
 # related_resources:
 #   - ref: https://kubernetes.io/docs/concepts/security/rbac-good-practices/
 #     description: Kubernetes, good practices for roles

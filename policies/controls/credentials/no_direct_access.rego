@@ -1,12 +1,14 @@
 # METADATA
 # title: People cannot change production workloads directly
 # description: |
-#   - The control fails if a user or group can create or change workloads in a production namespace, or run
-#     commands in their Pods.
-#   - The control also fails if a user or group can get such a permission: by impersonation, with `bind` or
-#     `escalate`, or with a token, a Secret or a Pod of a ServiceAccount that deploys.
-#   - ServiceAccounts, components of Kubernetes and its provider, and the accounts in `scope.deployers` and
-#     `scope.machine_accounts` are not evaluated, unless `scope.people` lists them.
+#   - The control fails if a user or group can create or change workloads in a production namespace. It also
+#     fails if they can run commands in production Pods.
+#   - The control also fails if a user or group can obtain such a permission, for example by impersonation or
+#     with `bind` or `escalate`. Access to the token, Secret or Pod of a ServiceAccount that deploys counts
+#     too.
+#   - The control skips ServiceAccounts and the system accounts of Kubernetes and your cloud provider. It also
+#     skips the accounts in `scope.deployers` and `scope.machine_accounts`. However, every account in
+#     `scope.people` is evaluated.
 #   - The administrator groups that every cluster has, such as `system:masters`, are not evaluated.
 #   - If no user or group has such access, the control passes for the cluster.
 #   - Manifests are evaluated only if one of their bindings names a user or group of people.
@@ -16,8 +18,8 @@
 # custom:
 #   risk: A person can change production without a review or a pipeline
 #   summary: >-
-#     Users and groups of people must not be able to change production workloads or run commands in their
-#     Pods, directly or through another account. Cloud IAM permissions are not checked.
+#     People must not be able to change production workloads or run commands in production Pods. This includes
+#     access through a group or another account. Cloud IAM permissions are not checked.
 #   severity: high
 #   aspects: [design, implementation]
 #   subjects: [cluster_access, cluster_user]
@@ -31,7 +33,8 @@
 #   remediation: |
 #     Delete the binding that the finding names, and bind the role `view` instead. The role of an existing
 #     binding cannot be changed. If a program uses the account, list it in `scope.deployers` in auditor.yaml.
-#     For emergencies, keep one group that has members only during an incident, and add a waiver for it.
+#     For emergencies, you can keep one group with direct access and add a waiver for it. Add members to this
+#     group only during an incident.
 #   remediation_examples:
 #     Kubernetes: |
 #       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}

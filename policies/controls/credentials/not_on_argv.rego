@@ -1,9 +1,9 @@
 # METADATA
 # title: Secrets do not appear in process arguments, URLs or image history
 # description: |
-#   - Options such as `--set`, `-p`, `--password`, `curl -H` and `curl -u` are arguments. So are `env
-#     NAME=...`, `sh -c` and the `command` of a plugin.
-#   - A secret is also found if it is passed through a variable, an encoding or a file that is read back.
+#   - Options such as `--set`, `-p`, `--password`, `curl -H` and `curl -u` are arguments. The values in
+#     `env NAME=...`, in `sh -c` and in a plugin's `command` are arguments too.
+#   - The control still finds a secret after a script has copied it to a variable or file, or has encoded it.
 #   - The control fails for a secret in a build argument, even if the command contains only its name.
 #     `--secret` is allowed.
 #   - The control accepts standard input, here-documents, files, environment variables, `env://` and shell

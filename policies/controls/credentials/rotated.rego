@@ -1,11 +1,12 @@
 # METADATA
 # title: Long-lived production Secrets are rotated within the {days}-day limit
 # description: |
-#   - The age is based on the time of the last update that Kubernetes recorded, or else on the creation time.
-#   - Secrets of cert-manager pass. So do Secrets that another object creates, such as an ExternalSecret or a
-#     SealedSecret.
-#   - Secrets without values, Helm releases, bootstrap tokens and unused ServiceAccount tokens that Kubernetes
-#     created are not evaluated.
+#   - The age of a Secret is the time since its last update. If Kubernetes recorded no update, it is the time
+#     since the Secret was created.
+#   - A Secret passes if cert-manager manages it, or if it is generated from an object such as an
+#     ExternalSecret or a SealedSecret.
+#   - The control skips empty Secrets, Helm's release records and bootstrap tokens. It also skips unused
+#     ServiceAccount tokens that Kubernetes created.
 #   - `auditor` cannot tell whether a Secret contains credentials or only settings.
 #   - `auditor` requires permission to list Secrets, which also allows access to their values. It requests
 #     only names, types and times.

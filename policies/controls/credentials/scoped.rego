@@ -3,16 +3,18 @@
 # description: |
 #   - Everything that runs in a job can read all secrets that the job declares, including those of its
 #     template. In GitHub Actions, the secrets in `env` of the workflow belong to every job.
-#   - Secrets of an environment are available only to jobs that use this environment, after its approval.
-#   - In a production pipeline, a job that neither changes production nor signs may also receive a production
-#     secret, but only if it uses the secret.
+#   - A job can read the secrets of an environment only if it uses that environment, and only after the
+#     approval.
+#   - Other jobs in a production pipeline may also receive a production secret, but only if they use it.
 #   - The control passes for a job if `auditor` cannot determine what the job does.
-#   - A secret or cloud role is a production credential if it reaches a step that changes production. Hosts,
-#     user names and secrets for coverage, scanners, chat and error tracking do not count.
-#   - The control fails if a job with a production credential runs for pull requests, only runs tests, or uses
-#     the credential for another environment. Another GitHub environment may have a secret with the same name.
-#   - Terraform plans, Pulumi plans and changes outside of production may use a production credential only in
-#     the production pipeline or environment.
+#   - A secret or cloud role is a production credential if a step that changes production receives it. Host
+#     names and user names do not count. Secrets for coverage, scanning, chat and error tracking services do
+#     not count either.
+#   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
+#     must not use this credential for another environment. A secret with the same name in another GitHub
+#     environment is a different secret.
+#   - A job may use a production credential for a Terraform or Pulumi plan, or for a change outside of
+#     production. This is allowed only within the production pipeline or environment.
 #   - The control fails if a job for pull requests receives all secrets with `toJSON(secrets)`.
 #   - Secrets that match `scope.production.secrets` are production secrets too. Names that contain `PUBLIC`
 #     are ignored.
@@ -48,9 +50,9 @@
 #     iso27001-2022: [A.5.15, A.5.17]
 #     nis2-2024-2690: [11.2.2(a), 11.6.2(b)]
 #   remediation: |
-#     Remove the secret from `secrets` or `env` of the job, of the workflow, and of the templates that the job
-#     extends. Move steps that need the secret to a job that changes production or signs artifacts. That job
-#     must not run for pull requests.
+#     Remove the secret from the job's `secrets` or `env`. Also remove it from the workflow and from the job's
+#     templates. If a step needs the secret, move it to a job that changes production or signs artifacts. That
+#     job must not run for pull requests.
 #   examples:
 #     passes: |
 #       unit: {stage: test, script: [go test ./...]}
@@ -294,10 +296,10 @@ _fix(held) := sprintf("%v %v", [
 ]) if {
 	data.lib.ci.is_github(held.job)
 } else := sprintf(
-	"Remove `%v` from `secrets` of job `%v`, or from the template that it extends. %v %v",
+	"Remove `%v` from the `secrets` list of job `%v`, or from the job's template. %v %v",
 	[
 		held.secret.name, held.job_name,
-		"Move steps that need the secret to a job that changes production or signs artifacts.",
+		"If a step needs the secret, move it to a job that changes production or signs artifacts.",
 		"That job must not run for pull requests.",
 	],
 ) if {

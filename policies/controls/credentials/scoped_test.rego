@@ -119,7 +119,7 @@ _other(name, after, fields, credential) := _failures(data.lib.github_sample_test
 test_fail_pull_request_with_a_fix_for_each_origin if {
 	every text, fields in {
 		"In job `test`, replace `SHIP`": {},
-		"a role of its own": {"kind": "role"},
+		"a separate role": {"kind": "role"},
 		"In `env` of this workflow, replace": {"through": "workflow"},
 		"from `env` of the workflow": {"through": "workflow", "used_by": "o/r#ci.yml/deploy"},
 		"replace `secrets: inherit`": {"through": "inherit"},

@@ -1,46 +1,48 @@
 # METADATA
 # title: Cloud trust policies allow only specific pipelines and branches
 # description: |
-#   - For gocdnext, the trust policy must check the project, the pipeline and the branch, either separately or
-#     with the whole subject (`sub`).
-#   - For GitHub Actions, it must check the repository, and the branch or environment. Any claim that
-#     contains them counts, such as `repository_id`, or a subject with a custom template.
+#   - For gocdnext, the trust policy must check the project, the pipeline and the branch. It can check them
+#     separately, or check the whole subject (`sub`).
+#   - For GitHub Actions, it must check the repository, and the branch or environment. The policy can use any
+#     claim that identifies them, such as `repository_id` or a customized `sub`.
 #   - The trust policy must require an exact value for each of these claims, or one of a list of exact values.
 #     The control fails for prefixes, wildcards, patterns, negations and comparisons that ignore case.
 #   - If alternatives are combined with `||`, the control evaluates the broadest alternative.
 #   - In gocdnext runs for pull requests, `ref` contains the branch of the pull request. If a pipeline has
 #     such runs, the trust policy must check `sub`.
 #   - Only production branches may access the production identity. The control fails for a short-lived branch
-#     such as `feature/x`. Another branch, such as `develop`, has an unknown result until it is configured.
-#   - On Google Cloud, a binding to one attribute or to a whole pool is evaluated together with the condition
-#     of its provider.
-#   - The control fails for a binding to a whole pool if the providers of the pool allow different runs.
+#     such as `feature/x`. For another branch, such as `develop`, the result is unknown until you list it as a
+#     production branch.
+#   - On Google Cloud, an IAM binding can accept a whole workload identity pool, or all identities with one
+#     attribute. The control then also evaluates the condition of the pool's provider.
+#   - If a binding accepts a whole pool, all providers of that pool must allow the same runs.
 #   - The control fails if every AWS account can assume a role. It also fails if an AWS role accepts the
 #     tokens of an issuer without any condition.
-#   - A claim that gocdnext tokens do not contain matches no pipeline. Examples are `project` instead of
-#     `project_slug`, and `refs/heads/main` instead of `main`.
-#   - AWS passes only `sub` and `aud` of gocdnext tokens to conditions. Conditions for other claims match no
-#     pipeline.
-#   - Each variable file (`.tfvars`) in the repository is a possible input. The file with the worst result
-#     counts.
-#   - The control accepts a variable that is compared by equality, because it contains a single value.
-#   - A role is connected with the jobs of GitHub Actions that log in with it, also in other repositories of
-#     the audit. If a production job waits for the reviewers of an environment, its role must not accept
-#     jobs without an approval. The production environment of the job must not allow every branch.
-#   - A condition for a shared workflow (`job_workflow_ref`) must name its branch, tag or commit. It does not
-#     replace the conditions for the repository and branch that call the workflow.
-#   - The control fails if a production job of a trusted repository uses an AWS role that rejects all tokens
-#     of this job. The subjects are assumed to have GitHub's default format.
-#   - Other issuers are not evaluated.
+#   - A condition matches no pipeline if it expects a claim or value that gocdnext tokens never contain. For
+#     example, gocdnext uses `project_slug` instead of `project`, and `main` instead of `refs/heads/main`.
+#   - On AWS, conditions can check only the claims `sub` and `aud` of a gocdnext token. Conditions for other
+#     claims match no pipeline.
+#   - The control evaluates the policy with each variable file (`.tfvars`) in the repository, and reports the
+#     worst result.
+#   - A condition may require a claim to equal a Terraform variable. Whatever the variable contains, only one
+#     value can match.
+#   - `auditor` finds the GitHub Actions jobs that use each role, in all audited repositories. If a production
+#     job needs an approval, its role must accept only approved jobs. The production environment of the job
+#     must not allow every branch.
+#   - A condition for a shared workflow (`job_workflow_ref`) must name its branch, tag or commit. The policy
+#     must still check the repository and branch that call the workflow.
+#   - The control also fails if a production job can never log in to its AWS role, although the role trusts
+#     the job's repository. `auditor` assumes that the job's `sub` has GitHub's default format.
+#   - Trust policies for token issuers other than GitHub Actions and gocdnext are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/id-tokens/
 #     description: Identity tokens
 # custom:
 #   risk: A cloud trust policy is too broad, or matches no pipeline at all
 #   summary: >-
-#     Trust policies for CI identity tokens (OIDC) in AWS, Google Cloud and Azure must name the exact
-#     repository and branch or environment; for gocdnext, also the pipeline. With wildcards, other branches
-#     can access the cloud account.
+#     An OIDC trust policy in AWS, Google Cloud or Azure must name the exact repository, and the exact branch
+#     or environment. For gocdnext, it must also name the pipeline. Wildcards let other branches access the
+#     cloud account.
 #   severity: high
 #   step: 1
 #   aspects: [design]
@@ -59,9 +61,10 @@
 #     iso27001-2022: [A.5.15, A.8.5]
 #     nis2-2024-2690: [11.2.2(a), 11.6.1]
 #   remediation: |
-#     Compare the whole subject with an exact value. For AWS, use `StringEquals`, not `StringLike`. For an
-#     environment in GitHub Actions, the subject ends in `:environment:production`. If your gocdnext server is
-#     not recognized as the issuer, add its URL to `sources.terraform.issuers` in auditor.yaml.
+#     In the trust policy, require an exact value for the whole subject (`sub`). For AWS, use `StringEquals`,
+#     not `StringLike`. For an environment in GitHub Actions, the subject ends in `:environment:production`.
+#     If your gocdnext server is not recognized as the issuer, add its URL to `sources.terraform.issuers` in
+#     auditor.yaml.
 #   remediation_examples:
 #     gocdnext on Google Cloud: |
 #       attribute_condition = "assertion.sub == 'project:shop:pipeline:prod:ref_type:branch:ref:main'"

@@ -1,14 +1,14 @@
 # METADATA
 # title: Production deployments do not use stored keys or kubeconfigs
 # description: |
-#   - The control passes if a job authenticates with an identity token (in gocdnext, `id_tokens`; in GitHub
-#     Actions, `id-token: write` and a login action with a role).
+#   - The control passes if a job authenticates with an identity token. In gocdnext, the job needs
+#     `id_tokens`. In GitHub Actions, it needs `id-token: write` and a login action with a role.
 #   - In gocdnext, the control also accepts a registered cluster that uses its own token or no token.
-#   - The control fails if a job receives a kubeconfig or key as a secret, even through a template or next to
-#     an unused identity token.
-#   - In GitHub Actions, this applies to every tool. The finding names the secret that the tool reads, or else
-#     the most likely secret of the step. Hosts, user names and secrets for chat or error tracking do not
-#     count.
+#   - The control fails if a job receives a kubeconfig or key as a secret, even through a template. An
+#     additional, unused identity token does not change this.
+#   - In GitHub Actions, the control evaluates every deployment tool. The finding names the secret that the
+#     tool reads. If `auditor` cannot tell which secret that is, it names the most likely one. It ignores host
+#     names, user names, and the secrets of chat and error tracking services.
 #   - A job that only sets `cluster` has an unknown result, because only the gocdnext server knows whether the
 #     cluster uses a kubeconfig.
 #   - Jobs that only commit to a deployment repository are not evaluated, because they access no cluster.
@@ -31,8 +31,8 @@
 #     iso27001-2022: [A.5.17, A.8.5]
 #     nis2-2024-2690: [11.6.1]
 #   remediation: |
-#     Configure your cloud to trust the identity tokens of your CI system, and use such a token in the job
-#     instead of the secret. Keep your deployment command, including the image digest.
+#     Log in with an identity token (OIDC) instead of the secret. Your cloud must trust the tokens of your CI
+#     system. You do not need to change your deployment command or its image digest.
 #   remediation_examples:
 #     gocdnext on Google Cloud: |
 #       jobs:

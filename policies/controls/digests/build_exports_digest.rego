@@ -27,7 +27,7 @@
 #     ssdf-1.1: [PS.3.1]
 #     iso27001-2022: [A.8.32]
 #   remediation: |
-#     Declare an output of the job for the digest, and set it after the push.
+#     Add an output for the digest to the job, and set this output after the push.
 #   remediation_examples:
 #     gocdnext: |
 #       build:

@@ -1,12 +1,13 @@
 # METADATA
 # title: Production charts reference every container image by digest
 # description: |
-#   - `auditor` renders the chart with a digest in the value that the deployment sets.
+#   - To test the chart, `auditor` passes a digest in the same Helm value that the deployment uses, and
+#     renders the chart.
 #   - The control fails if a template ignores this value, for example by using only `image.tag`. It also fails
 #     if a template replaces the digest.
 #   - An image with both a tag and a digest passes, because the digest has priority.
-#   - If `digest_value` is not configured and the chart has no value `image.digest`, the digests in the values
-#     of the chart count.
+#   - `auditor` passes the digest in the value that `digest_value` names, or in `image.digest`. If neither
+#     exists, it uses the chart's other digest values.
 #   - If the chart cannot be rendered, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/

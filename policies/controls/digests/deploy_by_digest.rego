@@ -6,24 +6,27 @@
 #   - The control fails if the digest is empty or hard-coded, or comes from a variable or a tag. It also fails
 #     if the tag was pushed again after its digest was read.
 #   - If the digest comes from another job, that job must be in `needs` and must declare the output.
-#   - The digest must reach the deployed manifests. The control fails if the chart does not use the value, if
-#     another value turns the digest off, or if no manifest contains the image name. It also fails if a
-#     post-renderer in the repository changes the images.
-#   - Manifests, values and kustomizations in the repository are evaluated with the changes that `sed`, `yq`
-#     and `envsubst` make. Charts from other sources are assumed to use the value.
-#   - In GitHub Actions, an output that does not exist is empty, without an error. The default of the chart is
-#     then deployed. Digests are also followed through artifacts and into the variables of Terraform.
-#   - The result is unknown if the value comes from a program, action, workflow or run that was not read.
-#   - Deployments of source code, files or templates without an image are not evaluated. If the run pushes an
-#     image before it deploys a template or runs an unknown tool, the result is unknown.
+#   - The digest must reach the deployed manifests. The control fails if the chart ignores the digest, or if
+#     another Helm value turns the digest off. It fails if no manifest contains the image name. It also fails
+#     if a post-renderer in the repository changes the images.
+#   - If the job edits manifests, values or kustomizations with `sed`, `yq` or `envsubst`, `auditor` evaluates
+#     the edited files. For a chart from outside the repository, it assumes that the chart uses the digest.
+#   - If a job refers to an output that does not exist, GitHub Actions silently uses an empty value. Helm then
+#     deploys the chart's default image.
+#   - `auditor` also follows digests through artifacts and into Terraform variables.
+#   - The result is unknown if the digest comes from a program, action, workflow or run that `auditor` could
+#     not read.
+#   - Deployments of source code, files or templates without an image are not evaluated. However, if the run
+#     pushes an image first, a template or an unknown tool might deploy that image. The result is then
+#     unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
 # custom:
 #   risk: A deployment can run a different image than the one that was built
 #   summary: >-
-#     Jobs that deploy to staging or production must set the image by a digest from the build, a promotion or
-#     a digest check. Tags, hard-coded digests and digests looked up during deployment fail.
+#     Jobs that deploy to staging or production must reference the image by digest. The digest must come from
+#     the build, a promotion or a digest check. It must not be hard-coded or looked up during the deployment.
 #   severity: critical
 #   step: 3
 #   prerequisite: 2
@@ -48,7 +51,7 @@
 #     dora-2024-1774: [17(1)(c)(iii)]
 #     nis2-2024-2690: [6.4.2]
 #   remediation: |
-#     Set the digest instead of the tag. Use the output of a job in `needs`.
+#     Set the digest instead of the tag. Take the digest from the output of a job that is listed in `needs`.
 #   remediation_examples:
 #     gocdnext: |
 #       deploy-prod:

@@ -265,7 +265,7 @@ test_fail_fix_is_for_the_tool if {
 
 test_fail_fix_is_the_job_that_is_missing_first if {
 	checks := {"job": {"o/r#prod/preflight": {"digest_checks": []}}}
-	contains(_fixes(checks), "Add a job that outputs the released digest, then deploy that digest.")
+	contains(_fixes(checks), "Add a job that outputs the released digest. Then deploy the image by this digest.")
 }
 
 test_fail_fix_is_the_chart_first if {

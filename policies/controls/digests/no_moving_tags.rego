@@ -5,16 +5,16 @@
 #   - In GitHub Actions, `docker/metadata-action` adds `latest` to version tags unless `flavor` contains
 #     `latest=false`.
 #   - If a promotion publishes several tags, all of them are evaluated.
-#   - A pipeline that publishes only mutable tags counts as a release pipeline, unless pushes or pull requests
-#     start it.
+#   - The control also evaluates a pipeline that publishes only mutable tags. It skips such a pipeline if
+#     pushes or pull requests start it.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
 # custom:
 #   risk: A release publishes an image under a mutable tag such as `latest`
 #   summary: >-
-#     Releases must not publish images under tags that point to a different image each time, such as `latest`,
-#     a branch name or a major version. Tags that a build tool adds by default count too.
+#     Releases must not reuse an image tag. Examples of reused tags are `latest`, a branch name and a major
+#     version. Tags that a build tool adds by default count too.
 #   severity: medium
 #   step: 3
 #   prerequisite: 2

@@ -8,9 +8,10 @@
 #   - In GitHub Actions, actions and called workflows are evaluated in all workflows, with one finding for
 #     each job. They must be pinned by commit. `.github/workflows/actions.lock` pins actions, but not called
 #     workflows.
-#   - A full version such as `v1.2.3` passes if its release on GitHub is immutable. This requires a token.
-#   - If an input selects the commit to check out, a production job must not run a local action from that
-#     checkout.
+#   - A full version such as `v1.2.3` passes if its release on GitHub is immutable. To check this, `auditor`
+#     needs a GitHub token.
+#   - A workflow input can choose which commit a production job checks out. In that case, the job must not run
+#     a local action from the checkout.
 #   - `slsa-framework/slsa-github-generator` may have a version tag, because the generator does not work with
 #     other references.
 # related_resources:

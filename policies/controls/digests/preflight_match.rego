@@ -1,12 +1,12 @@
 # METADATA
 # title: The release digest is verified before each production deployment
 # description: |
-#   - The comparison can be in the deployment job or in a job that it waits for.
-#   - Settings that have no effect do not count. gocdnext 0.93, for example, ignores `require-digest-match`
-#     for plugins that are referenced with their registry.
+#   - The deployment job can make this check itself, or wait for another job that makes it.
+#   - A check does not count if the CI system ignores it. For example, gocdnext 0.93 ignores
+#     `require-digest-match` if the plugin's name includes its registry.
 #   - No comparison is needed if a run deploys the digest that it built, because no tag is involved. However,
-#     the control fails if the run rebuilds an image that another pipeline has released and deployed to
-#     staging.
+#     if another pipeline has already released the image and deployed it to staging, the run must not build
+#     the image again.
 #   - Deployments without an image are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -14,8 +14,8 @@
 # custom:
 #   risk: A moved release tag is not detected before a production deployment
 #   summary: >-
-#     Before a production deployment, a job must compare the digest that the release tag points to with the
-#     digest that was released. The job must fail if they differ.
+#     Before a production deployment, a job must check that the release tag still points to the released
+#     digest. The job must fail if the tag has moved.
 #   severity: high
 #   step: 3
 #   prerequisite: 2
@@ -38,8 +38,8 @@
 #     dora-2024-1774: [17(1)(c)(iii)]
 #     nis2-2024-2690: [6.4.2]
 #   remediation: |
-#     Add a job that compares the digest of the tag with the digest that the release recorded. Make the
-#     deployment wait for this job.
+#     Add a job that checks whether the release tag still points to the released digest. Make the deployment
+#     wait for this job.
 #   remediation_examples:
 #     gocdnext: |
 #       preflight:

@@ -3,8 +3,8 @@
 # description: |
 #   - `auditor` reads the current digest of each tag from the registry and compares it with the digest in
 #     running workloads or manifests.
-#   - A moved tag makes people confuse two images, and deployments by tag use the new image. The control fails
-#     even if the new image is signed.
+#   - After a tag has moved, the same name refers to two different images. Any deployment that uses the tag
+#     gets the new image. The control fails even if the new image is signed.
 #   - Without its tag, an image can no longer be assigned to a release. Many registries also delete images
 #     without tags.
 #   - For images that are referenced only by tag, see `digests.workloads_by_digest`.
@@ -14,8 +14,8 @@
 # custom:
 #   risk: An image tag no longer points to the image used in production
 #   summary: >-
-#     The tag of a first-party image must still point to the digest that production uses. Moved and deleted
-#     tags fail. Images that are referenced only by tag or only by digest are not checked.
+#     The tag of a first-party image must still point to the digest that production uses. The control fails if
+#     the tag was moved or deleted. It checks only images that are referenced by both tag and digest.
 #   severity: high
 #   step: 3
 #   prerequisite: 2

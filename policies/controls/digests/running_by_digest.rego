@@ -2,8 +2,8 @@
 # title: Running production workloads reference first-party images by digest
 # description: |
 #   - The finding states which digests the Pods of the workload run now. There can be several.
-#   - Workloads that no manifest contains are evaluated too. Completed Jobs and Pods are not.
-#   - Pods that belong to a workload are evaluated with it.
+#   - The control also evaluates running workloads that have no manifest. It skips completed Jobs and Pods.
+#   - If a Pod belongs to a workload, such as a Deployment, the result is reported for that workload.
 #   - `digests.workloads_by_digest` evaluates manifests and describes which images are first-party.
 # related_resources:
 #   - ref: https://kubernetes.io/docs/concepts/containers/images/#image-names
@@ -11,8 +11,8 @@
 # custom:
 #   risk: New Pods in production can start with a different image
 #   summary: >-
-#     In production namespaces of the running cluster, every container with a first-party image must reference
-#     it by digest, including init and debug containers. Otherwise, a moved tag changes what new Pods run.
+#     Containers that run in production must reference first-party images by digest. This includes init and
+#     debug containers. Otherwise, a moved tag changes what new Pods run.
 #   severity: high
 #   step: 3
 #   prerequisite: 2
@@ -32,8 +32,8 @@
 #     nis2-2024-2690: [6.3.1]
 #   remediation: |
 #     Add the digest to the manifest or chart of the workload, and apply it. If the file already contains the
-#     digest, the cluster has drifted, so apply the file again. If no file defines the workload, write a
-#     manifest or delete the workload. To preview the change, run `kubectl diff -f FILE`.
+#     digest, the cluster differs from the file. Apply the file again. If no file defines the workload, write
+#     a manifest or delete the workload. To preview the change, run `kubectl diff -f FILE`.
 #   examples:
 #     passes: |
 #       kubectl -n prod get deployment my-app -o jsonpath='{..image}'

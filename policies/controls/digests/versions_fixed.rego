@@ -2,13 +2,13 @@
 # title: External charts, manifests and images use fixed versions
 # description: |
 #   - Charts need a full version, and manifests need a tag or a commit. Images need a digest or a version tag.
-#   - A version tag is not enough if another file pins the same image by digest. The same applies if the
-#     pinned image has the same publisher and tag.
+#   - A version tag is not enough if another file pins the same image by digest. It is also not enough if
+#     another file pins a related image, with the same publisher and tag.
 #   - The control evaluates kustomizations, workloads, helmfile releases, and the objects of Flux, Argo CD and
 #     K3s. It also evaluates the images in their chart values.
 #   - The control also fails if Argo CD Image Updater replaces an image without committing the new version.
-#   - Flux and Argo CD may follow a repository of the same owner: such references are not evaluated. Neither
-#     are folders for staging, tests and development.
+#   - The control skips references from Flux and Argo CD to your own organization's repositories. It also
+#     skips folders for staging, tests and development.
 # related_resources:
 #   - ref: https://fluxcd.io/flux/components/helm/helmreleases/
 #     description: Flux, HelmRelease

@@ -1,14 +1,15 @@
 # METADATA
 # title: Production manifests reference first-party images by digest
 # description: |
-#   - Images that a kustomization sets replace those in its manifests. A tag in the kustomization removes the
-#     digest. Argo CD, Flux and a pipeline job that sets a digest also override the manifests.
+#   - If a kustomization sets an image, this image replaces the image in the manifests. A tag in the
+#     kustomization removes the digest. Argo CD, Flux and a pipeline job that sets a digest also override the
+#     manifests.
 #   - The control fails for a tag even if a controller updates the tag automatically.
-#   - An image is first-party if it matches `scope.production.images`, if its name contains the owner of the
-#     repository, or if it is in the private registry of a cloud account.
-#   - Without `scope.production.images`, the images that the repository builds or deploys by commit are
-#     first-party too. If no first-party image is recognized and production runs images of unknown publishers,
-#     one result is unknown.
+#   - An image is first-party if it matches `scope.production.images`, or if its name contains your
+#     organization's name. Images in the private registry of a cloud account are first-party too.
+#   - If you do not set `scope.production.images`, an image is also first-party if the repository builds it or
+#     tags it with a commit. If `auditor` finds no first-party image, but production runs images from unknown
+#     publishers, the control reports one unknown result.
 #   - Related controls evaluate the digest that a job sets (`digests.deploy_by_digest`), charts
 #     (`digests.chart_renders_digest`) and running clusters (`digests.running_by_digest`).
 # related_resources:

@@ -1,8 +1,8 @@
 # METADATA
 # title: Production approvals are given after the staging results exist
 # description: |
-#   - Each approval of a gocdnext deployment must be later than the staging evidence for the deployed version.
-#     An earlier approval cannot be based on these results.
+#   - Each approval of a gocdnext deployment must come after the staging tests of that version. A person who
+#     approves earlier cannot have seen the test results.
 #   - If a gate was restarted, its earlier approvals do not count, because gocdnext discards them.
 #   - Reading the times of approvals requires the role `admin`. Without this role, the result is unknown.
 #   - GitHub does not record the time of an approval, so its deployments are not evaluated.
@@ -12,7 +12,7 @@
 # custom:
 #   risk: A deployment to production was approved before its staging results existed
 #   summary: >-
-#     Approvers of a gocdnext deployment to production must approve after the version was tested in staging.
+#     In gocdnext, a version must be tested in staging before anyone approves its deployment to production.
 #     Requires `url` in the gocdnext source.
 #   severity: medium
 #   aspects: [operation]

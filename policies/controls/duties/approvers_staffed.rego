@@ -1,8 +1,8 @@
 # METADATA
 # title: Enough different people can approve each production deployment
 # description: |
-#   - At least as many people must be able to approve as the gate requires on the gocdnext server. Otherwise,
-#     a deployment needs a second account of one person, or a bypass.
+#   - If a gate requires 2 approvals on the gocdnext server, for example, it needs at least 2 people who can
+#     approve. With fewer people, someone must use a second account or bypass the gate.
 #   - A person counts if they have an enabled account with the role `maintainer` or `admin`.
 #   - A person with several accounts, or in several groups, counts once. List the accounts of each person in
 #     `scope.people`. Service accounts do not count.

@@ -3,15 +3,15 @@
 # description: |
 #   - In gocdnext, the gate must exclude the author of the change. In GitHub Actions, it must exclude the
 #     person who started the run. GitHub cannot exclude the author.
-#   - If another workflow dispatches the run, GitHub excludes only the account of its token, so the control
-#     fails.
+#   - The control fails if another workflow starts the run. GitHub then excludes only the account behind that
+#     workflow's token, not a person.
 #   - If a job opens a pull request, even the person who started the job can approve it. The target branch
 #     must therefore require 2 approvals.
-#   - The gate with the most required approvals before the job counts. It is not enough that another gate
-#     excludes the person.
-#   - An exclusion that the declared version of gocdnext does not support has no effect.
-#   - With gocdnext 0.93, the control fails if a person who wrote a commit in the audit period can approve.
-#     To read the approver groups, `auditor` needs `url` in the gocdnext source and the role `admin`. Without
+#   - If a job waits for several gates, the gate that requires the most approvals must exclude the person. An
+#     exclusion in another gate is not enough.
+#   - A setting that excludes the author counts only if your version of gocdnext supports it.
+#   - With gocdnext 0.93, the control fails if any possible approver wrote a commit in the audit period. To
+#     read the approver groups, `auditor` needs `url` in the gocdnext source and the role `admin`. Without
 #     this access, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -21,7 +21,7 @@
 # custom:
 #   risk: People can approve their own changes to production
 #   summary: >-
-#     The approval gate before a production job must exclude the author of the change, or in GitHub Actions
+#     The author of a change must not be able to approve its deployment. In GitHub Actions, this applies to
 #     the person who started the run. Otherwise, one person can change production alone.
 #   severity: high
 #   aspects: [design]
@@ -43,7 +43,7 @@
 #     dora-2024-1774: [17(1)(b)]
 #     nis2-2024-2690: [6.4.1, 11.2.2(a)]
 #   remediation: |
-#     Exclude the author of the change, or the person who started the run, in the approval gate.
+#     Configure the approval gate to exclude the author of the change, or the person who started the run.
 #   remediation_examples:
 #     gocdnext: |
 #       # version 0.93 rejects this key: keep authors out of the approver groups instead

@@ -1,12 +1,12 @@
 # METADATA
 # title: No author of a deployed change approved its deployment
 # description: |
-#   - The control fails if an approver of a gocdnext deployment is an author or co-author of a commit since
-#     the last successful deployment. This applies even if enough other people approved.
-#   - If another pipeline deployed the commit of an approver to the same environment first, the result is
-#     unknown, because that pipeline can deploy another service.
-#   - Accounts in gocdnext and authors in Git are matched by `scope.people` or by e-mail address. If this does
-#     not show whether an approver is an author, the result is unknown.
+#   - The control looks at all commits since the last successful deployment. It fails if an approver of the
+#     gocdnext deployment wrote or co-wrote one of them. This applies even if enough other people approved.
+#   - Another pipeline may already have deployed the approver's commit to the same environment. The result is
+#     then unknown, because `auditor` cannot tell whether both pipelines deploy the same service.
+#   - `auditor` uses `scope.people` and e-mail addresses to match gocdnext accounts with Git authors. If it
+#     cannot tell whether an approver is an author, the result is unknown.
 #   - Reading approvals requires the role `admin`. Without this role, the result is unknown.
 #   - `duties.author_excluded` evaluates who can approve today. For GitHub Actions,
 #     `duties.deployments_approved` evaluates the approvals of authors.
@@ -16,8 +16,8 @@
 # custom:
 #   risk: A person approved the deployment of their own change to production
 #   summary: >-
-#     No approval of a gocdnext deployment to production may come from a person who wrote a deployed commit.
-#     Requires `url` in the gocdnext source.
+#     In gocdnext, people must not approve the deployment of their own commits to production. Requires `url`
+#     in the gocdnext source.
 #   severity: high
 #   aspects: [operation]
 #   apart: true

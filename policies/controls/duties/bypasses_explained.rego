@@ -3,7 +3,7 @@
 # description: |
 #   - Bypasses of rulesets and of classic branch protection are evaluated.
 #   - The control covers at most the last 28 days, even if the audit period is longer. Reports then state
-#     these dates. Audits that run at least every four weeks miss no bypass.
+#     which dates are covered. To see every bypass, audit at least every four weeks.
 #   - GitHub does not record bypasses by people and apps with the mode `exempt`. `branches.no_bypass` reports
 #     them.
 # related_resources:

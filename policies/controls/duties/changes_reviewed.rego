@@ -3,16 +3,17 @@
 # description: |
 #   - The approval must be valid at the time of the merge. It stays valid if GitHub merges the base branch
 #     into the pull request. It becomes invalid if the pull request gets another base branch.
-#   - The reviewer must have had write access at the merge. For merges of the last 31 days, today's access is
-#     sufficient. Older merges need proof, such as an earlier push by the reviewer. Without proof, the result
-#     is unknown.
-#   - Contributors are the person who opened the pull request, and the authors, co-authors, committers and
-#     pushers of its commits. Accepting a suggestion makes its author a co-author.
-#   - Conflicts that someone resolved on GitHub's website cannot be distinguished from GitHub's own merges.
-#   - Merged changes are determined from GitHub's activity log, the first-parent history and the merged pull
-#     requests. If these disagree, the result is unknown.
+#   - The reviewer must have had write access at the merge. For a merge in the last 31 days, it is enough that
+#     the reviewer has write access today. Older merges need proof, such as an earlier push by the reviewer.
+#     Without proof, the result is unknown.
+#   - A contributor is anyone who opened the pull request, or who wrote, co-wrote, committed or pushed one of
+#     its commits. If you accept a reviewer's suggested change, the reviewer becomes a co-author.
+#   - If someone resolves a conflict on GitHub's website, `auditor` cannot distinguish that edit from an
+#     automatic merge.
+#   - To find the merged changes, `auditor` compares GitHub's activity log, the Git history and the merged
+#     pull requests. If these sources disagree, the result is unknown.
 #   - For changes that a bot merges automatically, add one waiver with `authors`, such as `["renovate[bot]"]`.
-#     It covers only changes without other contributors.
+#     This waiver applies only if no one else contributed to the change.
 #   - Approvals from GitHub Apps and from accounts in `scope.machine_accounts` do not count.
 #   - Changes without a pull request are evaluated by `duties.no_direct_pushes`.
 # related_resources:
@@ -21,8 +22,8 @@
 # custom:
 #   risk: A change was merged without independent approval of its final version
 #   summary: >-
-#     Each pull request merged into a production branch in the audit period needs an approval of its final
-#     version from a person who did not contribute to it. Approvals from bots do not count.
+#     Each pull request that was merged into a production branch needs an approval of its final version. The
+#     approver must not have contributed to the pull request. Approvals from bots do not count.
 #   severity: high
 #   aspects: [operation]
 #   subjects: [change.entered, hosted_repository.named]

@@ -1,9 +1,9 @@
 # METADATA
 # title: Critical files have a team or several people as code owners
 # description: |
-#   - Critical files also include Terraform files with cloud trust policies, manifests with admission
-#     policies, code for authentication and secrets, CODEOWNERS, and the configuration and policies of
-#     `auditor`. The parameter `paths` defines them.
+#   - The parameter `paths` defines the critical files. By default, they also include cloud trust policies,
+#     admission policies, and code for authentication and secrets. CODEOWNERS and the configuration and
+#     policies of `auditor` are critical too.
 #   - Only the last line of CODEOWNERS that matches a file counts. It replaces the owners of earlier lines. If
 #     that line names no owners, the file has none.
 #   - A team counts as several people.
@@ -78,9 +78,9 @@
 #         Patterns of the paths that need code owners, relative to the root of the repository. `**/` matches
 #         any folder, and `FILE/..` matches the folder that contains such a file. `<cloud trusts>` and
 #         `<admission policies>` match files by their content, with one result for each top-level folder. A
-#         pattern that begins with `!` excludes the folders that it matches, unless a folder above them needs
-#         code owners. It also excludes matching files everywhere, and `!FILE/..` excludes everything beside
-#         and below such a file.
+#         pattern that begins with `!` excludes matching files and folders. A folder is not excluded if one of
+#         its parent folders needs code owners. `!FILE/..` excludes the whole folder that contains such a
+#         file.
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.3, CC8.1]
 #     cis-sscs-1.0: [1.1.6, 2.3.4]
@@ -89,7 +89,8 @@
 #     nist-800-53-r5: [AC-5, CM-5]
 #     iso27001-2022: [A.5.3, A.8.4]
 #   remediation: |
-#     At the end of CODEOWNERS, assign the files to a team. Later lines replace earlier ones.
+#     At the end of CODEOWNERS, assign the files to a team. If several lines match a file, only the last line
+#     counts.
 #   remediation_examples:
 #     CODEOWNERS: |
 #       *            @my-org/platform-maintainers
@@ -146,7 +147,7 @@ _paths[id] := path if {
 }
 
 _fix(id, ownership) := sprintf("At the end of CODEOWNERS, assign `%v` to a team that can review it. %v", [
-	data.lib.fixes.path(id, ownership.example), "Later lines replace earlier ones.",
+	data.lib.fixes.path(id, ownership.example), "If several lines match a file, only the last line counts.",
 ])
 
 _example(id, ownership) := data.lib.fixes.owned(data.lib.fixes.path(id, ownership.example), _team(id))

@@ -5,10 +5,10 @@
 #   - If GitHub skips a line, an earlier matching line applies. If there is none, the files have no code
 #     owner.
 #   - GitHub reads UTF-8. A UTF-16 file has no effect, and a carriage return alone does not end a line.
-#   - A line with a mistake in its path, such as `*@my-org/team` without a space, can be valid but match no
-#     file. The control fails for such a line too.
-#   - In GitHub itself, a line is also invalid if an owner does not exist or has no write access.
-#   - GitLab and other hosts have different rules. Repositories there have an unknown result.
+#   - A line with a typo can be valid but match no file. An example is `*@my-org/team`, which lacks a space.
+#     The control fails for such a line too.
+#   - GitHub also skips a line if its owner does not exist or has no write access.
+#   - GitLab and other hosts have different rules. For repositories on those hosts, the result is unknown.
 # related_resources:
 #   - ref: https://docs.github.com/repositories/managing-your-repositorys-settings-and-features/customizing-your-repository/about-code-owners
 #     description: About code owners

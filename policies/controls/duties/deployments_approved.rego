@@ -3,22 +3,24 @@
 # description: |
 #   - Each approval that the gate requires must come from a different person. In GitHub Actions, one required
 #     reviewer of the environment is enough. Approvals for other environments do not count.
-#   - In gocdnext, each gate needs the approvals that the pipeline file in Git required, even if the server
+#   - In gocdnext, the pipeline file in Git determines how many approvals each gate needs, even if the server
 #     required fewer. Several accounts of one person count once. If a gate was restarted, its earlier
-#     approvals do not count. Approvals of authors count here, and `duties.author_exclusion_in_force` reports
-#     them.
-#   - If a label reduced the required approvals (`quorum_by_label`), GitHub must show that the pull request
-#     had this label when the gate was approved. A rerun in gocdnext keeps labels that were removed.
+#     approvals do not count. This control accepts an approval by an author, but
+#     `duties.author_exclusion_in_force` reports it.
+#   - A label can reduce the required approvals (`quorum_by_label`). In that case, GitHub must show that the
+#     pull request had the label at the time of the approval. This check is needed because a rerun in gocdnext
+#     still uses labels that have been removed.
 #   - In GitHub Actions, an approval does not count if the person started the run, or restarted it for this
-#     deployment. Nor does it count if the person wrote or co-wrote a commit since the last successful
-#     deployment.
+#     deployment. An approval also does not count if the person wrote or co-wrote one of the newly deployed
+#     commits.
 #   - Approvals from apps, service accounts and accounts in `scope.machine_accounts` do not count.
-#   - GitHub does not record which job or attempt an approval is for. If this matters, the result is unknown.
+#   - GitHub does not record which job or attempt an approval is for. If the result depends on this
+#     information, it is unknown.
 #   - GitHub keeps no record of jobs without an environment, so they are not evaluated. The result of a job
 #     with `deployment: false` is unknown.
-#   - Deployments without any approval are evaluated by `duties.no_gate_bypass`, and jobs without an approval
-#     gate by `duties.production_gated`.
-#   - Deployments of gocdnext require `url` in the gocdnext source. Reading their approvals requires the role
+#   - `duties.no_gate_bypass` evaluates deployments that had no approval at all. `duties.production_gated`
+#     evaluates jobs that have no approval gate.
+#   - To evaluate gocdnext deployments, set `sources.gocdnext.url`. Reading their approvals requires the role
 #     `admin`.
 # related_resources:
 #   - ref: https://docs.github.com/actions/reference/workflows-and-actions/deployments-and-environments

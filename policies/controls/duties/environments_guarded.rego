@@ -4,7 +4,8 @@
 #   - GitHub applies these rules before it starts a workflow job that uses the environment.
 #   - One required reviewer is enough. Unless "Prevent self-review" is on, this can be the person who started
 #     the job.
-#   - A required reviewer in `scope.machine_accounts` is a program, which can approve without a person.
+#   - The control fails if a required reviewer is listed in `scope.machine_accounts`, because a program could
+#     then give the approval.
 #   - Without a list of branches or tags, anyone with write access can deploy unreviewed code. "Protected
 #     branches only" allows all branches if no branch has classic branch protection.
 #   - By default, administrators can bypass the rules.
@@ -114,7 +115,7 @@ failures contains {"subject": id, "message": message, "at": environment.at, "fix
 	not _used[id]
 	_has_defect(environment)
 	message := sprintf("Environment `%v` is not fully protected, and no workflow uses it.", [environment.name])
-	fix := sprintf("Delete the environment under Settings > Environments of %v, or complete its rules.", [
+	fix := sprintf("Under Settings > Environments of %v, delete the environment or add its missing rules.", [
 		split(id, "#")[0],
 	])
 }

@@ -2,8 +2,8 @@
 # title: No deployment to production violated a freeze
 # description: |
 #   - Every gocdnext deployment to production is evaluated, including rollbacks and failed deployments.
-#   - Freezes and their ends are read from the audit log of the server, which requires the role `admin`.
-#     Without this role, the result is unknown.
+#   - `auditor` reads the start and end of each freeze from the server's audit log. This requires the role
+#     `admin`. Without this role, the result is unknown.
 #   - Deployments of GitHub Actions are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/environments/
@@ -34,8 +34,8 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Review what was deployed. If it was necessary, add a waiver to auditor.yaml. Another person must approve
-#     the waiver. gocdnext enforces a freeze only if the name of the frozen environment exactly matches
-#     `environment` in the job.
+#     the waiver. Also check that the job's `environment` exactly matches the name of the frozen environment.
+#     Otherwise, gocdnext does not enforce the freeze.
 #   remediation_examples:
 #     auditor.yaml: |
 #       waivers:

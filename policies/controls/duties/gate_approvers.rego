@@ -1,10 +1,10 @@
 # METADATA
 # title: Production approvals are assigned to named groups
 # description: |
-#   - The gate with the most required approvals before the job counts. If several gates require the same
-#     number, one gate with valid groups is enough, because the job waits for all of them.
-#   - In gocdnext, a group with an empty name has no members, and variables in group names are not replaced. A
-#     display name does not identify a person, because people choose their own.
+#   - If a job waits for several gates, the control evaluates the gate that requires the most approvals. If
+#     several gates require the same number of approvals, only one of these gates needs valid groups.
+#   - In gocdnext, a group with an empty name has no members, and variables in group names are not replaced.
+#     Display names are not valid approvers, because people can choose any display name.
 #   - In GitHub Actions, the groups are the teams among the required reviewers of the environment.
 #   - For a pull request in a deployment repository, the groups are the teams that must approve as code
 #     owners.

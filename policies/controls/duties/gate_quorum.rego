@@ -1,12 +1,12 @@
 # METADATA
 # title: Changes to production require approval from {minimum} or more people
 # description: |
-#   - In gocdnext, the gate with the most required approvals before the job counts. `required: 0` means one
-#     approval.
-#   - GitHub Actions requires one approval for each environment, so the control counts people. The person who
-#     starts the run counts if "Prevent self-review" is on.
-#   - Several environments count only if their reviewers differ. If no person starts a run, such as a
-#     scheduled run, only its reviewers count.
+#   - In gocdnext, a job can wait for several gates. The control uses the gate that requires the most
+#     approvals. `required: 0` means one approval.
+#   - GitHub Actions always requires only one approval for each environment. If "Prevent self-review" is on,
+#     the person who starts the run counts as a second person.
+#   - The approvals of several environments add up only if the environments have different reviewers. For a
+#     run that starts automatically, such as on a schedule, only the reviewers count.
 #   - For a pull request in a deployment repository, the control counts the approvals that the target branch
 #     requires.
 #   - Pull request labels that change the number of required approvals are evaluated by

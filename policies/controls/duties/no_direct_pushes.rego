@@ -2,14 +2,14 @@
 # title: All changes to production branches came from pull requests
 # description: |
 #   - The dates in commits do not count, because the people who push can choose them.
-#   - A direct push is a finding even if GitHub shows it as the merge of a pull request.
+#   - If you push the commits of a pull request directly, GitHub marks the pull request as merged. The push is
+#     still a finding.
 #   - A force push can remove reviewed commits. Deleting and recreating a branch counts as a force push.
 #   - Commits that were pushed together have one result, which is named after the last commit.
 #   - GitHub attributes a push with a deploy key to the person who added the key. Findings therefore name such
 #     keys too.
-#   - If the activity log, the first-parent history and the merged pull requests disagree, the result is
-#     unknown.
-#   - A release bot that pushes needs a waiver, which can name the bot under `authors`. It is better to let
+#   - If the activity log, the Git history and the merged pull requests disagree, the result is unknown.
+#   - If a release bot pushes directly, add a waiver that lists the bot under `authors`. It is better to let
 #     the bot open pull requests.
 #   - Approvals are evaluated by `duties.changes_reviewed`.
 # related_resources:

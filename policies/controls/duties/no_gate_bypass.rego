@@ -5,18 +5,19 @@
 #     count too, because they may have changed production.
 #   - In gocdnext, the control fails if a deployment had no approval gate, or if a rollback or rerun had no
 #     new approval. It also fails if a person joined an approver group only to give this approval.
-#   - GitHub does not record since when an environment has had required reviewers. An unreviewed deployment is
-#     therefore a finding only if an earlier deployment in the audit period was reviewed. Otherwise, its
-#     result is unknown.
-#   - The same applies to deployments that were recorded with GitHub's API, without a workflow run. Their
-#     result is also unknown if an earlier deployment of the same commit was approved.
-#   - The result is unknown for a re-run without an approval of its own, and for a deleted workflow run.
-#   - If administrators can bypass the reviewers, an approval counts only from a person who is a required
-#     reviewer today. Otherwise the result is unknown.
+#   - GitHub does not record when required reviewers were added to an environment. An earlier, reviewed
+#     deployment in the audit period proves that the reviewers already existed. Only then is an unapproved
+#     deployment a finding. Otherwise, its result is unknown.
+#   - The same rule applies to deployments that were created through GitHub's API instead of a workflow run.
+#     The result for such a deployment is also unknown if the same commit was approved earlier.
+#   - The result is unknown if a workflow was re-run without a new approval, or if the workflow run was
+#     deleted.
+#   - If administrators can bypass the reviewers, an approval could really be a bypass. It then counts only if
+#     the approver is a required reviewer today. Otherwise the result is unknown.
 #   - GitHub keeps no record of a job with `deployment: false`, so its result is unknown.
 #   - Jobs of GitHub Actions without an approval gate are evaluated by `duties.production_gated`.
-#   - Deployments of gocdnext require `url` in the gocdnext source. Reading changes of groups requires the
-#     role `admin`.
+#   - To evaluate gocdnext deployments, set `sources.gocdnext.url`. Reading the history of approver groups
+#     requires the role `admin`.
 # related_resources:
 #   - ref: https://docs.github.com/actions/reference/workflows-and-actions/deployments-and-environments
 #     description: Deployments and environments
@@ -25,8 +26,8 @@
 # custom:
 #   risk: A deployment to production bypassed its approval gate
 #   summary: >-
-#     Each deployment in the audit period to a production environment with an approval gate must have been
-#     approved. A bypass needs a waiver with a reason and a second person's approval.
+#     If a production environment has an approval gate, each deployment to it in the audit period must have
+#     been approved. A bypass needs a waiver with a reason and a second person's approval.
 #   severity: high
 #   aspects: [operation]
 #   apart: true

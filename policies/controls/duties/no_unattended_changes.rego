@@ -1,23 +1,22 @@
 # METADATA
 # title: Bot updates need a person before they reach production
 # description: |
-#   - The control evaluates the pull requests of Dependabot and Renovate that a workflow approves or merges,
-#     and `automerge` in the configuration of Renovate.
-#   - The control fails if these pull requests need no approval from a person, and their merge starts a
-#     deployment without an approval gate.
+#   - The control looks for workflows that approve or merge the pull requests of Dependabot and Renovate. It
+#     also checks `automerge` in Renovate's configuration.
+#   - The control fails if such a pull request can be both merged and deployed without a person's approval.
 #   - An approval with `GITHUB_TOKEN` counts only if GitHub Actions can approve pull requests.
 #   - The control accepts bots that are listed in `changes.standard`. The result still lists their updates.
-#   - Shared presets of Renovate are not read. If Renovate can bypass the review, or a workflow approves
-#     its pull requests, the result is therefore unknown. The exception is a Renovate file that itself turns
-#     on `automerge`.
+#   - `auditor` does not read Renovate's shared presets, which could turn on `automerge`. The result is
+#     therefore unknown if Renovate can bypass the review, or if a workflow approves its pull requests. If
+#     your own Renovate file turns on `automerge`, the presets do not matter.
 # related_resources:
 #   - ref: https://docs.github.com/code-security/dependabot/working-with-dependabot
 #     description: Working with Dependabot
 # custom:
 #   risk: A dependency update can reach production without any person
 #   summary: >-
-#     A person must approve or deploy updates from Dependabot and Renovate, unless `changes.standard` lists
-#     the bot. Otherwise, the publisher of a dependency can change production.
+#     A person must approve or deploy updates from Dependabot and Renovate. Otherwise, the publisher of a
+#     dependency can change production. To exempt a bot, list it in `changes.standard`.
 #   severity: medium
 #   step: 2
 #   aspects: [design]

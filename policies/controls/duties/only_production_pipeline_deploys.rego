@@ -4,8 +4,8 @@
 #   - A pipeline that creates release tags or publishes release images is a release pipeline.
 #   - All jobs that change production count, whatever tool they use. It makes no difference whether they refer
 #     to production by namespace, environment, cluster or credentials.
-#   - In GitHub Actions, a pipeline is a workflow for one kind of event, so `if: github.event_name == 'push'`
-#     separates pipelines.
+#   - In GitHub Actions, each kind of event counts as a separate pipeline of the workflow. For example, a job
+#     with `if: github.event_name == 'push'` belongs only to the pipeline for pushes.
 #   - In GitHub Actions, a production job may share a workflow with tests, builds or releases on two
 #     conditions. The job must wait for an environment with required reviewers, and no pull request may start
 #     it.
@@ -16,9 +16,8 @@
 # custom:
 #   risk: A multi-purpose pipeline can change production
 #   summary: >-
-#     Production jobs must be in a dedicated pipeline, not in one that runs on pull requests or pushes or that
-#     publishes releases. In GitHub Actions, an environment with required reviewers is enough for pushes and
-#     releases.
+#     Production jobs need a dedicated pipeline. It must not run on pull requests or pushes, or publish
+#     releases. In GitHub Actions, it may run on pushes and releases if the job needs approval.
 #   severity: critical
 #   aspects: [design]
 #   subjects: [job.touches]

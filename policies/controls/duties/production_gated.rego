@@ -1,19 +1,19 @@
 # METADATA
 # title: Every job that changes production waits for an approval
 # description: |
-#   - In gocdnext, the gate must be in an earlier stage or in `needs` of the job. An indirect dependency also
-#     counts. An `approval` key without a value is not a gate, and notifications never wait for approvals.
+#   - In gocdnext, the gate must be in an earlier stage, or the job must list it in `needs`. An indirect
+#     dependency also counts. An `approval` key without a value is not a gate, and notifications never wait
+#     for approvals.
 #   - In GitHub Actions, a gate is an environment with required reviewers. The job, or a job in its `needs`,
 #     must use that environment.
-#   - The gate of an earlier job does not count if the production job still runs after the gate was rejected
-#     or skipped, for example because of `if: always()`.
-#   - An input that is called `environment` has no effect. In private repositories, required reviewers need
+#   - A gate in an earlier job counts only if it can stop the production job. With `if: always()`, for
+#     example, the production job runs even if the gate is rejected or skipped.
+#   - An input named `environment` is not an approval gate. In private repositories, required reviewers need
 #     GitHub Enterprise.
-#   - If a job changes production only through a pull request, the approvals that the target branch requires
-#     are a gate. These approvals do not count if the workflow approves the pull request, or merges it as an
-#     administrator.
-#   - A gate in another pipeline does not count, even if the success of that pipeline starts the production
-#     pipeline.
+#   - Some jobs change production only by opening a pull request. For these jobs, the required approvals of
+#     the target branch count as the gate. These approvals do not count if the workflow approves the pull
+#     request, or merges it as an administrator.
+#   - A gate in another pipeline does not count, even if that pipeline starts the production pipeline.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/approvals/
 #     description: Approval gates

@@ -3,16 +3,16 @@
 # description: |
 #   - A label may increase the number of required approvals.
 #   - Labels are compared without regard to upper and lower case.
-#   - In a pipeline whose runs never have labels, `quorum_by_label` has no effect. This control then passes,
-#     and `pipelines.honoured_keys` reports the setting.
+#   - Only runs for pull requests have labels. In other pipelines, `quorum_by_label` has no effect. This
+#     control then passes, and `pipelines.honoured_keys` reports the setting.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/approvals/
 #     description: Approval gates
 # custom:
 #   risk: A pull request label can reduce the number of required approvals
 #   summary: >-
-#     A pull request label may reduce the number of required approvals only if it is listed in
-#     `scope.hotfix_labels`, and never below one.
+#     Only the pull request labels in `scope.hotfix_labels` may reduce the number of required approvals. At
+#     least one approval must remain.
 #   severity: high
 #   aspects: [design]
 #   subjects: [quorum_override]
@@ -27,8 +27,8 @@
 #     iso27001-2022: [A.5.3, A.8.32]
 #     dora-2024-1774: [17(1)(f)]
 #   remediation: |
-#     Remove the label from `quorum_by_label`, or increase its number. If the label marks hotfixes, add it to
-#     auditor.yaml.
+#     Remove the label from `quorum_by_label`, or require more approvals for it. If the label marks hotfixes,
+#     add it to auditor.yaml.
 #   remediation_examples:
 #     auditor.yaml: |
 #       scope:

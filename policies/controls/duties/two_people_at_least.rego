@@ -2,17 +2,18 @@
 # title: A change to production needs at least {minimum} people
 # description: |
 #   - The control counts the person who last edited a change, and everyone who must act after that edit.
-#     Machine accounts do not count, but the people who hold their keys do (`scope.people`).
-#   - All paths to production count. A person can merge a reviewed change or bypass the branch rules, and then
-#     run a deployment job or edit its pipeline file. A person can also send a pipeline to the CI server, or
-#     change the cluster directly.
-#   - The finding is the path that needs the fewest people. Other controls report its causes separately.
+#     For a machine account, the control counts the people who hold its key (`scope.people`).
+#   - All paths to production count. For example, a person can merge a reviewed change or bypass the branch
+#     rules. They can then run a deployment job, or edit its pipeline file. A person can also send a pipeline
+#     to the CI server, or change the cluster directly.
+#   - The finding shows the path that needs the fewest people. Other controls report the settings that make
+#     this path possible.
 #   - If a person without write access can change production, the control always fails. The report shows this
 #     path first.
-#   - If some evidence could not be read, the number is a range, such as "1 or 2 people". The result is
-#     unknown if only part of the range meets the minimum.
-#   - Changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider,
-#     are not modeled.
+#   - If some evidence could not be read, the number is a range, such as "1 or 2 people". With a minimum of 2,
+#     the result for this range is unknown.
+#   - Administrators of GitHub, the CI server or the identity provider can change the rules themselves. The
+#     control does not count this as a path.
 # related_resources:
 #   - ref: https://docs.github.com/actions/reference/workflows-and-actions/deployments-and-environments
 #     description: Deployments and environments
@@ -43,8 +44,8 @@
 #     dora-2024-1774: [17(1)(b)]
 #     nis2-2024-2690: [6.4.1, 11.2.2(a)]
 #   remediation: |
-#     Close each path that needs fewer than {minimum} people. To list the paths with the controls that close
-#     them, run `auditor explain duties.two_people_at_least SERVICE`.
+#     Close each path that needs fewer than {minimum} people. To list the paths, and the controls to fix for
+#     each path, run `auditor explain duties.two_people_at_least SERVICE`.
 #   examples:
 #     passes: |
 #       # Ruleset of main, without a bypass list. Only main can deploy.
@@ -146,4 +147,4 @@ _outcome(fix) := sprintf("%v, which is still fewer than %v", [_enough(fix.most),
 	fix.least == fix.most
 } else := sprintf("a change needs at least %v people", [fix.least]) if {
 	fix.least >= _minimum
-} else := sprintf("a change needs %v people, depending on evidence that could not be read", [_interval(fix)])
+} else := sprintf("a change needs %v people (missing evidence prevents an exact number)", [_interval(fix)])

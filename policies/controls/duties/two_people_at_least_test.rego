@@ -54,7 +54,7 @@ test_fail_fix_with_a_lower_bound if {
 
 test_fail_fix_with_an_unknown_effect if {
 	some failure in _failures(_document(1, 1, [_fix(1, 0)]), 2)
-	endswith(failure.fix, "a change needs 1 or more people, depending on evidence that could not be read.")
+	endswith(failure.fix, "a change needs 1 or more people (missing evidence prevents an exact number).")
 }
 
 test_unknown_interval_contains_the_minimum if {

@@ -2,13 +2,14 @@
 # title: Migration jobs run after approval and before the deployment
 # description: |
 #   - The approval gate must be in the same pipeline as the migration job.
-#   - The deployment must list the migration job in `needs`, or in gocdnext be in a later stage. Otherwise,
-#     both start at the same time. The control also fails if the migration job runs after the deployment.
+#   - The deployment job must list the migration job in `needs`. In gocdnext, it can be in a later stage
+#     instead. Otherwise, both jobs start at the same time. The control also fails if the migration job runs
+#     after the deployment.
 #   - If another pipeline deploys to production, it must start after the migration pipeline has finished.
 #   - The control fails if a script deploys before it migrates, or continues after a failed migration.
-#   - A migration job without an environment, namespace or cluster counts as a production job if its pipeline
-#     deploys to production.
-#   - Migrations that run in init containers are not checked either.
+#   - Some migration jobs name no environment, namespace or cluster. Such a job counts as a production job if
+#     its pipeline deploys to production.
+#   - The control does not check migrations that run in init containers.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/
 #     description: Migrations in the trunk-based release flow
@@ -35,7 +36,7 @@
 #     dora-2024-1774: [17(1)(c)(ii)]
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
-#     Make the migration job wait for the approval gate, and the deployment wait for the migration job.
+#     Make the migration job wait for the approval gate, and make the deployment wait for the migration job.
 #   remediation_examples:
 #     gocdnext: |
 #       migrate-prod:

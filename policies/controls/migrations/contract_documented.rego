@@ -4,8 +4,8 @@
 #   - The document can be in `docs`, in a README or CONTRIBUTING file, or in a file whose name refers to
 #     migrations.
 #   - The document must mention migrations, schemas, tables or columns.
-#   - Headings, code blocks, comments and open to-do items do not count. Neither do statements that withdraw
-#     the rule, such as "expand/contract is optional".
+#   - Headings, code blocks, comments and open to-do items do not count. A statement such as "expand/contract
+#     is optional" does not count either.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/
 #     description: The migration policy of the trunk-based release flow
@@ -35,7 +35,7 @@
 #       # Database migrations
 #       - Migrations are forward-only. Correct a mistake with a new migration.
 #       - Every migration works with the code of the previous release.
-#       - Dropping and renaming follow the expand/contract pattern, at least one release apart.
+#       - Drops and renames follow the expand/contract pattern: expand in one release, contract later.
 #       - Destructive migrations require more approvals.
 #   examples:
 #     passes: |

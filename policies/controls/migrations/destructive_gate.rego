@@ -5,10 +5,10 @@
 #     an environment whose required reviewers differ from those of the deployment.
 #   - In gocdnext, if several approval gates precede a production job, the gate that requires the most
 #     approvals counts.
-#   - A higher number for certain labels (`quorum_by_label`) counts only on this gate, and only if pull
-#     requests start the pipeline. gocdnext 0.93 ignores labels in all other runs.
+#   - That gate can require more approvals for certain labels (`quorum_by_label`). The higher number counts
+#     only if pull requests start the pipeline, because gocdnext 0.93 ignores labels in all other runs.
 #   - gocdnext 0.93 rejects labels that contain a colon, such as `migration:destructive`.
-#   - The parameter `labels` contains the labels of destructive changes.
+#   - The parameter `labels` lists the pull request labels that mark a destructive change.
 #   - Jobs without an approval gate are evaluated by `duties.production_gated`.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/approvals/
@@ -48,7 +48,7 @@
 #     For destructive migrations, require more approvals, or an approval from the database's owners.
 #   remediation_examples:
 #     gocdnext: |
-#       # version 0.93 needs as many approvers and groups as approvals
+#       # version 0.93 needs one approver or group for each required approval
 #       approval:
 #         approver_groups: [release-approvers, sre, dba]
 #         required: {minimum}

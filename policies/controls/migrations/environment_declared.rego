@@ -1,19 +1,20 @@
 # METADATA
 # title: Jobs that migrate production declare the production environment
 # description: |
-#   - In gocdnext, the job can declare the environment with `environment` or `deploy`. It does not inherit
-#     `environment` from a template (`extends`), and `deploy` has no effect in a job that extends a template.
+#   - In gocdnext, the job can declare the environment with `environment` or `deploy`. A job that extends a
+#     template does not inherit the template's `environment`. In such a job, `deploy` has no effect.
 #   - In gocdnext, names are case-sensitive. A freeze of `production` does not apply to jobs that declare
 #     `Production`.
-#   - In GitHub Actions, a job that calls a workflow cannot declare an environment. The called job must do so.
+#   - In GitHub Actions, a job that calls a workflow cannot declare an environment. Declare the environment in
+#     the called workflow instead.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/environments/
 #     description: Environments and freezes
 # custom:
 #   risk: Production migrations can bypass environment protection rules
 #   summary: >-
-#     A job that migrates a production database must declare the production environment itself. Only then do
-#     deployment freezes and other protection rules of the environment apply to the job.
+#     A job that migrates a production database must declare the production environment itself. Otherwise, the
+#     environment's protection rules, such as deployment freezes, do not apply to the job.
 #   severity: medium
 #   step: 3
 #   aspects: [design]

@@ -3,33 +3,34 @@
 # description: |
 #   - A change passes if the code of the previous release does not use the table, column or other object. The
 #     search covers all files of the repository except migrations.
-#   - A query such as `SELECT *` counts as a use of every column. So do an `INSERT` without column names and a
-#     Rails model without `ignored_columns`.
+#   - A query such as `SELECT *` counts as a use of every column. The same applies to an `INSERT` that lists
+#     no columns, and to a Rails model without `ignored_columns`.
 #   - The search is not conclusive if other repositories use the database or contain the code. A comment must
 #     then name the migration that added the replacement: `-- contract-of: 003_add_email.sql`.
 #   - In a Liquibase changelog, the comment or label names the ID of the changeset that added the replacement.
-#   - The named migration must be an earlier one that adds a table, or a column to the same table.
-#   - Before a column is removed, the named migration can also be the one that makes the column nullable.
-#   - The named migration must be part of {releases} or more releases that do not contain the destructive
-#     change.
-#   - Destructive changes are `DROP` and `RENAME` of a table, column, view, function or enum value, and
-#     changes to a smaller data type. `TRUNCATE`, and `DELETE` or `UPDATE` of all rows, count too.
+#   - The comment must name an earlier migration. That migration must add a new table, or add a column to the
+#     affected table.
+#   - If you remove a column, the comment can instead name the migration that made the column nullable.
+#   - The earlier migration must already be released. It must ship {releases} or more releases before the
+#     destructive change.
+#   - A change is destructive if it drops or renames a table, column, view, function or enum value. Changing a
+#     column to a smaller data type is destructive too. `TRUNCATE`, and `DELETE` or `UPDATE` of all rows,
+#     count too.
 #   - Making an optional column mandatory is also destructive, because an existing `INSERT` may omit the
 #     column.
 #   - To find these changes, `auditor` applies the migrations of each release to a model of the schema.
-#   - A longer `varchar`, a table that is rebuilt with its rows, and objects that no release contains yet are
-#     not destructive.
+#   - It is not destructive to lengthen a `varchar`, or to rebuild a table and keep its rows. You can also
+#     change objects that have not been released yet.
 #   - Indexes, `UNIQUE`, foreign keys and other checks are not evaluated.
-#   - If a pipeline deploys each merge to production, the commits of the default branch are the releases.
-#   - Otherwise, releases are Git tags that contain a version. Pre-releases do not count, unless no final
-#     release has followed them for half a year.
-#   - If no tag contains a version, the releases are the tags that name a commit, a build or a deployment. If
-#     there are no such tags either, changes from before the audit period on the default branch count as
-#     released.
-#   - Changes that were released before the audit period are counted, but evaluated only if the parameter
-#     `older` is true.
-#   - The result is unknown in a shallow clone, for SQL that cannot be parsed, for dynamic SQL, and for
-#     migrations in programming languages whose operations are computed.
+#   - If a pipeline deploys each merge to production, each commit on the default branch counts as a release.
+#   - Otherwise, releases are Git tags that contain a version. A pre-release counts as a release if no final
+#     release follows it within half a year.
+#   - If no tag contains a version, tags that name a commit, a build or a deployment count as releases.
+#     Without such tags, a change counts as released if it reached the default branch before the audit period.
+#   - The control skips changes that were released before the audit period, and the report shows their number.
+#     To evaluate them, set the parameter `older` to true.
+#   - The result is unknown in a shallow clone, and for SQL that is dynamic or cannot be parsed. It is also
+#     unknown if a migration's code computes its operations at run time.
 #   - To rename the column `mail` to `email` in three releases, first add `email` (v1.4.0). The application
 #     writes both columns, and reads `mail` if `email` is empty.
 #   - In v1.5.0, run `UPDATE users SET email = mail WHERE email IS DISTINCT FROM mail` and `ALTER COLUMN mail
@@ -66,11 +67,11 @@
 #     iso27001-2022: [A.8.32]
 #     dora-2024-1774: [17(1)(c)(ii), 17(1)(e)]
 #   remediation: |
-#     Release the migration that adds the replacement first. Remove the old table or column in a later
-#     release, when no code uses it. If the code cannot show that the removal is safe, confirm this with a
-#     comment, as in this example. The comment starts with `contract-of:`, and names the migration that
-#     added the replacement. In a Python or Ruby migration, use `#` instead of `--`. Do not edit
-#     migrations that have already been applied. Instead, add a waiver with a reason, for example with
+#     First, release a migration that adds the new table or column. Remove the old table or column in a later
+#     release, when no code uses it. If `auditor` cannot tell from the code that the removal is safe, add a
+#     comment to the migration, as in this example. The comment starts with `contract-of:`, and names the
+#     migration that added the replacement. In a Python or Ruby migration, use `#` instead of `--`. Do not
+#     edit migrations that have already been applied. Instead, add a waiver with a reason, for example with
 #     `subjects: ["my-org/my-app/migrations/00*"]`.
 #   remediation_examples:
 #     SQL: |
@@ -94,7 +95,7 @@ failures contains {"subject": id, "message": message, "at": change.at} if {
 	some id, change in _used
 	change.declared == ""
 	message := sprintf(
-		"This migration %v `%v`%v, and no comment names an earlier migration that prepares this change.%v",
+		"This migration %v `%v`%v. No `contract-of:` comment confirms that this change is safe.%v",
 		[_does[change.change], change.object, _had(change), _unsure(change)],
 	)
 }
@@ -110,7 +111,7 @@ failures contains {"subject": id, "message": message, "at": doubt.at} if {
 }
 
 failures contains {"subject": id, "message": message, "at": change.at, "fix": fix} if {
-	fix := "Release the migration that adds the replacement first. Include this migration in a later release."
+	fix := "First, release the migration that adds the replacement. Include this migration in a later release."
 	some id, change in _used
 	change.doubts == []
 	change.expand != ""

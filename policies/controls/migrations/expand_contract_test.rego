@@ -52,8 +52,8 @@ test_fail_where_others_may_use_it if {
 test_fail_without_a_release_before if {
 	doc := _document({"declared": "", "expand": "", "before": ""})
 	some failure in data.controls.migrations.expand_contract.failures with input as doc
-	startswith(failure.message, "This migration drops column `users.mail`, and no comment names")
-	endswith(failure.message, " an earlier migration that prepares this change.")
+	startswith(failure.message, "This migration drops column `users.mail`. No ")
+	endswith(failure.message, " No `contract-of:` comment confirms that this change is safe.")
 }
 
 test_not_applicable_out_of_the_period if {

@@ -3,8 +3,8 @@
 # description: |
 #   - In every pipeline, the control fails for commands such as `down`, `undo`, `rollback`, `revert`, `redo`,
 #     `reset`, `downgrade`, `repair`, `clean`, `drop` and `force`.
-#   - These commands are also found behind `kubectl exec`, `docker run`, `npx`, Maven and Gradle. The control
-#     also fails if `psql` runs a down migration.
+#   - The control also finds these commands if they run through `kubectl exec`, `docker run`, `npx`, Maven and
+#     Gradle. The control also fails if `psql` runs a down migration.
 #   - `helm rollback` is allowed, because it reverts a deployment and not a migration.
 #   - Down sections of migration files are allowed if no job runs them. Comments are ignored.
 #   - Migrations that run in Helm hooks, in init containers or in the application are not checked.

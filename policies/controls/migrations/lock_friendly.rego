@@ -28,9 +28,9 @@
 #     nist-800-53-r5: [CM-3]
 #   remediation: |
 #     Create indexes with `CONCURRENTLY`, in a migration that runs outside a transaction. Before `SET NOT
-#     NULL`, run `ADD CONSTRAINT c CHECK (note IS NOT NULL) NOT VALID` and then `VALIDATE CONSTRAINT c`. Add
-#     new columns without a default that differs from row to row, fill them in batches, and then set the
-#     default.
+#     NULL`, run `ADD CONSTRAINT c CHECK (note IS NOT NULL) NOT VALID` and then `VALIDATE CONSTRAINT c`. If
+#     the default of a new column differs from row to row, first add the column without the default. Fill the
+#     column in batches, and then set the default.
 #   remediation_examples:
 #     SQL: |
 #       -- goose: also add `-- +goose NO TRANSACTION` to this file

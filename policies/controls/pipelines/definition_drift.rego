@@ -4,8 +4,8 @@
 #   - The approval gates, triggers and deployments of each pipeline on the server are compared with the
 #     pipeline files on the default branch. Each difference is one finding.
 #   - Any maintainer can apply other files to the server, without a review.
-#   - The control evaluates today's definitions. For past deployments, `duties.deployments_approved` compares
-#     the approvals with the pipeline file in Git.
+#   - The control evaluates the pipelines that are on the server today. For past deployments,
+#     `duties.deployments_approved` compares the approvals with the pipeline file in Git.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

@@ -3,16 +3,17 @@
 # description: |
 #   - The control reports every key, value or YAML document that the CI system rejects or ignores.
 #   - GitHub runs no job of a workflow that it rejects. Examples are an unknown key, a missing job in `needs`,
-#     and `environment` beside `uses` in a job. With the source `github`, the control also finds called
-#     workflows that need more than the default permissions of the repository.
-#   - Keys that `auditor` does not know have an unknown result, because GitHub may support them.
+#     and `environment` beside `uses` in a job. GitHub also rejects a called workflow that needs more
+#     permissions than its caller has. If the caller uses the repository's default permissions, this check
+#     needs the source `github`.
+#   - If `auditor` does not recognize a key, the result is unknown, because GitHub may support the key.
 #   - gocdnext 0.93 rejects a file with unknown keys, such as `exclude_pr_author`, `oidc` or
 #     `strategy.matrix`.
 #   - gocdnext 0.93 ignores `include`, a second YAML document, and `approval:` without a value. It also
-#     ignores `require-digest-match` if the plugin is referenced by its registry.
+#     ignores `require-digest-match` if the plugin's name includes its registry.
 #   - In gocdnext 0.93, `${{ NAME }}` in a variable can refer only to `CI_*` and to the secrets of the job.
-#     A job cannot run if a variable of the job or of the pipeline refers to another variable.
-#   - Other controls have an unknown result if they would pass only because of a rejected file.
+#     If one variable refers to another variable, the job cannot run.
+#   - A rejected file never makes another control pass. That control's result is unknown instead.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/reference/yaml/
 #     description: Pipeline files of gocdnext
@@ -22,8 +23,8 @@
 #   risk: A pipeline file is rejected, or some of its settings are ignored
 #   summary: >-
 #     Pipeline files may contain only settings that the product supports. GitHub does not run a workflow
-#     that it rejects. If gocdnext rejects one file, it loads no file of the folder and keeps running earlier
-#     versions.
+#     that it rejects. If gocdnext rejects one file, it ignores the whole folder and keeps running the earlier
+#     pipelines.
 #   severity: high
 #   step: 1
 #   aspects: [design]

@@ -2,18 +2,18 @@
 # title: Releases come only from commits that passed the main branch pipeline
 # description: |
 #   - The check must run before the tag or release is created, in an earlier job or earlier in the same job.
-#   - A check does not count if it cannot fail its job. It must look for a run of this commit, not for a tag,
-#     an arbitrary run or another pipeline.
+#   - The check must be able to fail its job. It must look for a run of the main branch pipeline for this
+#     exact commit. Looking for a tag, for any run, or for another pipeline is not enough.
 #   - If several pipelines run on pushes, the check must use the pipeline that builds the released image.
 #   - The tag must point to the commit of the run. With `revision: origin/main`, for example, the control
 #     fails even if there is a check.
-#   - If no earlier job creates the tag of a release, the result is unknown. The release could create the tag
+#   - If a job creates a release before its tag exists, the result is unknown. The tag could then be created
 #     at another commit.
 #   - If a pipeline releases without a new tag, the check must run before the image is published.
 #   - If a pushed tag starts the release, the check belongs in the pipeline that creates the tag.
 #   - In GitHub Actions, a release passes if earlier jobs of the same workflow test the commit.
-#   - In GitHub Actions, `gh run list` with `--commit` and `--status success` counts as a check if the job
-#     fails when the list is empty.
+#   - In GitHub Actions, `gh run list` with `--commit` and `--status success` counts as a check. The job must
+#     fail if the command finds no run.
 #   - If no pipeline creates tags, the check belongs in the release pipeline. Otherwise, anyone who can push a
 #     tag can release.
 # related_resources:
@@ -40,8 +40,8 @@
 #     dora-2024-1774: [17(1)(c)(iii)]
 #     nis2-2024-2690: [6.4.2]
 #   remediation: |
-#     Add a job that checks the commit before the job that creates the tag or release. The new job can be in
-#     the same stage or in an earlier stage.
+#     Add a job that checks whether the main branch pipeline passed for the commit. Run it before the job that
+#     creates the tag or release. The new job can be in the same stage or in an earlier stage.
 #   remediation_examples:
 #     gocdnext: |
 #       jobs:

@@ -5,15 +5,16 @@
 #   - A gocdnext pipeline without `when` runs on pushes. Release and production pipelines therefore need
 #     `when`.
 #   - In GitHub Actions, the control accepts a job that waits for an environment with required reviewers. It
-#     also accepts releases by release-please, because merging its pull request is the decision to release.
+#     also accepts release-please, because a person decides to release by merging that tool's pull request.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
 # custom:
 #   risk: A push or merge can trigger a release or change production
 #   summary: >-
-#     Pipelines that run on pushes must not create tags or releases, publish images as a release or as
-#     `latest`, or change production. In GitHub Actions, they may do so after an approval.
+#     Pipelines that run on pushes must not change production or create tags or releases. They must not
+#     publish images with a release tag or `latest`. In GitHub Actions, all of this is allowed after an
+#     approval.
 #   severity: high
 #   aspects: [design]
 #   subjects: [pipeline.starts]
@@ -33,8 +34,8 @@
 #     iso27001-2022: [A.8.32]
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
-#     Tag the images of this pipeline with the commit. Move jobs that release or deploy to a pipeline that
-#     starts only manually.
+#     In this pipeline, use the commit hash as the image tag. Move jobs that release or deploy to a pipeline
+#     that starts only manually.
 #   remediation_examples:
 #     gocdnext: |
 #       jobs:

@@ -2,22 +2,24 @@
 # title: Pull request pipelines do not publish artifacts or change production
 # description: |
 #   - Packages, Helm charts and releases are artifacts too.
-#   - Production secrets are those that reach a step that changes production, and those that match
-#     `scope.production.secrets`. The cloud role of such a step counts too, even for `terraform plan`.
+#   - A secret is a production secret if a step uses it to change production, or if it matches
+#     `scope.production.secrets`. The cloud role of such a step is treated the same way. A pull request must
+#     not use this role, even for `terraform plan`.
 #   - In gocdnext, the plugins `buildx`, `docker` and `kaniko` push images unless `push: "false"` is set.
 #     The control fails for `cache: registry`, because this setting writes to a shared build cache even with
 #     `push: "false"`.
-#   - In gocdnext, a pipeline is also evaluated if it runs on pushes too, or if a Git material starts it for
-#     pull requests.
-#   - In GitHub Actions, each job is evaluated separately. With `pull_request` and the events of reviews,
-#     forks get no secrets, but other branches of the repository do.
+#   - In gocdnext, the control also evaluates pipelines that run on both pushes and pull requests. It makes no
+#     difference whether `when` or a Git material starts the pipeline.
+#   - In GitHub Actions, each job is evaluated separately. For `pull_request` and review events, GitHub gives
+#     no secrets to pull requests from forks. It does give secrets to pull requests from the repository's own
+#     branches.
 #   - The control fails if a job uses any secret in a production environment. Environments whose names
 #     indicate read access, such as `production-plan`, are allowed.
-#   - People without write access can cause `pull_request_target`, `workflow_run`, and the events of issues,
-#     discussions and comments. The control fails if a privileged job runs their code, text or artifact. A job
-#     is privileged if it has a secret or a token with write access. It is also privileged if it can write to
-#     a cache that a job with credentials restores.
-#   - The result is unknown if an action that was not read receives a secret on such an event.
+#   - People without write access can trigger `pull_request_target` and `workflow_run`, as well as events for
+#     issues, discussions and comments. The control fails if a privileged job runs code, text or an artifact
+#     from these people. A job is privileged if it has a secret or a token with write access. A job is also
+#     privileged if it can write to a cache that is later used by a job with credentials.
+#   - The result is unknown if such a job passes a secret to an action that `auditor` could not read.
 #   - With `workflow_run`, a job with a production credential must not extract an artifact of the pull request
 #     into its workspace. The artifact could replace scripts and configuration files.
 #   - The control accepts a job that runs no code from the pull request, or that waits for an environment with
@@ -32,7 +34,8 @@
 #   risk: Unreviewed code can publish, deploy or use production secrets
 #   summary: >-
 #     Pipelines for pull requests run unreviewed code. They must not push images or packages, write to shared
-#     build caches, create tags, deploy to staging or production, or use production secrets.
+#     build caches, or create tags. They also must not deploy to staging or production, or use production
+#     secrets.
 #   severity: critical
 #   step: 1
 #   aspects: [design]
@@ -276,7 +279,7 @@ failures contains {
 	data.lib.pipelines.judged[job.pipeline]
 	kind := _kind(entry)
 	absent := [field | entry.fixed == true; some field in data.lib.gates.undecided(job)]
-	message := sprintf("Job `%v` %v, with %v.", [
+	message := sprintf("Job `%v` %v. The job has %v.", [
 		data.lib.fixes.name(id), replace(_advice[kind].text, "%v", trim_prefix(entry.name, _advice[kind].prefix)),
 		_held(id, job),
 	])
@@ -318,7 +321,7 @@ _advice := {
 		"example": "",
 	},
 	"text": {
-		"text": "runs text from people without write access (`%v`) as code", "prefix": "",
+		"text": "lets people without write access inject commands through `%v`", "prefix": "",
 		"fix": concat(" ", [
 			"Pass the text in `env`, and use it only as a quoted argument, such as `\"$TEXT\"`, or as",
 			"`process.env.TEXT`. Do not pass it to `eval` or write it to `GITHUB_ENV`.",

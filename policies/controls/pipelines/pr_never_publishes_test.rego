@@ -231,12 +231,12 @@ _entered(type, name, fields) := concat("|", [failure.message |
 ])
 
 test_fail_entry_with_a_secret_or_token if {
-	endswith(_entered("code", "head", _secret("NPM_TOKEN")), "forks (`head`), with the secret `NPM_TOKEN`.")
+	endswith(_entered("code", "head", _secret("NPM_TOKEN")), "(`head`). The job has the secret `NPM_TOKEN`.")
 	contains(_entered("file", "artifact site", {"token_writes": ["*"]}), "write access to everything")
 	contains(_entered("text", "title", {"token_writes": ["default"]}), "does not define `permissions`")
 	contains(_entered("text", "file a", {"token_writes": ["contents"]}), "write access (`contents`)")
-	contains(_entered("text", "prompt of a/b", {"all_secrets": {}}), "agent `a/b`, with every secret")
-	contains(_entered("text", "title", _shared("deploy", {"kind": "role"})), "with the role `deploy`")
+	contains(_entered("text", "prompt of a/b", {"all_secrets": {}}), "`a/b`. The job has every secret")
+	contains(_entered("text", "title", _shared("deploy", {"kind": "role"})), "has the role `deploy`")
 }
 
 test_pass_entry_that_reaches_nothing if {
@@ -249,7 +249,7 @@ test_fail_entry_in_a_production_job if {
 	jobs := {"job": {"o/r#deploy.yml/deploy": job}}
 	doc := object.union(data.lib.github_sample_test.started_by(_issues), jobs)
 	some failure in data.controls.pipelines.pr_never_publishes.failures with input as doc
-	endswith(failure.message, "with access to production.")
+	endswith(failure.message, "The job has access to production.")
 	"o/r#deploy.yml/deploy" in data.controls.pipelines.pr_never_publishes.subjects with input as doc
 }
 

@@ -3,17 +3,17 @@
 # description: |
 #   - The checks can be in different pipelines and stages. The build does not need to list them in `needs`.
 #   - In GitHub Actions, the workflows of a repository are evaluated together, with one result. Workflows that
-#     check nothing, such as those that add labels, do not count. Workflows that run on every push count,
-#     because pull requests show their results.
+#     check nothing, such as those that add labels, do not count. The control also accepts checks that run on
+#     every push, because pull requests show their results.
 #   - A check does not count if its failure is ignored, for example with exit code 0, `|| true` or
 #     `continue-on-error: true`.
 #   - The control fails if a pipeline runs only for changes to certain paths, and no other pipeline covers the
 #     remaining paths.
-#   - A linter or test command that only lists or prints what it would do does not count. Examples are
-#     `-list`, `--help` and a `package.json` script that calls `echo`.
+#   - A linter or test command does not count if it only prints something instead of running the checks.
+#     Examples are `-list`, `--help` and a `package.json` script that calls `echo`.
 #   - A formatter counts only with an option such as `--check`, or if `git diff --exit-code` follows it.
-#   - Pipelines of other CI products are not read. If the repository has such pipelines, a missing check has
-#     an unknown result.
+#   - Pipelines of other CI products are not read. If the repository has such pipelines, a check that seems to
+#     be missing could run there. The result is then unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -21,7 +21,7 @@
 #   risk: Faulty changes can pass the pull request checks
 #   summary: >-
 #     Pipelines for pull requests must lint, test and build the code, and scan it for secrets and
-#     vulnerabilities. Each check must run for every pull request and be able to fail the pipeline.
+#     vulnerabilities. Each check must run for every pull request. A failed check must fail the pipeline.
 #   severity: high
 #   aspects: [design]
 #   subjects: [pipeline.starts, pipeline.product, job.pipeline]

@@ -3,17 +3,17 @@
 # description: |
 #   - In gocdnext, a pipeline without `when` starts on pushes. Polling a repository and upstream materials
 #     are automatic starts too.
-#   - If a gocdnext pipeline has a Git material for the repository of the project, the `on` setting of that
-#     material replaces `when`.
+#   - A gocdnext pipeline can list its own repository as a Git material. In that case, the material's `on`
+#     setting determines the triggers, and `when` is ignored.
 #   - In GitHub Actions, an automatic start is allowed if each production job waits for an environment with
 #     required reviewers. The reviewers then decide when production changes.
-#   - In GitHub Actions, the control accepts a job that only opens a pull request in a deployment repository,
-#     if the target branch requires approvals.
-#   - `workflow_dispatch` is not a manual start if a job in the audit sends it automatically.
-#   - A workflow that only other workflows call is evaluated where it is called.
-#   - With `url` in the gocdnext source, the server is evaluated too: the triggers of its definition, the
-#     schedules of the project, and runs in the audit period that no person started. Reading schedules
-#     requires the role `maintainer`.
+#   - In GitHub Actions, a job may also start automatically if it only opens a pull request in a deployment
+#     repository. The target branch must then require approvals.
+#   - `workflow_dispatch` does not count as a manual start if another audited job triggers it automatically.
+#   - A reusable workflow is evaluated as part of each workflow that calls it.
+#   - If you set `sources.gocdnext.url`, the control also checks the triggers and schedules on the server. It
+#     then reports runs in the audit period that started automatically. Reading schedules requires the role
+#     `maintainer`.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -21,7 +21,8 @@
 #   risk: Production can change automatically, without a decision by a person
 #   summary: >-
 #     A pipeline that changes production must be started by a person, not by pushes, tags, pull requests,
-#     schedules or other pipelines. In GitHub Actions, an approval of each production job is enough.
+#     schedules or other pipelines. In GitHub Actions, an automatic start is allowed if each production job
+#     needs approval.
 #   severity: high
 #   aspects: [design, implementation]
 #   subjects: [job.touches, job.pipeline, pipeline.name, server_pipeline.production]

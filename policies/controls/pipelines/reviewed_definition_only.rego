@@ -3,8 +3,8 @@
 # description: |
 #   - A gocdnext project can allow pull requests from the same repository to run the pipeline files of their
 #     own branch. Anyone who can push a branch then decides which jobs run, before any review.
-#   - The control evaluates today's setting of the project (`pr-head-config`). If the audit log can be read,
-#     the control also fails if the setting was turned on and off again in the audit period.
+#   - The control evaluates today's setting of the project (`pr-head-config`). The control also fails if the
+#     audit log shows that the setting was temporarily turned on in the audit period.
 #   - Reading the setting requires the role `maintainer`. With a lower role, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -12,8 +12,8 @@
 # custom:
 #   risk: A pull request can run unreviewed pipeline files
 #   summary: >-
-#     A gocdnext project must run the pipeline files of the default branch for pull requests, not those of the
-#     pull request. Requires `url` in the gocdnext source.
+#     For a pull request, gocdnext must use the pipeline files from the default branch. It must not use the
+#     pull request's own version of these files. Requires `url` in the gocdnext source.
 #   severity: high
 #   aspects: [implementation]
 #   apart: true

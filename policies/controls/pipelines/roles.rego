@@ -2,16 +2,15 @@
 # title: The delivery process is covered by pipelines
 # description: |
 #   - With gocdnext, a repository needs pipelines for pull requests, the main branch, releases and production.
-#     A repository that uses only GitHub Actions needs just a workflow that checks pull requests. It could be
-#     a library, which has no production environment.
+#     A repository that uses only GitHub Actions needs just a workflow that checks pull requests. Such a
+#     repository could be a library, which has no production environment.
 #   - A release pipeline creates a release tag or publishes a release image. A production pipeline changes
 #     production.
 #   - The tasks can be distributed over any number of files.
-#   - Pipelines that run only for other branches do not count as pipelines for pull requests or the main
-#     branch.
-#   - Files that the product does not load, and the second document of a file, do not count.
-#   - Pipelines of other CI products are not read. If the repository has such pipelines, a missing pipeline
-#     has an unknown result.
+#   - The pipelines for pull requests and pushes must cover the main branch.
+#   - Only pipelines that the CI system loads count. For example, a second YAML document in a file is ignored.
+#   - Pipelines of other CI products are not read. If the repository has such pipelines, a task that seems to
+#     be missing could run there. The result is then unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -19,7 +18,7 @@
 #   risk: Part of the delivery process is not covered by a pipeline
 #   summary: >-
 #     Pull requests, pushes to the main branch, releases and production deployments each need a pipeline. For
-#     GitHub Actions, a workflow for pull requests is enough. What a pipeline does counts, not its name.
+#     GitHub Actions, a workflow for pull requests is enough. The names of the pipelines do not matter.
 #   severity: high
 #   aspects: [design]
 #   sources: [pipeline]
@@ -42,7 +41,8 @@
 #     pci-4.0.1: [6.5.1]
 #     nist-800-53-r5: [CM-3]
 #   remediation: |
-#     Add the missing pipeline, with one file for each purpose. Start releases and production only manually.
+#     Add the missing pipeline, with one file for each purpose. Start the pipelines for releases and
+#     production only manually.
 #   remediation_examples:
 #     gocdnext: |
 #       # .gocdnext/pr.yaml

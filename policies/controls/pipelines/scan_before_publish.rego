@@ -12,8 +12,8 @@
 # custom:
 #   risk: An image can be released before it is scanned and signed
 #   summary: >-
-#     A release tag must be created by copying an image, by digest, after it has been scanned and signed. The
-#     build itself must not push the release tag.
+#     An image must be scanned and signed first. A later job must then copy it, by digest, to the release tag.
+#     The build itself must not push the release tag.
 #   severity: high
 #   step: 3
 #   aspects: [design]

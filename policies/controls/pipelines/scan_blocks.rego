@@ -3,21 +3,21 @@
 # description: |
 #   - The control fails if a scan always exits with 0, is followed by `|| true`, or ignores one of these
 #     severities: {severities}.
-#   - Options and output formats with which a scanner always succeeds have the same effect. Examples are
+#   - The control also fails if an option or output format makes the scanner always succeed. Examples are
 #     `--soft-fail`, `gosec -no-fail` and `govulncheck -format sarif`. Such a scan is allowed if another run
 #     of the scanner in the job can fail.
 #   - An image scan that only writes a report is allowed if another scan of the same image can fail the job.
 #   - In a release pipeline, the control fails if a scan identifies the image by tag, or if the image does not
 #     come from the build.
-#   - The control fails if a scan cannot find anything. Examples are scans of only operating system packages
-#     or of a folder without dependencies, and scans that skip the workspace or the lock file.
+#   - The control fails if a scan cannot find anything. For example, the scan might cover only operating
+#     system packages, or a folder without dependencies. It might also skip the workspace or the lock file.
 #   - The control also fails if a scan has no rules, allows everything, or covers only staged changes.
 #   - Options, the variables `TRIVY_*` and `GRYPE_*`, and configuration files such as `trivy.yaml`,
 #     `.gitleaks.toml` and `.grype.yaml` are evaluated.
 #   - Files that exclude single findings, such as `.trivyignore`, `.gitleaksignore` and baselines, are not
-#     evaluated. Code owners review them.
-#   - Vulnerabilities without a fix may be ignored, unless the parameter `unfixed` is `judged`. The trivy
-#     plugin of gocdnext ignores them by default.
+#     evaluated. Have code owners review these files.
+#   - A scan may ignore vulnerabilities that have no fix yet, as gocdnext's trivy plugin does by default. To
+#     forbid this, set the parameter `unfixed` to `judged`.
 #   - In GitHub Actions, `aquasecurity/trivy-action` fails only with `exit-code: "1"`, and uploading results
 #     never fails. `trivy ... | tee report.txt` hides the exit code unless the step has `shell: bash`.
 # related_resources:

@@ -9,11 +9,11 @@
 #   - Dry-run metrics and webhooks that only generate load are allowed if another metric can stop the rollout.
 #   - Metrics with the Argo provider `web` need no condition, because responses other than 2xx are
 #     errors.
-#   - A background analysis must be able to stop the rollout before the last step has ended. An experiment
-#     must require its analysis.
-#   - In a running cluster, the control fails if releases were promoted without a valid measurement in at
-#     least three runs of the current metrics.
-#   - Deleted runs are not considered.
+#   - A background analysis must be able to stop the rollout before the last step has ended. In an experiment,
+#     the analysis must be required for completion.
+#   - In a running cluster, the control also checks past analysis runs with the current metrics. It fails if
+#     at least three of these runs promoted a release without a valid measurement.
+#   - Analysis runs that were deleted from the cluster are not considered.
 #   - The control does not evaluate thresholds, or whether a query measures only the new release.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/features/analysis/
@@ -24,7 +24,7 @@
 #   risk: An analysis of a production rollout is missing or ineffective
 #   summary: >-
 #     Every Argo Rollout and Flagger Canary in production needs an analysis, and each analysis must be able to
-#     fail. The control reports missing templates, analyses with only dry runs, and always-true conditions.
+#     fail. For example, an analysis cannot fail if its conditions are always true.
 #   severity: high
 #   step: 3
 #   prerequisite: 4
@@ -54,7 +54,7 @@
 #     iso27001-2022: [A.8.32]
 #     dora-2024-1774: [17(1)(e)]
 #   remediation: |
-#     Use at least one metric that is measured a fixed number of times and does not tolerate failures.
+#     Give the analysis at least one metric that has a fixed number of measurements and tolerates no failures.
 #   remediation_examples:
 #     Argo Rollouts: |
 #       metrics:

@@ -1,10 +1,12 @@
 # METADATA
 # title: Production rollouts deliver new releases in steps
 # description: |
-#   - Between 0% and 100% of the traffic, a pause, an analysis or an experiment must hold the rollout.
+#   - Before the new release gets all traffic, the rollout must stop for a pause, an analysis or an
+#     experiment.
 #   - The control accepts pauses of a fixed duration, even if they are short.
 #   - The control fails if a Rollout has no strategy, or if a canary has no steps.
-#   - A Flagger Canary with only `iterations`, or without a mesh, counts as a blue/green deployment.
+#   - A Flagger Canary counts as a blue/green deployment if it sets only `iterations`, or if it uses no
+#     service mesh.
 #   - The control fails if the controller rejects or ignores a Rollout or Canary. Examples are a Pod template
 #     without labels, an invalid duration, a suspended Canary and a skipped analysis.
 # related_resources:
@@ -15,8 +17,8 @@
 # custom:
 #   risk: A production release is not rolled out in small, controlled steps
 #   summary: >-
-#     An Argo Rollout or Flagger Canary in production must start with at most {first_weight}% of the traffic,
-#     then pause or run an analysis. These strategies are accepted: {strategies}.
+#     An Argo Rollout or Flagger Canary in production must start with at most {first_weight}% of the traffic.
+#     It must then pause or run an analysis. These strategies are accepted: {strategies}.
 #   severity: high
 #   step: 3
 #   prerequisite: 4

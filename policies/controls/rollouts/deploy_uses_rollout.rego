@@ -12,8 +12,8 @@
 # custom:
 #   risk: A production deployment bypasses progressive delivery
 #   summary: >-
-#     A job that deploys a Helm chart to production must pass the values that make the chart render a Rollout
-#     or Canary. A chart that renders a plain Deployment fails.
+#     When a job deploys a Helm chart to production, the chart must render a Rollout or Canary with the job's
+#     values. A plain Deployment is not enough.
 #   severity: high
 #   step: 3
 #   prerequisite: 4

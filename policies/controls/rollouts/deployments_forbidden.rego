@@ -4,13 +4,14 @@
 #   - There is one result for each production namespace in auditor.yaml.
 #   - The control supports Kyverno's `validate` rules and ValidatingPolicies. It also supports Kubernetes'
 #     ValidatingAdmissionPolicies if their binding has the action `Deny`.
-#   - The control fails if the policy only audits, does not match the namespace or an operation, or admits
-#     some Deployments.
-#   - The control also fails if errors in the policy let requests through, or if a PolicyException or a
-#     resource filter exempts Deployments.
-#   - `allowExistingViolations`, which permits changes to Deployments that already exist, is not evaluated.
-#   - If manifests configure a cluster but contain no such policy, the control fails. Manifests of a single
-#     application have an unknown result.
+#   - The control fails if the policy only reports violations, or admits some Deployments. The policy must
+#     cover the namespace, and both CREATE and UPDATE.
+#   - The control also fails if the policy admits a request when an error occurs. It fails if a
+#     PolicyException or a resource filter exempts Deployments.
+#   - The setting `allowExistingViolations` permits changes to existing Deployments. The control does not
+#     evaluate this setting.
+#   - If your manifests configure a whole cluster and lack this policy, the control fails. If they describe
+#     only one application, the result is unknown.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/migrating/
 #     description: Argo Rollouts, from Deployment to Rollout
@@ -75,7 +76,7 @@ failures contains {
 	is_array(refusal.escapes)
 	count(refusal.escapes) > 0
 	is_string(refusal.kind)
-	message := sprintf("No admission policy rejects every %v in namespace `%v` on %v.", [
+	message := sprintf("No admission policy rejects every %v in namespace `%v` (operations: %v).", [
 		refusal.kind, refusal.namespace, data.lib.words.joined(refusal.escapes),
 	])
 }
@@ -94,7 +95,7 @@ failures contains {
 }
 
 # The remediation of the control applies if it is unknown which workloads a Rollout or Canary manages.
-_fix(refusal) := "Correct the existing policy, or add this one (Kyverno 1.17 or newer)." if {
+_fix(refusal) := "Correct the existing policy, or add the following one for Kyverno 1.17 or newer." if {
 	_policy(refusal) != ""
 } else := ""
 

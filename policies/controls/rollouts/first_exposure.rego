@@ -2,10 +2,11 @@
 # title: The first rollout step reaches only a small share of users
 # description: |
 #   - With traffic routing, the share is the weight of the step.
-#   - Without traffic routing, `auditor` calculates the share as the controller does, using the smallest
-#     number of Pods. The minimum of an autoscaler takes precedence over `replicas`.
-#   - The number of Pods is rounded, so more replicas can lead to a larger share. With 3 replicas, a weight of
-#     5% gives 1 new Pod out of 4.
+#   - Without traffic routing, `auditor` calculates the share in the same way as the rollout controller. It
+#     uses the smallest possible number of Pods. If there is an autoscaler, `auditor` uses its minimum instead
+#     of `replicas`.
+#   - The number of Pods is rounded, so the real share can differ from the weight. With 3 replicas, a weight
+#     of 5% gives 1 new Pod out of 4.
 #   - Charts are evaluated with the values that their production deployments pass.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/features/canary/
@@ -35,7 +36,8 @@
 #     iso27001-2022: [A.8.32]
 #     dora-2024-1774: [17(1)(c)(ii)]
 #   remediation: |
-#     Route the traffic by weight, or run enough replicas for the weight of the first step.
+#     Turn on traffic routing, or run more replicas. Without traffic routing, a first step of 10% needs about
+#     10 replicas.
 #   remediation_examples:
 #     Argo Rollouts: |
 #       replicas: 10

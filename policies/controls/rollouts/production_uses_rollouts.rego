@@ -2,11 +2,11 @@
 # title: First-party services in production use progressive delivery
 # description: |
 #   - Deployments from manifests are evaluated in production namespaces.
-#   - Charts are evaluated if a file sets their namespace: an Argo CD Application, a HelmRelease or
-#     `sources.helm`. They are also evaluated with a values file such as `values-prod.yaml`.
+#   - A chart is evaluated if an Argo CD Application, a HelmRelease or `sources.helm` sets its namespace. It
+#     is also evaluated if it has a values file such as `values-prod.yaml`.
 #   - `digests.workloads_by_digest` describes which images are first-party.
-#   - In first-party charts, unknown images are first-party too. A template also counts as first-party if
-#     other values would make it render a Rollout.
+#   - In your own charts, images of unknown origin count as first-party. If other Helm values would turn a
+#     Deployment into a Rollout, that Deployment counts as first-party too.
 #   - `rollouts.deploy_uses_rollout` evaluates charts that pipelines deploy.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/migrating/
@@ -70,9 +70,9 @@ failures contains {
 }
 
 _fix := concat(" ", [
-	"Add this Rollout beside the Deployment. The cluster needs Argo Rollouts.",
-	"The Rollout scales the Deployment to 0.",
-	"Remove `replicas` from the Deployment, and point autoscalers to the Rollout.",
+	"Keep the Deployment, and add this Rollout. The cluster needs Argo Rollouts.",
+	"The Rollout takes over, and scales the Deployment down to 0 replicas.",
+	"Remove `replicas` from the Deployment. If you have an autoscaler, make it target the Rollout.",
 	data.lib.fixes.guide("chart"),
 ])
 

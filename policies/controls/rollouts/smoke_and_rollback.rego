@@ -2,8 +2,8 @@
 # title: A failed smoke test rolls back the production deployment
 # description: |
 #   - If a job waits for the rollout, the smoke test must start after the rollout has finished.
-#   - The rollback must apply to the deployment that was tested. In gocdnext, the rollback must be in the job
-#     of the smoke test, because a failed job starts no later jobs.
+#   - The rollback must apply to the deployment that was tested. In gocdnext, the rollback must be in the same
+#     job as the smoke test, because no later job runs after a failure.
 #   - In GitHub Actions, the rollback can also be in a later step or job with `if: failure()`. Without this
 #     condition, GitHub skips the rollback if the test fails.
 #   - The job must fail even after a successful rollback. The control fails if a script ignores the result of
@@ -12,7 +12,7 @@
 #     to staging, the result is unknown. All other addresses are accepted.
 #   - Jobs that only commit to a deployment repository are not evaluated, because they end before the rollout.
 #   - `helm rollback` needs no revision number, because it restores the previous revision by default.
-#   - The control applies on every platform, but not to containers that run once or on a schedule.
+#   - The control applies on every platform. It skips containers that run only once or on a schedule.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

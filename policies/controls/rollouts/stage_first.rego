@@ -2,8 +2,9 @@
 # title: Releases are deployed to staging and smoke-tested there
 # description: |
 #   - The smoke test must run after the deployment to staging, and must call the deployed service.
-#   - Pipelines that only create a tag are not evaluated, if another pipeline builds the release.
-#   - Workflows of GitHub Actions are not evaluated if no job of the repository deploys.
+#   - If one pipeline only creates the tag and another builds the release, only the second pipeline is
+#     evaluated.
+#   - In GitHub Actions, the control skips repositories that deploy nothing.
 #   - Staging is defined in `scope.stage`.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -12,7 +13,7 @@
 #   risk: A release can reach production without an effective staging test
 #   summary: >-
 #     A pipeline that publishes a release must deploy it to staging and then run a smoke test that can fail.
-#     It can also trigger another pipeline that does both.
+#     Alternatively, it can start another pipeline that deploys and tests the release.
 #   severity: medium
 #   step: 3
 #   prerequisite: 4
@@ -35,7 +36,8 @@
 #     dora-2024-1774: [17(1)(c)(iii)]
 #     nis2-2024-2690: [6.4.2]
 #   remediation: |
-#     Deploy the release to staging at the end of the release pipeline, and then call the service.
+#     Deploy the release to staging at the end of the release pipeline, and then run a smoke test against the
+#     service.
 #   remediation_examples:
 #     gocdnext: |
 #       deploy-stage:

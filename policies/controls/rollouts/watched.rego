@@ -3,13 +3,14 @@
 # description: |
 #   - The control accepts `kubectl argo rollouts status`, `kubectl wait` for a healthy Rollout or a promoted
 #     Canary, and `argocd app wait`. These commands can run in the deployment job or in a later job.
-#   - `helm --wait` and `kubectl rollout status` are accepted only if no Rollout or Canary is deployed,
-#     because these commands do not wait for Rollouts and Canaries.
+#   - `helm --wait` and `kubectl rollout status` do not wait for Rollouts and Canaries. The control accepts
+#     these commands only for other workloads.
 #   - On other platforms, the deployment command must wait by itself, as `flyctl deploy` does. Alternatively,
 #     a command such as `aws ecs wait services-stable` must follow. For an unknown tool, the result is
 #     unknown.
 #   - Containers that run once or on a schedule are not evaluated.
-#   - Each Rollout of the deployed chart must be checked, in the place to which it was deployed.
+#   - The job must wait for each Rollout of the chart, in the cluster and namespace that the chart was
+#     deployed to.
 #   - `get rollout --watch` does not count, because it does not stop when a rollout degrades. `--watch=false`
 #     does not count, because it does not wait.
 #   - A command does not count if its error is ignored, or if the job has no kubeconfig.

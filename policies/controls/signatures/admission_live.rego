@@ -1,7 +1,7 @@
 # METADATA
 # title: Image verification policies are active in the cluster
 # description: |
-#   - Only policies that verify images and can match a Pod in production are evaluated.
+#   - The control evaluates a policy if the policy verifies images and can apply to a production Pod.
 #   - The cluster must have a webhook that sends Pods to the admission controller. Its `caBundle` must not
 #     have expired.
 #   - At least one replica of the admission controller must be available.
@@ -19,8 +19,8 @@
 # custom:
 #   risk: Image verification can admit unverified images or block deployments
 #   summary: >-
-#     Each policy that verifies production images must be applied by a running admission controller with a
-#     valid webhook. Otherwise, the cluster can admit unverified images or reject new Pods.
+#     A running admission controller with a valid webhook must apply each policy that verifies production
+#     images. Otherwise, the cluster can admit unverified images or reject new Pods.
 #   severity: critical
 #   aspects: [implementation]
 #   apart: true

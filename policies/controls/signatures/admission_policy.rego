@@ -3,24 +3,24 @@
 # description: |
 #   - There is one result for each production namespace and image pattern in auditor.yaml. Manifests and
 #     running clusters have separate results.
-#   - One admission controller is enough. It must verify every image that matches the pattern, by tag and by
-#     digest, when a Pod is created and when it is changed.
-#   - The effective setting counts. Overrides, exclusions and selectors can turn an enforcing policy into one
-#     that only reports.
+#   - One admission controller is enough. It must verify every image that matches the pattern, whether the Pod
+#     uses a tag or a digest. It must do so when a Pod is created and when a Pod is changed.
+#   - The control evaluates what the policy really enforces. Because of overrides, exclusions or selectors, a
+#     policy might merely report unsigned images instead of rejecting them.
 #   - For policy-controller, the control fails with `mode: warn` or `no-match-policy: allow`, or if the
-#     namespace has not opted in. It also fails if an authority accepts every image or checks only
-#     attestations.
+#     namespace has not opted in. It also fails if an entry of `authorities` accepts every image or checks
+#     only attestations.
 #   - For Connaisseur, the control fails in detection mode, or if a more specific rule approves the image.
-#   - Without an image pattern in auditor.yaml, the control fails if the manifests contain no policy that
-#     verifies images. This applies only to manifests that configure a cluster and run first-party images in
+#   - If auditor.yaml has no image pattern, the manifests must still contain a policy that verifies images.
+#     This is required only if the manifests configure a whole cluster and run first-party images in
 #     production.
-#   - Manifests configure a cluster if they contain a policy, an admission controller, the Flux Kustomization
-#     in `flux-system`, the chart of Argo CD or Flux, an AppProject, or an Application that deploys other
-#     Applications.
-#   - The manifests of a single application do not configure a cluster. If a cluster also gets policies from
-#     unread sources, a missing policy is not a finding.
-#   - If it is unknown which images are first-party, the finding applies to all images, unless the manifests
-#     contain only policies.
+#   - Manifests configure a whole cluster if they contain any of the following: a policy, an admission
+#     controller, or the chart of Argo CD or Flux. The Flux Kustomization in `flux-system`, an AppProject, and
+#     an Application that deploys other Applications count too.
+#   - The manifests of a single application do not configure a whole cluster. A missing policy is not reported
+#     if the cluster could get it from a source that `auditor` did not read.
+#   - If `auditor` cannot tell which images are yours, it reports the finding for all images. It does not do
+#     so for manifests that contain only policies.
 # related_resources:
 #   - ref: https://kyverno.io/docs/policy-types/cluster-policy/verify-images/
 #     description: Kyverno, verify images
@@ -50,8 +50,8 @@
 #     iso27001-2022: [A.8.19]
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
-#     Add a policy that verifies production images and rejects those without a valid signature. For the
-#     signatures of GitHub Actions, run `auditor explain release-workflow admission-policy`.
+#     Add a policy that verifies production images and rejects those without a valid signature. If you sign in
+#     GitHub Actions, see the example in `auditor explain release-workflow admission-policy`.
 #   remediation_examples:
 #     Kyverno: |
 #       apiVersion: policies.kyverno.io/v1 # requires Kyverno 1.19 or newer

@@ -3,14 +3,14 @@
 # description: |
 #   - The control fails if a job signs or attests with a key from the workspace, from an artifact or from the
 #     pipeline file.
-#   - The control also fails if a signing job can use the Docker socket of a host that other jobs use too (in
-#     gocdnext, `docker: true`).
-#   - If a job that signs nothing declares the secret with the signing key, the control fails for the signing
-#     job.
-#   - A pipeline that runs on pushes or pull requests must not sign with the release key, unless it publishes
-#     a release. Otherwise, a signature does not prove that the image was scanned and released.
+#   - The control also fails if a signing job has access to the Docker socket of a shared host. In gocdnext,
+#     `docker: true` grants this access.
+#   - The control fails if another job receives the signing key although it signs nothing. The finding is
+#     reported for the signing job.
+#   - A pipeline that runs on pushes or pull requests may sign with the release key only if it publishes a
+#     release. Otherwise, a signature does not prove that the image was scanned and released.
 #   - The control accepts keys in secrets, key management services and keyless signing.
-#   - In GitHub Actions, every job and action can read the secrets in `env` of the workflow.
+#   - In GitHub Actions, a secret in the workflow's top-level `env` is visible to every job and action.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -18,8 +18,8 @@
 #   risk: Malicious images can receive a valid signature
 #   summary: >-
 #     Signing jobs must use a secret, a key management service or keyless signing, and must not use the host's
-#     Docker socket. Other jobs must not receive the key. Pipelines for pushes or pull requests may use the
-#     release key only to release.
+#     Docker socket. Other jobs must not receive the key. Push and pull request pipelines may use it only for
+#     releases.
 #   severity: high
 #   step: 3
 #   prerequisite: 1
@@ -45,7 +45,8 @@
 #     nis2-2024-2690: [9.2(c)]
 #     cra-2024-2847: [II(7)]
 #   remediation: |
-#     Pass the key as a secret instead of a file, and only to the signing job. Or sign without a key.
+#     Store the key in a secret instead of a file, and give that secret only to the signing job.
+#     Alternatively, use keyless signing.
 #   remediation_examples:
 #     gocdnext: |
 #       cosign-sign:

@@ -6,11 +6,11 @@
 #   - PolicyExceptions, skip lists, resource filters, excluded accounts, webhook selectors and match
 #     conditions are evaluated.
 #   - A PolicyException that Kyverno ignores does not count.
-#   - For the `namespaceSelector` of a webhook, this control evaluates labels that opt a namespace out, such
-#     as `webhooks.knative.dev/exclude`. Namespaces that have not opted in are evaluated by
-#     `signatures.admission_policy`.
-#   - If no enforcing policy verifies the images of a namespace, exceptions for this namespace are not
-#     evaluated. `signatures.admission_policy` fails instead.
+#   - A label such as `webhooks.knative.dev/exclude` can exclude a namespace from a webhook. This control
+#     reports such labels. If a namespace lacks the label that turns verification on,
+#     `signatures.admission_policy` reports it.
+#   - Exceptions are evaluated only for namespaces in which a policy enforces image verification.
+#     `signatures.admission_policy` fails instead.
 # related_resources:
 #   - ref: https://kyverno.io/docs/guides/exceptions/
 #     description: Kyverno, policy exceptions

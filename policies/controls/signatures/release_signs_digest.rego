@@ -8,15 +8,16 @@
 #   - The control fails if the job can succeed without the signature, for example because of `|| true` or a
 #     condition.
 #   - The image must be scanned before it is signed, and signed before a job publishes its release tag.
-#   - An image that is built for a deployment to production counts as released, even without a release tag.
+#   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
+#     a release tag.
 # related_resources:
 #   - ref: https://docs.sigstore.dev/cosign/signing/signing_with_containers/
 #     description: Signing containers
 # custom:
 #   risk: A released image can lack a reliable signature
 #   summary: >-
-#     A release must sign every image it pushes, by digest, after the vulnerability scan and before it
-#     publishes the release tag. The signing job must fail if signing fails.
+#     A release must sign the digest of every image that it pushes. It must sign after the vulnerability scan
+#     and before it publishes the release tag. The signing job must fail if signing fails.
 #   severity: high
 #   step: 3
 #   prerequisite: 1
@@ -40,7 +41,7 @@
 #     iso27001-2022: [A.8.24]
 #     cra-2024-2847: [II(7)]
 #   remediation: |
-#     Sign the digest after the scan and before the promotion.
+#     Sign the digest after the scan, and before the image gets its release tag.
 #   remediation_examples:
 #     gocdnext: |
 #       cosign-sign:

@@ -4,8 +4,9 @@
 #   - `required` must be on, so that images without verification are rejected.
 #   - `mutateDigest` or `verifyDigest` must be on. `mutateDigest` adds the verified digest to the Pod.
 #     `verifyDigest` rejects images that are referenced only by tag.
-#   - An entry without attestors and with `required: false` only handles digests, so it is not evaluated.
-#   - Kyverno applies these settings of an ImageValidatingPolicy only since version 1.19.
+#   - The control skips an entry that has `required: false` and no attestors. Such an entry only handles
+#     digests.
+#   - In an ImageValidatingPolicy, these settings take effect only with Kyverno 1.19 or later.
 #   - policy-controller always requires verification and adds the digest. Connaisseur adds the digest unless
 #     the mode of a rule is `insecureValidateOnly`.
 # related_resources:

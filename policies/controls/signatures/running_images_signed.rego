@@ -1,13 +1,12 @@
 # METADATA
 # title: First-party images in production are signed by a trusted signer
 # description: |
-#   - `auditor` reads signatures from the registry and verifies them itself. It reads the tags of cosign 2 and
-#     the bundles of cosign 3.
+#   - `auditor` reads signatures from the registry and verifies them itself. It supports the formats of cosign
+#     2 (signature tags) and cosign 3 (bundles).
 #   - One valid signature is enough, even if there are invalid ones.
 #   - Attestations do not count, although `cosign verify` in version 3 accepts them.
 #   - If production uses a multi-platform image, a signature for one of its platforms is not enough.
-#   - If no valid signature is found and either the tags or the bundles could not be read, the result is
-#     unknown.
+#   - If `auditor` finds no valid signature, but could not read one of these formats, the result is unknown.
 #   - Images that appear only in manifests are evaluated too. The report marks them, because they were not
 #     seen in a running cluster.
 # related_resources:
@@ -16,8 +15,8 @@
 # custom:
 #   risk: A production image is not signed by a trusted signer
 #   summary: >-
-#     Each first-party image in production must have a signature in the registry for its exact digest, from a
-#     signer in `scope.signers`. Attestations do not count as signatures.
+#     Each first-party image in production must be signed by a signer in `scope.signers`. The signature must
+#     be in the registry and match the image's digest. Attestations do not count as signatures.
 #   severity: critical
 #   prerequisite: 1
 #   aspects: [implementation]
@@ -40,7 +39,7 @@
 #     iso27001-2022: [A.8.19]
 #     nis2-2024-2690: [6.9.2]
 #   remediation: |
-#     If your release built the image, sign its digest with `cosign sign --key cosign.key IMAGE@DIGEST`, and
+#     If your release built the image, sign its digest with `cosign sign --key cosign.key IMAGE@DIGEST`. Then
 #     add a signing job to the release (`signatures.release_signs_digest`). If the origin of the image is
 #     unknown, deploy a signed image instead. If a trusted signer is missing from `scope.signers` in
 #     auditor.yaml, add it.

@@ -6,10 +6,10 @@
 #   - With a placeholder or an invalid key, no signature can be verified.
 #   - Anyone can sign with a published sample key. Keyless identities with wildcards accept signatures of
 #     other people.
-#   - One workflow in several repositories of one owner, such as `shop-*`, is accepted if `scope.signers` has
-#     the same pattern.
-#   - The control fails if the request for a new Pod selects the key, because the sender of the request could
-#     then choose any key.
+#   - An identity may use a wildcard such as `shop-*` to match the same workflow in several repositories of
+#     one owner. `scope.signers` must then contain the same pattern.
+#   - The control fails if the policy takes the key from the Pod that it verifies. Anyone who creates a Pod
+#     could then choose the key.
 # related_resources:
 #   - ref: https://docs.sigstore.dev/cosign/verifying/verify/
 #     description: Sigstore, keys and identities
@@ -17,7 +17,8 @@
 #   risk: Admission policies can accept untrusted signers or reject trusted ones
 #   summary: >-
 #     Each key or keyless identity in an image verification policy must match a signer in `scope.signers`.
-#     Placeholder keys, published sample keys, wildcard identities and ignored transparency logs fail.
+#     Placeholder keys, sample keys, wildcard identities and settings that skip the transparency log are not
+#     accepted.
 #   severity: critical
 #   aspects: [design, implementation]
 #   prerequisite: 1
