@@ -164,4 +164,4 @@ def test_an_object_that_was_changed_is_named_with_its_file(tmp_path):
     assert live.about == "Manifests: passed. Cluster: failed (ClusterPolicy require-signed-images differs)."
     [fix] = {finding.fix for finding in live.findings}
     assert fix.startswith("Apply cluster/")
-    assert fix.endswith("again. ClusterPolicy require-signed-images in the cluster differs from this file.")
+    assert fix.endswith("again. The cluster has a different version of ClusterPolicy require-signed-images.")

@@ -142,7 +142,7 @@ IN_PROD = [
         'job "approve-prod": `quorum_by_label` has no effect: it applies only to runs that a pull request starts',
     ),
     (31, 'job "preflight": plugin check-pipeline-run has no output IMAGE_DIGEST, so the job fails'),
-    (38, 'job "preflight": `tag` never finds a run of "release", because no pushed tag starts that pipeline'),
+    (38, 'job "preflight": `tag` cannot match any run of "release", because that pipeline does not run for tags'),
     (40, "plugin check-pipeline-run has no input `require-digest-match`, so this key is ignored"),
 ]
 OUTPUT = "`${{ needs.build.outputs.digest }}`"

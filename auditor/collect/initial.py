@@ -21,12 +21,12 @@ _BUILDERS = {
 """Examples of `builder.id` by source."""
 _PEOPLE = "  # people: {dana: [dana@example.com, dana-gh]}  # all accounts of a person in Git, gocdnext and GitHub"
 _CHOICE = """\
-# Every finding with severity high or critical fails the audit. To report signatures, digests, migrations, rollouts
-# and attestations without failing until your team is ready, remove the `#` in the next two lines.
+# Every finding with severity high or critical fails the audit. Your team may need time to set up signatures,
+# digests, migrations, rollouts and attestations. To report these findings without failing, uncomment the next two lines.
 # controls:
 #   advise: ["signatures.*", "digests.*", "migrations.*", "rollouts.*", "attestations.*"]"""
 _WAIVERS = """\
-# To accept a finding until a date, add the output of `auditor explain NUMBER --waiver` below.
+# To accept a finding temporarily, run `auditor explain NUMBER --waiver`, and paste its output below.
 waivers:"""
 
 
@@ -91,8 +91,8 @@ def format_configuration(organization: str, scope: Scope | None, sources: Mappin
 def _format_production(production: Production | None) -> Iterator[str]:
     defaults = Production()
     if production is None:
-        yield "    # Production namespaces and environments are detected in the files of these repositories."
-        yield "    # To configure them, copy the lines that each report lists under its assumptions."
+        yield "    # auditor detects your production namespaces and environments from the files in your repositories."
+        yield "    # To set them yourself, run an audit, and copy the settings from the assumptions in its report."
     for key in ("namespaces", "environments") if production is not None else ():
         names = getattr(production, key)
         if names == getattr(defaults, key):
@@ -103,7 +103,7 @@ def _format_production(production: Production | None) -> Iterator[str]:
         yield f"    images: {flow_style(production.images)}  # your pipelines release these images"
     else:
         yield "    # images: [ghcr.io/my-org/*]  # first-party images that production can run; [] if there are none"
-    yield f"    # secrets: {flow_style(defaults.secrets)}  # the default; secrets that production jobs use always count"
+    yield f"    # secrets: {flow_style(defaults.secrets)}  # the default; you need not list the secrets that production jobs use"
 
 
 def _format_stage(stage: Stage) -> Iterator[str]:
@@ -121,4 +121,4 @@ def _format_unanswered(sources: Collection[str], *, is_hosted: bool) -> Iterator
     if reasons:
         yield from (f"# {line}" for reason in reasons.values() for line in reason.splitlines())
         line = f"allow_unknown: {flow_style(list(reasons))}"
-        yield f"# {line}  # remove the first `#` only if you use this CI system" if is_hosted else line
+        yield f"# {line}  # uncomment this line only if you use this CI system" if is_hosted else line

@@ -45,7 +45,7 @@ def with_drift(results: Sequence[Result], evidence: Evidence, controls: Mapping[
             findings = [
                 msgspec.structs.replace(
                     finding,
-                    fix=f"Apply {file} again. {name} in the cluster differs from this file."
+                    fix=f"Apply {file} again. The cluster has a different version of {name}."
                     if cause.there
                     else f"Apply {file}. It defines {name}, which is missing in the cluster.",
                     example="",

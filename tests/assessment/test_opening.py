@@ -66,7 +66,13 @@ def test_all_formats_state_path_limits_and_administrators(week):
     AssessmentResultsDocument.model_validate(json.loads(week["oscal.json"]))
     sheet = str(list(openpyxl.load_workbook(io.BytesIO(week["evidence.xlsx"]))["Services"].values))
     for text in (text_of(week["index.html"]), sheet, week["tables/services.csv"].decode(), week["oscal.json"].decode()):
-        for expected in ("Path of 2.", LIMIT, "changes of the rules themselves", "GitHub: ada", "gocdnext: not read"):
+        for expected in (
+            "Path of 2.",
+            LIMIT,
+            "rule changes by the administrators",
+            "GitHub: ada",
+            "gocdnext: not read",
+        ):
             assert expected in text
 
 

@@ -60,7 +60,7 @@ def test_formats_for_people_show_the_numbers_and_the_cheapest_path(render):
     ):
         assert part in page
     assert "Not evaluated: permissions on the CI server." in page
-    assert "Not modeled: changes of the rules themselves" in page
+    assert "Not modeled: rule changes by the administrators" in page
 
 
 def test_the_overview_stays_short_for_a_thousand_services():

@@ -226,7 +226,7 @@ def test_a_path_names_the_secret_and_the_account(tmp_path):
         "`ana` (a person with write access) can read the secret `KEY` of my-org/pay and act as the App `release`."
     )
     assert [fix.text for fix in service.fixes] == [
-        "Store the secret `KEY` of my-org/pay only in an environment that only production branches can use, and set `environment` in its jobs."
+        "Move the secret `KEY` of my-org/pay to an environment that only production branches can use. Set `environment` in the jobs that need it."
     ]
 
 

@@ -232,7 +232,7 @@ def test_reports_start_with_outsiders_and_a_new_path_is_a_regression(tmp_path):
     assert before.services[PAY].most == 1
     (entry,) = compare(Sides(before, after, "main")).fewer_people
     assert entry.regression
-    assert entry.text.startswith(f"open to outsiders: {ANYONE} writes the text")
+    assert entry.text.startswith(f"open to outsiders: {ANYONE} controls the value")
     known = {"control": PEOPLE_CONTROL, "subject": PAY, "since": "2026-01-01", "findings": ["1 person"], "people": 1}
     assert with_baseline(after, [Known(**known)]).known[0].state == "worse"
     assert with_baseline(after, [Known(**known, outsider_paths=1)]).known[0].state == "known"

@@ -22,7 +22,7 @@ _OTHERS = frozenset({"vendor", "third_party", "site-packages", "node_modules"})
 def assume_older_irrelevant(place: RepositoryRoot, count: int) -> Assumed:
     """Return the assumption that schema changes before the audit period do not matter."""
     return Assumed(
-        what=f"schema changes of {place.name} before the audit period, which are not evaluated",
+        what=f"number of schema changes in {place.name} that are too old to be evaluated",
         value=str(count),
         line="controls: {parameters: {migrations.expand_contract: {older: true}}}",
         older=count,
@@ -41,8 +41,8 @@ def assume_branch_released(place: RepositoryRoot, branch: str) -> Assumed:
 def assume_merges_released(place: RepositoryRoot, branch: str) -> Assumed:
     """Return the assumption that each merge is a release, because a pipeline deploys it to production."""
     return Assumed(
-        what=f"releases of {place.name}, whose pipeline deploys each merge to production",
-        value=f"the commits of {branch}",
+        what=f"what counts as a release of {place.name}",
+        value=f"each commit on {branch}, because a pipeline deploys each merge to production",
         line='scope: {production: {excluded_jobs: ["PIPELINE/JOB"]}}',
     )
 

@@ -217,7 +217,7 @@ class _FileUsage(Struct, frozen=True):
 
 
 _NO_CODE = _FileUsage(-1)
-_ELSEWHERE = "this repository does not contain the code that uses it"
+_ELSEWHERE = "the code that queries the database seems to be in another repository"
 
 
 class _Name:

@@ -73,15 +73,15 @@ class Config(Record, frozen=True, kw_only=True):
     repositories: list[str] = msgspec.field(default_factory=list)
     """OWNER/NAME or OWNER/GLOB. `!OWNER/NAME` and `!OWNER/GLOB` exclude repositories from globs."""
     without: Without = msgspec.field(default_factory=Without)
-    """Other repositories that are excluded from globs."""
+    """Criteria that exclude further repositories from the globs in `repositories`."""
     files: bool = False
     """Whether to read the files of the repositories as well, as if each were checked out. If a repository is checked
-    out, the checkout is read instead. Stored runs do not contain these files, so their results are unknown in a
-    replay."""
+    out, the checkout is read instead. These files are not saved with a run. With `--replay`, the results that depend on
+    them are therefore unknown."""
     api_url: str = HOST
     """For GitHub Enterprise Server, `https://HOST/api/v3`."""
     since: str = "28d"
-    """How many days of changes and deployments are read, a year at most."""
+    """How many days of changes and deployments to read. The maximum is one year."""
     insecure: bool = False
     """Whether to allow plain HTTP to another machine."""
     max_wait: str = "0m"
@@ -89,8 +89,9 @@ class Config(Record, frozen=True, kw_only=True):
     limits of up to two minutes. `auditor changes` and requests for attestations and shared workflows ignore this
     key."""
     resume: bool = True
-    """Whether a run reuses the responses of a run that reached the rate limit earlier on the same day (UTC). Changes
-    between the two runs can go unnoticed, so the report lists this as an assumption."""
+    """Whether to continue where an earlier run stopped at the rate limit. The earlier run must be from the same day
+    (UTC), and its responses are reused. Changes between the two runs can go unnoticed, so the report lists this as an
+    assumption."""
 
     @property
     def max_wait_seconds(self) -> int:
@@ -204,12 +205,12 @@ def template(repositories: str) -> Template:
     owner = repositories.partition("/")[0]
     lines = [
         (
-            "  # Repository settings and merged changes. `files` adds the pipelines, code owners, charts and "
-            "migrations of each default branch."
+            "  # This source reads repository settings and merged changes. With `files: true`, it also reads\n"
+            "  # pipelines, code owners, charts and migrations from each default branch."
         ),
         (
-            "  # To list missing permissions of GITHUB_TOKEN, run `auditor doctor`. GitHub keeps records of "
-            "bypassed rules for one month, so `since` is 28 days."
+            "  # `since` is how far back to look. It is 28 days, because GitHub deletes records of bypasses after one month.\n"
+            "  # To see which permissions GITHUB_TOKEN lacks, run `auditor doctor`."
         ),
         f"  github: {{repositories: [{json.dumps(repositories)}], files: true, since: 28d}}",
     ]

@@ -60,9 +60,9 @@ def describe_credentials(config: Config) -> Iterator[str]:
         token = {"name": "auditor", "target_name": owner, **for_token}
         app = {"name": f"auditor-{owner}"[:_MAX_APP_NAME], "url": f"{site}/{owner}", "public": "false", **for_app}
         yield (
-            f"GitHub: to create a read-only token for {owner}, open this link, choose the repositories, and set {TOKENS[0]}:\n"
+            f"GitHub: to create a read-only token for `{owner}`, open this link, choose the repositories, and set {TOKENS[0]}:\n"
             f"  {site}/settings/personal-access-tokens/new?{urlencode(token)}\n"
-            f"  Only an App can also read checks and recorded bypasses. Create and install one, then set {APP} and {KEY}:\n"
+            f"  A token cannot read checks and bypasses. For these, create and install a GitHub App, then set {APP} and {KEY}:\n"
             f"  {site}/organizations/{owner}/settings/apps/new?{urlencode(app)}\n"
             f"  For a personal account, remove `/organizations/{owner}` from this link."
         )

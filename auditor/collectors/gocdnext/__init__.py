@@ -45,29 +45,29 @@ USES_CHANGES = True
 ELSEWHERE = dict.fromkeys(("implementation", "operation", *SERVER_KINDS), "sources.gocdnext.url")
 UNANSWERED = {
     "duties.author_excluded": """\
-In gocdnext 0.93, pipeline files cannot prevent the author of a change from approving it. Only the approver groups
-on the server can show this. Until you set `sources.gocdnext.url`, the result is unknown, and `allow_unknown` accepts
-it."""
+In gocdnext 0.93, pipeline files cannot prevent the author of a change from approving it. To check whether authors
+can approve, auditor must read the approver groups from the server. Until you set `sources.gocdnext.url`, the result
+is unknown. The next line keeps this unknown result from failing the audit."""
 }
 
 Version = Literal["0.93", "documented"]
 
 
 class Config(Record, frozen=True, kw_only=True):
-    """Pipeline files of gocdnext and, with `url`, the approvers and past deployments on its server."""
+    """Pipeline files of gocdnext. If you set `url`, the approvers and past deployments on the server are read too."""
 
     path: str = PIPELINES
     """The pipeline folder, a single file, or a glob of them, relative to the folder of the configuration."""
     version: Version = "0.93"
-    """The version of gocdnext whose behavior applies."""
+    """The version of gocdnext that you use."""
     url: str = ""
     """The URL of the gocdnext server. Without it, only the files are read. GOCDNEXT_TOKEN contains the token."""
     project: str = ""
     """The slug of the project on the server. By default, the project that is bound to the repository. Required if
     several projects read the same files."""
     since: str = "30d"
-    """How many days of runs and deployments are read. The audit log is read 30 days further back. Older approvals are
-    unknown."""
+    """How many days of runs and deployments are read. For the audit log, `auditor` reads another 30 days. Approvals
+    that are even older have unknown results."""
     admin_file: str = ""
     """The file with the users, the groups and the audit log, from `auditor collect --source gocdnext --admin-only`.
     Create it with the same `url` and `since` as the audit. `--replay` needs this file and the clone."""

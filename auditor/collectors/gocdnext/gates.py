@@ -28,7 +28,7 @@ def gate_facts(
         at = locate(approval.author_excluded_at or approval.at)
         reason = _NO_AUTHOR_EXCLUSION if version == "0.93" else "`exclude_pr_author` is neither true nor false."
         hint = (
-            "Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`."
+            "Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`."
             if version == "0.93"
             else "Set `exclude_pr_author` to true."
         )

@@ -72,7 +72,7 @@ def _find_unmatched_checks(file: PipelineFile, pipelines: dict[str, Pipeline]) -
             continue
         checked = pipelines.get(plugin.value("pipeline"))
         if checked is not None and checked.starts_known and not any(checked.find_starts("tag")):
-            problem = f'job "{job.name}": `tag` never finds a run of "{checked.name}", because no pushed tag starts that pipeline'
+            problem = f'job "{job.name}": `tag` cannot match any run of "{checked.name}", because that pipeline does not run for tags'
             yield Diagnostic("tag-never-matches", problem, plugin.inputs["tag"].at)
 
 

@@ -177,9 +177,7 @@ def _chain_context(item: Item, index: int, context: Context, state: State) -> Co
     if _fails_job(handler, context, state, failed=True):
         return replace(context, strict=False, status=True, stops=stops)
     why = context.why if find_failure(handler, state, failed=True) else ""
-    return context.ignore_failures(
-        why or f"`|| {_describe_pipe(handler[0].pipes[0])}` ignores its failure", stops=stops
-    )
+    return context.ignore_failures(why or f"`|| {_describe_pipe(handler[0].pipes[0])}` hides the failure", stops=stops)
 
 
 def _fails_job(items: tuple[Item, ...], context: Context, state: State, *, failed: bool = False) -> bool:
@@ -441,7 +439,7 @@ def _run_branch(
     state, (condition, body) = fork.state, node.branches[index]
     is_last = index == len(node.branches) - 1
     on_failure = is_last and _fails_job(node.otherwise, context, state, failed=True)
-    reason = "the script uses the command's exit code only as a condition"
+    reason = "the script tests the command's exit code in a condition, but does not fail"
     condition_context = Context(
         run_nested,
         strict=False,

@@ -280,7 +280,9 @@ class _Plan:
                 step.effect = f"With {names}, {effect}." if others else f"Then {effect}."
             else:
                 who = "one person" if service.most == 1 else services.describe_people(service.most)
-                step.effect = f"{f'With {names}, this' if others else 'This'} closes the proven paths for {who}."
+                step.effect = (
+                    f"{f'With {names}, this' if others else 'This'} closes every confirmed path that needs only {who}."
+                )
 
 
 def _closes(fix: ProvenFix, path: ProductionPath) -> bool:

@@ -17,7 +17,7 @@ from auditor.reports.common.words import one_line, sentences
 from auditor.words import inflect, plural, shorten_list
 
 TITLE = "People needed to change production"
-RULE_CHANGES = "changes of the rules themselves, by administrators of GitHub, the CI server or the identity provider"
+RULE_CHANGES = "rule changes by the administrators of GitHub, the CI server or the identity provider"
 NOT_MODELED = f"Not modeled: {RULE_CHANGES}."
 NO_PATH = (
     f"No group of up to {MOST_PEOPLE} people can change this service on an evaluated path. Check that the branch rules "

@@ -40,7 +40,10 @@ def steps(report: Report, result: Result) -> list[str]:
         f"  {number}. {text(shorten(step.text, LONGEST))} {linked_location(report, step.at)}"
         for number, step in enumerate(path.steps, 1)
     ]
-    return [*lines, *([f"  - Closed by: {', '.join(map(code, path.closed_by))}"] if path.closed_by else [])]
+    return [
+        *lines,
+        *([f"  - To close this path, fix: {', '.join(map(code, path.closed_by))}"] if path.closed_by else []),
+    ]
 
 
 def fewer_people(report: Report, comparison: Comparison) -> list[str]:

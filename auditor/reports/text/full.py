@@ -242,7 +242,7 @@ def _not_evaluated_lines(report: Report) -> Iterator[Line]:
     yield EMPTY
     has_parts = any(report.controls[name].assessed for group in groups for name, _ in group.controls)
     title = (
-        f"Not evaluated: {plural(total - evaluated, 'control')}{', and parts of others' if has_parts else ''}"
+        f"Not evaluated: {plural(total - evaluated, 'control')}{', and parts of other controls' if has_parts else ''}"
         if total > evaluated
         else "Not evaluated: parts of controls"
     )
@@ -256,7 +256,7 @@ def _assumption_lines(report: Report) -> Iterator[Line]:
     if not report.assumed:
         return
     yield EMPTY
-    yield Line(Text.assemble(("Assumed", "bold"), " (each entry ends with a setting or step to use instead):"), 0, 2)
+    yield Line(Text.assemble(("Assumed", "bold"), " (each entry shows how to change the assumption):"), 0, 2)
     for assumption in report.assumed:
         description = (
             ""

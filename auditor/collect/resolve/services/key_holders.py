@@ -50,7 +50,7 @@ def list_holdings(
         return
     secret, writers = f"the secret `{use.secret}` of {repository.name}", repository.branches.writers
     action = f"can read {secret} and act as {{}}"
-    fix = f"Store {secret} only in an environment that only production branches can use, and set `environment` in its jobs."
+    fix = f"Move {secret} to an environment that only production branches can use. Set `environment` in the jobs that need it."
     if stored.place in {"repository", "organization"} or (job and not environment and not job.unknown_environment):
         yield Holding(writers, action, fix, use.at)
     elif job is not None:

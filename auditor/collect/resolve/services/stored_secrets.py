@@ -15,7 +15,7 @@ from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.settings import ANY_NAME, Stored
 from auditor.collect.resolve.services.triggers import ON_PUSH
 
-ENVIRONMENT_SECRETS = "secrets that are stored outside of the environment of their job"
+ENVIRONMENT_SECRETS = "secrets that are stored in the repository or organization"
 _SHARED = frozenset({"repository", "organization"})
 
 

@@ -56,7 +56,7 @@ def run_check(step: Step) -> None:
     requires_match = step.is_enabled(_REQUIRE)
     if step.has_input(_REQUIRE) and requires_match:
         honoured = step.pipeline_context.version == "documented"
-        reason = "" if honoured else "gocdnext 0.93 does not support this input, so the digests are not compared"
+        reason = "" if honoured else "gocdnext 0.93 ignores `require-digest-match`, so the digests are not compared"
         output = next((alias for alias, variable in context.outputs.items() if variable == "IMAGE_DIGEST"), "")
         context.actions.digest_checks.append(
             DigestCheck(

@@ -31,7 +31,7 @@ class EntryAttestation(Struct, frozen=True):
         """Return why the policy does not verify this predicate, "" if it does."""
         if self.trouble:
             return self.trouble
-        return "" if self.attested_by else f"its attestation {self.type} has no attestors, so anyone can sign it"
+        return "" if self.attested_by else f"its attestation {self.type} has no `attestors`, so any signer is accepted"
 
 
 class PolicyAttestation(Struct, frozen=True):

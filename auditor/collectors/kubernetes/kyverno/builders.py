@@ -158,7 +158,7 @@ def _path_condition(
     if literals and accepted is not None and any(_fits(literal, accepted) for literal in literals[:1]):
         if not resolving or context.path in resolving:
             return AcceptedBuilders(
-                remarks=((f"{shown} accepts provenance without a builder, because it has a default", node),)
+                remarks=((f"{shown} has a default value, so it also accepts provenance that names no builder", node),)
             )
         return ANY_BUILDER
     if not resolving:

@@ -232,7 +232,7 @@ def _rejects_violations(action: Action, view: NamespaceView, policy: Policy, *, 
         if override.action not in ENFORCING:
             reasons.append(
                 Reason(
-                    f"an override sets the action to {override.action} in namespace `{view.name}`",
+                    f"an override changes its failure action to {override.action} in namespace `{view.name}`",
                     policy.at(override.node),
                 )
             )

@@ -78,7 +78,7 @@ def list_authors(use: Use) -> Iterator[Write]:
                 "Set `branches` to the production branches, and require `github.event.workflow_run.event == 'push'`."
             )
     else:
-        action, other = f"write{{s}} the text of `{name}`", f"Replace `{name}` with a fixed value."
+        action, other = f"control{{s}} the value of `{name}`", f"Replace `{name}` with a fixed value."
     starts = use.repository.list_starts(use.job) if use.job is not None else []
     triggers = tuple(describe_trigger(start) for start in starts if use.input.source in {start.event, start.cause})
     yield replace(_write(use, action, other), triggers=triggers)
@@ -104,7 +104,7 @@ def _write(use: Use, action: str, fix: str, unread: Unread = ()) -> Write:
             f"Do not run the content of `{name_of(use).removeprefix('file ')}`, or write it to `GITHUB_ENV` unchecked."
         )
     elif use.input.type == "text":
-        fix = f'Pass `{name_of(use)}` in `env`, and use it only as a quoted argument, such as "$VALUE", never as a command.'
+        fix = f'Pass `{name_of(use)}` in `env`, and use it only as a quoted argument, such as "$VALUE".'
     elif use.input.type == "manifests" and use.input.origin != "variable":
         fix = f"Move the values from `{name_of(use)}` into a reviewed file. Pass a description with `--set-literal` or `strenv`."
     elif use.input.type == "runner":  # the person also needs access to a runner

@@ -53,7 +53,7 @@ def list_writers(use: Use, by_members: list[Write]) -> Iterator[Write]:
     if is_closed(repository, each.source) or (gates := list_gates(job, repository)) is None:
         return
     is_artifact = each.origin == "run"
-    action = f"write{{s}} the text of `{name_of(use)}`"
+    action = f"control{{s}} the value of `{name_of(use)}`"
     if is_artifact:
         action = "open{s} a pull request whose run uploads an artifact"
     elif each.type != "text":
