@@ -7,8 +7,8 @@
 #   - If several pipelines run on pushes, the check must use the pipeline that builds the released image.
 #   - The tag must point to the commit of the run. With `revision: origin/main`, for example, the control
 #     fails even if there is a check.
-#   - If a job creates a release before its tag exists, the result is unknown. The tag could then be created
-#     at another commit.
+#   - The result is unknown if a job creates a release, but no earlier job creates its tag. The tag could then
+#     be created at another commit.
 #   - If a pipeline releases without a new tag, the check must run before the image is published.
 #   - If a pushed tag starts the release, the check belongs in the pipeline that creates the tag.
 #   - In GitHub Actions, a release passes if earlier jobs of the same workflow test the commit.

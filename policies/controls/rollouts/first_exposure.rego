@@ -5,8 +5,8 @@
 #   - Without traffic routing, `auditor` calculates the share in the same way as the rollout controller. It
 #     uses the smallest possible number of Pods. If there is an autoscaler, `auditor` uses its minimum instead
 #     of `replicas`.
-#   - The number of Pods is rounded, so the real share can differ from the weight. With 3 replicas, a weight
-#     of 5% gives 1 new Pod out of 4.
+#   - The number of Pods is rounded, so the real share can differ from the weight. Adding a replica can even
+#     increase the share. With 3 replicas, a weight of 5% gives 1 new Pod out of 4.
 #   - Charts are evaluated with the values that their production deployments pass.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/features/canary/
