@@ -1,12 +1,12 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="auditor my-org: Failed: 98 failed, 34 unknown, 1 waived, 492 passed, 9 not applicable. 99 of 110 controls evaluated." tests="646" failures="98" errors="34">
   <testsuite name="Image signatures" tests="58" failures="8" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
-    <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
-kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod`.
+    <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
+kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`.
-How to fix it: Apply prod-cluster/signatures.yaml again. ClusterPolicy require-cosign-signature in the cluster differs from this file.</failure></testcase>
-    <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
-prod-cluster/signatures.yaml:9: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`.
+How to fix it: Apply prod-cluster/signatures.yaml again. The cluster has a different version of ClusterPolicy require-cosign-signature.</failure></testcase>
+    <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
+prod-cluster/signatures.yaml:9: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or add this one. Replace the key with the public key of your release pipeline.
 
@@ -30,8 +30,8 @@ How to fix it: Correct the existing policy, or add this one. Replace the key wit
           expression: &gt;-
             (images.containers + images.initContainers + images.ephemeralContainers)
             .all(image, verifyImageSignatures(image, [attestors.release]) &gt; 0)</failure></testcase>
-    <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
-kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override sets the action to Audit in namespace `prod-shop`.
+    <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
+kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or add this one. Replace the key with the public key of your release pipeline.
 
@@ -60,7 +60,8 @@ cosign download signature ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b
 How to fix it: If your release did not build the image, find its origin and replace the image. Otherwise, sign it with `cosign sign --key cosign.key ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf`.</failure></testcase>
     <testcase classname="signatures.key_custody" name="my-org/shop#release/cosign-sign (design)"><failure message="Other programs and jobs can copy the signing key. Job `cosign-sign` reads the signing key from a file, not from a secret." type="high">Other programs and jobs can copy the signing key
 my-org/shop/.gocdnext/release.yaml:91: Job `cosign-sign` reads the signing key from a file, not from a secret.
-How to fix it: Pass the key as a secret instead of a file, and only to the signing job. Or sign without a key.
+How to fix it: Store the key in a secret instead of a file, and give that secret only to the signing job.
+Alternatively, use keyless signing.
 
     cosign-sign:
       secrets: [COSIGN_PRIVATE_KEY, COSIGN_PASSWORD]
@@ -86,7 +87,7 @@ How to fix it: First, add the image digest to the outputs of job `build` (`audit
     <testcase classname="signatures.release_signs_digest" name="my-org/shop#release (design)"><failure message="A released image can lack a reliable signature. Job `build` publishes `ghcr.io/my-org/shop:v1.4.0` before the image is signed. Job `cosign-sign` signs an image that is identified by a tag, which can be moved to another image." type="high">A released image can lack a reliable signature
 my-org/shop/.gocdnext/release.yaml:67: Job `build` publishes `ghcr.io/my-org/shop:v1.4.0` before the image is signed.
 my-org/shop/.gocdnext/release.yaml:91: Job `cosign-sign` signs an image that is identified by a tag, which can be moved to another image.
-How to fix it: Sign the digest after the scan and before the promotion.
+How to fix it: Sign the digest after the scan, and before the image gets its release tag.
 
     cosign-sign:
       stage: sign
@@ -152,7 +153,7 @@ How to fix it: Sign the digest after the scan and before the promotion.
   <testsuite name="Digest pinning" tests="106" failures="8" errors="6" skipped="3" timestamp="2026-11-24T14:30:00">
     <testcase classname="digests.deploy_by_digest" name="my-org/shop#main/deploy-preview (design)"><failure message="A deployment can run a different image than the one that was built. Job `deploy-preview` sets the image by tag in `image.tag`." type="critical">A deployment can run a different image than the one that was built
 my-org/shop/.gocdnext/main.yaml:41: Job `deploy-preview` sets the image by tag in `image.tag`.
-How to fix it: Write the digest to the output file after the push, and declare it in `outputs`. If a plugin builds the image, replace it with this script. Then audit again to see how to deploy this digest.
+How to fix it: After the push, write the digest to the job's output file. Declare the digest in `outputs`. If a plugin builds the image, replace the plugin with this script. Then run the audit again to get the next fix, which deploys this digest.
 
     build:
       outputs:
@@ -163,7 +164,7 @@ How to fix it: Write the digest to the output file after the push, and declare i
         - echo "IMAGE_DIGEST=$digest" &gt;&gt; "$GOCDNEXT_OUTPUT_FILE"</failure></testcase>
     <testcase classname="digests.deploy_by_digest" name="my-org/shop#prod/deploy-prod (design)"><failure message="A deployment can run a different image than the one that was built. Job `deploy-prod` sets the image by tag in `image.tag`." type="critical">A deployment can run a different image than the one that was built
 my-org/shop/.gocdnext/prod.yaml:56: Job `deploy-prod` sets the image by tag in `image.tag`.
-How to fix it: Add a job that outputs the released digest, then deploy that digest. See `auditor explain digests.preflight_match`.</failure></testcase>
+How to fix it: Add a job that outputs the released digest. Then deploy the image by this digest. See `auditor explain digests.preflight_match`.</failure></testcase>
     <testcase classname="digests.chart_renders_digest" name="my-org/shop/charts/shop (design)"><failure message="A production Helm chart can deploy the wrong image. Container `proxy` in Rollout/shop uses `docker.io/envoyproxy/envoy` without a digest." type="high">A production Helm chart can deploy the wrong image
 my-org/shop/charts/shop/templates/rollout.yaml:40: Container `proxy` in Rollout/shop uses `docker.io/envoyproxy/envoy` without a digest.
 How to fix it: Add the digest of the image. To find it, run `crane digest docker.io/envoyproxy/envoy:v1.31.0`.
@@ -171,8 +172,8 @@ How to fix it: Add the digest of the image. To find it, run `crane digest docker
     image: docker.io/envoyproxy/envoy:v1.31.0@FILL_IN_DIGEST</failure></testcase>
     <testcase classname="digests.preflight_match" name="my-org/shop#main/deploy-preview (design)"><failure message="A moved release tag is not detected before a production deployment. Job `deploy-preview` deploys to production without a check of the release digest." type="high">A moved release tag is not detected before a production deployment
 my-org/shop/.gocdnext/main.yaml:33: Job `deploy-preview` deploys to production without a check of the release digest.
-How to fix it: Add a job that compares the digest of the tag with the digest that the release recorded. Make the
-deployment wait for this job.
+How to fix it: Add a job that checks whether the release tag still points to the released digest. Make the deployment
+wait for this job.
 
     preflight:
       stage: preflight
@@ -184,10 +185,10 @@ deployment wait for this job.
         - echo "IMAGE_DIGEST=$now" &gt;&gt; "$GOCDNEXT_OUTPUT_FILE"
     deploy-prod:
       needs: [preflight]</failure></testcase>
-    <testcase classname="digests.preflight_match" name="my-org/shop#prod/deploy-prod (design)"><failure message="A moved release tag is not detected before a production deployment. The digest check before job `deploy-prod` has no effect: gocdnext 0.93 does not support this input, so the digests are not compared." type="high">A moved release tag is not detected before a production deployment
-my-org/shop/.gocdnext/prod.yaml:40: The digest check before job `deploy-prod` has no effect: gocdnext 0.93 does not support this input, so the digests are not compared.
-How to fix it: Add a job that compares the digest of the tag with the digest that the release recorded. Make the
-deployment wait for this job.
+    <testcase classname="digests.preflight_match" name="my-org/shop#prod/deploy-prod (design)"><failure message="A moved release tag is not detected before a production deployment. The digest check before job `deploy-prod` has no effect: gocdnext 0.93 ignores `require-digest-match`, so the digests are not compared." type="high">A moved release tag is not detected before a production deployment
+my-org/shop/.gocdnext/prod.yaml:40: The digest check before job `deploy-prod` has no effect: gocdnext 0.93 ignores `require-digest-match`, so the digests are not compared.
+How to fix it: Add a job that checks whether the release tag still points to the released digest. Make the deployment
+wait for this job.
 
     preflight:
       stage: preflight
@@ -210,13 +211,13 @@ Registry, Harbor and Quay support them.</failure></testcase>
     <testcase classname="digests.running_by_digest" name="production/prod-shop/Rollout/shop (implementation)"><failure message="New Pods in production can start with a different image. Container `shop` uses `ghcr.io/my-org/shop:v1.4.0` without a digest. It runs sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf now." type="high">New Pods in production can start with a different image
 kubectl get rollout shop -n prod-shop: Container `shop` uses `ghcr.io/my-org/shop:v1.4.0` without a digest. It runs sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf now.
 How to fix it: Add the digest to the manifest or chart of the workload, and apply it. If the file already contains the
-digest, the cluster has drifted, so apply the file again. If no file defines the workload, write a
-manifest or delete the workload. To preview the change, run `kubectl diff -f FILE`.</failure></testcase>
+digest, the cluster differs from the file. Apply the file again. If no file defines the workload, write
+a manifest or delete the workload. To preview the change, run `kubectl diff -f FILE`.</failure></testcase>
     <testcase classname="digests.running_by_digest" name="production/prod/Deployment/pay-debug (implementation)"><failure message="New Pods in production can start with a different image. Container `pay` uses `ghcr.io/my-org/pay:v1.4.0` without a digest. It runs sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c now." type="high">New Pods in production can start with a different image
 kubectl get deployment pay-debug -n prod: Container `pay` uses `ghcr.io/my-org/pay:v1.4.0` without a digest. It runs sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c now.
 How to fix it: Add the digest to the manifest or chart of the workload, and apply it. If the file already contains the
-digest, the cluster has drifted, so apply the file again. If no file defines the workload, write a
-manifest or delete the workload. To preview the change, run `kubectl diff -f FILE`.</failure></testcase>
+digest, the cluster differs from the file. Apply the file again. If no file defines the workload, write
+a manifest or delete the workload. To preview the change, run `kubectl diff -f FILE`.</failure></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/_notify_0 (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
 my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
@@ -323,21 +324,21 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="digests.versions_fixed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
   <testsuite name="Database migrations" tests="35" failures="7" errors="1" skipped="1" timestamp="2026-11-24T14:30:00">
-    <testcase classname="migrations.before_deploy" name="my-org/shop#prod/migrate-prod (design)"><failure message="Migrations can run too early or too late, or fail unnoticed. Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`. Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` ignores its failure." type="high">Migrations can run too early or too late, or fail unnoticed
+    <testcase classname="migrations.before_deploy" name="my-org/shop#prod/migrate-prod (design)"><failure message="Migrations can run too early or too late, or fail unnoticed. Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`. Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` hides the failure." type="high">Migrations can run too early or too late, or fail unnoticed
 my-org/shop/.gocdnext/prod.yaml:60: Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`.
-my-org/shop/Makefile:3: Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` ignores its failure.
+my-org/shop/Makefile:3: Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` hides the failure.
 How to fix it: Add `migrate-prod` to `needs` of job `deploy-prod`.
 
     deploy-prod:
       needs: [preflight, migrate-prod]
 How to fix it: Remove the part of the script that hides the error, so that a failed migration fails the job.</failure></testcase>
-    <testcase classname="migrations.expand_contract" name="my-org/shop/migrations/004_rename_customer.sql#rename carts.customer (design)"><failure message="A migration can break the release that is still running. This migration renames `carts.customer`, which exists in main at 2ba943c, and no comment names an earlier migration that prepares this change. `carts.customer` may still be in use: this repository does not contain the code that uses it." type="high">A migration can break the release that is still running
-my-org/shop/migrations/004_rename_customer.sql:3: This migration renames `carts.customer`, which exists in main at 2ba943c, and no comment names an earlier migration that prepares this change. `carts.customer` may still be in use: this repository does not contain the code that uses it.
-How to fix it: Release the migration that adds the replacement first. Remove the old table or column in a later
-release, when no code uses it. If the code cannot show that the removal is safe, confirm this with a
-comment, as in this example. The comment starts with `contract-of:`, and names the migration that
-added the replacement. In a Python or Ruby migration, use `#` instead of `--`. Do not edit
-migrations that have already been applied. Instead, add a waiver with a reason, for example with
+    <testcase classname="migrations.expand_contract" name="my-org/shop/migrations/004_rename_customer.sql#rename carts.customer (design)"><failure message="A migration can break the release that is still running. This migration renames `carts.customer`, which exists in main at 2ba943c. No `contract-of:` comment confirms that this change is safe. `carts.customer` may still be in use: the code that queries the database seems to be in another repository." type="high">A migration can break the release that is still running
+my-org/shop/migrations/004_rename_customer.sql:3: This migration renames `carts.customer`, which exists in main at 2ba943c. No `contract-of:` comment confirms that this change is safe. `carts.customer` may still be in use: the code that queries the database seems to be in another repository.
+How to fix it: First, release a migration that adds the new table or column. Remove the old table or column in a later
+release, when no code uses it. If `auditor` cannot tell from the code that the removal is safe, add a
+comment to the migration, as in this example. The comment starts with `contract-of:`, and names the
+migration that added the replacement. In a Python or Ruby migration, use `#` instead of `--`. Do not
+edit migrations that have already been applied. Instead, add a waiver with a reason, for example with
 `subjects: ["my-org/my-app/migrations/00*"]`.
 
     -- contract-of: 003_add_email.sql
@@ -358,7 +359,7 @@ my-org/shop/.gocdnext/prod.yaml:14: Approval gate `approve-release-manager` requ
 my-org/shop/.gocdnext/prod.yaml:22: Approval gate `approve-sre` requires 1 approval for destructive migrations, not 3.
 How to fix it: For destructive migrations, require more approvals, or an approval from the database's owners.
 
-    # version 0.93 needs as many approvers and groups as approvals
+    # version 0.93 needs one approver or group for each required approval
     approval:
       approver_groups: [release-approvers, sre, dba]
       required: 3</failure></testcase>
@@ -375,7 +376,7 @@ How to fix it: Describe the migration policy in one document, for example in `do
     # Database migrations
     - Migrations are forward-only. Correct a mistake with a new migration.
     - Every migration works with the code of the previous release.
-    - Dropping and renaming follow the expand/contract pattern, at least one release apart.
+    - Drops and renames follow the expand/contract pattern: expand in one release, contract later.
     - Destructive migrations require more approvals.</failure></testcase>
     <testcase classname="migrations.lock_timeouts" name="my-org/shop/migrations/003_drop_voucher.sql (design)"><failure message="A migration can block other queries for a long time. `lock_timeout` is disabled." type="low">A migration can block other queries for a long time
 my-org/shop/migrations/003_drop_voucher.sql:4: `lock_timeout` is disabled.
@@ -415,7 +416,7 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
   <testsuite name="Progressive delivery" tests="59" failures="21" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
     <testcase classname="rollouts.analysis_can_fail" name="my-org/shop/charts/shop#Rollout/shop/step 2 (design)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 my-org/shop/charts/shop/templates/analysis-template.yaml:7: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
-How to fix it: Use at least one metric that is measured a fixed number of times and does not tolerate failures.
+How to fix it: Give the analysis at least one metric that has a fixed number of measurements and tolerates no failures.
 
     metrics:
       - name: error-rate
@@ -426,7 +427,7 @@ How to fix it: Use at least one metric that is measured a fixed number of times 
         provider: {prometheus: {address: "http://prometheus.monitoring:9090", query: "..."}}</failure></testcase>
     <testcase classname="rollouts.analysis_can_fail" name="my-org/shop/charts/shop#Rollout/shop/step 5 (design)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 my-org/shop/charts/shop/templates/analysis-template.yaml:7: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
-How to fix it: Use at least one metric that is measured a fixed number of times and does not tolerate failures.
+How to fix it: Give the analysis at least one metric that has a fixed number of measurements and tolerates no failures.
 
     metrics:
       - name: error-rate
@@ -437,7 +438,7 @@ How to fix it: Use at least one metric that is measured a fixed number of times 
         provider: {prometheus: {address: "http://prometheus.monitoring:9090", query: "..."}}</failure></testcase>
     <testcase classname="rollouts.analysis_can_fail" name="my-org/shop/charts/shop#Rollout/shop/step 8 (design)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 my-org/shop/charts/shop/templates/analysis-template.yaml:7: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
-How to fix it: Use at least one metric that is measured a fixed number of times and does not tolerate failures.
+How to fix it: Give the analysis at least one metric that has a fixed number of measurements and tolerates no failures.
 
     metrics:
       - name: error-rate
@@ -448,7 +449,7 @@ How to fix it: Use at least one metric that is measured a fixed number of times 
         provider: {prometheus: {address: "http://prometheus.monitoring:9090", query: "..."}}</failure></testcase>
     <testcase classname="rollouts.analysis_can_fail" name="production/prod-shop/Rollout/shop#step 2 (implementation)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 kubectl get analysistemplate error-rate -n prod-shop: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
-How to fix it: Use at least one metric that is measured a fixed number of times and does not tolerate failures.
+How to fix it: Give the analysis at least one metric that has a fixed number of measurements and tolerates no failures.
 
     metrics:
       - name: error-rate
@@ -459,7 +460,7 @@ How to fix it: Use at least one metric that is measured a fixed number of times 
         provider: {prometheus: {address: "http://prometheus.monitoring:9090", query: "..."}}</failure></testcase>
     <testcase classname="rollouts.analysis_can_fail" name="production/prod-shop/Rollout/shop#step 5 (implementation)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 kubectl get analysistemplate error-rate -n prod-shop: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
-How to fix it: Use at least one metric that is measured a fixed number of times and does not tolerate failures.
+How to fix it: Give the analysis at least one metric that has a fixed number of measurements and tolerates no failures.
 
     metrics:
       - name: error-rate
@@ -470,7 +471,7 @@ How to fix it: Use at least one metric that is measured a fixed number of times 
         provider: {prometheus: {address: "http://prometheus.monitoring:9090", query: "..."}}</failure></testcase>
     <testcase classname="rollouts.analysis_can_fail" name="production/prod-shop/Rollout/shop#step 8 (implementation)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 kubectl get analysistemplate error-rate -n prod-shop: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
-How to fix it: Use at least one metric that is measured a fixed number of times and does not tolerate failures.
+How to fix it: Give the analysis at least one metric that has a fixed number of measurements and tolerates no failures.
 
     metrics:
       - name: error-rate
@@ -515,14 +516,14 @@ my-org/shop/.gocdnext/prod.yaml:53: Job `deploy-prod` does not pass `rollout.ena
 How to fix it: Add the following option to the command that deploys the chart. Remove conflicting options.
 
     --set rollout.enabled=true</failure></testcase>
-    <testcase classname="rollouts.deployments_forbidden" name="production/prod#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod`. No admission policy rejects every Deployment in namespace `prod` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
+    <testcase classname="rollouts.deployments_forbidden" name="production/prod#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod`. No admission policy rejects every Deployment in namespace `prod` (operations: CREATE and UPDATE)." type="high">Plain Deployments can bypass progressive delivery
 kubectl get validatingpolicies.policies.kyverno.io -A: ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod`.
-auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod` on CREATE and UPDATE.
+auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod` (operations: CREATE and UPDATE).
 How to fix it: Apply prod-cluster/rollouts.yaml. It defines ClusterPolicy rollouts-only, which is missing in the cluster.</failure></testcase>
-    <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (design)"><failure message="Plain Deployments can bypass progressive delivery. Rule `no-deployments` in ClusterPolicy `rollouts-only` does not reject every Deployment: an override sets the action to Audit in namespace `prod-shop`. No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
-prod-cluster/rollouts.yaml:8: Rule `no-deployments` in ClusterPolicy `rollouts-only` does not reject every Deployment: an override sets the action to Audit in namespace `prod-shop`.
-auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE.
-How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or newer).
+    <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (design)"><failure message="Plain Deployments can bypass progressive delivery. Rule `no-deployments` in ClusterPolicy `rollouts-only` does not reject every Deployment: an override changes its failure action to Audit in namespace `prod-shop`. No admission policy rejects every Deployment in namespace `prod-shop` (operations: CREATE and UPDATE)." type="high">Plain Deployments can bypass progressive delivery
+prod-cluster/rollouts.yaml:8: Rule `no-deployments` in ClusterPolicy `rollouts-only` does not reject every Deployment: an override changes its failure action to Audit in namespace `prod-shop`.
+auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod-shop` (operations: CREATE and UPDATE).
+How to fix it: Correct the existing policy, or add the following one for Kyverno 1.17 or newer.
 
     apiVersion: policies.kyverno.io/v1
     kind: ValidatingPolicy
@@ -535,10 +536,10 @@ How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or new
           - {apiGroups: [apps], apiVersions: [v1], resources: [deployments], operations: [CREATE, UPDATE]}
       validations:
         - {expression: "false", message: Use a Rollout.}</failure></testcase>
-    <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`. No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE." type="high">Plain Deployments can bypass progressive delivery
+    <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`. No admission policy rejects every Deployment in namespace `prod-shop` (operations: CREATE and UPDATE)." type="high">Plain Deployments can bypass progressive delivery
 kubectl get validatingpolicies.policies.kyverno.io -A: ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`.
-auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod-shop` on CREATE and UPDATE.
-How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or newer).
+auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod-shop` (operations: CREATE and UPDATE).
+How to fix it: Correct the existing policy, or add the following one for Kyverno 1.17 or newer.
 
     apiVersion: policies.kyverno.io/v1
     kind: ValidatingPolicy
@@ -553,7 +554,7 @@ How to fix it: Correct the existing policy, or add this one (Kyverno 1.17 or new
         - {expression: "false", message: Use a Rollout.}</failure></testcase>
     <testcase classname="rollouts.production_uses_rollouts" name="production/prod/Deployment/pay-debug (implementation)"><failure message="A faulty release can reach all users of a service at once. No Rollout or Canary manages Deployment `pay-debug`." type="high">A faulty release can reach all users of a service at once
 kubectl get deployment pay-debug -n prod: No Rollout or Canary manages Deployment `pay-debug`.
-How to fix it: Add this Rollout beside the Deployment. The cluster needs Argo Rollouts. The Rollout scales the Deployment to 0. Remove `replicas` from the Deployment, and point autoscalers to the Rollout. For a complete example, run `auditor explain release-workflow chart`.
+How to fix it: Keep the Deployment, and add this Rollout. The cluster needs Argo Rollouts. The Rollout takes over, and scales the Deployment down to 0 replicas. Remove `replicas` from the Deployment. If you have an autoscaler, make it target the Rollout. For a complete example, run `auditor explain release-workflow chart`.
 
     apiVersion: argoproj.io/v1alpha1
     kind: Rollout
@@ -574,8 +575,8 @@ How to fix it: Add a job that tests the service after the rollout. If the test f
             helm rollback shop-preview --namespace shop-preview --wait --timeout 10m
             exit 1
           fi</failure></testcase>
-    <testcase classname="rollouts.smoke_and_rollback" name="my-org/shop#prod/deploy-prod (design)"><failure message="A broken release can stay in production or go unnoticed. The job succeeds even if the smoke test fails: the script uses the command&#x27;s exit code only as a condition." type="high">A broken release can stay in production or go unnoticed
-my-org/shop/.gocdnext/prod.yaml:91: The job succeeds even if the smoke test fails: the script uses the command's exit code only as a condition.
+    <testcase classname="rollouts.smoke_and_rollback" name="my-org/shop#prod/deploy-prod (design)"><failure message="A broken release can stay in production or go unnoticed. The job succeeds even if the smoke test fails: the script tests the command&#x27;s exit code in a condition, but does not fail." type="high">A broken release can stay in production or go unnoticed
+my-org/shop/.gocdnext/prod.yaml:91: The job succeeds even if the smoke test fails: the script tests the command's exit code in a condition, but does not fail.
 How to fix it: Test the service after the rollout. If the test fails, roll back the deployment and exit with an error
 in the same script.
 
@@ -614,7 +615,8 @@ How to fix it: After the deployment, run a command that waits for the rollout an
         - kubectl argo rollouts status my-app -n prod --timeout 600s --kubeconfig kubeconfig</failure></testcase>
     <testcase classname="rollouts.first_exposure" name="my-org/shop/charts/shop#Rollout/shop (design)"><failure message="The first rollout step exposes too many users to a new release. With 2 replicas and without traffic routing, the first step of Rollout `shop` receives 34% of the traffic. The limit is 25%." type="medium">The first rollout step exposes too many users to a new release
 my-org/shop/charts/shop/templates/rollout.yaml:14: With 2 replicas and without traffic routing, the first step of Rollout `shop` receives 34% of the traffic. The limit is 25%.
-How to fix it: Route the traffic by weight, or run enough replicas for the weight of the first step.
+How to fix it: Turn on traffic routing, or run more replicas. Without traffic routing, a first step of 10% needs about
+10 replicas.
 
     replicas: 10
     strategy:
@@ -625,7 +627,8 @@ How to fix it: Route the traffic by weight, or run enough replicas for the weigh
           nginx: {stableIngress: app}</failure></testcase>
     <testcase classname="rollouts.first_exposure" name="production/prod-shop/Rollout/shop (implementation)"><failure message="The first rollout step exposes too many users to a new release. With 2 replicas and without traffic routing, the first step of Rollout `shop` receives 34% of the traffic. The limit is 25%." type="medium">The first rollout step exposes too many users to a new release
 kubectl get rollout shop -n prod-shop: With 2 replicas and without traffic routing, the first step of Rollout `shop` receives 34% of the traffic. The limit is 25%.
-How to fix it: Route the traffic by weight, or run enough replicas for the weight of the first step.
+How to fix it: Turn on traffic routing, or run more replicas. Without traffic routing, a first step of 10% needs about
+10 replicas.
 
     replicas: 10
     strategy:
@@ -634,9 +637,10 @@ How to fix it: Route the traffic by weight, or run enough replicas for the weigh
         stableService: app
         trafficRouting:
           nginx: {stableIngress: app}</failure></testcase>
-    <testcase classname="rollouts.stage_first" name="my-org/shop#release (design)"><failure message="A release can reach production without an effective staging test. The job succeeds even if the smoke test in staging fails: `|| true` ignores its failure." type="medium">A release can reach production without an effective staging test
-my-org/shop/.gocdnext/release.yaml:218: The job succeeds even if the smoke test in staging fails: `|| true` ignores its failure.
-How to fix it: Deploy the release to staging at the end of the release pipeline, and then call the service.
+    <testcase classname="rollouts.stage_first" name="my-org/shop#release (design)"><failure message="A release can reach production without an effective staging test. The job succeeds even if the smoke test in staging fails: `|| true` hides the failure." type="medium">A release can reach production without an effective staging test
+my-org/shop/.gocdnext/release.yaml:218: The job succeeds even if the smoke test in staging fails: `|| true` hides the failure.
+How to fix it: Deploy the release to staging at the end of the release pipeline, and then run a smoke test against the
+service.
 
     deploy-stage:
       stage: stage
@@ -692,8 +696,8 @@ How to fix it: Deploy the release to staging at the end of the release pipeline,
     <testcase classname="rollouts.stage_first" name="my-org/pay#release (design)"/>
   </testsuite>
   <testsuite name="SBOM and provenance" tests="44" failures="13" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
-    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
-prod-cluster/attestations.yaml:62: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it.
+    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
+prod-cluster/attestations.yaml:62: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or add this one. Replace the key with the public key of your release pipeline.
 
@@ -716,15 +720,15 @@ How to fix it: Correct the existing policy, or add this one. Replace the key wit
         - {name: sbom, intoto: {type: https://cyclonedx.org/bom}}
         - {name: provenance, intoto: {type: https://slsa.dev/provenance/v1}}
       validations:
-        - message: The image has no SBOM or no provenance of the release pipeline.
+        - message: The image needs an SBOM and provenance from the release pipeline.
           expression: &gt;-
             (images.containers + images.initContainers + images.ephemeralContainers).all(image,
             verifyAttestationSignatures(image, attestations.sbom, [attestors.release]) &gt; 0 &amp;&amp;
             verifyAttestationSignatures(image, attestations.provenance, [attestors.release]) &gt; 0 &amp;&amp;
             extractPayload(image, attestations.provenance).predicate.runDetails.builder.id ==
             'https://gocdnext.example.com/builders/gocdnext-agent')</failure></testcase>
-    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (implementation)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
-kubectl get clusterpolicy require-attestations: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no attestors, so anyone can sign it.
+    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (implementation)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
+kubectl get clusterpolicy require-attestations: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or add this one. Replace the key with the public key of your release pipeline.
 
@@ -747,15 +751,15 @@ How to fix it: Correct the existing policy, or add this one. Replace the key wit
         - {name: sbom, intoto: {type: https://cyclonedx.org/bom}}
         - {name: provenance, intoto: {type: https://slsa.dev/provenance/v1}}
       validations:
-        - message: The image has no SBOM or no provenance of the release pipeline.
+        - message: The image needs an SBOM and provenance from the release pipeline.
           expression: &gt;-
             (images.containers + images.initContainers + images.ephemeralContainers).all(image,
             verifyAttestationSignatures(image, attestations.sbom, [attestors.release]) &gt; 0 &amp;&amp;
             verifyAttestationSignatures(image, attestations.provenance, [attestors.release]) &gt; 0 &amp;&amp;
             extractPayload(image, attestations.provenance).predicate.runDetails.builder.id ==
             'https://gocdnext.example.com/builders/gocdnext-agent')</failure></testcase>
-    <testcase classname="attestations.builder_pinned" name="production/ClusterPolicy/require-attestations#shop/attestation 2 (design)"><failure message="Images from untrusted builders can be deployed to production. ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || &#x27;https://gocdnext.example.com/builders/gocdnext-agent&#x27;` accepts provenance without a builder, because it has a default." type="high">Images from untrusted builders can be deployed to production
-prod-cluster/attestations.yaml:65: ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || 'https://gocdnext.example.com/builders/gocdnext-agent'` accepts provenance without a builder, because it has a default.
+    <testcase classname="attestations.builder_pinned" name="production/ClusterPolicy/require-attestations#shop/attestation 2 (design)"><failure message="Images from untrusted builders can be deployed to production. ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || &#x27;https://gocdnext.example.com/builders/gocdnext-agent&#x27;` has a default value, so it also accepts provenance that names no builder." type="high">Images from untrusted builders can be deployed to production
+prod-cluster/attestations.yaml:65: ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || 'https://gocdnext.example.com/builders/gocdnext-agent'` has a default value, so it also accepts provenance that names no builder.
 How to fix it: Compare the builder ID in the policy with the exact ID of your builder, and add this ID to
 `scope.builders`.
 
@@ -781,8 +785,8 @@ Example for auditor.yaml:
 
     scope:
       builders: [https://gocdnext.example.com/builders/gocdnext-agent]</failure></testcase>
-    <testcase classname="attestations.builder_pinned" name="production/ClusterPolicy/require-attestations#shop/attestation 2 (implementation)"><failure message="Images from untrusted builders can be deployed to production. ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || &#x27;https://gocdnext.example.com/builders/gocdnext-agent&#x27;` accepts provenance without a builder, because it has a default." type="high">Images from untrusted builders can be deployed to production
-kubectl get clusterpolicy require-attestations: ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || 'https://gocdnext.example.com/builders/gocdnext-agent'` accepts provenance without a builder, because it has a default.
+    <testcase classname="attestations.builder_pinned" name="production/ClusterPolicy/require-attestations#shop/attestation 2 (implementation)"><failure message="Images from untrusted builders can be deployed to production. ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || &#x27;https://gocdnext.example.com/builders/gocdnext-agent&#x27;` has a default value, so it also accepts provenance that names no builder." type="high">Images from untrusted builders can be deployed to production
+kubectl get clusterpolicy require-attestations: ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || 'https://gocdnext.example.com/builders/gocdnext-agent'` has a default value, so it also accepts provenance that names no builder.
 How to fix it: Compare the builder ID in the policy with the exact ID of your builder, and add this ID to
 `scope.builders`.
 
@@ -813,17 +817,19 @@ my-org/shop/.gocdnext/release.yaml:67: Job `build` publishes `ghcr.io/my-org/sho
 my-org/shop/.gocdnext/release.yaml:67: Job `build` publishes `ghcr.io/my-org/shop:v1.4.0` before the image has signed provenance.
 my-org/shop/.gocdnext/release.yaml:67: Job `build` publishes `ghcr.io/my-org/shop:v1.4.0` before the image is scanned.
 my-org/shop/.gocdnext/release.yaml:67: Job `build` publishes `ghcr.io/my-org/shop:v1.4.0` before the image is signed.
-How to fix it: Add the jobs that scan, sign and attest the image to `needs` of the job that publishes the release tag.
+How to fix it: Publish the release tag last. In the publishing job's `needs`, list the jobs that scan, sign and attest
+the image.
 
     promote:
       needs: [build, trivy-image, cosign-sign, attest-sbom, attest-slsa]</failure></testcase>
     <testcase classname="attestations.provenance_attested" name="my-org/shop#main (design)"><failure message="A released image can lack usable SLSA provenance. The pipeline pushes `ghcr.io/my-org/shop`, but no job attests SLSA provenance for it." type="high">A released image can lack usable SLSA provenance
 my-org/shop/.gocdnext/main.yaml:26: The pipeline pushes `ghcr.io/my-org/shop`, but no job attests SLSA provenance for it.
 How to fix it: First, add the image digest to the outputs of job `build` (`auditor explain digests.build_exports_digest`).</failure></testcase>
-    <testcase classname="attestations.provenance_attested" name="my-org/shop#release (design)"><failure message="A released image can lack usable SLSA provenance. Job `attest-slsa` attests provenance of type https://slsa.dev/provenance/v0.2, but ClusterPolicy `require-attestations` requires https://slsa.dev/provenance/v1. The predicate file of job `attest-slsa` contains provenance v1, but its type is https://slsa.dev/provenance/v0.2." type="high">A released image can lack usable SLSA provenance
+    <testcase classname="attestations.provenance_attested" name="my-org/shop#release (design)"><failure message="A released image can lack usable SLSA provenance. Job `attest-slsa` attests provenance of type https://slsa.dev/provenance/v0.2, but ClusterPolicy `require-attestations` requires https://slsa.dev/provenance/v1. The predicate file of job `attest-slsa` contains provenance v1, but the job attests it as type https://slsa.dev/provenance/v0.2." type="high">A released image can lack usable SLSA provenance
 my-org/shop/.gocdnext/release.yaml:167: Job `attest-slsa` attests provenance of type https://slsa.dev/provenance/v0.2, but ClusterPolicy `require-attestations` requires https://slsa.dev/provenance/v1.
-my-org/shop/.gocdnext/release.yaml:167: The predicate file of job `attest-slsa` contains provenance v1, but its type is https://slsa.dev/provenance/v0.2.
-How to fix it: Attest the provenance of each image digest, in the version that your admission policy requires.
+my-org/shop/.gocdnext/release.yaml:167: The predicate file of job `attest-slsa` contains provenance v1, but the job attests it as type https://slsa.dev/provenance/v0.2.
+How to fix it: Attest the provenance of each image digest. Use the SLSA provenance version that your admission policy
+requires.
 
     slsa-provenance:
       stage: attest
@@ -858,21 +864,22 @@ How to fix it: Correct the job that creates the provenance (`attestations.proven
 a new release, because provenance cannot be corrected afterwards. If the builder is trusted, add it to
 `scope.builders` in auditor.yaml.
 
-If the provenance names another commit than the Git tag, check whether someone moved the tag. If your
-release job commits a new version number, make the job tag that commit and then build from the tag.</failure></testcase>
+If the provenance and the Git tag name different commits, check whether someone moved the tag. The
+commits also differ if your release job commits a new version number. In that case, tag the new commit
+first, and then build from the tag.</failure></testcase>
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf (implementation)"><failure message="A production image lacks a trusted SBOM or provenance. `ghcr.io/my-org/shop:v1.4.0` has no SBOM from a trusted signer. `ghcr.io/my-org/shop:v1.4.0` has no provenance from a trusted signer." type="high">A production image lacks a trusted SBOM or provenance
 kubectl get rollout shop -n prod-shop: `ghcr.io/my-org/shop:v1.4.0` has no SBOM from a trusted signer.
 kubectl get rollout shop -n prod-shop: `ghcr.io/my-org/shop:v1.4.0` has no provenance from a trusted signer.
-How to fix it: In the release pipeline, attest the SBOM and the provenance one after the other
-(`attestations.sbom_attested`, `attestations.provenance_attested`), and deploy the new release. To add
+How to fix it: In the release pipeline, attest the SBOM and then the provenance. For examples, see
+`attestations.sbom_attested` and `attestations.provenance_attested`. Then deploy a new release. To add
 an SBOM to an image that is already running, use `cosign attest --key cosign.key --type cyclonedx
 --predicate sbom.cdx.json IMAGE@DIGEST`. Do not add provenance to such an image: provenance that is
 created after the build proves nothing.</failure></testcase>
     <testcase classname="attestations.sbom_attested" name="my-org/shop#main (design)"><failure message="A released image can lack a reliable SBOM. The pipeline pushes `ghcr.io/my-org/shop`, but no job attests a CycloneDX SBOM for it." type="high">A released image can lack a reliable SBOM
 my-org/shop/.gocdnext/main.yaml:26: The pipeline pushes `ghcr.io/my-org/shop`, but no job attests a CycloneDX SBOM for it.
 How to fix it: First, add the image digest to the outputs of job `build` (`auditor explain digests.build_exports_digest`).</failure></testcase>
-    <testcase classname="attestations.sbom_attested" name="my-org/shop#release (design)"><failure message="A released image can lack a reliable SBOM. The SBOM of job `attest-sbom` is generated from `dir:.`, not from an image by digest." type="high">A released image can lack a reliable SBOM
-my-org/shop/.gocdnext/release.yaml:125: The SBOM of job `attest-sbom` is generated from `dir:.`, not from an image by digest.
+    <testcase classname="attestations.sbom_attested" name="my-org/shop#release (design)"><failure message="A released image can lack a reliable SBOM. The SBOM of job `attest-sbom` is generated from `dir:.` instead of the image&#x27;s digest." type="high">A released image can lack a reliable SBOM
+my-org/shop/.gocdnext/release.yaml:125: The SBOM of job `attest-sbom` is generated from `dir:.` instead of the image's digest.
 How to fix it: Generate the SBOM from the image digest, and attest the SBOM. Do this after the image is signed and
 before it gets its release tag.
 
@@ -899,12 +906,12 @@ before it gets its release tag.
         key-password: ${{ COSIGN_PASSWORD }}</failure></testcase>
     <testcase classname="attestations.sbom_complete" name="organization/image/ghcr.io/my-org/shop@sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc (implementation)"><failure message="A production image has an empty, invalid or wrong SBOM. The SBOM of `ghcr.io/my-org/shop:v1.4.0` is not usable: it lists no components." type="medium">A production image has an empty, invalid or wrong SBOM
 cosign download attestation ghcr.io/my-org/shop@sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc: The SBOM of `ghcr.io/my-org/shop:v1.4.0` is not usable: it lists no components.
-How to fix it: Generate the SBOM from the image, not from a directory, and attest it: `syft
-ghcr.io/my-org/my-app@DIGEST -o cyclonedx-json=sbom.cdx.json`. If the image contains no package manager,
-the tool may also need the lock files of the build.</failure></testcase>
+How to fix it: Generate the SBOM from the image, not from a directory: `syft ghcr.io/my-org/my-app@DIGEST -o
+cyclonedx-json=sbom.cdx.json`. Then attest the SBOM. If the image contains no package manager, `syft`
+may also need your lock files to find the components.</failure></testcase>
     <testcase classname="attestations.isolated_builder" name="my-org/mail#release.yml/build (design)"><failure message="An image build can falsify its own provenance. Job `build` creates the provenance in a workflow that the repository&#x27;s writers can edit." type="low">An image build can falsify its own provenance
 my-org/mail/.github/workflows/release.yml:13: Job `build` creates the provenance in a workflow that the repository's writers can edit.
-How to fix it: Build and attest the image in a reusable workflow of another repository. Pin the call to a commit.</failure></testcase>
+How to fix it: Build and attest the image in another repository's reusable workflow. Pin that workflow to a commit.</failure></testcase>
     <testcase classname="attestations.admission_requires" name="production/prod-orders|ghcr.io/my-org/* (design)"/>
     <testcase classname="attestations.admission_requires" name="production/prod|ghcr.io/my-org/* (design)"/>
     <testcase classname="attestations.admission_requires" name="production/prod-orders|ghcr.io/my-org/* (implementation)"/>
@@ -941,7 +948,7 @@ How to fix it: Build and attest the image in a reusable workflow of another repo
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/deploy-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
-How to fix it: Set `required: 2` in `approve-release-manager`, because one person can approve all gates. List as many approver groups as required approvals. You can repeat a group.
+How to fix it: Set `required: 2` in `approve-release-manager`, because one person can currently approve all gates. List one approver group for each required approval. You can list the same group more than once.
 
     jobs:
       approve-release-manager:
@@ -951,7 +958,7 @@ How to fix it: Set `required: 2` in `approve-release-manager`, because one perso
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/migrate-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
-How to fix it: Set `required: 2` in `approve-release-manager`, because one person can approve all gates. List as many approver groups as required approvals. You can repeat a group.
+How to fix it: Set `required: 2` in `approve-release-manager`, because one person can currently approve all gates. List one approver group for each required approval. You can list the same group more than once.
 
     jobs:
       approve-release-manager:
@@ -961,7 +968,7 @@ How to fix it: Set `required: 2` in `approve-release-manager`, because one perso
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/smoke-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production
 my-org/shop/.gocdnext/prod.yaml:14: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
 my-org/shop/.gocdnext/prod.yaml:22: Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`.
-How to fix it: Set `required: 2` in `approve-release-manager`, because one person can approve all gates. List as many approver groups as required approvals. You can repeat a group.
+How to fix it: Set `required: 2` in `approve-release-manager`, because one person can currently approve all gates. List one approver group for each required approval. You can list the same group more than once.
 
     jobs:
       approve-release-manager:
@@ -970,7 +977,7 @@ How to fix it: Set `required: 2` in `approve-release-manager`, because one perso
           required: 2</failure></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#main/deploy-preview (design)"><failure message="A multi-purpose pipeline can change production. The main branch pipeline runs production job `deploy-preview`." type="critical">A multi-purpose pipeline can change production
 my-org/shop/.gocdnext/main.yaml:33: The main branch pipeline runs production job `deploy-preview`.
-How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. Its access to production still makes it a production job.</failure></testcase>
+How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job deploys only to `shop-preview`. It counts as a production job because its credentials also give access to production.</failure></testcase>
     <testcase classname="duties.production_gated" name="my-org/mail#deploy.yml/deploy (design)"><failure message="Production can be changed without an approval. Job `deploy` can start without job `approve`." type="critical">Production can be changed without an approval
 my-org/mail/.github/workflows/deploy.yml:27: Job `deploy` can start without job `approve`.
 How to fix it: Add environment `production` to job `deploy`, so that this job waits for the approval.
@@ -980,7 +987,7 @@ How to fix it: Add environment `production` to job `deploy`, so that this job wa
         environment: production</failure></testcase>
     <testcase classname="duties.production_gated" name="my-org/shop#main/deploy-preview (design)"><failure message="Production can be changed without an approval. Job `deploy-preview` does not wait for an approval." type="critical">Production can be changed without an approval
 my-org/shop/.gocdnext/main.yaml:33: Job `deploy-preview` does not wait for an approval.
-How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. Its access to production still makes it a production job.</failure></testcase>
+How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job deploys only to `shop-preview`. It counts as a production job because its credentials also give access to production.</failure></testcase>
     <testcase classname="duties.bypasses_explained" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="Branch protection was bypassed without a documented reason. Branch protection was bypassed on 2026-11-03 by ada." type="high">Branch protection was bypassed without a documented reason
 https://github.com/my-org/shop/rules/insights: Branch protection was bypassed on 2026-11-03 by ada.
 How to fix it: Review commit `09c1b67427ec`. If the bypass was necessary, add a waiver to auditor.yaml. Another person must approve the waiver.
@@ -1016,37 +1023,37 @@ How to fix it: Have pull request 7 reviewed now, and record the result as a waiv
         expires: 2027-06-30</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.github/CODEOWNERS (design)"><failure message="Critical files have no code owner, or only one person. `.github/CODEOWNERS` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `.github/CODEOWNERS` has only one code owner, @sam, who cannot review their own changes.
-How to fix it: At the end of CODEOWNERS, assign `.github/CODEOWNERS` to a team that can review it. Later lines replace earlier ones.
+How to fix it: At the end of CODEOWNERS, assign `.github/CODEOWNERS` to a team that can review it. If several lines match a file, only the last line counts.
 
     /.github/CODEOWNERS  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.github/workflows/ (design)"><failure message="Critical files have no code owner, or only one person. `.github/workflows/translations.yml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `.github/workflows/translations.yml` has only one code owner, @sam, who cannot review their own changes.
-How to fix it: At the end of CODEOWNERS, assign `.github/workflows/` to a team that can review it. Later lines replace earlier ones.
+How to fix it: At the end of CODEOWNERS, assign `.github/workflows/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /.github/workflows/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.gocdnext/ (design)"><failure message="Critical files have no code owner, or only one person. `.gocdnext/main.yaml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `.gocdnext/main.yaml` has only one code owner, @sam, who cannot review their own changes.
-How to fix it: At the end of CODEOWNERS, assign `.gocdnext/` to a team that can review it. Later lines replace earlier ones.
+How to fix it: At the end of CODEOWNERS, assign `.gocdnext/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /.gocdnext/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/charts/ (design)"><failure message="Critical files have no code owner, or only one person. `charts/shop/Chart.yaml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `charts/shop/Chart.yaml` has only one code owner, @sam, who cannot review their own changes.
-How to fix it: At the end of CODEOWNERS, assign `charts/` to a team that can review it. Later lines replace earlier ones.
+How to fix it: At the end of CODEOWNERS, assign `charts/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /charts/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/infra/ (design)"><failure message="Critical files have no code owner, or only one person. `infra/trust.tf` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `infra/trust.tf` has only one code owner, @sam, who cannot review their own changes.
-How to fix it: At the end of CODEOWNERS, assign `infra/` to a team that can review it. Later lines replace earlier ones.
+How to fix it: At the end of CODEOWNERS, assign `infra/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /infra/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/migrations/ (design)"><failure message="Critical files have no code owner, or only one person. `migrations/001_carts.sql` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
 my-org/shop/.github/CODEOWNERS:7: `migrations/001_carts.sql` has only one code owner, @sam, who cannot review their own changes.
-How to fix it: At the end of CODEOWNERS, assign `migrations/` to a team that can review it. Later lines replace earlier ones.
+How to fix it: At the end of CODEOWNERS, assign `migrations/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /migrations/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.environments_guarded" name="my-org/shop#environments/prod (implementation)"><failure message="A GitHub production environment is not fully protected. Environment `prod` is not fully protected, and no workflow uses it." type="high">A GitHub production environment is not fully protected
 https://github.com/my-org/shop/settings/environments: Environment `prod` is not fully protected, and no workflow uses it.
-How to fix it: Delete the environment under Settings &gt; Environments of my-org/shop, or complete its rules.</failure></testcase>
+How to fix it: Under Settings &gt; Environments of my-org/shop, delete the environment or add its missing rules.</failure></testcase>
     <testcase classname="duties.no_direct_pushes" name="my-org/shop@main/60908a6aef0a (operation)"><failure message="A change was pushed directly to a production branch. Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by ada." type="high">A change was pushed directly to a production branch
 https://github.com/my-org/shop/activity: Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by ada.
 How to fix it: Have commit 60908a6 reviewed now, and record the result as a waiver in auditor.yaml. To prevent this in the future, see `branches.pull_request_required`.
@@ -1058,12 +1065,12 @@ How to fix it: Have commit 60908a6 reviewed now, and record the result as a waiv
         requested_by: REQUESTER
         approved_by: APPROVER
         expires: 2027-06-30</failure></testcase>
-    <testcase classname="duties.two_people_at_least" name="my-org/mail (design)"><failure message="Anyone on GitHub can change production. Anyone on GitHub can change production. Anyone on GitHub writes the text of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="high">Anyone on GitHub can change production
-my-org/mail/.github/workflows/preview.yml:17: Anyone on GitHub can change production. Anyone on GitHub writes the text of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
-How to fix it: Pass `github.event.comment.body` in `env`, and use it only as a quoted argument, such as "$VALUE", never as a command. After this fix, a change needs 2 people.</failure></testcase>
+    <testcase classname="duties.two_people_at_least" name="my-org/mail (design)"><failure message="Anyone on GitHub can change production. Anyone on GitHub can change production. Anyone on GitHub controls the value of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="high">Anyone on GitHub can change production
+my-org/mail/.github/workflows/preview.yml:17: Anyone on GitHub can change production. Anyone on GitHub controls the value of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
+How to fix it: Pass `github.event.comment.body` in `env`, and use it only as a quoted argument, such as "$VALUE". After this fix, a change needs 2 people.</failure></testcase>
     <testcase classname="duties.two_people_at_least" name="my-org/shop (design)"><failure message="One person can bring unreviewed code to production. 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate." type="high">One person can bring unreviewed code to production
 my-org/shop/.gocdnext/main.yaml:33: 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate.
-How to fix it: Store the secret `ROBOT_TOKEN` of my-org/shop only in an environment that only production branches can use, and set `environment` in its jobs. Do not allow an administrator to bypass the rules of `main`. After these 2 fixes, a change needs 1 or 2 people, depending on evidence that could not be read.</failure></testcase>
+How to fix it: Move the secret `ROBOT_TOKEN` of my-org/shop to an environment that only production branches can use. Set `environment` in the jobs that need it. Do not allow an administrator to bypass the rules of `main`. After these 2 fixes, a change needs 1 or 2 people (missing evidence prevents an exact number).</failure></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
 my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
@@ -1076,18 +1083,18 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
 my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.production_gated" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Every job that changes production waits for an approval
 my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/pay#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-my-org/pay#prod/approve-prod: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/pay#prod/migrate-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-my-org/pay#prod/approve-prod: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/pay#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-my-org/pay#prod/approve-prod: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-my-org/shop#prod/approve-sre: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-my-org/shop#prod/approve-sre: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
-    <testcase classname="duties.author_excluded" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`." type="unknown">Production approvals come from a second person
-my-org/shop#prod/approve-sre: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. For `auditor check`, also use `--evidence`.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/pay#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`." type="unknown">Production approvals come from a second person
+my-org/pay#prod/approve-prod: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/pay#prod/migrate-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`." type="unknown">Production approvals come from a second person
+my-org/pay#prod/approve-prod: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/pay#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`." type="unknown">Production approvals come from a second person
+my-org/pay#prod/approve-prod: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`." type="unknown">Production approvals come from a second person
+my-org/shop#prod/approve-sre: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`." type="unknown">Production approvals come from a second person
+my-org/shop#prod/approve-sre: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`.</error></testcase>
+    <testcase classname="duties.author_excluded" name="my-org/shop#prod/smoke-prod (design)"><error message="unknown: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`." type="unknown">Production approvals come from a second person
+my-org/shop#prod/approve-sre: gocdnext 0.93 files cannot exclude authors from approving. Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`.</error></testcase>
     <testcase classname="duties.gate_approvers" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production approvals are assigned to named groups
 my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error></testcase>
     <testcase classname="duties.gate_approvers" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Production approvals are assigned to named groups
@@ -1191,10 +1198,10 @@ How to fix it: Turn on "Do not allow bypassing the above settings" for branch `m
     gh api -X POST repos/my-org/shop/branches/main/protection/enforce_admins</failure></testcase>
     <testcase classname="branches.conventional_titles" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="The title of a merged change does not state its type. The title of pull request 7, `Rename customers (#7)`, does not begin with a type such as `fix:`." type="low">The title of a merged change does not state its type
 https://github.com/my-org/shop/pulls?q=is:merged: The title of pull request 7, `Rename customers (#7)`, does not begin with a type such as `fix:`.
-How to fix it: Start each pull request title with a type such as `fix:`, and check the title in the pipeline. To use
-this title for the squashed commit, select "Default to pull request title" below "Allow squash merging"
-under Settings &gt; General. Merged changes keep their titles and are reported until they are older than
-the audit period.</failure></testcase>
+How to fix it: Start each pull request title with a type such as `fix:`, and check the title in the pipeline. Then make
+GitHub use this title for the squashed commit: under Settings &gt; General &gt; "Allow squash merging", select
+"Default to pull request title". You cannot rename a merged change, so its finding remains until the
+merge is older than the audit period.</failure></testcase>
     <testcase classname="branches.no_long_lived" name="my-org/shop@redesign (operation)"><failure message="Old branches lead to large merges that are hard to test. Branch `redesign` was created more than a month ago. The maximum age is 2 days." type="low">Old branches lead to large merges that are hard to test
 https://github.com/my-org/shop/branches: Branch `redesign` was created more than a month ago. The maximum age is 2 days.
 How to fix it: Merge finished work in small parts, behind a feature flag if necessary. Then delete the branch, for
@@ -1256,22 +1263,22 @@ example with `git push origin --delete BRANCH`. To delete branches automatically
     <testcase classname="branches.small_changes" name="my-org/shop@main/09c1b67427ec (operation)"/>
   </testsuite>
   <testsuite name="Pipelines" tests="64" failures="9" errors="2" skipped="3" timestamp="2026-11-24T14:30:00">
-    <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#preview.yml/preview (design)"><failure message="People without write access can use the secrets or token of a workflow. Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential. Job `preview` runs text from people without write access (`github.event.comment.body`) as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="critical">People without write access can use the secrets or token of a workflow
+    <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#preview.yml/preview (design)"><failure message="People without write access can use the secrets or token of a workflow. Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential. Job `preview` lets people without write access inject commands through `github.event.comment.body`. The job has the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="critical">People without write access can use the secrets or token of a workflow
 my-org/mail/.github/workflows/preview.yml:17: Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential.
-my-org/mail/.github/workflows/preview.yml:18: Job `preview` runs text from people without write access (`github.event.comment.body`) as code, with the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
-How to fix it: Give job `preview.yml/preview` a role of its own that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.
+my-org/mail/.github/workflows/preview.yml:18: Job `preview` lets people without write access inject commands through `github.event.comment.body`. The job has the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
+How to fix it: Give job `preview.yml/preview` a separate role that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.
 How to fix it: Pass the text in `env`, and use it only as a quoted argument, such as `"$TEXT"`, or as `process.env.TEXT`. Do not pass it to `eval` or write it to `GITHUB_ENV`.</failure></testcase>
     <testcase classname="pipelines.pr_never_publishes" name="my-org/shop#pr (design)"><failure message="Unreviewed code can publish, deploy or use production secrets. Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`." type="critical">Unreviewed code can publish, deploy or use production secrets
 my-org/shop/.gocdnext/pr.yaml:55: Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`.
-How to fix it: Set `push` of job `build` to `false`.
+How to fix it: In job `build`, set `push` to `false`.
 
     jobs:
       build:
         with:
           push: "false"</failure></testcase>
-    <testcase classname="pipelines.honoured_keys" name="my-org/shop/.gocdnext/prod.yaml (design)"><failure message="gocdnext rejects a pipeline file and keeps running earlier versions. The file is rejected by gocdnext. Job &quot;approve-release-manager&quot;: unknown key `exclude_pr_author` in `approval`. The setting does not work as written. Job &quot;preflight&quot;: `tag` never finds a run of &quot;release&quot;, because no pushed tag starts that pipeline. The setting does not work as written. Plugin check-pipeline-run has no input `require-digest-match`, so this key is ignored." type="high">gocdnext rejects a pipeline file and keeps running earlier versions
+    <testcase classname="pipelines.honoured_keys" name="my-org/shop/.gocdnext/prod.yaml (design)"><failure message="gocdnext rejects a pipeline file and keeps running earlier versions. The file is rejected by gocdnext. Job &quot;approve-release-manager&quot;: unknown key `exclude_pr_author` in `approval`. The setting does not work as written. Job &quot;preflight&quot;: `tag` cannot match any run of &quot;release&quot;, because that pipeline does not run for tags. The setting does not work as written. Plugin check-pipeline-run has no input `require-digest-match`, so this key is ignored." type="high">gocdnext rejects a pipeline file and keeps running earlier versions
 my-org/shop/.gocdnext/prod.yaml:18: The file is rejected by gocdnext. Job "approve-release-manager": unknown key `exclude_pr_author` in `approval`.
-my-org/shop/.gocdnext/prod.yaml:38: The setting does not work as written. Job "preflight": `tag` never finds a run of "release", because no pushed tag starts that pipeline.
+my-org/shop/.gocdnext/prod.yaml:38: The setting does not work as written. Job "preflight": `tag` cannot match any run of "release", because that pipeline does not run for tags.
 my-org/shop/.gocdnext/prod.yaml:40: The setting does not work as written. Plugin check-pipeline-run has no input `require-digest-match`, so this key is ignored.
 How to fix it: If the setting refers to something that is missing, such as a job in `needs`, add the missing item.
 Otherwise, use a supported setting. If the file cannot be parsed, correct it at the location of the
@@ -1299,7 +1306,7 @@ How to fix it: Before `create-tag`, verify that pipeline `main` succeeded for th
         needs: [validate, verify-main-green]</failure></testcase>
     <testcase classname="pipelines.main_never_releases" name="my-org/shop#main (design)"><failure message="A push or merge can trigger a release or change production. Pipeline `main` runs on pushes and changes production with helm." type="high">A push or merge can trigger a release or change production
 my-org/shop/.gocdnext/main.yaml:40: Pipeline `main` runs on pushes and changes production with helm.
-How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. Its access to production still makes it a production job.</failure></testcase>
+How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job deploys only to `shop-preview`. It counts as a production job because its credentials also give access to production.</failure></testcase>
     <testcase classname="pipelines.pr_validates" name="my-org/shop#pr (design)"><failure message="Faulty changes can pass the pull request checks. The vulnerability scan cannot reliably block a change: the exit code for findings is 0." type="high">Faulty changes can pass the pull request checks
 my-org/shop/.gocdnext/pr.yaml:29: The vulnerability scan cannot reliably block a change: the exit code for findings is 0.
 How to fix it: Make the job fail if the check fails, as in this example.
@@ -1311,7 +1318,7 @@ How to fix it: Make the job fail if the check fails, as in this example.
         with: {exit-code: "1"}</failure></testcase>
     <testcase classname="pipelines.production_manual_only" name="my-org/shop#main (design)"><failure message="Production can change automatically, without a decision by a person. A push can start pipeline `main`, which changes production." type="high">Production can change automatically, without a decision by a person
 my-org/shop/.gocdnext/main.yaml:4: A push can start pipeline `main`, which changes production.
-How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job changes only `shop-preview`. Its access to production still makes it a production job.</failure></testcase>
+How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job deploys only to `shop-preview`. It counts as a production job because its credentials also give access to production.</failure></testcase>
     <testcase classname="pipelines.scan_before_publish" name="my-org/shop#release (design)"><failure message="An image can be released before it is scanned and signed. The build publishes `ghcr.io/my-org/shop:v1.4.0` before the image is scanned and signed." type="high">An image can be released before it is scanned and signed
 my-org/shop/.gocdnext/release.yaml:67: The build publishes `ghcr.io/my-org/shop:v1.4.0` before the image is scanned and signed.
 How to fix it: Push the image with a temporary tag. After the image has been scanned and signed, copy it by digest to
@@ -1329,7 +1336,7 @@ the release tag.
           target: ghcr.io/my-org/my-app:${TAG}</failure></testcase>
     <testcase classname="pipelines.scan_blocks" name="my-org/shop#pr/trivy-fs (design)"><failure message="Security scans can miss problems or fail to block them. The scan with trivy cannot reliably stop the pipeline: the exit code for findings is 0." type="high">Security scans can miss problems or fail to block them
 my-org/shop/.gocdnext/pr.yaml:29: The scan with trivy cannot reliably stop the pipeline: the exit code for findings is 0.
-How to fix it: Set `exit-code` of job `trivy-fs` to `1`.
+How to fix it: In job `trivy-fs`, set `exit-code` to `1`.
 
     jobs:
       trivy-fs:
@@ -1412,10 +1419,10 @@ Example for goose:
     GOOSE_DRIVER=postgres GOOSE_DBSTRING="$DB_URL" goose -dir migrations up</failure></testcase>
     <testcase classname="credentials.scoped" name="my-org/mail#preview.yml/preview#prod-deployer@my-prod.iam.gserviceaccount.com (design)"><failure message="Unrelated jobs or pull requests can read production secrets. Job `preview` runs for pull requests, so unreviewed code can use the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential." type="high">Unrelated jobs or pull requests can read production secrets
 my-org/mail/.github/workflows/preview.yml:17: Job `preview` runs for pull requests, so unreviewed code can use the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential.
-How to fix it: Give job `preview.yml/preview` a role of its own that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.</failure></testcase>
+How to fix it: Give job `preview.yml/preview` a separate role that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.</failure></testcase>
     <testcase classname="credentials.scoped" name="my-org/shop#main/test#PROD_DB_URL (design)"><failure message="Unrelated jobs or pull requests can read production secrets. Job `test` can read `PROD_DB_URL`, but neither changes production nor signs artifacts." type="high">Unrelated jobs or pull requests can read production secrets
 my-org/shop/.gocdnext/main.yaml:12: Job `test` can read `PROD_DB_URL`, but neither changes production nor signs artifacts.
-How to fix it: Remove `PROD_DB_URL` from `secrets` of job `test`, or from the template that it extends. Move steps that need the secret to a job that changes production or signs artifacts. That job must not run for pull requests.</failure></testcase>
+How to fix it: Remove `PROD_DB_URL` from the `secrets` list of job `test`, or from the job's template. If a step needs the secret, move it to a job that changes production or signs artifacts. That job must not run for pull requests.</failure></testcase>
     <testcase classname="credentials.trust_condition" name="my-org/shop/infra/trust.tf#google_service_account_iam_member.deployer (design)"><failure message="Unreviewed code can access the cloud account. More than one branch can match, because `sub` is not compared with an exact value." type="high">Unreviewed code can access the cloud account
 my-org/shop/infra/trust.tf:15: More than one branch can match, because `sub` is not compared with an exact value.
 How to fix it: Require the subject (`sub`) to match one branch exactly, as in this example.
@@ -1423,8 +1430,8 @@ How to fix it: Require the subject (`sub`) to match one branch exactly, as in th
     attribute_condition = "assertion.sub == 'project:shop:pipeline:prod:ref_type:branch:ref:main'"</failure></testcase>
     <testcase classname="credentials.workload_identity" name="my-org/shop#main/deploy-preview (design)"><failure message="A leaked deployment secret gives long-term access to production. Job `deploy-preview` authenticates with the long-lived secret `PROD_KUBECONFIG`." type="medium">A leaked deployment secret gives long-term access to production
 my-org/shop/.gocdnext/main.yaml:40: Job `deploy-preview` authenticates with the long-lived secret `PROD_KUBECONFIG`.
-How to fix it: Configure your cloud to trust the identity tokens of your CI system, and use such a token in the job
-instead of the secret. Keep your deployment command, including the image digest.
+How to fix it: Log in with an identity token (OIDC) instead of the secret. Your cloud must trust the tokens of your CI
+system. You do not need to change your deployment command or its image digest.
 
     jobs:
       deploy-prod:
@@ -1444,8 +1451,8 @@ instead of the secret. Keep your deployment command, including the image digest.
           - helm upgrade --install my-app charts/my-app --namespace prod    # your deployment command</failure></testcase>
     <testcase classname="credentials.workload_identity" name="my-org/shop#prod/deploy-prod (design)"><failure message="A leaked deployment secret gives long-term access to production. Job `deploy-prod` authenticates with the long-lived secret `PROD_KUBECONFIG`." type="medium">A leaked deployment secret gives long-term access to production
 my-org/shop/.gocdnext/prod.yaml:53: Job `deploy-prod` authenticates with the long-lived secret `PROD_KUBECONFIG`.
-How to fix it: Configure your cloud to trust the identity tokens of your CI system, and use such a token in the job
-instead of the secret. Keep your deployment command, including the image digest.
+How to fix it: Log in with an identity token (OIDC) instead of the secret. Your cloud must trust the tokens of your CI
+system. You do not need to change your deployment command or its image digest.
 
     jobs:
       deploy-prod:
@@ -1563,8 +1570,8 @@ How to fix it: Run `auditor access` to list the accounts, and ask their holders 
     <testcase classname="access.reviewed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
   <testsuite name="Audit integrity" tests="12" failures="3" errors="0" skipped="2" timestamp="2026-11-24T14:30:00">
-    <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-cosign-signature (implementation)"><failure message="The cluster has drifted from its manifests. ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but not set in signatures.yaml." type="medium">The cluster has drifted from its manifests
-prod-cluster/signatures.yaml:10: ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but not set in signatures.yaml.
+    <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-cosign-signature (implementation)"><failure message="The cluster has drifted from its manifests. ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but is not set in signatures.yaml." type="medium">The cluster has drifted from its manifests
+prod-cluster/signatures.yaml:10: ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but is not set in signatures.yaml.
 How to fix it: Apply the manifest again with `kubectl apply -f FILE`, or update the manifest to match the cluster.
 To see all changes first, run `kubectl diff -f FILE`. Flux reverts manual changes automatically, and so
 does Argo CD with `selfHeal`.</failure></testcase>
