@@ -34,7 +34,10 @@ def unknown(root, name: str = "go") -> set[str]:
         ({"go": job(step("python cleanup.py", KEY)), "image": BUILD}, GATE),
         ({"go": job(step("python migrate.py", KEY))}, GATE | MIGRATIONS),
         ({"go": job(step("$COMMAND", KEY))}, ALL),
-        ({"go": call("lint")}, GATE),
+        ({"go": call("lint")}, GATE | APPROVERS),
+        ({"go": call("migrate")}, GATE | APPROVERS | MIGRATIONS),
+        ({"go": call("deploy")}, ALL - MIGRATIONS),
+        ({"go": call("notify-slack")}, set()),
         ({"go": call("run")}, ALL),
     ],
 )

@@ -16,7 +16,7 @@ _undecided_effects(fields) := {effect | some effect, _ in found} if {
 
 test_effects_with_an_unknown_target if {
 	everything := {"change", "deploy", "images", "migrate"}
-	_undecided_effects({"verb": "observe", "commits": [{}]}) == everything
+	_undecided_effects({"verb": "observe", "commits": [{}]}) == everything - {"migrate"}
 	_undecided_effects({"verb": "change", "tool": "workflow_dispatch"}) == everything
 	_undecided_effects({"verb": "observe"}) == set()
 	_undecided_effects({}) == {"change", "deploy", "images"}
@@ -30,6 +30,13 @@ test_gates_of_a_job_with_an_unknown_target_are_resources if {
 	data.controls.duties.gate_quorum.subjects == {"o/r#p/j"} with input as doc
 	data.controls.duties.gate_approvers.subjects == {"o/r#p/j"} with input as doc
 	data.controls.duties.author_excluded.subjects == {"o/r#p/j"} with input as doc
+}
+
+test_a_job_in_a_manual_workflow_passes_with_any_target if {
+	job := {"product": "GitHub Actions", "pipeline": "o/r#p", "gates": [], "touches": null}
+	doc := {"scope": _scope, "job": {"o/r#p/j": job}, "pipeline": {"o/r#p": {"starts": [{"cause": "manual"}]}}}
+	data.controls.pipelines.production_manual_only.subjects == {"o/r#p/j"} with input as doc
+	data.controls.duties.only_production_pipeline_deploys.subjects == {"o/r#p/j"} with input as doc
 }
 
 _unread_effects(fields) := {effect | some effect, _ in found} if {

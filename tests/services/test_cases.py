@@ -100,11 +100,11 @@ def test_a_repository_that_does_not_change_production_is_no_service(tmp_path, fi
     assert not [gap for gap in evidence.gaps if gap.kind == "service"]
 
 
-def test_a_job_with_an_unknown_target_may_be_a_service(tmp_path):
+def test_a_deployment_with_an_unknown_target_proves_no_path(tmp_path):
     evidence = collect(tmp_path, workflow([{"run": "helm upgrade pay ./chart --namespace ${{ vars.TARGET }}"}]))
 
-    assert not evidence.service
-    assert [gap.path for gap in evidence.gaps if gap.kind == "service"] == [PAY]
+    assert (evidence.service[PAY].least, evidence.service[PAY].most) == (1, 0)
+    assert [gap.path for gap in evidence.gaps if gap.kind == "service.exact"] == [PAY]
 
 
 def test_a_repository_outside_of_the_scope_is_no_service(tmp_path):

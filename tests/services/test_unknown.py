@@ -51,13 +51,13 @@ def test_without_github_the_only_reason_is_github(tmp_path):
 
 
 def test_the_most_likely_deployment_is_the_reason(tmp_path):
-    [reason] = reasons(collect(tmp_path, call("lint") | call("deploy") | call("scan")), "service")
+    [reason] = reasons(collect(tmp_path, call("lint") | call("prod") | call("scan")), "service")
 
-    assert "deploy.yml" in reason
+    assert "prod.yml" in reason
 
 
 def test_the_reason_for_a_dispatch_is_its_receiver(tmp_path):
-    [reason] = reasons(collect(tmp_path, workflow(DISPATCH, environment="production")), "service")
+    [reason] = reasons(collect(tmp_path, workflow(DISPATCH, environment="production"), guarded()), "service.exact")
 
     assert "my-org/gitops" in reason
 

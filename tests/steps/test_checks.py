@@ -4,6 +4,8 @@ import pytest
 
 FILES = {
     "justfile": "image:\n    {{ just_executable() }} inner\ninner:\n    docker compose build\n",
+    "gradlew": '#!/bin/sh\nexec "$JAVACMD" "$@"\n',
+    "mvnw": '#!/bin/sh\nexec "$MAVEN_HOME/bin/mvn" "$@"\n',
 }
 
 
@@ -26,6 +28,15 @@ FILES = {
         ("npx nx affected -t build", "build"),
         ("docker compose up --build -d", "build"),
         ("just image", "build"),
+        ("./gradlew build", "build tests"),
+        ("CI=true sh gradlew test", "tests"),
+        ("./mvnw -B package", "build tests"),
+        ("bundle exec rake brakeman rubocop", "lint"),
+        ("./node_modules/jest/bin/jest.js", "tests"),
+        ("mix coveralls.json", "tests"),
+        ("mix sobelow", "vulnerabilities"),
+        ("cargo leptos build", "build"),
+        ("nix flake check", "tests"),
         ("pytest &\nwait $!", "tests"),
         ("pytest &\nwait", ""),
         ("pytest &\nwait $! || true", ""),

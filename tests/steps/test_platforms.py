@@ -38,7 +38,7 @@ ECS = 'resource "aws_ecs_service" "web" {\n%s}\nvariable "image_tag" {}\n'
         ("ssh host 'docker compose up -d --build --wait'", "source", "deployment", []),
         ("ssh host 'cd app && docker compose pull && docker compose up -d'", "containers", "", ["unknown"]),
         ("ssh host 'docker run -d --name a r/a:1'", "containers", "", ["tag"]),
-        ("ssh host 'git pull && sudo systemctl restart a'", "source", "unknown", []),
+        ("ssh host 'git pull && sudo systemctl restart a'", "source", "", []),
     ],
 )
 def test_platform_waiting_and_images(actions, script, platform, waits, images):

@@ -3,8 +3,8 @@
 1. `auditor.yaml` declares its target, its credential or its job.
 2. Its environment, namespace, cluster, arguments, step, job or pipeline name production, or another environment.
 3. It deploys for a production branch, a tag, a release or a manual start, and no job is named production, or it shares
-   a credential with such a job, or it has an approval gate, or its pipeline deploys only to production. It is assumed
-   to change production.
+   a credential with such a job, or it has an approval gate, or it deploys with another tool. It is assumed to
+   change production.
 4. It deploys, and nothing shows where. This is one question for its job.
 
 `unread_steps.py` adds the deployments of unknown commands before. The result is `Touch.production`.
@@ -12,7 +12,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
@@ -34,6 +34,7 @@ from auditor.analysis.production.purposes import (
     names_publication,
     names_test,
     stages_of_name,
+    stages_of_secret,
     stages_of_title,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
@@ -63,31 +64,36 @@ class _Change(NamedTuple):
         return self.job.context.actions.touches[self.number]
 
 
+class _Repository(NamedTuple):
+    """What the jobs of a repository show about a deployment without a named target."""
+
+    has_named: bool
+    """Whether a deployment is known to go to production."""
+    credentials: set[str]
+    """The credentials of production jobs."""
+    tools: set[str]
+    """The tools of deployments that are named production."""
+    gated_tools: set[str]
+    """The tools of jobs with the environment `production`."""
+    staging_pipelines: set[str]
+    """The pipelines that deploy to another environment."""
+
+
 def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) -> list[Assumed]:
     """Mark the changes of production, set the question of each job with an unknown target, and return the
     assumptions. `is_complete`: these are all jobs of the repository."""
     changes = [change for job in jobs for change in _classify_job(job, scope)]
     if is_complete and not _is_declared(scope) and all(change.status == "other" for change in changes):
         changes = [change._replace(status="question") if _is_doubtful(change, scope) else change for change in changes]
-    named = [change for change in changes if change.status in {"declared", "named"}]
-    credentials = {name for change in named for name in _list_credentials(change.touch, change.job)}
-    has_named = not is_complete or any(_deploys(change.touch, change.job) for change in named)
-    # Beside an environment `production`, another one for the same tool is usually a stage with its own secrets.
-    staged_tools = {each.touch.tool for each in named if each.job.context.environment.lower() in _PRODUCTION}
-    by_pipeline: dict[str, dict[_Status, set[str]]] = {}
-    for change in changes:
-        tools = by_pipeline.setdefault(change.job.pipeline, {})
-        if _deploys(change.touch, change.job) and not change.touch.commits:
-            tools.setdefault(change.status, set()).add(change.touch.tool)
+    if not _is_declared(scope):
+        changes = _prefer_pipeline_names(changes, scope)
+    others = _describe_repository(changes, is_complete=is_complete)
     assumptions: dict[str, Assumed] = {}
     for change in changes:
         job, touch, status = change.job, change.touch, change.status
-        if status == "unnamed" and has_named and touch.tool in _PAGES_TOOLS and job.follows_documentation:
+        if status == "unnamed" and others.has_named and touch.tool in _PAGES_TOOLS and job.follows_documentation:
             status = "other"
-        is_open = status == "unnamed" and not (job.context.environment and touch.tool in staged_tools)
-        reason = _find_assumption(touch, job, scope, credentials, has_named=has_named) if is_open else ""
-        if is_open and not reason and _is_other_component(change, by_pipeline[job.pipeline]):
-            reason = "its pipeline deploys only to production"
+        reason = _find_assumption(touch, job, scope, others) if status == "unnamed" else ""
         if reason and not on_production(touch, scope):
             what = PRODUCTION_JOB + job.identity
             assumptions.setdefault(what, Assumed(what=what, value=reason, line=job.setting("excluded_jobs")))
@@ -107,12 +113,44 @@ def _is_doubtful(change: _Change, scope: Scope) -> bool:
     return is_release and bool(names) and all(map(may_be_product_name, names)) and not touch.environment
 
 
-def _is_other_component(change: _Change, tools: Mapping[_Status, set[str]]) -> bool:
-    """Return whether a job deploys beside a production job, with another tool, as for the backend of a website. `tools`:
-    those with which the pipeline deploys."""
-    touch, named = change.touch, tools.get("named", set())
+def _prefer_pipeline_names(changes: list[_Change], scope: Scope) -> list[_Change]:
+    """Doubt the targets in a pipeline that is named after production, if all of them name another environment. A
+    credential that is named after production settles this."""
+    settled = {change.job.pipeline for change in changes if change.status != "other"}
+
+    def correct(change: _Change) -> _Change:
+        touch, job = change.touch, change.job
+        stages = {stage for name in job.pipeline_names for stage in stages_of_title(name)}
+        is_release = touch.verb == "deploy" and job.is_releasing and not job.declaration(scope)
+        if job.pipeline in settled or stages != {"production"} or not is_release:
+            return change
+        is_named = any(stages_of_secret(name) == {"production"} for name in _list_credentials(touch, job))
+        return change._replace(status="named" if is_named else "question")
+
+    return list(map(correct, changes))
+
+
+def _describe_repository(changes: list[_Change], *, is_complete: bool) -> _Repository:
+    named = [change for change in changes if change.status in {"declared", "named"}]
+    deployments = [change for change in changes if _deploys(change.touch, change.job) and not change.touch.commits]
+    return _Repository(
+        has_named=not is_complete or any(_deploys(change.touch, change.job) for change in named),
+        credentials={name for change in named for name in _list_credentials(change.touch, change.job)},
+        tools={change.touch.tool for change in deployments if change.status == "named"},
+        gated_tools={change.touch.tool for change in named if change.job.context.environment.lower() in _PRODUCTION},
+        staging_pipelines={change.job.pipeline for change in deployments if change.status == "other"},
+    )
+
+
+def _is_other_component(touch: Touch, job: JobSigns, others: _Repository) -> bool:
+    """Return whether a job deploys beside a production job, with another tool, as for the backend of a website."""
     is_plain = touch.verb == "deploy" and not (touch.commits or list_targets(touch) or touch.tool in _PAGES_TOOLS)
-    return is_plain and change.job.is_releasing and bool(named) and touch.tool not in named and "other" not in tools
+    return (
+        is_plain
+        and bool(others.tools)
+        and touch.tool not in others.tools
+        and job.pipeline not in others.staging_pipelines
+    )
 
 
 def _is_declared(scope: Scope) -> bool:
@@ -254,20 +292,24 @@ def _has_access(touch: Touch, job: JobSigns) -> bool:
     return is_possible and touch.verb != "migrate"
 
 
-def _find_assumption(touch: Touch, job: JobSigns, scope: Scope, credentials: set[str], *, has_named: bool) -> str:
+def _find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: _Repository) -> str:
     """Return why a deployment without a named target is assumed to change production, "" if it is not."""
     if touch.commits and not touch.environment:
+        return ""
+    if job.context.environment and touch.tool in others.gated_tools:  # usually another stage, with its own secrets
         return ""
     has_own_gate = job.has_gate and touch.tool not in _PAGES_TOOLS  # GitHub creates the environment of Pages
     if has_own_gate and touch.verb == "deploy" and list_targets(touch) and set(job.causes) != {"pull_request"}:
         return "it deploys behind an environment or approval gate that names no other stage"
     if not job.is_releasing:
         return ""
-    if shared := sorted(credentials & _list_credentials(touch, job)):
+    if shared := sorted(others.credentials & _list_credentials(touch, job)):
         return f"it deploys with `{shared[0]}`, like a production job"
     namespaces = scope.production.namespaces
     has_namespaces = bool(touch.namespace and namespaces) and namespaces != Production().namespaces
-    if has_named or (has_namespaces and not on_production(touch, scope)):
+    if _is_other_component(touch, job, others):
+        return "it deploys another component than the production jobs, and its pipeline names no other stage"
+    if others.has_named or (has_namespaces and not on_production(touch, scope)):
         return ""
     return "it deploys, and no job of the repository names production"
 

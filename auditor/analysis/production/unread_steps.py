@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any, NamedTuple
 
 from auditor.analysis.production.access import (
@@ -23,7 +24,7 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
-from auditor.analysis.steps.commands.platforms import find_target
+from auditor.analysis.steps.commands.platforms import Target, find_target
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
@@ -40,6 +41,7 @@ _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![
 _IIS = compile_lazily(r"(?i)inetpub|^iisreset|^(?:Stop|Start|Restart)-(?:WebAppPool|Website|IISSite)")
 _RESTART = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
+_IMAGES = compile_lazily(r"(?i)docker|container|image")
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
 
@@ -120,7 +122,13 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
 def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict[str, Any]:
     """Return what a tool deploys and waits for, as arguments of `record_touch`. Return none if this is unknown."""
     words = job.clues(effect.at).arguments or effect.command.split()
-    target = find_target(tool.lower(), words[words.index(tool) + 1 :] if tool in words else [])
+    if _ACTION.fullmatch(effect.command) and not _IMAGES.search(
+        tool
+    ):  # its name usually contains the program that it runs
+        targets = (find_target(word, []) for word in re.split(r"[/_-]", tool.lower()))
+        target = next((each for each in targets if each.waits), Target())
+    else:
+        target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else [])
     return {"platform": target.platform, "waits": target.waiting(words)} if target.waits else {}
 
 

@@ -32,8 +32,8 @@ _IDENTIFIER = compile_lazily(
 )
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
-    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|SERVICE_ACCOUNT|REPOSITORY|SECURITY_GROUPS?|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN"
-    r"|ADDRESS|DATASET|(?<=_)ENVIRONMENT|(?:SITE|BASE|APP)_URL"
+    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|SERVICE_ACCOUNT|REPO|REPOSITORY|SECURITY_GROUPS?"
+    r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|(?<=_)ENVIRONMENT|(?:SITE|BASE|APP)_URL"
     r"|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$",
     re.IGNORECASE,
 )
@@ -45,6 +45,11 @@ _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 def is_public_name(name: str) -> bool:
     """Return whether the name of a secret suggests a public value, such as a user name, an address or an ID."""
     return _PLAIN.search(name) is not None or _IDENTIFIER.search(name) is not None
+
+
+def is_confidential(name: str) -> bool:
+    """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
+    return not (is_public_name(name) or _RESOURCE.search(name))
 
 
 def record_disclosures(state: State, context: JobContext) -> None:
@@ -105,7 +110,7 @@ def secrets_in_word(word: str, context: JobContext) -> list[str]:
             secrets += context.secrets_in(inner)
         text = text[:start] + " " + text[end + 1 :]
     secrets += context.secrets_in(text)
-    return [name for name in dict.fromkeys(secrets) if not (is_public_name(name) or _RESOURCE.search(name))]
+    return list(filter(is_confidential, dict.fromkeys(secrets)))
 
 
 def _find_closing_bracket(text: str, pos: int) -> int:

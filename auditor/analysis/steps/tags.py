@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from auditor.analysis.steps.context import UNRESOLVED, JobContext, TagKind
+from auditor.analysis.steps.context import UNRESOLVED, JobContext, Reference, TagKind
 from auditor.readers.text.references import is_reference, mask_references
 from auditor.readers.text.regex import compile_lazily
 
@@ -29,6 +29,7 @@ _TEMPLATES: dict[str, TagKind] = {
 _RELEASES = compile_lazily(r"TAG|VERSION|RELEASE|SEMVER|^NEXT$", re.IGNORECASE)
 _COMMITS = compile_lazily(r"SHA\b|SHA$|COMMIT(?!.*(?:BRANCH|TAG|MESSAGE|AUTHOR|REF))|REVISION|GIT_HASH", re.IGNORECASE)
 _COMMIT_TAG = compile_lazily(r"(?:^|[-_.])SHA[-_]?TAG$|TAG[-_]?SHA$", re.IGNORECASE)
+_PRINTS_COMMIT = compile_lazily(r"rev-parse|git log|github\.sha|GITHUB_SHA")
 _BRANCHES = compile_lazily(r"BRANCH|REF_NAME|REF_SLUG|_REF$", re.IGNORECASE)
 
 
@@ -94,7 +95,7 @@ def _reference_kinds(tag: str, context: JobContext) -> set[str]:
     """Return the types that the references in a tag suggest."""
     if "$(" in tag:
         inner = tag[tag.index("$(") :]
-        if "rev-parse" in inner or "git log" in inner:
+        if _PRINTS_COMMIT.search(inner):
             return {"commit"}
         return (
             {"release"}
@@ -106,13 +107,7 @@ def _reference_kinds(tag: str, context: JobContext) -> set[str]:
         if _COMMIT_TAG.search(reference.name):
             kinds.add("commit")
         elif reference.form == "output":
-            earlier_actions = context.earlier_jobs.get(reference.job)
-            kinds.add(
-                "release"
-                if (earlier_actions is not None and reference.name in earlier_actions.versions)
-                or _RELEASES.search(reference.name)
-                else "other"
-            )
+            kinds.add(_output_kind(reference, context))
         elif reference.name in context.tag_variables:
             kinds.add(context.tag_variables[reference.name])
         elif _COMMITS.search(reference.name) and "TAG" not in reference.name:
@@ -124,3 +119,13 @@ def _reference_kinds(tag: str, context: JobContext) -> set[str]:
         else:
             kinds.add("other")
     return kinds
+
+
+def _output_kind(output: Reference, context: JobContext) -> TagKind:
+    """Return the type of a tag in an output of a step or job. Its name counts unless its value contains the commit."""
+    actions = context.earlier_jobs.get(output.job)
+    origin = actions.outputs.get(output.name) if actions is not None else None
+    if origin is not None and _PRINTS_COMMIT.search(origin.text) and "git describe" not in origin.text:
+        return "commit"
+    is_version = actions is not None and output.name in actions.versions
+    return "release" if is_version or _RELEASES.search(output.name) else "other"

@@ -18,6 +18,7 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import UnreadStep, limit_question
 from auditor.analysis.steps.context import Clues, JobContext
+from auditor.analysis.steps.leaked_secrets import is_confidential
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collectors.github_actions import DeclaredAction, known_actions
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
@@ -54,7 +55,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     file_name = name.rpartition("/")[2]
     if _HARMLESS_CALL.search(file_name) and not suggests_deployment(file_name):
         return
-    has_secrets = not all(map(is_harmless, context.secrets))
+    has_secrets = any(is_confidential(name) and not is_harmless(name) for name in context.secrets)
     context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
     is_named = any(map(names_deployment, [file_name, *job.names]))
     secrets = [name for name in context.secrets.difference(job.git_tokens) if may_deploy_with(name)]
@@ -73,7 +74,8 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     elif may_deploy and not (is_for_other_stage or job.declaration(scope)):
         texts = [file_name, *job.names, *node.job.inputs, *secrets]
         is_deployment = is_named or not (is_other_work or any(map(names_maintenance, names)))
-        limit_question(context.actions, texts, may_deploy=is_deployment, is_call=True)
+        if is_named or not is_deployment:  # without a telling name, the workflow can do anything
+            limit_question(context.actions, texts, may_deploy=is_deployment, is_call=True)
         hint = f"{node.hint} {suggest_declaration(name, node.job.inputs, {})}".strip()
         context.mark_unknown(("touches",), f"{node.problem}. It receives credentials", at, hint)
 

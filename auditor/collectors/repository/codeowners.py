@@ -150,6 +150,8 @@ def _find_likely_mistake(pattern: str, *, has_no_owners: bool) -> str:
     before, at_sign, owner = pattern.rpartition("@")
     if is_owner(pattern) or (at_sign and is_owner(at_sign + owner) and (has_no_owners or not before.endswith("/"))):
         return "it begins with an owner instead of a path"
+    if pattern == "-":
+        return "it begins with the marker of a list instead of a path, such as `*` for all files"
     if pattern == "/" or not {"", ".", ".."}.isdisjoint(pattern.removeprefix("/").removesuffix("/").split("/")):
         return "the path must start at the root, such as `/docs/`, or be `*` for all files"
     return next((message for sign, message in _UNSUPPORTED_CHARACTERS.items() if sign in pattern), "")

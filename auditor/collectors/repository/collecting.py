@@ -118,7 +118,11 @@ def _migration_facts(
     """Yield the migrations of a repository, and whether it contains those that the entries configure."""
     declarations = [declaration for entry in entries.values() for declaration in entry]
     declared = resolve(declarations, tree.files)
-    missing = {path: why for path, why in tree.empty_submodules.items() if NOT_RUN.isdisjoint(path.split("/"))}
+    missing = {
+        path: why
+        for path, why in tree.empty_submodules.items()
+        if NOT_RUN.isdisjoint(path.split("/")) and not _NOT_DEPLOYED.search(f"{path}/")
+    }
     unreadable = tree.unreadable | missing
     is_deployed = partial(context.deploys_each_merge, tree.repository.name)
     yield from facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared, is_deployed)

@@ -40,7 +40,7 @@ test_fail_latest_by_default if {
 	)
 	messages := _said(doc)
 	messages == {
-		"Job `build` publishes the mutable tag `ghcr.io/my-org/my-app:latest`, which is the default of the plugin.",
+		"Job `build` publishes the mutable tag `ghcr.io/my-org/my-app:latest`, which is the default tag.",
 	}
 }
 

@@ -103,9 +103,9 @@ test_fail_anyone_who_can_push_a_tag_can_release if {
 	])
 	messages := _said(doc)
 	some message in messages
-	contains(message, " publishes `ghcr.io/my-org/my-app:${TAG}` for every pushed tag without checking")
+	contains(message, " publishes `ghcr.io/my-org/my-app:${TAG}` for every tag without checking")
 	absent := _absent(doc)
-	"job.tag_creations" in absent
+	"job.tag_creations.what" in absent
 }
 
 test_fail_tag_on_another_commit if {
@@ -194,7 +194,7 @@ test_fail_no_check if {
 	count(data.controls.pipelines.main_green_before_tag.failures) == 2 with input as doc
 	absent := _absent(doc)
 	absent == {
-		"job.run_checks", "job.after", "job.builds", "job.tag_creations", "pipeline.name",
+		"job.run_checks", "job.after", "job.builds", "job.tag_creations.what", "pipeline.name",
 		"pipeline.starts",
 	}
 }

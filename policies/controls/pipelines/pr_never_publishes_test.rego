@@ -69,7 +69,7 @@ test_fail_pushes_by_default if {
 		},
 	)
 	messages := _said(doc)
-	messages == {"Pipeline `pr` publishes `ghcr.io/my-org/my-app:latest`, which is the default of the plugin."}
+	messages == {"Pipeline `pr` publishes `ghcr.io/my-org/my-app:latest`, which is the default tag."}
 }
 
 test_fail_pushes_a_preview if {

@@ -262,12 +262,18 @@ rows:
   - {uses: tox-dev/action-pre-commit-uv@v1, effects: *linted}
   - {uses: pre-commit/action@v3.0.1, effects: *linted}
   - {uses: j178/prek-action@v1, effects: *linted}
-  - {uses: super-linter/super-linter@v8, effects: *linted}
-  - {uses: github/super-linter@v7, effects: *linted}
+  - {uses: super-linter/super-linter@v8, effects: &super-linted {checks: [{of: lint, blocks: true}, {of: secrets, blocks: true}]}}
+  - {uses: github/super-linter@v7, effects: *super-linted}
   - {uses: erzz/dockle-action@v1, with: {image: *image}, effects: *linted}
   - {uses: cypress-io/github-action@v6, effects: *tested}
-  - {uses: super-linter/super-linter/slim@v8, effects: *linted}
-  - {uses: github/super-linter/slim@v7, effects: *linted}
+  - {uses: r-lib/actions/check-r-package@v2, effects: *tested}
+  - {uses: actions-rs/cargo@v1, with: {command: test}, effects: *tested}
+  - {uses: borales/actions-yarn@v4, with: {cmd: lint}, effects: *linted}
+  - {uses: EmbarkStudios/cargo-deny-action@v2, effects: *files-scanned}
+  - {uses: github/codeql-action/analyze@v4, effects: {checks: [{of: vulnerabilities, blocks: false}]}}
+  - {uses: jtalk/url-health-check-action@v4, with: {url: "https://shop.example/up"}, before: *deploy, effects: {touches: [*set-image], smokes: [{tool: curl}], checks: [{of: tests, blocks: true}]}}
+  - {uses: super-linter/super-linter/slim@v8, effects: *super-linted}
+  - {uses: github/super-linter/slim@v7, effects: *super-linted}
   - {uses: clowdhaus/terraform-composite-actions/pre-commit@v1, effects: *linted}
   - {uses: snyk/actions/iac@master, effects: *configuration-scanned}
   - {uses: snyk/actions/node@master, with: {command: code test}, effects: *files-scanned}
@@ -299,8 +305,10 @@ rows:
   - {uses: reviewdog/action-rubocop@v2, with: {fail_on_error: true}, effects: *linted}
   - {uses: reviewdog/action-rubocop@v2, with: {reviewdog_flags: -fail-level=any}, effects: *linted}
   - {uses: reviewdog/action-setup@v1, effects: {}}
-  - {uses: super-linter/super-linter@v8, env: {DISABLE_ERRORS: true}, effects: *not-linted}
-  - {uses: super-linter/super-linter@v8, env: {DISABLE_ERRORS: false}, effects: *linted}
+  - {uses: super-linter/super-linter@v8, env: {DISABLE_ERRORS: true}, effects: {checks: [{of: lint, blocks: false}, {of: secrets, blocks: false}]}}
+  - {uses: super-linter/super-linter@v8, env: {VALIDATE_YAML: true}, effects: *linted}
+  - {uses: super-linter/super-linter@v8, env: {VALIDATE_GITLEAKS: false}, effects: *linted}
+  - {uses: super-linter/super-linter@v8, env: {DISABLE_ERRORS: false}, effects: *super-linted}
 
   # Checks that do not run, or may not run
   - {uses: golangci/golangci-lint-action@v9, with: {install-only: true}, effects: {}}
@@ -437,7 +445,7 @@ rows:
     when: pull_request
     with: {firebaseServiceAccount: *secret}
     effects: {touches: [{verb: deploy, environment: preview, credential: SHOP_KEY}]}
-  - {uses: azure/static-web-apps-deploy@v1, with: {action: upload, app_location: /, azure_static_web_apps_api_token: *secret}, effects: {touches: [{verb: deploy, environment: production, credential: SHOP_KEY, waits: deployment}]}}
+  - {uses: azure/static-web-apps-deploy@v1, with: {action: upload, app_location: /, azure_static_web_apps_api_token: *secret}, effects: {checks: [*built], touches: [{verb: deploy, environment: production, credential: SHOP_KEY, waits: deployment}]}}
   - {uses: cloudflare/pages-action@v1, with: {apiToken: *secret, accountId: a, projectName: shop, directory: dist, branch: main}, effects: *site-deployed}
   - {uses: actions/deploy-pages@v4, effects: &pages-deployed {touches: [{verb: deploy, environment: github-pages}]}}
   - {uses: peaceiris/actions-gh-pages@v4, with: {github_token: "${{ secrets.GITHUB_TOKEN }}", publish_dir: dist}, effects: *pages-deployed}
@@ -498,8 +506,8 @@ rows:
   - {uses: azure/webapps-deploy@v3, with: {app-name: shop-staging, publish-profile: *secret}, effects: {touches: [{verb: deploy, environment: shop-staging, credential: SHOP_KEY, waits: deployment}]}}
   - {uses: nwtgck/actions-netlify@v3, with: {production-deploy: true}, env: {NETLIFY_AUTH_TOKEN: *secret}, effects: *site-deployed}
   - {uses: azure/static-web-apps-deploy@v1, with: {action: close}, effects: {}}
-  - {uses: azure/static-web-apps-deploy@v1, with: {azure_static_web_apps_api_token: *secret, production_branch: live}, effects: {touches: [{verb: deploy, environment: preview, credential: SHOP_KEY, waits: deployment}]}}
-  - {uses: azure/static-web-apps-deploy@v1, with: {azure_static_web_apps_api_token: *secret, deployment_environment: shop-staging}, effects: {touches: [{verb: deploy, environment: shop-staging, credential: SHOP_KEY, waits: deployment}]}}
+  - {uses: azure/static-web-apps-deploy@v1, with: {azure_static_web_apps_api_token: *secret, production_branch: live}, effects: {checks: [*built], touches: [{verb: deploy, environment: preview, credential: SHOP_KEY, waits: deployment}]}}
+  - {uses: azure/static-web-apps-deploy@v1, with: {azure_static_web_apps_api_token: *secret, deployment_environment: shop-staging}, effects: {checks: [*built], touches: [{verb: deploy, environment: shop-staging, credential: SHOP_KEY, waits: deployment}]}}
 
   # Actions that run commands
   - {uses: nick-fields/retry@v3, with: {timeout_minutes: 5, max_attempts: 3, command: npm test}, effects: *tested}

@@ -115,6 +115,7 @@ def test_open_questions(line: str, hit: str, miss: str | None) -> None:
         ("'/a/' @a/c", True),
         ("./a/ @a/c", True),
         ("/ @a/c", True),
+        ("- @a/c", True),
         ("/packages/@scope/name @a/c", False),
         ("/packages/@scope/name/ @a/c", False),
         ("/a/ @a/c  # {not} this", False),

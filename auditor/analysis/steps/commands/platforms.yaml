@@ -1,5 +1,7 @@
-# What the deployment commands of cloud clients, other tools and actions run, and whether they wait until it is healthy. The row with the most
+# What the deployment commands of cloud clients and other tools run, and whether they wait until it is healthy. The row with the most
 # words applies. For a command without a row, both are unknown. Keep the rows sorted.
+#
+# A row without a command also applies to unknown actions whose name contains it.
 #
 # platform: as in `Touch.platform`. An option such as `--image` also sets an image on the platform `source`.
 # waits:    `always`, `never`, `unless OPTION...` or `with OPTION...`. Omit it if the command does not determine this.
@@ -34,7 +36,7 @@ cf: {platform: source, waits: unless --no-wait}
 copilot: {platform: source, waits: unless --detach}
 docker: {platform: other, waits: with --wait}
 doctl apps create-deployment: {platform: other, waits: with --wait, deploys: "true"}
-dokku/github-action: {platform: source, waits: always}
+dokku: {platform: source, waits: always}
 eb: {platform: source, waits: unless --nohang}
 firebase: {platform: source, waits: always}
 fly: {platform: source, waits: unless --detach --strategy=immediate}
@@ -45,11 +47,11 @@ gcloud run: {platform: source, waits: unless --async}
 gcloud run jobs: {platform: task}
 gcloud run services replace: {platform: other, waits: unless --async, deploys: "true"}
 heroku: {platform: source, waits: always}
-jakejarvis/s3-sync-action: {platform: source, waits: always}
 kamal: {platform: containers, waits: always}
 netlify: {platform: source, waits: always}
 nomad: {platform: other, waits: unless -detach --detach}
 railway up: {platform: source, waits: unless --detach -d --ci -c}
+s3: {platform: source, waits: always}
 sam: {platform: other, waits: always}
 serverless: {platform: source, waits: always}
 shopify: {platform: source, waits: always}

@@ -87,7 +87,6 @@ def run_gradle(step: ActionStep) -> None:
 
 
 ACTIONS = {
-    "actions/jekyll-build-pages": run_program("jekyll build --source {source:.}"),
     "actions-rs/cargo": run_program("cargo {command} {args}"),
     "borales/actions-yarn": run_program("yarn {cmd}"),
     "jtalk/url-health-check-action": run_program("curl --fail {url}"),

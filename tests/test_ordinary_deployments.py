@@ -1,0 +1,200 @@
+"""Results for deployments to servers, buckets and hosting platforms, in repositories without `auditor.yaml`."""
+
+from __future__ import annotations
+
+import pytest
+
+from auditor.reports import text
+from tests import auditing
+from tests.test_production_jobs import job, statuses, step, write
+
+WATCHED, SMOKE = "rollouts.watched", "rollouts.smoke_and_rollback"
+CALL = {"uses": "other/ci/.github/workflows/deploy.yml@v1", "secrets": {"key": "${{ secrets.SHOP_KEY }}"}}
+
+
+def results(root, control: str) -> dict[str, str]:
+    found = (result for result in auditing.audit(root).results if result.control == control)
+    return {result.subject.rpartition("/")[2]: result.status for result in found if result.subject != "*"}
+
+
+def messages(root, control: str) -> str:
+    found = (result for result in auditing.audit(root).results if result.control == control)
+    return " ".join(finding.message for result in found for finding in result.findings)
+
+
+def over_ssh(script: str) -> dict:
+    return step(f"ssh app@shop.example <<'END'\n{script}\nEND", "SSH_KEY")
+
+
+@pytest.mark.parametrize(
+    ("deployment", "waits"),
+    [
+        (step("aws s3 sync dist s3://shop", "AWS_SECRET_ACCESS_KEY"), "pass"),
+        (step("rsync -a dist/ app@shop.example:/srv", "SSH_KEY"), "pass"),
+        (over_ssh("cd /srv/shop\ngit pull\nnpm ci"), "pass"),
+        (over_ssh("cd /srv/shop\ngit pull\nnpm run restart"), "unknown"),
+        (over_ssh("cd /srv/shop\n./release.sh"), "unknown"),
+        (over_ssh("sudo systemctl restart shop"), "fail"),
+        (over_ssh("git pull\nsudo systemctl restart shop\nsystemctl is-active shop"), "unknown"),
+        (step("azd deploy --no-prompt"), "pass"),
+        (step("railway up"), "pass"),
+        (step("railway up --detach"), "fail"),
+        (step("someone/action-netlify-cli@v1"), "pass"),
+        (step("someone/heroku-docker-deploy@v1"), "unknown"),
+    ],
+)
+def test_waiting_and_smoke_tests_apply_on_every_platform(tmp_path, deployment, waits):
+    write(tmp_path, {"deploy": job(deployment)})
+    assert (results(tmp_path, WATCHED), results(tmp_path, SMOKE)) == ({"deploy": waits}, {"deploy": "fail"})
+
+
+@pytest.mark.parametrize(("name", "file"), [("backup", "deploy"), ("deploy", "restart-workers"), ("go", "main")])
+def test_other_work_on_a_server_is_no_deployment(tmp_path, name, file):
+    write(tmp_path, {name: job(over_ssh("./run.sh"))}, file=file)
+    assert results(tmp_path, SMOKE) == {}
+
+
+@pytest.mark.parametrize(("order", "message"), [(1, "does not roll back"), (-1, "no smoke test follows")])
+def test_only_a_request_after_the_copy_is_a_smoke_test(tmp_path, order, message):
+    steps = [step("rsync -a dist/ app@shop.example:/srv", "SSH_KEY"), step("curl -f https://shop.example", "")]
+    write(tmp_path, {"deploy": job(*steps[::order])})
+    assert message in messages(tmp_path, SMOKE)
+
+
+def test_a_request_on_the_server_may_be_a_smoke_test(tmp_path):
+    write(tmp_path, {"deploy": job(over_ssh("./release.sh\ncurl -f localhost"))})
+    assert results(tmp_path, SMOKE) == {"deploy": "unknown"}
+
+
+def test_a_request_in_the_application_is_a_smoke_test(tmp_path):
+    script = "kamal deploy\nkamal app exec 'curl -fsS http://localhost/up'"
+    write(tmp_path, {"deploy": job(step(script, "SSH_KEY"))})
+    assert "does not roll back" in messages(tmp_path, SMOKE)
+    assert "--version" not in messages(tmp_path, "digests.deploy_by_digest")
+
+
+@pytest.mark.parametrize(("rolls_back", "expected"), [(True, "pass"), (False, "fail")])
+def test_the_health_check_of_the_action_for_heroku(tmp_path, rolls_back, expected):
+    inputs = {"heroku_api_key": "${{ secrets.KEY }}", "healthcheck": "https://shop.example/up"}
+    inputs["rollbackonhealthcheckfailed"] = rolls_back
+    write(tmp_path, {"deploy": job(step("akhileshns/heroku-deploy@v3", "", **{"with": inputs}))})
+    assert results(tmp_path, SMOKE) == {"deploy": expected}
+    assert "no smoke test" not in messages(tmp_path, SMOKE)
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        ({"deploy.yml": "- service: {name: shop, state: restarted}"}, "fail"),
+        ({"deploy.yml": "- import_tasks: up.yml", "up.yml": "- uri: {url: 'http://localhost'}"}, "unknown"),
+        ({"deploy.yml": "- roles: [other.web]", "requirements.yml": "- other.web"}, "unknown"),
+        ({}, "unknown"),
+    ],
+)
+def test_a_playbook_without_a_waiting_task_does_not_wait(tmp_path, files, expected):
+    (tmp_path / "ops").mkdir()
+    for name, content in files.items():
+        (tmp_path / "ops" / name).write_text(content)
+    write(tmp_path, {"deploy": job(step("ansible-playbook ops/deploy.yml", "SSH_KEY"))})
+    assert results(tmp_path, WATCHED) == {"deploy": expected}
+
+
+@pytest.mark.parametrize(
+    ("image", "expected"),
+    [("${REGISTRY}/shop:latest", "fail"), ("r.example/shop:web-${TAG}", "fail"), ("${IMAGE}", "unknown")],
+)
+def test_a_tag_in_a_compose_file_can_contain_variables(tmp_path, image, expected):
+    (tmp_path / "compose.yml").write_text(f"services:\n  web:\n    image: {image}\n")
+    write(tmp_path, {"deploy": job(over_ssh("docker compose up -d"))})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"deploy": expected}
+
+
+def test_an_image_for_staging_needs_no_signature(tmp_path):
+    def build(tag: str) -> dict:
+        return job(step(f"docker build --push -t ghcr.io/my-org/shop:{tag} .", ""))
+
+    deploy = job(step("flyctl deploy --image ghcr.io/my-org/shop:latest"), needs=["early", "final"])
+    write(tmp_path, {"early": build("staging"), "final": build("latest"), "deploy": deploy})
+    assert results(tmp_path, "signatures.release_signs_digest") == {"final": "fail"}
+
+
+def test_an_output_with_the_commit_is_no_release_tag(tmp_path):
+    name = step('echo "tag=main-$(echo $GITHUB_SHA | cut -c1-7)" >> $GITHUB_OUTPUT', "", id="name")
+    build = step("docker build --push -t ghcr.io/my-org/shop:${{ steps.name.outputs.tag }} .", "")
+    write(tmp_path, {"image": job(name, build)})
+    assert set(results(tmp_path, "pipelines.main_never_releases").values()) == {"pass"}
+
+
+def test_a_deployment_with_an_unknown_target_is_on_the_first_screen(tmp_path):
+    write(tmp_path, {"go": CALL}, file="deploy")
+    screen = text.render(auditing.audit(tmp_path))
+    assert "It is unknown whether one person can change production" in screen
+    assert "deploy.yml/go  on a push, may change production" in screen
+
+
+@pytest.mark.parametrize(("on", "expected"), [("workflow_dispatch", "pass"), ("push", "unknown")])
+def test_a_manual_start_passes_whatever_the_job_changes(tmp_path, on, expected):
+    write(tmp_path, {"ship": job(step("flyctl deploy"), environment="production")}, "workflow_dispatch")
+    write(tmp_path, {"go": CALL}, on, "other")
+    for control in ("pipelines.production_manual_only", "duties.only_production_pipeline_deploys"):
+        assert results(tmp_path, control)["go"] == expected
+
+
+@pytest.mark.parametrize(("secret", "expected"), [("PROFILE_PRD", "named"), ("PROFILE_KEY", "unknown")])
+def test_the_name_of_the_workflow_contradicts_its_only_environment(tmp_path, secret, expected):
+    write(tmp_path, {"go": job(step("flyctl deploy", secret), environment="development")}, file="deploy-prod")
+    assert statuses(tmp_path) == {"go": expected}
+
+
+def test_staging_stays_staging_in_a_workflow_that_also_deploys_to_production(tmp_path):
+    jobs = {name: job(step("flyctl deploy", "PROD_KEY"), environment=name) for name in ("staging", "production")}
+    write(tmp_path, jobs, file="deploy-prod")
+    assert statuses(tmp_path) == {"staging": "no", "production": "scope"}
+
+
+def test_another_tool_in_another_workflow_deploys_another_component(tmp_path):
+    write(tmp_path, {"web": job(step("vercel deploy --prod", "VERCEL_TOKEN"))})
+    write(tmp_path, {"api": job(step("flyctl deploy"))}, file="backend")
+    assert statuses(tmp_path)["api"] == "assumed"
+
+
+def test_a_second_environment_for_the_same_tool_may_be_a_stage(tmp_path):
+    write(tmp_path, {name: job(step("flyctl deploy"), environment=name) for name in ("sprint", "production")})
+    assert statuses(tmp_path) == {"sprint": "unknown", "production": "scope"}
+
+
+def test_pages_with_documentation_are_not_production(tmp_path):
+    build = job(step("actions/jekyll-build-pages@v1", "", **{"with": {"source": "./docs"}}))
+    write(tmp_path, {"build": build, "site": job(step("actions/deploy-pages@v4", ""), needs="build")}, file="jekyll")
+    write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")})
+    assert statuses(tmp_path)["site"] == "no"
+
+
+@pytest.mark.parametrize(("file", "expected"), [("deploy-production", "fail"), ("deploy", "unknown")])
+def test_a_commit_goes_to_production_if_the_workflow_is_named_so(tmp_path, file, expected):
+    checkout = step("actions/checkout@v7", "", **{"with": {"repository": "my-org/site", "token": "${{ secrets.A }}"}})
+    write(tmp_path, {"go": job(checkout, step("git commit -am build\ngit push", ""))}, file=file)
+    assert results(tmp_path, "duties.production_gated") == {"go": expected}
+
+
+def test_a_branch_at_the_commit_of_the_run_contains_no_edits(tmp_path):
+    script = 'kustomize edit set image shop=ghcr.io/my-org/shop:1\ngit push origin "$GITHUB_SHA:refs/heads/v$MINOR"'
+    write(tmp_path, {"go": job(step(script, ""))})
+    assert results(tmp_path, "duties.production_gated") == {}
+
+
+def test_codeql_scans_but_tests_nothing(tmp_path):
+    write(tmp_path, {"scan": job(step("github/codeql-action/analyze@v4", ""))}, "pull_request")
+    assert "CodeQL does not fail the job" in messages(tmp_path, "pipelines.pr_validates")
+    assert set(results(tmp_path, "pipelines.roles").values()) == {"fail"}
+
+
+def test_a_release_without_any_check_fails_wherever_its_tag_points(tmp_path):
+    write(tmp_path, {"go": job(step("gh release create v1.0.0", ""))}, "workflow_dispatch")
+    assert set(results(tmp_path, "pipelines.main_green_before_tag").values()) == {"fail"}
+
+
+@pytest.mark.parametrize(("action", "has_linter"), [("someone/eslint-action", True), ("someone/lint-pr-title", False)])
+def test_the_name_of_an_unknown_action_can_contain_its_linter(tmp_path, action, has_linter):
+    write(tmp_path, {"go": job(step("pytest", ""), step(f"{action}@v1", ""))}, "pull_request")
+    assert ("runs a linter" not in messages(tmp_path, "pipelines.pr_validates")) == has_linter
