@@ -52,7 +52,9 @@ def test_a_submodule_with_manifests(tmp_path: Path, path: str, url: str) -> None
     assert "unknown" in statuses(tmp_path, path, url)
 
 
-@pytest.mark.parametrize(("path", "status"), [("tests/suite", "not_applicable"), ("backend", "unknown")])
+@pytest.mark.parametrize(
+    ("path", "status"), [("tests/suite", "not_applicable"), ("docs/theme", "not_applicable"), ("backend", "unknown")]
+)
 def test_a_submodule_with_tests_contains_no_migrations(tmp_path: Path, path: str, status: str) -> None:
     modules = f'[submodule "{path}"]\n\tpath = {path}\n\turl = ../other\n'
     tree(tmp_path, **{".gitmodules": modules, **GIT, **OWNERS})

@@ -37,6 +37,7 @@ def over_ssh(script: str) -> dict:
         (over_ssh("sudo systemctl restart shop"), "fail"),
         (over_ssh("git pull\nsudo systemctl restart shop\nsystemctl is-active shop"), "unknown"),
         (step("azd deploy --no-prompt"), "pass"),
+        (step('curl -X POST "$DEPLOY_HOOK"', "DEPLOY_HOOK"), "fail"),
         (step("railway up"), "pass"),
         (step("railway up --detach"), "fail"),
         (step("someone/action-netlify-cli@v1"), "pass"),
@@ -161,6 +162,16 @@ def test_another_tool_in_another_workflow_deploys_another_component(tmp_path):
 def test_a_second_environment_for_the_same_tool_may_be_a_stage(tmp_path):
     write(tmp_path, {name: job(step("flyctl deploy"), environment=name) for name in ("sprint", "production")})
     assert statuses(tmp_path) == {"sprint": "unknown", "production": "scope"}
+
+
+def test_a_workflow_that_nothing_calls_is_not_production(tmp_path):
+    write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")})
+    image = job(step("./gradlew jib", "AWS_SECRET_ACCESS_KEY"))
+    deploy = job(step("kamal deploy"), environment="${{ inputs.target }}")
+    write(
+        tmp_path, {"image": image, "old": deploy}, {"workflow_call": {"inputs": {"target": {"type": "string"}}}}, "old"
+    )
+    assert statuses(tmp_path) == {"go": "scope", "image": "no", "old": "no"}
 
 
 def test_pages_with_documentation_are_not_production(tmp_path):

@@ -37,6 +37,7 @@ FILES = {
         ("mix sobelow", "vulnerabilities"),
         ("cargo leptos build", "build"),
         ("nix flake check", "tests"),
+        ("crystal tool format --check && crystal spec", "lint tests"),
         ("pytest &\nwait $!", "tests"),
         ("pytest &\nwait", ""),
         ("pytest &\nwait $! || true", ""),
@@ -58,3 +59,19 @@ def test_a_playbook_deploys_if_it_is_named_so(actions, playbook, verb):
 @pytest.mark.parametrize(("script", "count"), [("git checkout -b update-$VERSION", 0), ("git tag update-$VERSION", 1)])
 def test_a_new_branch_is_no_tag(actions, script, count):
     assert len(actions(f"{script}\ngit push origin update-$VERSION").tag_creations) == count
+
+
+@pytest.mark.parametrize(
+    ("script", "tag"),
+    [
+        ("./gradlew jib --image=r.example/shop:v1", "v1"),
+        ("docker push r.example/shop:$(node -p 'require(\"./a.json\").v')", '$(node -p require("./a.json").v)'),
+    ],
+)
+def test_the_name_of_a_pushed_image(actions, script, tag):
+    assert [(each.image, each.tag) for each in actions(script).publishes] == [("r.example/shop", tag)]
+
+
+@pytest.mark.parametrize(("paths", "verb"), [("s3://shop/env.yml .", "observe"), ("env.yml s3://shop", "change")])
+def test_a_download_from_a_bucket_changes_nothing(actions, paths, verb):
+    assert [touch.verb for touch in actions(f"aws s3 cp {paths}").touches] == [verb]

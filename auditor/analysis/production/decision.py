@@ -91,7 +91,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     assumptions: dict[str, Assumed] = {}
     for change in changes:
         job, touch, status = change.job, change.touch, change.status
-        if status == "unnamed" and others.has_named and touch.tool in _PAGES_TOOLS and job.follows_documentation:
+        if status == "unnamed" and others.has_named and _is_beside_production(touch, job):
             status = "other"
         reason = _find_assumption(touch, job, scope, others) if status == "unnamed" else ""
         if reason and not on_production(touch, scope):
@@ -140,6 +140,11 @@ def _describe_repository(changes: list[_Change], *, is_complete: bool) -> _Repos
         gated_tools={change.touch.tool for change in named if change.job.context.environment.lower() in _PRODUCTION},
         staging_pipelines={change.job.pipeline for change in deployments if change.status == "other"},
     )
+
+
+def _is_beside_production(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a job publishes documentation, or is in a workflow that nothing in its repository calls."""
+    return (touch.tool in _PAGES_TOOLS and job.follows_documentation) or set(job.causes) == {"call"}
 
 
 def _is_other_component(touch: Touch, job: JobSigns, others: _Repository) -> bool:

@@ -169,6 +169,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     credentials = declared or context.login_credentials() or list(filter(is_for_infrastructure, secrets)) or secrets
     may_log_in = job.has_identity and bool(context.environment) and _ACTION.fullmatch(effect.command) is not None
     credentials = credentials or ([""] if context.identity_tokens or may_log_in else [])
+    if effect.runs == "push":  # it only publishes an image
+        return None
     is_named = _is_named_deployment(effect, job)
     is_explained = any(map(names_other_work, clues.titles[:1])) or _builds_for_neighbor(job)
     is_other_work = names_other_work(effect.command) or (is_explained and not is_named)

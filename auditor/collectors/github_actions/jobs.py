@@ -367,6 +367,8 @@ def _may_release(job: AnalyzedJob, pipeline: Pipeline) -> bool:
     """Return whether an image of a job can be a release. Previews and workflows for other environments publish none."""
     if all(event.name == "pull_request" and not event.merged for event in pipeline.events):
         return not job.actions.publishes  # `pipelines.pr_never_publishes` needs to know whether there is an image
+    if all(event.cause == "call" for event in pipeline.events):  # only a caller can start a release
+        return False
     stages = {stage for name in job.signs.pipeline_names for stage in stages_of_title(name)}
     return stages != {"other"} or not {"tag", "release", "pull_request"}.isdisjoint(job.signs.causes)
 

@@ -7,7 +7,7 @@ import re
 from auditor.readers.text.regex import compile_lazily
 
 # References are rarely nested. Inner ones become part of the name.
-_REFERENCE = compile_lazily(r"\$\{\{[^}]*\}\}|\$\{[^{}]*\}|\$\([^()]*\)")
+_REFERENCE = compile_lazily(r"\$\{\{[^}]*\}\}|\$\{[^{}]*\}|\$\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 
 def mask_references(text: str) -> str:

@@ -9,6 +9,7 @@ from auditor.analysis.production.purposes import names_documentation
 from auditor.analysis.steps import exit_codes, ineffective_checks, options
 from auditor.analysis.steps.commands import launchers, smoke_tests
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.images import record_builds
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -29,7 +30,7 @@ _COMMANDS = {
     "build": _LISTS.words("build_commands"),
 }
 _PHRASES = [(kind, text.split()) for kind, texts in _COMMANDS.items() for text in sorted(texts)]
-_KIND_OF_COMMAND = {"lint": "lint", "test": "tests", "build": "build"}
+_KIND_OF_COMMAND = {"lint": "lint", "spec": "tests", "test": "tests", "build": "build"}
 _BESIDE_CHECKS = frozenset(
     {
         "annotations",
@@ -77,6 +78,7 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
 _DEPLOYS = compile_lazily(r"deploy|prod(?!uct)|release|promote|rollout|ship", re.IGNORECASE)
 _MAVEN_CHECKS = frozenset({"package", "install", "verify", "deploy"})
 _MAVEN_LINTER = compile_lazily(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
+_JIB_IMAGE = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _GRADLE = frozenset({"gradle", "gradlew"})
 _GRADLE_OPTIONS = frozenset({"-x", "--exclude-task", "-p", "--project-dir", "--tests", "-P", "-D"})
 _GRADLE_CHECKS = frozenset({"build", "buildDependents", "buildNeeded", "check"})  # tasks that depend on `check`
@@ -138,9 +140,7 @@ def record_check(command: Command, context: JobContext) -> bool:
         word.rsplit(":", 1)[-1] in {"jib", "build-image", "bootBuildImage"} or word.startswith("jib:build")
         for word in words
     ):
-        text = clip(" ".join(command.words))
-        message = f"the image that `{text}` pushes is not specified in the pipeline"
-        context.add_unknown_effect(message, command.at, text, "push")
+        _record_plugin_image(command, context)
     if name in _GRADLE and kinds and any(word.rsplit(":", 1)[-1].startswith("deploy") for word in words):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     for kind in kinds:
@@ -156,6 +156,16 @@ def record_check(command: Command, context: JobContext) -> bool:
     return bool(kinds) or name in _HARMLESS_BUILDS
 
 
+def _record_plugin_image(command: Command, context: JobContext) -> None:
+    """Record the image that a plugin of Maven or Gradle pushes. Only Jib's option shows its name."""
+    if images := [match[1] for word in command.words if (match := _JIB_IMAGE.fullmatch(word))]:
+        record_builds(command, images[-1:], context, pushes=True)
+        return
+    text = clip(" ".join(command.words))
+    message = f"the image that `{text}` pushes is not specified in the pipeline"
+    context.add_unknown_effect(message, command.at, text, "push")
+
+
 def record_check_command(command: Command, context: JobContext) -> None:
     """Record the check of a program that also does other work, such as `rails test` or `terraform validate`."""
     name, given = command.name, set(command.words[1:])
@@ -168,7 +178,8 @@ def record_check_command(command: Command, context: JobContext) -> None:
 
 def record_unknown_check(command: Command, context: JobContext) -> None:
     """Record the check that the command of an unknown program names, such as `ng test` or `vite build`."""
-    kind = _KIND_OF_COMMAND.get("".join(command.words[1:2]))
+    is_format_check = "--check" in command.words and not {"fmt", "format"}.isdisjoint(command.words[1:3])
+    kind = "lint" if is_format_check else _KIND_OF_COMMAND.get("".join(command.words[1:2]))
     if kind is not None and not names_documentation(command.name):
         _add_check(kind, command, context)
 

@@ -50,6 +50,7 @@ heroku: {platform: source, waits: always}
 kamal: {platform: containers, waits: always}
 netlify: {platform: source, waits: always}
 nomad: {platform: other, waits: unless -detach --detach}
+railway redeploy: {platform: other, waits: never}
 railway up: {platform: source, waits: unless --detach -d --ci -c}
 s3: {platform: source, waits: always}
 sam: {platform: other, waits: always}

@@ -16,19 +16,17 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.word_lists import WordLists
 
 _COMPOSE_OPTIONS = frozenset({"-f", "--file", "-p", "--project-name", "--env-file", "--profile", "--project-directory"})
 _COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
 _IMAGE = compile_lazily(r"""(?m)(?:^[ \t]+|\{ ?)image:[ \t]*["']?([^\s"'#,]+)""")
 _BUILD = compile_lazily(r"(?m)^[ \t]+build:")
 _CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
-_PLAIN_PROGRAMS = WordLists(__file__, "programs.yaml").words("harmless") | {"composer", "fi", "git", "php", "rsync"}
 _WRITES_FILES = compile_lazily(
     r"(?:cd|chmod|chown|cp|echo|export|git|ln|ls|mkdir|mv|rm|rsync|set|tar|unzip)\b"
     r"|(?:composer|npm|pnpm|yarn) (?:ci|install|(?:run )?build)\b"
 )
-_STATE = compile_lazily(r"(?i)\b(?:is-active|status|inspect|health\w*)\b|--wait")
+_STATE = compile_lazily(r"(?i)\b(?:is-active|status|inspect|health\w*)\b|--wait|\.sh\b")
 _WAITING_TASK = compile_lazily(r"\b(?:uri|wait\w*|until):|--wait|\b(?:curl|wget|is-active|rollout status)\b")
 _MAX_TASK_FILES = 200
 _SERVICE_MANAGERS = frozenset({"pm2", "service", "supervisorctl", "systemctl"})
@@ -69,11 +67,10 @@ def _is_request(command: Command) -> bool:
 
 
 def _may_wait(command: Command) -> bool:
-    """Return whether a command tests the state of a service, or runs unknown code that may do so."""
-    if command.name in {"echo", "printf"} or messages.is_message(command.words):
+    """Return whether a command tests the state of a service, or is a script that may do so."""
+    if command.name in {"echo", "printf"}:
         return False
-    is_known = command.name in _PLAIN_PROGRAMS or command.name in _SERVICE_MANAGERS | _CONTAINER_TOOLS
-    return not is_known or _is_request(command) or _STATE.search(" ".join(command.words)) is not None
+    return _is_request(command) or _STATE.search(" ".join(command.words)) is not None
 
 
 def may_playbooks_wait(playbooks: list[str], context: JobContext) -> bool:

@@ -30,9 +30,10 @@ def record_platform_push(command: Command, remote: str, context: JobContext) -> 
 
 
 def record_hook(command: Command, context: JobContext) -> bool:
-    """Record a request to a secret URL that starts a deployment. Return whether the request has such a URL."""
+    """Record a request to a secret URL that starts a deployment and does not wait for it. Return whether the request has
+    such a URL."""
     secrets = context.secrets_in(" ".join(command.words))
     hooks = [name for name in secrets if _HOOK.search(name) and not _CHAT.search(name)]
     if hooks:
-        record_touch(context, command.at, "deploy", command.name, credentials=hooks, unread=True)
+        record_touch(context, command.at, "deploy", command.name, credentials=hooks, unread=True, platform="other")
     return bool(hooks)
