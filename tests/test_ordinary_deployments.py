@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+
 import pytest
 
 from auditor.reports import text
@@ -41,6 +43,9 @@ def over_ssh(script: str) -> dict:
         (step("railway up"), "pass"),
         (step("railway up --detach"), "fail"),
         (step("someone/action-netlify-cli@v1"), "pass"),
+        (step("someone/beanstalk-deploy@v1"), "pass"),
+        (step("someone/beanstalk-deploy@v1", **{"with": {"wait_for_deployment": False}}), "fail"),
+        (step("someone/render-deploy-action@v1"), "fail"),
         (step("someone/heroku-docker-deploy@v1"), "unknown"),
     ],
 )
@@ -124,6 +129,36 @@ def test_an_output_with_the_commit_is_no_release_tag(tmp_path):
     build = step("docker build --push -t ghcr.io/my-org/shop:${{ steps.name.outputs.tag }} .", "")
     write(tmp_path, {"image": job(name, build)})
     assert set(results(tmp_path, "pipelines.main_never_releases").values()) == {"pass"}
+
+
+def test_an_output_with_an_image_keeps_its_name(tmp_path):
+    name = step('echo "image=ghcr.io/my-org/shop:$(git rev-parse --short HEAD)" >> $GITHUB_OUTPUT', "", id="name")
+    build = step("docker build --push -t ${{ steps.name.outputs.image }} .", "")
+    write(tmp_path, {"go": job(name, build, step("flyctl deploy --image ${{ steps.name.outputs.image }}"))})
+    assert "pushes `ghcr.io/my-org/shop`" in messages(tmp_path, "signatures.release_signs_digest")
+
+
+def test_a_release_event_is_named_in_the_message(tmp_path):
+    build = step("docker build --push -t ghcr.io/my-org/shop:${{ github.event.release.tag_name }} .", "")
+    write(tmp_path, {"go": job(build)}, {"release": {"types": ["published"]}})
+    assert "for every release" in messages(tmp_path, "pipelines.main_green_before_tag")
+
+
+@pytest.mark.parametrize(("argument", "expected"), [("$info.secret", "unknown"), ("shop", "pass")])
+def test_powershell_can_pass_a_secret_as_an_argument(tmp_path, argument, expected):
+    script = f"$info = $Env:API_TOKEN | ConvertFrom-Json\nzork login {argument}"
+    write(tmp_path, {"go": job(step(script, shell="pwsh"))})
+    assert results(tmp_path, "credentials.not_on_argv") == {"go": expected}
+
+
+def test_a_workflow_that_its_repository_calls_by_name_has_no_results_of_its_own(tmp_path):
+    write(tmp_path, {"ship": job(step("flyctl deploy --app shop-prod"))}, "workflow_call", "ship")
+    write(tmp_path, {"go": {"uses": "my-org/shop/.github/workflows/ship.yml@main", "secrets": "inherit"}})
+    git = ["git", "-C", str(tmp_path), "-c", "user.name=a", "-c", "user.email=a@example.com"]
+    for command in ("init -qb main", "add .", "commit -qm first", "remote add origin https://github.com/my-org/shop"):
+        subprocess.run([*git, *command.split()], check=True)
+    subjects = [result.subject for result in auditing.audit(tmp_path).results if result.control == SMOKE]
+    assert subjects == ["my-org/shop#main.yml/go/ship"]
 
 
 def test_a_deployment_with_an_unknown_target_is_on_the_first_screen(tmp_path):

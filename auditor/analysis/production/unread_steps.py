@@ -121,7 +121,8 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
 
 def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict[str, Any]:
     """Return what a tool deploys and waits for, as arguments of `record_touch`. Return none if this is unknown."""
-    words = job.clues(effect.at).arguments or effect.command.split()
+    clues = job.clues(effect.at)
+    words = clues.arguments or effect.command.split()
     if _ACTION.fullmatch(effect.command) and not _IMAGES.search(
         tool
     ):  # its name usually contains the program that it runs
@@ -129,7 +130,7 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
         target = next((each for each in targets if each.waits), Target())
     else:
         target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else [])
-    return {"platform": target.platform, "waits": target.waiting(words)} if target.waits else {}
+    return {"platform": target.platform, "waits": target.waiting([*words, *clues.switches])} if target.waits else {}
 
 
 def _list_names(effect: UnknownCommand, job: JobSigns) -> list[str]:

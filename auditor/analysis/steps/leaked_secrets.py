@@ -33,7 +33,7 @@ _IDENTIFIER = compile_lazily(
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|SERVICE_ACCOUNT|REPO|REPOSITORY|SECURITY_GROUPS?"
-    r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|LOCATION|PACKAGE|(?<=_)ENVIRONMENT|(?:SITE|BASE|APP)_URL"
+    r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|LOCATION|PACKAGE|TAG|(?<=_)ENVIRONMENT|(?:SITE|BASE|APP)_URL"
     r"|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$",
     re.IGNORECASE,
 )

@@ -39,6 +39,7 @@ settings:
   - SLUG
   - STACK
   - SUBSCRIPTION
+  - TAG
   - TARGET
   - TENANT
   - UR[IL]

@@ -88,8 +88,9 @@ def _analyze_files(
     by_name: dict[str, list[Workflow]] = {}
     for each in workflows.values():
         by_name.setdefault(each.name, []).append(each)
+    hosted_name, branch = _hosted_name(files), files.repository.default_branch
     called = {
-        local_path(job.uses.text)
+        local_path(job.uses.text) or _find_own_path(job.uses.text, hosted_name, repository.others)
         for workflow in workflows.values()
         for job in workflow.jobs.values()
         if job.uses is not None
@@ -97,7 +98,6 @@ def _analyze_files(
     if files.unreadable:  # one of these files may call the others
         called |= workflows.keys()
     find_workflow = partial(_find_workflow, workflows, repository.others)
-    hosted_name, branch = _hosted_name(files), files.repository.default_branch
     host = files.repository.remote.partition("/")[0]
     for document, file in sorted(files.parsed, key=lambda parsed: _runs_after_another(parsed[1])):
         workflow = file.workflow
@@ -138,6 +138,15 @@ def _analyze_files(
             jobs = results[identity]
             yield identity, _pipeline_fact(pipeline, jobs, workflow, repository.name)
             analysis.pipelines.append((identity, pipeline, jobs))
+
+
+def _find_own_path(reference: str, hosted_name: str, others: OtherRepositories) -> str:
+    """Return the path of a workflow that its own repository calls by its full name, "" for other references."""
+    parts = split_reference(reference)
+    is_own = (
+        parts is not None and parts[0].repository.lower() == hosted_name.lower() and others.is_checked_out(parts[0])
+    )
+    return parts[1] if parts is not None and is_own else ""
 
 
 def _find_workflow(own: Mapping[str, Workflow], others: OtherRepositories, reference: str) -> Workflow | None:

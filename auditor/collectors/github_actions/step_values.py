@@ -13,12 +13,14 @@ from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUT
 from auditor.collectors.github_actions.known_actions.image_tags import TAGS_VARIABLE
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.model.facts.actions import Trace
+from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 
 DIGEST_ORIGINS = frozenset({"build", "check", "promotion", "artifact"})
 """Outputs with these origins remain references, so that the digest can be traced."""
 # A variable or the output of a command, which has another meaning in other steps.
 _SHELL_VALUE = compile_lazily(r"\$(?!\{\{|\{?GITHUB_)|`")
+_COMMIT_IN_TAG = compile_lazily(r"\$\((?:git rev-parse |echo \$\{*\s*(?:github\.sha|GITHUB_SHA))[^()]*\)")
 # Commands that may run only under a condition.
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
@@ -73,7 +75,8 @@ class StepValues(Struct):
         `is_optional`: whether the step can be skipped."""
         if self.context.actions.storage.ran_unknown_program or has_unnamed_values(self.context, OUTPUTS):
             return
-        for name, values in read_variables(self.context, OUTPUTS).items():
+        for name, written in read_variables(self.context, OUTPUTS).items():
+            values = tuple(map(_name_commit_in_tag, written))
             if origins[name].kind not in DIGEST_ORIGINS and not any(map(_SHELL_VALUE.search, values)):
                 lookup.script_outputs[f"{lookup.step_prefix}{step}.{name}"] = values
                 if is_optional or _BRANCH.search(script):
@@ -98,3 +101,12 @@ class StepValues(Struct):
                 self._optional.discard(name)
             elif not earlier:
                 self._optional.add(name)
+
+
+def _name_commit_in_tag(value: str) -> str:
+    """Return an image with `${{ github.sha }}` in place of a command that prints the commit or its beginning in the tag.
+    Other values stay unchanged."""
+    name, tag, digest = split(value)
+    if "/" not in name or not tag or digest or not value.startswith(name):
+        return value
+    return f"{name}:{_COMMIT_IN_TAG.sub('${{ github.sha }}', tag)}"

@@ -16,6 +16,7 @@ from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
+from auditor.analysis.steps.leaked_secrets import is_confidential
 from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.analysis.steps.uploading import record_powershell_uploads
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
@@ -252,6 +253,11 @@ class StepReader(Struct, kw_only=True):
             return
         commands = powershell.list_commands(script.text) or [(0, program)]
         counts = Counter(script.locate(line) for line, _ in commands)
+        values = (value for name, each in self.context.variables.items() if name in script.text for value in each)
+        has_secrets = any(map(is_confidential, self.context.secrets_in(" ".join([script.text, *values]))))
+        if has_secrets and any("$" in command for _, command in commands):
+            reason = "a PowerShell script uses a secret, and the arguments of its commands are not evaluated"
+            self.context.mark_unknown(("disclosures",), reason, script.at, "Run the commands with `shell: bash`.")
         for line, command in commands:
             at = script.locate(line)
             self.context.add_unknown_command(clip(command), at, "PowerShell command")

@@ -161,7 +161,9 @@ _cuts contains {"pipeline": publication.pipeline, "job": publication.job, "at": 
 	causes := _causes(publication.pipeline)
 	"tag" in causes
 	not data.lib.scope.repository_of(publication.pipeline) in _tagging
-	what := sprintf("publishes `%v` for every tag", [data.lib.releases.reference(publish)])
+	what := sprintf("publishes `%v` for every %v", [
+		data.lib.releases.reference(publish), _tag_or_release(input.pipeline[publication.pipeline]),
+	])
 }
 
 _cuts contains {"pipeline": publication.pipeline, "job": publication.job, "at": publish.at, "what": what} if {
@@ -171,6 +173,11 @@ _cuts contains {"pipeline": publication.pipeline, "job": publication.job, "at": 
 	not "tag" in causes
 	what := sprintf("publishes `%v`", [data.lib.releases.reference(publish)])
 }
+
+_tag_or_release(pipeline) := "release" if {
+	every start in pipeline.starts { [start.cause, object.get(start, "event", "")] != ["tag", "push"] }
+	data.lib.ci.is_github(pipeline)
+} else := "tag"
 
 # The events that start a pipeline, if all of them are known.
 _causes(id) := causes if {

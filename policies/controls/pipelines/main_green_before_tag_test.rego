@@ -108,6 +108,17 @@ test_fail_anyone_who_can_push_a_tag_can_release if {
 	"job.tag_creations.what" in absent
 }
 
+test_fail_a_release_of_github_is_no_pushed_tag if {
+	start := object.union(_start("tag", []), {"event": "release"})
+	doc := object.union_n([
+		_with_job("release/create-tag", {"tag_creations": []}),
+		{"job": {"o/r#release/verify-main-green": {"run_checks": []}}},
+		{"pipeline": {"o/r#release": {"product": "GitHub Actions", "starts": [start]}}},
+	])
+	some message in _said(doc)
+	contains(message, " for every release without checking")
+}
+
 test_fail_tag_on_another_commit if {
 	doc := _with_job("release/create-tag", {"tag_creations": [object.union(_tag, {"revision": "origin/main"})]})
 	messages := _said(doc)

@@ -534,6 +534,8 @@ rows:
   - {uses: ncipollo/release-action@v1, with: {tag: v1.4.0, draft: true}, effects: {}}
   - {uses: actions/create-release@v1, with: {tag_name: v1.4.0, commitish: "${{ github.sha }}"}, effects: *released}
   - {uses: googleapis/release-please-action@v4, effects: *released}
+  - {uses: GoogleCloudPlatform/release-please-action@v3, effects: *released}
+  - {uses: GoogleCloudPlatform/release-please-action@v3, with: {command: release-pr}, effects: {}}
   - {uses: googleapis/release-please-action@v4, with: {skip-github-release: true}, effects: {}}
   - {uses: google-github-actions/release-please-action@v3, with: {release-type: node}, effects: *released}
   - {uses: cycjimmy/semantic-release-action@v6, effects: *released}

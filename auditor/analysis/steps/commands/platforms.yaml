@@ -1,7 +1,8 @@
 # What the deployment commands of cloud clients and other tools run, and whether they wait until it is healthy. The row with the most
 # words applies. For a command without a row, both are unknown. Keep the rows sorted.
 #
-# A row without a command also applies to unknown actions whose name contains it.
+# A row without a command also applies to unknown actions whose name contains it. Their inputs are options in the
+# form `NAME=VALUE`.
 #
 # platform: as in `Touch.platform`. An option such as `--image` also sets an image on the platform `source`.
 # waits:    `always`, `never`, `unless OPTION...` or `with OPTION...`. Omit it if the command does not determine this.
@@ -31,6 +32,7 @@ az webapp: {platform: source, waits: unless --async}
 az webapp config: {platform: containers, waits: never}
 az webapp up: {platform: source, waits: always, deploys: "true"}
 azd: {platform: source, waits: always}
+beanstalk: {platform: other, waits: unless wait_for_deployment=false}
 cdk: {platform: other, waits: always}
 cf: {platform: source, waits: unless --no-wait}
 copilot: {platform: source, waits: unless --detach}
@@ -52,6 +54,7 @@ netlify: {platform: source, waits: always}
 nomad: {platform: other, waits: unless -detach --detach}
 railway redeploy: {platform: other, waits: never}
 railway up: {platform: source, waits: unless --detach -d --ci -c}
+render: {platform: other, waits: with wait-for-success=true wait_deploy=true}
 s3: {platform: source, waits: always}
 sam: {platform: other, waits: always}
 serverless: {platform: source, waits: always}

@@ -44,6 +44,7 @@ golangci/golangci-lint-action: {disabled_by: {install-only: [true]}, folder: wor
 google-github-actions/release-please-action: &release-please
   disabled_by: {skip-github-release: [true], command: [release-pr, manifest-pr]}
 googleapis/release-please-action: *release-please
+googlecloudplatform/release-please-action: *release-please
 goreleaser/goreleaser-action: {disabled_by: {install-only: [true]}, folder: workdir}
 gradle/actions/setup-gradle: {folder: build-root-directory}
 gradle/gradle-build-action: {folder: build-root-directory}

@@ -88,7 +88,7 @@ ACTIONS = {
         ("softprops/action-gh-release", "ncipollo/release-action", "actions/create-release"), create_release
     ),
     **dict.fromkeys(
-        ("googleapis/release-please-action", "google-github-actions/release-please-action"),
+        (f"{owner}/release-please-action" for owner in ("googleapis", "google-github-actions", "googlecloudplatform")),
         release_from_commits("release"),
     ),
     "cycjimmy/semantic-release-action": run_semantic_release,
