@@ -138,6 +138,31 @@ def test_an_output_with_an_image_keeps_its_name(tmp_path):
     assert "pushes `ghcr.io/my-org/shop`" in messages(tmp_path, "signatures.release_signs_digest")
 
 
+@pytest.mark.parametrize(("condition", "is_unknown"), [({}, False), ({"if": "vars.NAME"}, True)])
+def test_an_action_reads_the_variables_that_earlier_steps_wrote(tmp_path, condition, is_unknown):
+    name = step('echo "IMAGE=ghcr.io/my-org/shop:${{ github.sha }}" >> $GITHUB_ENV', "", **condition)
+    build = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ env.IMAGE }}"}})
+    write(tmp_path, {"go": job(name, build)})
+    assert ("unknown" in results(tmp_path, "pipelines.scan_before_publish").values()) == is_unknown
+
+
+def test_a_pushed_image_in_a_variable_is_deployed_by_its_tag(tmp_path):
+    name = step('echo "IMAGE=ghcr.io/my-org/shop:$(date +%s)" >> $GITHUB_ENV', "")
+    build = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ env.IMAGE }}"}})
+    deploy = step("google-github-actions/deploy-cloudrun@v2", **{"with": {"service": "a", "image": "${{ env.IMAGE }}"}})
+    write(tmp_path, {"go": job(name, build, deploy)})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"go": "fail"}
+
+
+def test_a_setting_of_the_deployment_tool_is_no_second_deployment(tmp_path):
+    write(
+        tmp_path,
+        {"deploy": job(step("azd env new shop-prod\nazd env set DOCKER_USER a\nazd deploy", "DOCKER_SSH_KEY"))},
+    )
+    [deployment] = auditing.collect(tmp_path).job.values()
+    assert (len(deployment.touches), deployment.publishes) == (1, [])
+
+
 def test_a_release_event_is_named_in_the_message(tmp_path):
     build = step("docker build --push -t ghcr.io/my-org/shop:${{ github.event.release.tag_name }} .", "")
     write(tmp_path, {"go": job(build)}, {"release": {"types": ["published"]}})

@@ -164,6 +164,7 @@ SINGLE_JOBS = [
     ("go", job(step("npx gh-pages -d dist", "")), "unknown"),
     ("go", job(step("git push --force origin release", "")), "unknown"),
     ("deploy", job(step("git push --force origin production", "")), "named"),
+    ("deploy-production", job(step("someone/merge-branch@v1", "")), "unknown"),
     ("go", job(step("git push origin main", "")), "no"),
     ("go", job(step('pg_dump "$DATABASE_URL" -f all.dump', "DATABASE_URL")), "no"),
     ("deploy", job(step("python deploy.py", "GH_PAT")), "unknown"),

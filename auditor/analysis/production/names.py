@@ -40,7 +40,7 @@ _REGION = compile_lazily(
 _NEGATIONS = frozenset({"pre", "non", "no", "not"})
 _PLATFORM = compile_lazily(
     r"(?:kube-.*|.*-system|argocd|argo(?:-cd|-rollouts|-events)?|flux|kyverno|cert-manager|external-(?:dns|secrets)"
-    r"|ingress(?:-nginx|-controller)?|traefik|istio.*|linkerd.*|jaeger|logging|monitoring|observability|prometheus|grafana"
+    r"|ingress(?:-nginx|-controller)?|nginx(?:-ingress)?|trivy|traefik|istio.*|linkerd.*|jaeger|logging|monitoring|observability|prometheus|grafana"
     r"|amazon-cloudwatch|cluster-autoscaler|datadog|falco|goldilocks|karpenter|keda|metrics-server|signoz|vpa"
     r"|loki|tekton-pipelines|vault|velero|loadtest|load-test"
     r"|openshift(?:-.*)?|.*-operators?|olm|operator-lifecycle-manager|rook-ceph|cilium|metallb|local-path-storage)"

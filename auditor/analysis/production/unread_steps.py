@@ -22,6 +22,7 @@ from auditor.analysis.production.purposes import (
     names_publication,
     stages_of_arguments,
     stages_of_name,
+    stages_of_title,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
 from auditor.analysis.steps.commands.platforms import Target, find_target
@@ -93,7 +94,9 @@ def _select_deployments(steps: list[UnreadStep], job: JobSigns) -> list[UnreadSt
     named = named or [step for step in steps if _is_named_deployment(step.effect, job)]
     selected = named or list({step.credentials[0]: step for step in steps}.values())
     if all(stages[step.effect] != "production" for step in selected):
-        selected += [step for step in steps if stages[step.effect] == "production"][-1:]
+        unnamed = {find_program(step.effect.command) for step in selected if stages[step.effect] is None}
+        others = [step for step in steps if find_program(step.effect.command) not in unnamed]
+        selected += [step for step in others if stages[step.effect] == "production"][-1:]
     return [step for step in steps if step in selected]
 
 
@@ -191,6 +194,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
             return UnreadStep(effect, [""], True)
         credentials = [name for name in sorted(clues.credentials) if _may_be_misnamed(name, effect, job)]
         return UnreadStep(effect, credentials, False) if credentials and not job.is_elsewhere(effect.at) else None
+    if not credentials and not is_other_work and _is_production_deployment(job) and not context.actions.touches:
+        return UnreadStep(effect, ["a token for GitHub"], False)  # a platform can deploy the branch that it changes
     if not credentials:
         hooks = [name for name in sorted(clues.credentials) if may_be_deploy_hook(name)]
         may_deploy = is_in_deployment or (job.is_releasing and bool(context.actions.publishes))
@@ -239,6 +244,12 @@ def _is_deployment_job(job: JobSigns) -> bool:
     environment = job.context.environment
     is_publication = names_publication(environment) or bool(job.context.actions.uploads)
     return (bool(environment) and not is_publication) or any(map(names_deployment, job.pipeline_names))
+
+
+def _is_production_deployment(job: JobSigns) -> bool:
+    """Return whether a job runs for releases, and one of its own names indicates a deployment to production."""
+    names = (name for name in job.names if names_deployment(name) and not names_other_work(name))
+    return job.is_releasing and any(stages_of_title(name) == {"production"} for name in names)
 
 
 def _is_unexplained(job: JobSigns) -> bool:

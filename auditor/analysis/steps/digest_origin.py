@@ -43,7 +43,8 @@ def image_origin(text: str, context: JobContext, files: Files = NO_FILES) -> Tra
     name, tag, digest = split(text)
     if digest:
         return _with_text(find_origin(digest, context, files), text)
-    if context.actions.local_images.get(text) == "(built)" and text not in context.actions.pushed_references:
+    is_pushed = not {text, f"{text}:latest"}.isdisjoint(context.actions.pushed_references)
+    if context.actions.local_images.get(text) == "(built)" and not is_pushed:
         return _trace("build", text, context.identity)
     if tag or not is_reference(name):
         return _trace("tag", text)

@@ -13,7 +13,7 @@ from auditor.analysis.steps.context import REGISTRY, Actions
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
-from auditor.readers.text.references import is_reference
+from auditor.readers.text.references import is_reference, mask_references
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
@@ -34,7 +34,7 @@ ACTIONS = (
     "uploads",
 )
 _get_lists = attrgetter(*ACTIONS)
-_PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|docker|image", re.IGNORECASE)
+_PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|(?:docker|image)(?!_)", re.IGNORECASE)
 
 
 def action_fields(
@@ -127,4 +127,7 @@ def _find_unknown_publication(actions: Actions, secrets: Collection[str]) -> Rem
     if actions.publishes or not any(map(REGISTRY.search, secrets)):
         return None
     effects = (effect for effect in actions.unknown_effects if effect.runs != "containers")
-    return next((effect for effect in effects if effect.runs == "push" or _PUBLISHES.search(effect.command)), None)
+    return next(
+        (effect for effect in effects if effect.runs == "push" or _PUBLISHES.search(mask_references(effect.command))),
+        None,
+    )

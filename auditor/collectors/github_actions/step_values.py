@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 
 from msgspec import Struct, field
@@ -58,6 +59,16 @@ class StepValues(Struct):
                 written = self.written.get(copied[1], ()) if copied is not None else ()
                 variables[name] = tuple(known_values) if known_values else written or (outer.fill(text.text),)
         self.context.variables = variables
+
+    def fill_written(self, text: str) -> str:
+        """Replace `${{ env.NAME }}` by the text that earlier steps wrote to GITHUB_ENV, if there is only one."""
+
+        def fill(match: re.Match[str]) -> str:
+            values = [_name_commit_in_tag(value) for value in self.written.get(match[1], ())]
+            is_known = len(values) == 1 and match[1] not in self._optional and not _SHELL_VALUE.search(values[0])
+            return values[0] if is_known else match[0]
+
+        return _VARIABLE.sub(fill, text) if self.written and "env." in text else text
 
     def allow_defaults(self, script: str, lookup: Lookup) -> None:
         """Add the empty value to the variables that may not be set, if a script has a default value for them."""

@@ -287,7 +287,8 @@ class StepReader(Struct, kw_only=True):
         name, _, reference = uses.text.partition("@")
         self._add_image(referenced_code(uses, "action", self.locked.get(uses.text, "")))
         inputs = {
-            key.lower(): Text(lookup.fill_input(value), value.at, value.literal) for key, value in step.inputs.items()
+            key.lower(): Text(self.values.fill_written(lookup.fill_input(value)), value.at, value.literal)
+            for key, value in step.inputs.items()
         }
         if "tags" in inputs and (alternatives := lookup.list_output_texts(inputs["tags"].text)):
             inputs["tags"] = replace(inputs["tags"], text=",".join(alternatives))  # each of them can be published
