@@ -22,7 +22,10 @@ def main() -> None:
     except KeyboardInterrupt:  # while the command line is being imported
         sys.stderr.write("auditor: Interrupted.\n")
         code = 130
-    gc.freeze()  # skip the last garbage collection, because the process ends anyway
+    # Freeing the modules at exit only costs time. A cycle keeps their content, and `freeze` hides it from the collector.
+    kept: list[object] = [getattr(module, "__dict__", {}).copy() for module in list(sys.modules.values())]
+    kept.append(kept)
+    gc.freeze()
     sys.exit(code)
 
 
