@@ -152,13 +152,13 @@ class File:
     def data(self) -> bytes | None:
         """Content of the file in UTF-8. None if it cannot be read."""
         try:
-            data = files.read(self.path, root=self._root, limit=MAX_FILE)
+            data = files.read_listed(self.path, root=self._root, limit=MAX_FILE)
         except files.Unreadable:
             return None
         if data.startswith(ENCRYPTED):
             return b""
         try:
-            return decode(data).encode()
+            return data if data.isascii() else decode(data).encode()
         except (TextError, UnicodeEncodeError):
             return data if _SETTING.search(data) else None
 

@@ -7,16 +7,18 @@ from collections.abc import Collection
 from pathlib import Path
 
 from auditor.discovery.base import MAX_FILE
-from auditor.readers.folders import walk
+from auditor.readers.folders import is_below, walk
 from auditor.readers.text import files
 
 _WITHOUT_COMMANDS = frozenset({".md", ".rst", ".adoc", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".pdf", ".ico"})
 """Suffixes of documents and pictures, which deploy nothing."""
 _TOOL_SETTINGS = re.compile(r"CODEOWNERS|\.?(?:renovate|dependabot|labeler|yamllint|pre-commit-config).*|\.\w+ignore")
 """Matches the settings of tools that list folders, but deploy nothing."""
-_ANY_FOLDER = rb"kind\W{1,4}ApplicationSet\b|\bhelm (?:package|push)\b|chart-releaser|helm-gh-pages"
+_ANY_FOLDER = rb"kind\W{1,4}ApplicationSet\b|helm(?<!\whelm) (?:package|push)\b|chart-releaser|helm-gh-pages"
 """Matches what can deploy or publish a folder without naming it."""
-_OWN_FOLDER = re.compile(rb"""(?:-R?f|--filename|\bfind)[ =]["']?\./?(?![\w./$-])|\bfor \w+ in (?:\./)?\*""")
+_OWN_FOLDER = re.compile(
+    rb"""(?:-R?f|--filename|find(?<!\wfind))[ =]["']?\./?(?![\w./$-])|for(?<!\wfor) \w+ in (?:\./)?\*"""
+)
 """Matches a command that reads everything in its working folder."""
 _PATH_FILTER = re.compile(rb"^[ \t]+paths(?:-ignore)?:[^\n]*\n(?:[ \t]+[-#][^\n]*\n)*", re.MULTILINE)
 """Matches the paths that start a workflow."""
@@ -37,16 +39,18 @@ def find_unreferenced(
         if path in listings or path.suffix.lower() in _WITHOUT_COMMANDS or _is_tool_setting(path):
             continue
         try:
-            data = files.read(path, root=root, limit=MAX_FILE)
+            data = files.read_listed(path, root=root, limit=MAX_FILE)
         except files.Unreadable:
             return set()
-        is_pipeline = path.relative_to(root).parts[0].startswith(".")
-        data = _PATH_FILTER.sub(b"", data) if path.parent == root / ".github/workflows" else data
+        parts = path.parts[len(root.parts) :]
+        is_pipeline = parts[0].startswith(".")
+        data = _PATH_FILTER.sub(b"", data) if parts[:-1] == (".github", "workflows") else data
         reads_own_folder = not ignores_loops and _OWN_FOLDER.search(data) is not None
         patterns = {
             folder: pattern
             for folder, pattern in patterns.items()
-            if path.is_relative_to(folder)
+            if path == folder
+            or is_below(path, folder)
             or not (pattern.search(data) or (reads_own_folder and (is_pipeline or path.parent in folder.parents)))
         }
         if not patterns:
@@ -60,15 +64,18 @@ def _is_tool_setting(path: Path) -> bool:
 
 def _reference_pattern(parts: tuple[str, ...]) -> re.Pattern[bytes]:
     """Return a pattern for the name of a folder, for a glob or variable in its place, and for a command that reads a
-    folder around it."""
+    folder around it. Each alternative begins with a literal, which makes the search faster."""
     names = [re.escape(part.encode(errors="surrogateescape")) for part in parts]
-    parents = b"|".join(names[:-1]) or rb"\."
+    parents = names[:-1] or [rb"\."]
     return re.compile(
         b"|".join(
             [
-                rb"(?<![\w-])%s(?![\w-])" % names[-1],
-                rb"""(?<![\w-])(?:%s)["']?/["']?[\w-]{0,60}(?:[*$%%]|\{)""" % parents,
-                rb"""(?:-R?f|--filename|\bfind|\bls)[ =]["']?[\w./${}-]{0,200}?(?:%s)/?(?![\w./-])""" % parents,
+                rb"%s(?<![\w-]%s)(?![\w-])" % (names[-1], names[-1]),
+                *(rb"""%s(?<![\w-]%s)["']?/["']?[\w-]{0,60}(?:[*$%%]|\{)""" % (name, name) for name in parents),
+                *(
+                    rb"""%s[ =]["']?[\w./${}-]{0,200}?(?:%s)/?(?![\w./-])""" % (command, b"|".join(parents))
+                    for command in (rb"-(?:R?f|-filename)", rb"find(?<!\wfind)", rb"ls(?<!\wls)")
+                ),
                 _ANY_FOLDER,
             ]
         )

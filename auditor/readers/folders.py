@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 from functools import lru_cache
+from operator import attrgetter
 from pathlib import Path
 from typing import NamedTuple
 
@@ -13,6 +14,8 @@ from msgspec import Struct
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import excluded_store
 from auditor.readers.text.files import MAX_ENTRIES, MAX_LEVELS, PRUNED, describe_error
+
+_NAME = attrgetter("name")
 
 
 class BeyondLimit(NamedTuple):
@@ -51,11 +54,11 @@ def walk_names(root: Path) -> Iterator[ListedFile | tuple[Path, str]]:
         folder, prefix, level, stores = pending.pop()
         try:
             with os.scandir(folder) as entries:
-                children = sorted(entries, key=lambda entry: entry.name)
+                children = sorted(entries, key=_NAME)
         except OSError as error:
             yield folder, describe_error(error)
             continue
-        if any(entry.name == excluded_store.FILE for entry in children):
+        if excluded_store.FILE in map(_NAME, children):
             stores = (*stores, folder)
         if stores:
             children = [

@@ -36,6 +36,9 @@ def test_links_may_not_leave_the_tree(tree):
     assert files.read(tree / "in", root=tree) == b"x"
     assert unreadable(tree / "out", root=tree) == "a symbolic link to a file outside the audited folder"
     assert unreadable(tree / "loop", root=tree)
+    assert files.read_listed(tree / "in", root=tree) == b"x"
+    with pytest.raises(files.Unreadable, match="outside the audited folder"):
+        files.read_listed(tree / "out", root=tree)
 
 
 def test_a_path_outside_of_the_tree(tree):

@@ -29,7 +29,8 @@ _MAX_INHERITANCE = 5
 def has_helmfile_name(path: Path) -> bool:
     """Return whether a path has the name of a helmfile."""
     # upstream: helmfile/helmfile pkg/app/app.go, since 1.0
-    return path.name.startswith("helmfile.") or path.parent.name == "helmfile.d" or path.name.endswith(".gotmpl")
+    name = path.name
+    return name.startswith("helmfile.") or name.endswith(".gotmpl") or path.parts[-2:-1] == ("helmfile.d",)
 
 
 def skips_missing_files(release: Node) -> bool:

@@ -20,7 +20,7 @@ class Pipelines(Discovery):
     defaults: Mapping[str, str] = {"version": "0.93"}
 
     def owns(self, path: Path) -> bool:
-        return path.name == PIPELINES or (path.parent.name == PIPELINES and path.suffix in {".yaml", ".yml"})
+        return path.name == PIPELINES or (path.parts[-2:-1] == (PIPELINES,) and path.suffix in {".yaml", ".yml"})
 
     def see(self, file: File) -> None:
         if self in file.owners and file.path.parent not in self.found:

@@ -30,7 +30,7 @@ _SCRIPT_NAMES = compile_lazily(
     r"(?i)makefile|jenkinsfile(?:\..*)?|.*\.jenkinsfile|justfile|taskfile\.ya?ml|skaffold\.ya?ml"
 )
 _PIPELINE = compile_lazily(
-    r"(?:^|/)(?:\.github/(?:workflows|actions)/.*|\.gitlab-ci\.yml|\.gitlab/.*|\.circleci/.*|azure-pipelines.*|\.azure-pipelines/.*"
+    r"/(?:\.github/(?:workflows|actions)/.*|\.gitlab-ci\.yml|\.gitlab/.*|\.circleci/.*|azure-pipelines.*|\.azure-pipelines/.*"
     r"|bitbucket-pipelines\.yml|\.buildkite/.*|cloudbuild.*|buildspec.*|\.tekton/.*|\.travis\.yml|\.drone\.yml|\.woodpecker.*)$"
 )
 _EXPRESSION = compile_lazily(r"\$\{\{([^{}]*)\}\}")
@@ -77,7 +77,7 @@ class ChartCommand(Struct, frozen=True):
 
 def is_script(path: Path, relative: str) -> bool:
     """Return whether a file contains commands. `relative`: its path from the searched folder."""
-    return path.suffix in _SCRIPTS or bool(_SCRIPT_NAMES.fullmatch(path.name) or _PIPELINE.search(relative))
+    return path.suffix in _SCRIPTS or bool(_SCRIPT_NAMES.fullmatch(path.name) or _PIPELINE.search(f"/{relative}"))
 
 
 def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:

@@ -67,9 +67,10 @@ class Charts(Discovery):
                 if renders_deployments(file.data):
                     self._templates.add(file.path)
                 root = self._root(file.path)
-                for find in (find_deliveries, find_kustomize_charts, find_helmfile_charts):
+                for find in (find_deliveries, find_kustomize_charts):
                     self._deliveries += find(file.data, file.path, root)
                 if is_helmfile(file.data):
+                    self._deliveries += find_helmfile_charts(file.data, file.path, root)
                     self._helmfiles[file.path] = list_helmfile_charts(file.data, file.path, root)
             except TextError:
                 self._unread[file.path] = file.data

@@ -137,7 +137,7 @@ class Manifests(Discovery):
         if (
             file.suffix in _SUFFIXES
             and file.path not in self._kustomizations
-            and file.path.parent not in self._others
+            and parents_of(file.path)[0] not in self._others
             and not _has_other_objects(file.data_unless_plain_workflow)
         ):
             self._others.update(parents_of(file.path))

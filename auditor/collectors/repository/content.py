@@ -96,7 +96,7 @@ def find_by_content(globs: Iterable[str], paths: Iterable[str], path_hits: Itera
             continue
         possible_names = [glob for glob in content_names if path.endswith(CONTENTS[glob][0])]
         try:
-            data = files.read(root / path, root=root, limit=MAX_SIZE)
+            data = files.read_listed(root / path, root=root, limit=MAX_SIZE)
         except Unreadable as error:
             if not _can_be_ignored(root / path):
                 result.unreadable[path] = error.reason
@@ -126,8 +126,9 @@ def _archive_of(path: str) -> str:
 def _refers_to(archive: str, data: bytes) -> bool:
     """Return whether a manifest applies the files of an archive: it has a list entry or `path` with its name."""
     name = archive.rpartition("/")[2].encode()
-    pattern = rb"[ \t]*(?:-|path:)[^\n#]{0,300}(?<![\w-])" + re.escape(name) + rb"(?:/|[\"']?[ \t\r]*$)"
-    return name in data and any(re.match(pattern, line) for line in data.split(b"\n") if name in line)
+    end = re.escape(name) + rb"(?m:/|[\"']?[ \t\r]*$)"
+    pattern = rb"[ \t]*(?:-|path:)[^\n#]{0,300}(?<![\w-])" + end
+    return bool(re.search(end, data)) and any(re.match(pattern, line) for line in data.split(b"\n") if name in line)
 
 
 def _matches_outside_comments(data: bytes, has_content: Callable[[bytes], bool]) -> bool:

@@ -39,9 +39,8 @@ class Repositories(Discovery):
         """Look for the first file that makes the folder a repository. Some migrations are recognized only by their
         content."""
         self.sql = self.sql or file.suffix == ".sql"
-        folder = file.path.parent
         may_be_source = (file.owners or file.suffix in _SOURCE_SUFFIXES) and not file.name.startswith("auditor")
-        if may_be_source and not self._has_git and folder not in self._checkouts:
+        if may_be_source and not self._has_git and (folder := file.path.parent) not in self._checkouts:
             self._checkouts[folder] = self._find_checkout(folder)
         if not self.found:
             super().see(file)

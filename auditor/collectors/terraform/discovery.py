@@ -16,8 +16,9 @@ class TrustDiscovery(Discovery):
         return path.name.endswith(TERRAFORM)
 
     def see(self, file: File) -> None:
-        folder = file.path.parent
-        if self in file.owners and folder not in self.found and (file.data is None or has_external_trust(file.data)):
+        if self not in file.owners or (folder := file.path.parent) in self.found:
+            return
+        if file.data is None or has_external_trust(file.data):
             self.found.append(folder)
 
     def add_unlisted_folder(self, folder: File, *, bounded: bool) -> None:

@@ -3,7 +3,6 @@ the user."""
 
 from __future__ import annotations
 
-import io
 import itertools
 import os
 import re
@@ -19,6 +18,7 @@ MAX_ENTRIES = 200_000
 MAX_LEVELS = 40
 """The deepest folder that is listed."""
 MAX_PARENTS = 64
+_OPEN_FLAGS = os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | getattr(os, "O_CLOEXEC", 0) | getattr(os, "O_BINARY", 0)
 _SURROGATE = compile_lazily("[\ud800-\udfff]")
 PRUNED = frozenset({".git", ".hg", ".svn", ".venv", "node_modules", "__pycache__", ".tox", ".terraform"})
 """Folders that are never read: version control, dependencies and caches."""
@@ -96,28 +96,31 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES, is_tra
             raise Unreadable(
                 "outside the audited folder", "Move `auditor.yaml` to a folder that contains all configured paths."
             )
-        descriptor = os.open(path, os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | getattr(os, "O_CLOEXEC", 0))
+        descriptor = os.open(path, _OPEN_FLAGS)
     except (OSError, RuntimeError, ValueError) as error:
         raise Unreadable(describe_error(error)) from None
     try:
-        with io.FileIO(descriptor):
-            state = os.fstat(descriptor)
-            for opened in _open_trackers if is_tracked else ():
-                opened.add(state.st_ino)
-            if not stat.S_ISREG(state.st_mode):
-                raise Unreadable("not a regular file")
-            if state.st_size == OMITTED_SIZE:
-                raise Unreadable(
-                    "missing or changed in the downloaded archive (export-ignore or export-subst in .gitattributes)"
-                )
-            if state.st_size > limit:
-                raise Unreadable(f"larger than {limit // 1024} KiB")
-            data = os.read(descriptor, state.st_size + 1)  # `read` allocates the requested size
-            if len(data) != state.st_size:  # the file has changed, or the file system reports no size
-                with os.fdopen(descriptor, "rb", closefd=False) as rest:
-                    data += rest.read(limit + 1 - len(data))
+        state = os.fstat(descriptor)
+        if stat.S_ISDIR(state.st_mode):
+            raise Unreadable("is a directory")
+        for opened in _open_trackers if is_tracked else ():
+            opened.add(state.st_ino)
+        if not stat.S_ISREG(state.st_mode):
+            raise Unreadable("not a regular file")
+        if state.st_size == OMITTED_SIZE:
+            raise Unreadable(
+                "missing or changed in the downloaded archive (export-ignore or export-subst in .gitattributes)"
+            )
+        if state.st_size > limit:
+            raise Unreadable(f"larger than {limit // 1024} KiB")
+        data = os.read(descriptor, state.st_size + 1)  # `read` allocates the requested size
+        if len(data) != state.st_size:  # the file has changed, or the file system reports no size
+            with os.fdopen(descriptor, "rb", closefd=False) as rest:
+                data += rest.read(limit + 1 - len(data))
     except OSError as error:
         raise Unreadable(describe_error(error)) from None
+    finally:
+        os.close(descriptor)
     if len(data) > limit:
         raise Unreadable(f"larger than {limit // 1024} KiB")
     for watcher in _watchers:
@@ -129,6 +132,11 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES, is_tra
             "a Git LFS pointer, because the file was not downloaded. Run `git lfs pull`", "Run `git lfs pull`."
         )
     return data
+
+
+def read_listed(path: Path, *, root: Path, limit: int = MAX_BYTES) -> bytes:
+    """Like `read`, for a file from a walk of `root`. A walk follows no links, so only the file itself can be one."""
+    return read(path, root=root if os.path.islink(path) else None, limit=limit)  # noqa: PTH114 - faster
 
 
 def _is_below_without_links(path: Path, root: Path) -> bool:

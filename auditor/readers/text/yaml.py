@@ -170,7 +170,7 @@ def _to_plain_data(node: Node, budget: list[int]) -> Any:
 def decode(data: bytes) -> str:
     """Decode UTF-8, with or without a byte order mark, or UTF-16 with one. Raises TextError with the position of the
     first invalid byte."""
-    encoding = "utf-16" if data[:2] in _UTF16 else "utf-8-sig"
+    encoding = "utf-16" if data[:2] in _UTF16 else "utf-8-sig" if data[:1] == b"\xef" else "utf-8"  # faster
     try:
         return data.decode(encoding)
     except UnicodeDecodeError as error:
