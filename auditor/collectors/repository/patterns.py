@@ -43,6 +43,12 @@ class Segment(Struct, frozen=True):
             return self.literal == name
         return matches_pieces(self.chunks, name) if self.chunks else _matches_tokens(self.tokens, name)
 
+    @property
+    def mark(self) -> str:
+        """Return a text that each matching name contains. Searching for it first is much faster."""
+        texts = self.chunks or "".join(token if isinstance(token, str) else "/" for token in self.tokens).split("/")
+        return self.literal or max(texts, key=len)
+
     def cost(self, name: str) -> int:
         """Return the maximum number of steps of `matches`, in units of one fast comparison."""
         return 1 + len(self.chunks) // 8 + len(self.tokens) * len(name) // 4

@@ -7,7 +7,7 @@ from functools import lru_cache
 
 from msgspec import Struct
 
-from auditor.collectors.repository.patterns import Pattern, tree_pattern
+from auditor.collectors.repository.patterns import ANY_DEPTH, Pattern, tree_pattern
 
 PARENT_SUFFIX = "/.."
 """Suffix of a glob that selects the folder of the matching files."""
@@ -42,13 +42,13 @@ class Hit(Struct):
 class _Globs(Struct, eq=False):
     """Parsed globs. They are compared by identity, so that they are a fast key for caches."""
 
-    patterns: list[tuple[str, Pattern, bool]]
-    """Each glob without `/..`, its pattern, and whether it matches only folders."""
+    patterns: list[tuple[str, Pattern, str | None]]
+    """Each glob without `/..`, its pattern, and a text in each matching file name. None if it matches only folders."""
     start: _State
     holding: list[tuple[str, tuple[str, ...]]]
     """Each glob `FILE/..`, with the globs that find these files."""
     excluded_beside: list[Pattern]
-    excluded_files: tuple[str, ...]
+    excluded_files: list[Pattern]
 
 
 def find_hits(globs: Iterable[str], files: Iterable[str]) -> list[Hit]:
@@ -74,15 +74,12 @@ def _find_hits(globs: _Globs, files: Iterable[str]) -> list[Hit]:
             globs_by_folder.setdefault(folder, []).append(glob)
     states: dict[str, tuple[_State, tuple[str, ...]]] = {"": (globs.start, ())}
     hits_by_path: dict[str, Hit] = {}
-    cache: dict[tuple[_State, str], tuple[str, ...]] = {}
     for path in files:
         parent, _, name = path.rpartition("/")
         state, enclosing_hits = states.get(parent) or _enter_folder(
             parent, globs, states, hits_by_path, globs_by_folder
         )
-        matching_globs = cache.get((state, name))
-        if matching_globs is None:
-            matching_globs = cache[state, name] = _match_file(globs, state, name)
+        matching_globs = _match_file(globs, state, name)
         if matching_globs and not _has_exclusion(matching_globs):
             hits_by_path[path] = Hit(path, folder=False, patterns=[*matching_globs], files=[path])
         for folder in enclosing_hits:
@@ -97,9 +94,10 @@ def _parse_globs(texts: tuple[str, ...]) -> _Globs:
     globs = [glob for glob in globs if glob not in beside]
     exclusions = [glob for glob in globs if glob.startswith("!")]
     patterns = [
-        (glob, tree_pattern(glob.removeprefix("!")), glob.endswith("/"))
+        (glob, pattern, None if glob.endswith("/") else pattern.segments[-1].mark)
         for glob in globs
         if not glob.endswith(PARENT_SUFFIX)
+        for pattern in [tree_pattern(glob.removeprefix("!"))]
     ]
     return _Globs(
         patterns=patterns,
@@ -108,7 +106,7 @@ def _parse_globs(texts: tuple[str, ...]) -> _Globs:
             (glob, (glob.removesuffix(PARENT_SUFFIX), *exclusions)) for glob in globs if glob.endswith(PARENT_SUFFIX)
         ],
         excluded_beside=[tree_pattern(glob[1:].removesuffix(PARENT_SUFFIX)) for glob in beside],
-        excluded_files=tuple(glob[1:] for glob in exclusions if not glob.endswith("/")),
+        excluded_files=[tree_pattern(glob[1:]) for glob in exclusions if not glob.endswith("/")],
     )
 
 
@@ -117,8 +115,8 @@ def _match_file(globs: _Globs, state: _State, name: str) -> tuple[str, ...]:
     """Return the globs that match a file in a folder with this state."""
     return tuple(
         glob
-        for (glob, pattern, folders), before in zip(globs.patterns, state, strict=True)
-        if before and not folders and pattern.step(before, name) & pattern.final
+        for (glob, pattern, mark), before in zip(globs.patterns, state, strict=True)
+        if before and mark is not None and mark in name and pattern.step(before, name) & pattern.final
     )
 
 
@@ -127,10 +125,11 @@ def _match_folder(globs: _Globs, state: _State, name: str) -> tuple[_State, tupl
     """Return the state in a subfolder of a folder with this state, and the globs that match the subfolder."""
     after, matching = [], []
     for (glob, pattern, _), before in zip(globs.patterns, state, strict=True):
-        inside = pattern.step(before, name) if before else 0
-        if inside & pattern.final:
+        inside = before and pattern.step(before, name)
+        if inside and inside & pattern.final:
             matching.append(glob)
-        after.append(0 if inside & pattern.final else inside)
+            inside = 0
+        after.append(inside)
     return tuple(after), tuple(matching)
 
 
@@ -140,7 +139,7 @@ def _exclude_folders_with(files: Iterable[str], patterns: list[Pattern]) -> list
     excluded_folders = {
         path.rpartition("/")[0]
         for pattern in patterns
-        for path in files
+        for path in _find_candidates(pattern, files)
         if pattern.segments[-1].matches(path.rpartition("/")[2]) and pattern.matches(path)
     } - {""}
     return (
@@ -150,33 +149,31 @@ def _exclude_folders_with(files: Iterable[str], patterns: list[Pattern]) -> list
     )
 
 
-def _exclude_files(files: list[str], globs: tuple[str, ...]) -> list[str]:
-    """Return the files that no glob matches. Most globs only test the name, which is fast."""
-    name_globs, path_patterns = _divide_exclusions(globs)
-    return [
-        path
-        for path in files
-        if not _matches_name(name_globs, path.rpartition("/")[2])
-        and not any(pattern.matches(path) for pattern in path_patterns)
-    ]
+def _exclude_files(files: list[str], patterns: list[Pattern]) -> list[str]:
+    """Return the files that no pattern matches."""
+    excluded: set[str] = set()
+    for pattern in patterns:
+        last = pattern.segments[-1]
+        tests_only_name = len(pattern.segments) == 2 and pattern.segments[0] is ANY_DEPTH
+        excluded.update(
+            path
+            for path in _find_candidates(pattern, files)
+            if (last.matches(path.rpartition("/")[2]) if tests_only_name else pattern.matches(path))
+        )
+    return [path for path in files if path not in excluded]
 
 
-@lru_cache(64)
-def _divide_exclusions(globs: tuple[str, ...]) -> tuple[tuple[str, ...], list[Pattern]]:
-    """Return the globs for the name of a file, and the patterns for its path."""
-    names = tuple(glob[3:] for glob in globs if glob.startswith("**/") and "/" not in glob[3:])
-    return names, [tree_pattern(glob) for glob in globs if not glob.startswith("**/") or "/" in glob[3:]]
-
-
-@lru_cache(_MAX_CACHED)
-def _matches_name(globs: tuple[str, ...], name: str) -> bool:
-    return any(tree_pattern(glob).matches(name) for glob in globs)
+def _find_candidates(pattern: Pattern, files: list[str]) -> list[str]:
+    """Return the files that a pattern can match, or whose folders it can match."""
+    mark = pattern.segments[-1].mark
+    return [path for path in files if mark in path]
 
 
 def _find_holding_folders(globs: tuple[str, ...], files: list[str]) -> set[str]:
     """Return the folders that contain matches of the first glob: for each match, the topmost folder without other
     content."""
-    direct_folders = {hit.path.rpartition("/")[0] for hit in find_hits(globs, files)} - {""}
+    hits = find_hits(globs, _find_candidates(tree_pattern(globs[0]), files))
+    direct_folders = {hit.path.rpartition("/")[0] for hit in hits} - {""}
     folders = {path.rpartition("/")[0] for path in files} if direct_folders else set[str]()
     shared_folders = {
         parent
