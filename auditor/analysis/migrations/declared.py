@@ -78,7 +78,7 @@ class Declarations(Struct, frozen=True):
 
     def tool(self, path: str) -> str:
         """Return the tool that is declared for a file, or "" if there is none."""
-        return self._declared_tool(path)[1]
+        return self._declared_tool(path)[1] if self.places else ""
 
     def shares(self, path: str, files: Iterable[str]) -> bool:
         """Return whether other repositories use the database of a folder or changelog, or of any of its files."""
@@ -103,7 +103,7 @@ class Declarations(Struct, frozen=True):
     def folders(self, path: str) -> list[str]:
         """Return the names of the folders around a file that can show that the file is not run. Folders in a declared
         path are omitted, because their files are run."""
-        place = next((place for place, _ in self._find_declarations(path)), "")
+        place = next((place for place, _ in self._find_declarations(path)), "") if self.places else ""
         return path[len(place) :].lstrip("/").split("/")[:-1]
 
     def is_open(self, path: str) -> bool:
@@ -112,7 +112,7 @@ class Declarations(Struct, frozen=True):
 
     def is_home(self, path: str) -> bool:
         """Return whether an SQL file is a migration because of its path."""
-        return self.tool(path) in {"goose", "flyway", "sql"} or self.is_open(path)
+        return bool(self.places) and (self.tool(path) in {"goose", "flyway", "sql"} or self.is_open(path))
 
     def assign_files(self, discovered: MigrationFiles) -> None:
         """Assign the discovered files to the declared tools and folders. Files that the declared tool does not run

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 
 from auditor.readers.text.regex import compile_lazily
 
-_FENCE = compile_lazily(r"\A[ \t]*(```+|~~~+)")
 _ITEM = compile_lazily(r"\s*(?:[-*+|]|\d+[.)])\s|\s*\|")
 _ASIDE = compile_lazily(r"<!--.*?(?:-->|\Z)", re.DOTALL)
 _OPEN = compile_lazily(
@@ -46,6 +45,7 @@ _KEYWORDS = {
     "destructive gate": ("destructive",),
 }
 """Each match of a pattern in `_SAYS` contains one of these texts. Searching for them first is much faster."""
+_KEYWORD = compile_lazily("|".join(word for words in _KEYWORDS.values() for word in words))
 _PATH = compile_lazily(
     r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)|(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
     r"|[^/]*migration[^/]*\.(?:md|markdown|rst|adoc|txt)"
@@ -62,13 +62,15 @@ def may_be(path: str) -> bool:
 def documented_policies(text: str) -> tuple[list[str], int]:
     """Return the policies in a document about migrations, and the line of the first, from 1 (0 without policies).
     Headings, code blocks, comments and placeholders such as TODO are ignored."""
-    if not _is_about_migrations(text) and "<!--" not in text:
+    text = _ASIDE.sub(lambda comment: "\n" * comment[0].count("\n"), text) if "<!--" in text else text
+    if not _is_about_migrations(text):
         return [], 0
     lines: dict[str, int] = {}
     about = False
-    for number, line, title in _sentences(_ASIDE.sub(lambda comment: "\n" * comment[0].count("\n"), text).split("\n")):
+    for number, line, title in _sentences(text.split("\n")):
         about = about or _is_about_migrations(line)
-        lower = "" if title else line.casefold()
+        if title or not _KEYWORD.search(lower := line.casefold()):
+            continue
         for word, pattern in _SAYS.items():
             if (
                 word not in lines
@@ -93,11 +95,11 @@ def _sentences(lines: list[str]) -> Iterator[tuple[int, str, bool]]:
     first = 0
     fenced = False
     for number, line in enumerate([*lines, ""], 1):
-        fence = _FENCE.match(line) is not None
+        fence = line.lstrip(" \t").startswith(("```", "~~~"))
         fenced = fenced != fence
         bare = line.strip()
         title = bare.startswith("#")
-        under = bool(paragraph) and len(bare) > 2 and set(bare) <= {"=", "-"}
+        under = bool(paragraph) and len(bare) > 2 and not bare.strip("=-")
         if paragraph and (fence or not bare or title or under or _ITEM.match(line) or len(paragraph) > 50):
             if under and len(paragraph) > 1:  # only its last line is the heading
                 yield first, " ".join(paragraph[:-1]), False

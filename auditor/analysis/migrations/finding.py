@@ -62,6 +62,7 @@ _MARKED = compile_lazily(
 """Lines that only a migration tool reads: sql-migrate, dbmate, Play, MyBatis Migrations, tern."""
 _FORMATTED = compile_lazily(rb"\A\s*--[ \t]*liquibase[ \t]+formatted[ \t]+sql", re.IGNORECASE)
 _LOGS = compile_lazily(r"changelog|liquibase", re.IGNORECASE)
+_LOG_MARKS = ("changelog", "liquibase", "migrat", "/db/", "/database/", "/sql/")
 _CHANGELOG = compile_lazily(rb"databaseChangeLog")
 _VENDORS = _LISTS.words("database_folders")
 _SUFFIX = compile_lazily(rf"\.({'|'.join(DIALECTS)})\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
@@ -86,12 +87,10 @@ def is_home(path: str) -> bool:
 
 def looks_like_migration(path: str) -> bool:
     """Return whether the path alone suggests that a file is a migration or configures a migration tool."""
-    *folders, name = path.split("/")
-    if NOT_RUN.intersection(_deciding_folders(folders, name)):
-        return False
+    name = path.rpartition("/")[2]
     if name.endswith(".sql"):
-        low = {folder.lower() for folder in folders}
-        return (
+        low = {folder.lower() for folder in path.split("/")[:-1]}
+        return _may_run(path) and (
             bool(_HOMES & low)
             or _FLYWAY.fullmatch(name) is not None
             or _UP.fullmatch(name) is not None
@@ -102,26 +101,30 @@ def looks_like_migration(path: str) -> bool:
         name in {"sqitch.plan", "alembic.ini", "atlas.sum", "migration_lock.toml"}
         or path.endswith("meta/_journal.json")
         or (("changelog" in path or "liquibase" in path) and _IN_CHANGELOG.search(path) is not None)
-        or (_may_be_code(path) and any(pattern.fullmatch(path) for pattern, _ in _CODE))
-    )
+        or bool(_language_by_path(path))
+    ) and _may_run(path)
 
 
-def _may_be_code(path: str) -> bool:
-    """Return whether a pattern in `_CODE` can match a path. This test is much faster."""
-    return "igrat" in path or "alembic" in path or "__" in path
+def _may_run(path: str) -> bool:
+    """Return whether a file is outside of the folders in NOT_RUN."""
+    *folders, name = path.split("/")
+    return NOT_RUN.isdisjoint(_deciding_folders(folders, name))
+
+
+def _language_by_path(path: str) -> str:
+    """Return the language of a migration that its path identifies, "" for other files."""
+    may_match = "igrat" in path or "alembic" in path or "__" in path  # much faster than the patterns
+    return next((language for pattern, language in _CODE if pattern.fullmatch(path)), "") if may_match else ""
 
 
 def may_be_marked(path: str) -> bool:
     """Return whether `is_marked` needs to check a file. Changelogs and SQL files with the markers of a tool can be in
     any folder."""
-    *folders, name = path.split("/")
-    if NOT_RUN.intersection(_deciding_folders(folders, name)):
-        return False
     return (
-        name.endswith(".sql")
+        path.endswith(".sql")
         or code_markers.may_be_migration(path)
-        or (name.endswith((".xml", ".yaml", ".yml", ".json")) and _may_log(path))
-    )
+        or (path.endswith((".xml", ".yaml", ".yml", ".json")) and _may_log(path))
+    ) and _may_run(path)
 
 
 def is_marked(path: str, data: bytes) -> bool:
@@ -175,9 +178,7 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
         if NOT_RUN.intersection(_deciding_folders(declared.folders(path), name)):
             continue
         code = declared.language(path) or (
-            "Python"
-            if path.endswith(".py") and "/".join(folders) in settings.versions
-            else next((language for pattern, language in _CODE if pattern.fullmatch(path)), "")
+            "Python" if path.endswith(".py") and "/".join(folders) in settings.versions else _language_by_path(path)
         )
         if not code and name.endswith(".py") and "versions" in folders and _revises(path, read):
             code = "Python"
@@ -210,7 +211,7 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
 def _deciding_folders(folders: list[str], name: str) -> list[str]:
     """Return the folders whose names determine whether a file is run. For Flyway, these are only the parents of its
     migration folder, because Flyway also reads subfolders."""
-    if _FLYWAY.fullmatch(name):
+    if "__" in name and _FLYWAY.fullmatch(name):
         for index, folder in enumerate(folders):
             if folder.lower() in _HOMES:
                 return folders[:index]
@@ -245,10 +246,7 @@ def _marked_code(files: list[str], read: Callable[[str], bytes], migrations: Mig
 
 
 def _may_log(path: str) -> bool:
-    return (
-        path.endswith(".xml")
-        or re.search(r"changelog|liquibase|migrat|(?:^|/)(?:db|database|sql)/", path, re.IGNORECASE) is not None
-    )
+    return path.endswith(".xml") or any(map(f"/{path.lower()}".__contains__, _LOG_MARKS))
 
 
 def _sql(

@@ -77,16 +77,17 @@ class _NameReplacer(ast.NodeTransformer):
 
 def constants(tree: ast.Module) -> dict[str, Any]:
     """Return the literal values of module variables that are assigned only once."""
-    assignments = Counter(
-        node.id for node in ast.walk(tree) if isinstance(node, ast.Name) and not isinstance(node.ctx, ast.Load)
-    )
     values = {}
     for node in tree.body:
         target = node.targets[0] if isinstance(node, ast.Assign) else None
         value = literal(node.value) if isinstance(node, ast.Assign) else None
-        if isinstance(target, ast.Name) and value is not None and assignments[target.id] == 1:
+        if isinstance(target, ast.Name) and value is not None:
             values[target.id] = value
-    return values
+    nodes = ast.walk(tree) if values else ()
+    assignments = Counter(
+        node.id for node in nodes if isinstance(node, ast.Name) and not isinstance(node.ctx, ast.Load)
+    )
+    return {name: value for name, value in values.items() if assignments[name] == 1}
 
 
 class Code:

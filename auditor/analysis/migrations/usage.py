@@ -326,7 +326,7 @@ def name_pattern(name: str, *, singular: bool = False) -> re.Pattern[str]:
         forms.append(name[:-3] + "y")
     elif singular and name.endswith("s"):
         forms += [name[:-1], name[:-2]] if name.endswith(("ses", "xes", "hes")) else [name[:-1]]
-    return re.compile("|".join(_cases(form) for form in forms))
+    return compile_lazily("|".join(_cases(form) for form in forms))
 
 
 def _cases(name: str) -> str:
@@ -339,7 +339,7 @@ def _cases(name: str) -> str:
 def _all_columns_pattern(table: str) -> re.Pattern[str]:
     """Return a pattern for code that reads all columns of a table, or inserts a row without column names."""
     name = rf"[\"'`\[]?(?:\w+[\"`\]]?\.[\"`\[]?)?{re.escape(table)}\b"
-    return re.compile(
+    return compile_lazily(
         rf"\bSELECT\s+(?:DISTINCT\s+)?(?:\w+\.)?\*[^;]{{0,200}}?\b(?:FROM|JOIN)\s+{name}"
         rf"|\bINSERT\s+INTO\s+{name}[\"'`\]]?\s*(?:VALUES|SELECT)\b",
         re.IGNORECASE,
