@@ -157,6 +157,14 @@ def test_only_the_secret_is_replaced(context):
         assert redact.remove_secrets(expected) == expected
 
 
+def test_secrets_in_a_large_text_are_replaced():
+    """The distinct lines of a large text are searched first."""
+    filler = "  type: string\n" * 1500
+    for context in (*CONTEXTS, "  ghp_" + "a" * 36, KEY):
+        text = f"before\n{context}\nafter\n".replace("§", SECRET)
+        assert redact.remove_secrets(filler + text) == filler + redact.remove_secrets(text)
+
+
 @pytest.mark.parametrize("context", [context for context in CONTEXTS if "\n" not in context and "\\" not in context])
 def test_secret_in_a_string_of_json_is_found(context):
     assert SECRET not in redact.remove_secrets(json.dumps({"body": f"before\n{context}\nafter".replace("§", SECRET)}))

@@ -34,6 +34,8 @@ __all__ = [
 ]
 
 _MAX_ENCODINGS = 3
+_LARGE = 20_000
+"""Larger texts, such as schemas, repeat most of their lines, so the distinct lines are searched first."""
 _LINE_BREAK = compile_lazily("\r\n|[\n\r\x85\u2028\u2029]")
 
 
@@ -41,7 +43,8 @@ def find_secrets(text: str, depth: int = 0) -> list[Span]:
     """Return where the secrets in a text start and end, in order and without overlaps. `depth`: how often it was
     decoded."""
     lower = text.lower() if text.isascii() else text.encode("ascii", "replace").decode().lower()  # of the same length
-    spans = [*formats.find(text, lower), *assignments.find(text, lower), *commands.find(text)]
+    lines = text if len(text) < _LARGE else "\n".join(set(map(str.lstrip, text.split("\n"))))
+    spans = [*formats.find(text, lower, lines), *assignments.find(text, lower), *commands.find(text, lines)]
     if depth < _MAX_ENCODINGS:
         find_decoded = partial(find_secrets, depth=depth + 1)
         spans += [*encoded.find_in_strings(text, find_decoded), *encoded.find_in_base64(text, lower, find_decoded)]

@@ -41,6 +41,7 @@ _DECLARATION = compile_lazily(
 _MAX_OVERLAPS = 20
 """A value with more names of secrets in it is redacted as a whole, because reading each of them takes quadratic time."""
 _SQL = compile_lazily(r"(?:identified (?:with \w+ )?by |password for \S{1,200} = |password e)(?=['\"])")
+_SQL_PASSWORDS = ("password for ", "password e'", 'password e"')
 
 
 class _Value(NamedTuple):
@@ -89,7 +90,7 @@ def find(text: str, lower: str) -> Iterator[Span]:
     if "secret" in lower:
         yield from nested.find_in_kubernetes_secrets(text)
         yield from nested.find_in_secret_generators(text)
-    if "identified " in lower or "password " in lower:
+    if "identified " in lower or ("password " in lower and any(start in lower for start in _SQL_PASSWORDS)):
         for match in _SQL.finditer(lower):
             yield from literal_parts(text, *read_word(text, match.end()), is_certain=True)
 

@@ -44,8 +44,8 @@ _PIPED = compile_lazily(r"(?:echo|printf)(?: +-n| +['\"]?%s(?:\\n)?['\"]?)? +(?=
 _HERE_STRING = compile_lazily(r"[^\n|;]{0,500}?<<<[ \t]*")
 
 
-def find(text: str) -> Iterator[Span]:
-    """Yield the passwords in the commands of a text."""
+def find(text: str, lines: str) -> Iterator[Span]:
+    """Yield the passwords in the commands of a text. `lines`: its distinct lines."""
     ends: dict[str, int] = {}
     for program in _find_programs(text):
         start = program.start()
@@ -59,7 +59,7 @@ def find(text: str) -> Iterator[Span]:
         if source := _HERE_STRING.match(text, option.end()) or (pipe > 0 and _PIPED.search(text, line, pipe)):
             yield from literal_parts(text, *read_word(text, source.end()), is_certain=True)
     for part, pattern in _POSITIONS.items():
-        for match in pattern.finditer(text) if part in text else ():
+        for match in pattern.finditer(text) if part in lines else ():
             value = match.span("value") if match.lastgroup else read_word(text, match.end())
             yield from literal_parts(text, *value, is_certain=True)
 

@@ -68,20 +68,21 @@ _IN_LOWER_CASE = [
 """Parameters of URLs and schemes of HTTP, after which a random value is a secret."""
 
 
-def find(text: str, lower: str) -> Iterator[Span]:
-    """Yield the secrets with a known format. `lower`: the text in lower case."""
+def find(text: str, lower: str, lines: str) -> Iterator[Span]:
+    """Yield the secrets with a known format. `lower`: the text in lower case. `lines`: its distinct lines."""
     if "://" in text:
         for match in _URL_LOGIN.finditer(text):
             yield from _find_in_login(text, *match.span("login"))
     if len(text) < _SHORTEST_TOKEN:
         return
     for part, pattern in _PATTERNS:
-        if part in text:
+        if part in lines and pattern.search(lines):
             yield from (match.span() for match in pattern.finditer(text))
-    if "PRIVATE KEY" in text:
+    if "PRIVATE KEY" in lines:
         yield from (match.span() for match in _PRIVATE_KEY.finditer(text))
+    lower_lines = lower if lines is text else lines.encode("ascii", "replace").decode().lower()
     for part, pattern in _IN_LOWER_CASE:
-        for match in pattern.finditer(lower) if part in lower else ():
+        for match in pattern.finditer(lower) if part in lower_lines and pattern.search(lower_lines) else ():
             yield from literal_parts(text, *match.span("value"), is_certain=False)
 
 
