@@ -152,6 +152,18 @@ def test_discovery_imports_nothing_for_sources_that_it_does_not_find(tmp_path):
     assert got.stdout.strip() == "[]"
 
 
+def test_an_audit_of_manifests_imports_no_client_and_no_unused_policy_reader(tmp_path):
+    unused = ["auditor.collectors.kubernetes.kyverno.readers", "auditor.readers.http.client"]
+    code = (
+        "import sys; from auditor.cli import run; run(['audit', '--offline', '-q', '--format', 'json=report.json'])\n"
+        f"print([name for name in {unused} if name in sys.modules])"
+    )
+    folder = auditing.lay(auditing.FIXTURES / "base/policy-controller", None, tmp_path / "tree")
+    got = subprocess.run([sys.executable, "-c", code], cwd=folder, capture_output=True, text=True, check=True)
+    assert (folder / "report.json").exists()
+    assert got.stdout.strip() == "[]"
+
+
 def test_top_level_folders_are_the_agreed_ones():
     """auditor docs policies fixtures tests reports, and dot-folders."""
     tracked = subprocess.run(["git", "ls-files"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.split()

@@ -211,10 +211,13 @@ def discover(tree: Tree) -> Discovery:
 
 def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
     """Return the facts and gaps of the manifests of a cluster, or of the running cluster."""
-    from auditor.collectors.kubernetes import collecting
-    from auditor.collectors.kubernetes.live import collecting as observing
+    if config.live:
+        from auditor.collectors.kubernetes.live import collecting as observing
 
-    return observing.collect(config, context) if config.live else collecting.collect(config, context)
+        return observing.collect(config, context)
+    from auditor.collectors.kubernetes import collecting
+
+    return collecting.collect(config, context)
 
 
 def access(config: Config, context: CollectContext) -> Iterator[Access]:

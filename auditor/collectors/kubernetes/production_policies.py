@@ -24,8 +24,8 @@ from auditor.collectors.kubernetes.coverage_facts import CoverageFacts
 from auditor.collectors.kubernetes.engines import KYVERNO, KYVERNO_WEBHOOKS, POLICY_CONTROLLER, unsupported_controller
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.kyverno.filters import configured_exemptions, default_exemptions, webhook_exemptions
+from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
 from auditor.collectors.kubernetes.kyverno.kinds import IMAGE_POLICIES
-from auditor.collectors.kubernetes.kyverno.readers import image_policy_readers as kyverno_readers
 from auditor.collectors.kubernetes.live import webhooks
 from auditor.collectors.kubernetes.live.active_policies import ActivePolicies, reasons_from_status
 from auditor.collectors.kubernetes.policy_kinds import find_kind
@@ -59,10 +59,11 @@ class ProductionPolicies:
         exemptions: list[PossibleExemption] = []
         objects = [*self.manifests.objects, *self.manifests.unlisted]
         context = PolicyContext(objects, self.identities, self.lookup, self._add_rules, exemptions)
-        readers = {
-            **kyverno_readers(context, self.kyverno),
-            **sigstore_readers(context, self.engines.sigstore),
-        }
+        readers = dict(sigstore_readers(context, self.engines.sigstore))
+        if any(obj.group in KYVERNO_GROUPS for obj in objects):
+            from auditor.collectors.kubernetes.kyverno.readers import image_policy_readers as kyverno_readers
+
+            readers |= kyverno_readers(context, self.kyverno)
         for obj in objects:
             identity = self.identities[id(obj)]
             policy_kind = find_kind(obj.group, obj.kind)

@@ -25,7 +25,7 @@ from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.exceptions import is_exception, policy_exception
 from auditor.collectors.kubernetes.kyverno.filters import configured_exemptions, default_exemptions, webhook_exemptions
-from auditor.collectors.kubernetes.kyverno.readers import workload_policy_readers as kyverno_readers
+from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
 from auditor.collectors.kubernetes.live.active_policies import reasons_from_status
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.collectors.kubernetes.workloads import controlled_deployments
@@ -104,10 +104,11 @@ def refusal_facts(
 def _rules(manifests: Manifests, kyverno: Kyverno, identities: dict[int, str]) -> Iterator[AdmissionRule]:
     """Return the rules of all policies that can reject workloads."""
     objects = [*manifests.objects, *manifests.unlisted]
-    readers = {
-        **kyverno_readers(objects, identities, kyverno, SORT),
-        **builtin_readers(objects, SORT),
-    }
+    readers = dict(builtin_readers(objects, SORT))
+    if any(obj.group in KYVERNO_GROUPS for obj in objects):
+        from auditor.collectors.kubernetes.kyverno.readers import workload_policy_readers as kyverno_readers
+
+        readers |= kyverno_readers(objects, identities, kyverno, SORT)
     for obj in objects:
         identity = identities[id(obj)]
         policy_kind = find_kind(obj.group, obj.kind)
