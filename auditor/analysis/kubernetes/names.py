@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from os.path import normpath
+from os.path import isfile, normpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.definitions import parse_manifest
@@ -85,12 +85,17 @@ def listed_files(kustomizations: Mapping[Path, bytes], roots: Iterable[Path]) ->
             for entry in (document.get(key) or document).children()
             if entry.kind == "scalar"
         ):
-            target = Path(normpath(path.parent / entry.text))
+            target = _resolve(path, entry.text)
             if target not in files:
                 files.add(target)
                 if len(kustomizations) > 1:  # otherwise, there is only the root
                     pending += [inner for name in KUSTOMIZATIONS if (inner := target / name) in kustomizations]
     return files
+
+
+def _resolve(file: Path, name: str) -> Path:
+    """Return the path of a name that is relative to the folder of a file."""
+    return Path(normpath(name if name.startswith("/") else f"{file}/../{name}"))
 
 
 def relevant_kustomizations(kustomizations: Mapping[Path, bytes], manifests: Collection[Path]) -> set[Path]:
@@ -111,7 +116,7 @@ def relevant_kustomizations(kustomizations: Mapping[Path, bytes], manifests: Col
         except TextError:
             texts = set(possible_paths(data))
         for text in texts:
-            naming.setdefault(Path(normpath(path.parent / text)), []).append(path)
+            naming.setdefault(_resolve(path, text), []).append(path)
     pending += [path for manifest in manifests for path in naming.get(manifest, ())]
     deciding_paths: set[Path] = set()
     while pending:
@@ -143,6 +148,8 @@ def nodes(document: Node, but: frozenset[str] = frozenset()) -> Iterator[Node]:
 
 def folder_contents(folder: Path) -> list[Path]:
     """Return a folder with its kustomization, or with its files if it has none."""
+    if isfile(folder):  # noqa: PTH113 - it raises no errors
+        return [folder]
     kustomizations = [folder / name for name in KUSTOMIZATIONS]
     try:
         return [folder, *kustomizations, *([] if any(file.is_file() for file in kustomizations) else folder.iterdir())]

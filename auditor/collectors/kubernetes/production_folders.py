@@ -87,6 +87,7 @@ class ProductionFolders:
         self._tree, self._root = tree, tree.root
         self._kustomizations, self._delivering = kustomizations, {*delivering, *tree.rendered}
         self._manifests = {*manifests, *delivering} - kustomizations.keys()
+        self._listed: dict[Path, list[Path]] = {}
         self._documents: dict[Path, list[Node]] = {}
         self._deliveries: dict[Path, list[_Delivery]] = {}
 
@@ -124,13 +125,18 @@ class ProductionFolders:
                 continue
             seen.add(entry)
             if entry.path in self._kustomizations:
-                listed = listed_files({entry.path: self._kustomizations[entry.path]}, [entry.path])
                 inner = entry._replace(namespace=self._kustomization_namespace(entry))
-                pending += [inner._replace(path=file) for target in listed for file in self._contents(target)]
+                pending += [inner._replace(path=file) for file in self._listed_by(entry.path)]
             elif entry.path in self._delivering:
                 deliveries = self._find_deliveries(entry.path)
                 pending += [inner for delivery in deliveries if not delivery.is_other for inner in delivery.entries]
         return seen
+
+    def _listed_by(self, kustomization: Path) -> list[Path]:
+        if kustomization not in self._listed:
+            targets = listed_files({kustomization: self._kustomizations[kustomization]}, [kustomization])
+            self._listed[kustomization] = [file for target in targets for file in self._contents(target)]
+        return self._listed[kustomization]
 
     def _namespaces(self, roots: Iterable[_Entry]) -> set[str]:
         names = {name for entry in self._follow(roots) for name in self._used_namespaces(entry)}

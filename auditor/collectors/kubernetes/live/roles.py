@@ -68,16 +68,16 @@ class Rule(NamedTuple):
 
         `all_of`: whether it must apply to objects with any name.
         """
-        return not (all_of and self.names) and any(self._allows(verbs, group, resource) for resource in resources)
+        if (all_of and self.names) or (group not in self.groups and "*" not in self.groups):
+            return False
+        return any(self._allows(verbs, resource) for resource in resources)
 
-    def _allows(self, verbs: Collection[str], group: str, resource: str) -> bool:
+    def _allows(self, verbs: Collection[str], resource: str) -> bool:
         subresource = resource.partition("/")[2]
         if self.names and not subresource:  # a new object has no name yet, but a new subresource belongs to an object
             verbs = {*verbs} - {"create"}
-        return (
-            (("*" in self.verbs and bool(verbs)) or not self.verbs.isdisjoint(verbs))
-            and not self.groups.isdisjoint({group, "*"})
-            and (resource == "*" or not self.resources.isdisjoint({resource, "*", f"*/{subresource}"}))
+        return (("*" in self.verbs and bool(verbs)) or not self.verbs.isdisjoint(verbs)) and (
+            resource == "*" or not self.resources.isdisjoint({resource, "*", f"*/{subresource}"})
         )
 
     @property

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cache
 from os.path import isfile, normpath
 from pathlib import Path
 
@@ -65,13 +66,15 @@ class Way(Struct, frozen=True):
     """Folder from which Argo CD or Flux applies it."""
 
 
-def parse_file(path: Path, context: CollectContext, manifests: Manifests) -> tuple[Document, list[Node]] | None:
+def parse_file(
+    path: Path, context: CollectContext, manifests: Manifests, document: Document | None = None
+) -> tuple[Document, list[Node]] | None:
     """Return the documents of a file, None if it cannot be read or parsed. Adds the problem to `found.unread`.
 
-    The problem hides only what the kinds of objects in the file can affect.
+    The problem hides only what the kinds of objects in the file can affect. `document`: the file, if it was read.
     """
     try:
-        document = context.document(path)
+        document = document or context.document(path)
     except files.Unreadable as trouble:
         manifests.unread.append(
             Trouble(
@@ -129,7 +132,12 @@ class Build(Struct, dict=True):
     _roots: set[Path] = set()
 
     def __post_init__(self) -> None:
+        self.kustomization_of = cache(kustomization_of)
         self.environments = Environments(self.context, self.cluster)
+
+    def separate(self) -> Build:
+        """Return an empty build that adds no sources and problems to this one, and reads no kustomization again."""
+        return Build(self.context.separate(), Manifests(), {}, _loaded=dict(self._loaded))
 
     def build_all(self) -> None:
         """Build all kustomizations. Those that others list are built only as a part of them."""
@@ -233,7 +241,7 @@ class Build(Struct, dict=True):
         while pending:
             loaded = self._load(pending.pop())
             for folder in (*loaded[1].listed, *loaded[1].components) if loaded is not None else ():
-                file = kustomization_of(folder)
+                file = self.kustomization_of(folder)
                 if file is not None and file not in inner:
                     inner.add(file)
                     pending.append(file)
@@ -262,7 +270,7 @@ class Build(Struct, dict=True):
             if isinstance(step, Object):
                 altered = any(change.feature not in _HARMLESS for _, change in way)
                 self.found.objects.append(replace(step, altered=altered, other_environment=aside))
-            elif (inner := kustomization_of(step)) is None:
+            elif (inner := self.kustomization_of(step)) is None:
                 self.pending.setdefault(step)
                 self.ways.setdefault(step, []).append(Way(way, root, aside))
             elif (
@@ -306,7 +314,7 @@ class Build(Struct, dict=True):
             )
             self._open.append(path)
             for folder in kustomization.components:
-                inner = kustomization_of(folder)
+                inner = self.kustomization_of(folder)
                 part = self._load(inner) if inner is not None else None
                 if inner is None or (part is not None and not part[1].component):
                     self.found.unread.append(

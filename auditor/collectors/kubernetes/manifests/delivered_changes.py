@@ -74,7 +74,7 @@ class AppliedFolders:
         for delivery in deliveries(delivering, build.context, sorted(folders)):
             self._of.setdefault(delivery.folder, []).append(delivery)
             build.found.applied.setdefault(delivery.by.at(), []).append(delivery.folder)
-        self._unapplied = UnappliedFolders(self._of, self._commented, build.context)
+        self._unapplied = UnappliedFolders(self._of, self._commented, build)
         for folder in self._of:
             path = kustomization_of(self._root / folder)
             kustomization = next(
@@ -289,7 +289,7 @@ class AppliedFolders:
 
     def _deliveries(self, root: Path, *, is_listed: bool) -> list[Delivery]:
         """Return the deliveries that apply a folder, as a kustomization or as separate files."""
-        if not self._of or (not is_listed and kustomization_of(root) is not None):
+        if not self._of or (not is_listed and self._build.kustomization_of(root) is not None):
             return []
         if root not in self._applying:
             above = [
@@ -308,7 +308,7 @@ class AppliedFolders:
         Only replacements and transformers follow the images. An added entry of `images` replaces one with the same name,
         and Argo CD sorts the entries.
         """
-        kustomization = kustomization_of(way.root)
+        kustomization = self._build.kustomization_of(way.root)
         uri = self._build.context.uri(kustomization) if kustomization is not None else ""
         steps, images, last = list[Step](), dict[str, Step](), list[Step]()
         edits = self._kustomization_edits(delivery)

@@ -16,6 +16,7 @@ from auditor.analysis.production.names import (
     names_production,
 )
 from auditor.evidence.context import CollectContext
+from auditor.readers.folders import is_below, parents_of
 
 
 class Environments:
@@ -29,16 +30,17 @@ class Environments:
         self._context, self._cluster = context, cluster
         self._of: dict[Path, bool | None] = {}
         self._clusters: dict[Path, Path | None] = {}
-        self._siblings: dict[Path, list[Path]] = {}
+        self._folders: dict[Path, list[Path]] = {}
+        self._production: dict[Path, list[Path]] = {}
         self._bases: dict[Path, set[Path]] = {}
 
     def add_bases(self, folder: Path, listed: Collection[Path]) -> None:
         """Record what a kustomization lists. Folders that list the same targets are environments of one application."""
         self._clusters.clear()
-        for ancestor in (folder, *folder.parents):
+        for ancestor in (folder, *parents_of(folder)):
             if ancestor == self._context.root:
                 break
-            listed = [target for target in listed if not target.is_relative_to(ancestor)]
+            listed = [target for target in listed if target != ancestor and not is_below(target, ancestor)]
             self._bases.setdefault(ancestor, set()).update(listed)
 
     def is_other(self, folder: Path) -> bool | None:
@@ -72,6 +74,8 @@ class Environments:
     def _ancestors(self, folder: Path) -> list[Path]:
         """Return a folder and those around it, up to the root of its repository, which is excluded."""
         root = self._context.place_of(folder).root
+        if ".." not in folder.parts and is_below(folder, root):
+            return [folder, *parents_of(folder)][: len(folder.parts) - len(root.parts)]
         inner = Path(relpath(folder, root))
         return [root / ancestor for ancestor in (inner, *inner.parents) if ancestor.name]
 
@@ -85,11 +89,13 @@ class Environments:
         """Return whether production has its own folder beside this one, which therefore is another environment."""
         if is_shared(folder.name) or self._is_declared(folder.name):
             return False
-        production = [
-            other
-            for other in self._list_siblings(folder)
-            if names_production(other.name) or self._is_declared(other.name)
-        ]
+        if folder.parent not in self._production:
+            self._production[folder.parent] = [
+                other
+                for other in self._list_folders(folder.parent)
+                if names_production(other.name) or self._is_declared(other.name)
+            ]
+        production = [other for other in self._production[folder.parent] if other.name != folder.name]
         return bool(production) and (
             folder.parent.name in ENVIRONMENT_PARENTS or self._shares_bases(folder, production)
         )
@@ -126,13 +132,16 @@ class Environments:
 
     def _list_siblings(self, folder: Path) -> list[Path]:
         """Return the other folders in the same folder."""
-        if folder.parent not in self._siblings:
+        name = folder.name
+        return [sibling for sibling in self._list_folders(folder.parent) if sibling.name != name]
+
+    def _list_folders(self, parent: Path) -> list[Path]:
+        if parent not in self._folders:
             try:
-                siblings = [sibling for sibling in folder.parent.iterdir() if sibling.is_dir()]
+                self._folders[parent] = [folder for folder in parent.iterdir() if folder.is_dir()]
             except OSError:
-                siblings = []
-            self._siblings[folder.parent] = siblings
-        return [sibling for sibling in self._siblings[folder.parent] if sibling.name != folder.name]
+                self._folders[parent] = []
+        return self._folders[parent]
 
 
 def _is_environment_word(word: str) -> bool:

@@ -36,13 +36,13 @@ class ImageReplacement(Struct, frozen=True):
             items = [self.apply(item) for item in node.items]
             changed = any(new is not old for new, old in zip(items, node.items, strict=True))
             return msgspec.structs.replace(node, items=items) if changed else node
-        entries = {
-            key: self._replace_in_containers(replaced) if key in _CONTAINERS else replaced
-            for key, value in node.pairs()
-            for replaced in (self.apply(value),)
-        }
-        changed = any(entries[key] is not value for key, value in node.pairs())
-        return msgspec.structs.replace(node, entries=entries) if changed else node
+        changes = {}
+        for key, value in node.pairs():
+            if value.entries or value.items:
+                new = self._replace_in_containers(self.apply(value)) if key in _CONTAINERS else self.apply(value)
+                if new is not value:
+                    changes[key] = new
+        return msgspec.structs.replace(node, entries=dict(node.pairs()) | changes) if changes else node
 
     def _replace_in_containers(self, containers: Node) -> Node:
         items = [self._container(container) for container in containers.children()]

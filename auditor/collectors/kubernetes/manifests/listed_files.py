@@ -7,6 +7,7 @@ from pathlib import Path
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.evidence.context import CollectContext
+from auditor.readers.folders import parents_of
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import parse_embedded, with_source
@@ -72,6 +73,8 @@ def exists(path: Path) -> bool:
 
 def join(path: Path, name: str) -> Path:
     """Return the path of a name that is relative to the folder of a file."""
+    if ".." not in name and ".." not in path.parts:
+        return parents_of(path)[0] / name
     parts: list[str] = []
     for part in (path.parent / name).parts:
         if part == ".." and parts and parts[-1] not in {"..", "/"}:

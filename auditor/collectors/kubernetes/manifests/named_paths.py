@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase
-from os.path import join, normpath
+from os.path import normpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.definitions import without_definitions
@@ -47,27 +48,33 @@ class NamedPaths:
 
     def _add_file(self, path: Path) -> None:
         try:
-            data = files.read(path, root=self._repository, limit=MAX_FILE)
+            data = files.read_listed(path, root=self._repository, limit=MAX_FILE)
         except files.Unreadable:
             self._is_complete = self._is_complete and _is_harmless(path)
             return
         if path.suffix not in _SETTINGS and not _TOOLS.search(data):
             return
-        home = str(path.parent.relative_to(self._repository))
-        for line in set(without_definitions(data).decode(errors="replace").replace("\\\n", " ").splitlines()):
-            if len(line) > _MAX_LINE or line.lstrip().startswith("#"):
-                continue
-            applies = "kubectl" in line or "oc " in line
-            if "/" not in line and not applies:
-                continue
-            applies = applies and _APPLIES.search(line) is not None
-            for word in _WORD.findall(_EXPRESSION.sub("*", line)):
-                if ("/" in word or applies) and "**" not in word and word.strip("*/."):
-                    names = {normpath(join(home, word))}  # noqa: PTH118 - faster
-                    if path.name not in KUSTOMIZATIONS:  # the working folder is unknown
-                        names.add("*/" + normpath(word).lstrip("./"))
-                    self._named |= names
-                    self._applied |= names if applies else set()
+        text = without_definitions(data).decode(errors="replace").replace("\\\n", " ")
+        lines = [
+            line
+            for line in set(text.splitlines())
+            if ("/" in line or "kubectl" in line or "oc " in line)
+            and len(line) <= _MAX_LINE
+            and not line.lstrip().startswith("#")
+        ]
+        commands = [line for line in lines if ("kubectl" in line or "oc " in line) and _APPLIES.search(line)]
+        applied = set(self._list_names(path, _find_words(commands)))
+        self._applied |= applied
+        self._named.update(applied, self._list_names(path, [word for word in _find_words(lines) if "/" in word]))
+
+    def _list_names(self, file: Path, words: Iterable[str]) -> Iterator[str]:
+        """Yield the paths and globs that the words of a file can stand for."""
+        home, has_any_folder = "/".join(file.parts[len(self._repository.parts) : -1]), file.name not in KUSTOMIZATIONS
+        for word in words:
+            if "**" not in word and word.strip("*/."):
+                yield normpath(word if word[0] == "/" or not home else f"{home}/{word}")
+                if has_any_folder:  # the working folder is unknown
+                    yield "*/" + normpath(word).lstrip("./")
 
     def may_apply(self, folder: Path) -> bool:
         """Return whether a file names a folder, or has a pattern for it."""
@@ -79,6 +86,11 @@ class NamedPaths:
         """Return whether a command that applies manifests names a folder literally."""
         name = folder.relative_to(self._repository).as_posix()
         return name in self._applied or f"*/{name}" in self._applied
+
+
+def _find_words(lines: list[str]) -> set[str]:
+    """Return the words that can be paths, with `*` in place of variables."""
+    return set(_WORD.findall(_EXPRESSION.sub("*", "\n".join(lines))))
 
 
 def _is_harmless(path: Path) -> bool:

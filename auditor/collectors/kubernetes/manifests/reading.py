@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from os.path import normpath
 from pathlib import Path
 
@@ -215,29 +216,25 @@ def _add_declared_charts(path: Path, context: CollectContext, manifests: Manifes
             manifests.unread.append(Trouble(reason, document.source, error.line, hides=frozenset({"fetched"})))
 
 
-def _is_helmfile(path: Path, context: CollectContext) -> bool:
-    try:
-        return is_helmfile(files.read(path, root=context.root))
-    except files.Unreadable:  # reported when the file is parsed
-        return False
-
-
 def _read_file(
     path: Path, build: Build, applied: AppliedFolders, clusters: ProductionClusters, skaffold: Skaffold
 ) -> None:
     manifests = build.found
-    if may_declare_releases(path) or _is_helmfile(path, build.context):
+    document = None
+    with suppress(files.Unreadable):  # reported when the file is parsed
+        document = build.context.document(path)
+    if may_declare_releases(path) or (document is not None and is_helmfile(document.data)):
         _add_declared_charts(path, build.context, manifests)
         return
     count = len(manifests.unread)
-    contents = parse_file(path, build.context, manifests)
+    contents = parse_file(path, build.context, manifests, document)
     if contents is None:
         manifests.unread[count:] = [_narrow(trouble, path, build, applied) for trouble in manifests.unread[count:]]
         return
     kustomization = _nearest_kustomization(path, build, applied)
     unsure = build.unknown_changes(path)
     file_objects = [obj for node in contents[1] for obj in read_objects(node, contents[0])]
-    ways = applied.ways(path)
+    ways, unchanged = applied.ways(path), {id(obj.node) for obj in file_objects}
     if any(map(is_policy, file_objects)):  # a policy that nothing seems to apply is unknown, not absent
         ways = [replace(way, other_environment=False) if way.unapplied else way for way in ways]
     clusters.add(file_objects, ways)
@@ -260,7 +257,8 @@ def _read_file(
         else:
             built = obj if applied.delivers(ways) else skaffold.with_built_images(obj, path, ways[0].root)
             built = replace(built, other_environment=True) if deploys_previews(built) else built
-            manifests.set_images += () if built.other_environment else images_of_custom_resource(built)
+            if not built.other_environment and id(built.node) not in unchanged:
+                manifests.set_images += images_of_custom_resource(built)
             suspension = applied.find_suspension(built, ways) if _may_enforce(built) else ""
             _add_object(built.suspend(suspension), changes, unsure, manifests, build.context.scope)
 

@@ -14,12 +14,10 @@ from operator import ne
 from os.path import normpath
 from pathlib import Path
 
-from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors.kubernetes.manifests.building import Build, kustomization_of
 from auditor.collectors.kubernetes.manifests.delivered_folders import FLUX, Delivery
 from auditor.collectors.kubernetes.manifests.named_paths import NamedPaths
 from auditor.discovery.references import find_unreferenced
-from auditor.evidence.context import CollectContext
 from auditor.readers.folders import is_below, parents_of
 
 _COMMENTED_PATH = re.compile(rb"""^[ \t]*#[ \t#-]*path:[ \t]*["']?([\w./-]+)""", re.MULTILINE)
@@ -45,10 +43,8 @@ def is_replaced(folder: Path, applied: Collection[Path]) -> bool:
 class UnappliedFolders:
     """The evidence that a folder is not deployed. All paths are absolute."""
 
-    def __init__(
-        self, applied: Mapping[Path, Sequence[Delivery]], commented: Collection[Path], context: CollectContext
-    ) -> None:
-        self._applied, self._context = applied, context
+    def __init__(self, applied: Mapping[Path, Sequence[Delivery]], commented: Collection[Path], build: Build) -> None:
+        self._applied, self._build, self._context = applied, build, build.context
         self._commented = {
             folder for folder in commented if not any(other == folder or is_below(other, folder) for other in applied)
         }
@@ -57,7 +53,7 @@ class UnappliedFolders:
         self._unused: dict[Path, bool] = {}
         self._parents = {folder.parent for folder in applied}
         self._bootstrapped = {
-            context.place_of(folder).root.absolute()
+            self._context.place_of(folder).root.absolute()
             for folder, deliveries in applied.items()
             if any(item.by.is_a(FLUX, "Kustomization") and item.by.name == "flux-system" for item in deliveries)
         }
@@ -129,7 +125,7 @@ class UnappliedFolders:
     @cached_property
     def _listed(self) -> set[Path]:
         """Return the folders of all files that applied kustomizations list, also if these are not configured."""
-        build = Build(self._context.separate(), Manifests(), {})
+        build = self._build.separate()
         for kustomization in filter(None, map(kustomization_of, self._applied)):
             build.build(kustomization)
         return {path.parent.absolute() for path in (*build.done, *build.pending)}
