@@ -158,9 +158,10 @@ def test_an_audit_of_manifests_imports_no_client_and_no_unused_policy_reader(tmp
         "import sys; from auditor.cli import run; run(['audit', '--offline', '-q', '--format', 'json=report.json'])\n"
         f"print([name for name in {unused} if name in sys.modules])"
     )
-    folder = auditing.lay(auditing.FIXTURES / "base/policy-controller", None, tmp_path / "tree")
-    got = subprocess.run([sys.executable, "-c", code], cwd=folder, capture_output=True, text=True, check=True)
-    assert (folder / "report.json").exists()
+    (tmp_path / "auditor.yaml").write_text("sources: {kubernetes: {cluster: prod, manifests: [namespace.yaml]}}")
+    (tmp_path / "namespace.yaml").write_text("{apiVersion: v1, kind: Namespace, metadata: {name: shop}}")
+    got = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
+    assert "namespace.yaml" in (tmp_path / "report.json").read_text()
     assert got.stdout.strip() == "[]"
 
 
