@@ -103,9 +103,20 @@ test_fail_anyone_who_can_push_a_tag_can_release if {
 	])
 	messages := _said(doc)
 	some message in messages
-	contains(message, " publishes `ghcr.io/my-org/my-app:${TAG}` for every pushed tag without checking")
+	contains(message, " publishes `ghcr.io/my-org/my-app:${TAG}` for every tag without checking")
 	absent := _absent(doc)
-	"job.tag_creations" in absent
+	"job.tag_creations.what" in absent
+}
+
+test_fail_a_release_of_github_is_no_pushed_tag if {
+	start := object.union(_start("tag", []), {"event": "release"})
+	doc := object.union_n([
+		_with_job("release/create-tag", {"tag_creations": []}),
+		{"job": {"o/r#release/verify-main-green": {"run_checks": []}}},
+		{"pipeline": {"o/r#release": {"product": "GitHub Actions", "starts": [start]}}},
+	])
+	some message in _said(doc)
+	contains(message, " for every release without checking")
 }
 
 test_fail_tag_on_another_commit if {
@@ -194,7 +205,7 @@ test_fail_no_check if {
 	count(data.controls.pipelines.main_green_before_tag.failures) == 2 with input as doc
 	absent := _absent(doc)
 	absent == {
-		"job.run_checks", "job.after", "job.builds", "job.tag_creations", "pipeline.name",
+		"job.run_checks", "job.after", "job.builds", "job.tag_creations.what", "pipeline.name",
 		"pipeline.starts",
 	}
 }
