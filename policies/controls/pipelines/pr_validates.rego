@@ -6,7 +6,7 @@
 #     check nothing, such as those that add labels, do not count. The control also accepts checks that run on
 #     every push, because pull requests show their results.
 #   - A check does not count if its failure is ignored, for example with exit code 0, `|| true` or
-#     `continue-on-error: true`.
+#     `continue-on-error: true`. CodeQL does not count, because its alerts never fail the job.
 #   - The control fails if a pipeline runs only for changes to certain paths, and no other pipeline covers the
 #     remaining paths.
 #   - A linter or test command does not count if it only prints something instead of running the checks.

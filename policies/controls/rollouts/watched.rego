@@ -8,6 +8,7 @@
 #   - On other platforms, the deployment command must wait by itself, as `flyctl deploy` does. Alternatively,
 #     a command such as `aws ecs wait services-stable` must follow. For an unknown tool, the result is
 #     unknown.
+#   - A job that only copies files to a bucket or server does not need to wait.
 #   - Containers that run once or on a schedule are not evaluated.
 #   - The job must wait for each Rollout of the chart, in the cluster and namespace that the chart was
 #     deployed to.
