@@ -53,7 +53,13 @@ def test_a_submodule_with_manifests(tmp_path: Path, path: str, url: str) -> None
 
 
 @pytest.mark.parametrize(
-    ("path", "status"), [("tests/suite", "not_applicable"), ("docs/theme", "not_applicable"), ("backend", "unknown")]
+    ("path", "status"),
+    [
+        ("tests/suite", "not_applicable"),
+        ("docs/notes", "not_applicable"),
+        ("be-config", "not_applicable"),
+        ("backend", "unknown"),
+    ],
 )
 def test_a_submodule_with_tests_contains_no_migrations(tmp_path: Path, path: str, status: str) -> None:
     modules = f'[submodule "{path}"]\n\tpath = {path}\n\turl = ../other\n'

@@ -115,6 +115,25 @@ def test_a_tag_in_a_compose_file_can_contain_variables(tmp_path, image, expected
     assert results(tmp_path, "digests.deploy_by_digest") == {"deploy": expected}
 
 
+@pytest.mark.parametrize(
+    "script",
+    [
+        "heroku container:push web -a shop\nheroku container:release web -a shop",
+        "docker compose build\ndocker tag shop-web r.example/shop:1\ndocker push r.example/shop:1\nflyctl deploy -i r.example/shop:1",
+    ],
+)
+def test_a_deployed_image_needs_a_digest_and_a_signature(tmp_path, script):
+    write(tmp_path, {"go": job(step(script))})
+    for control in ("digests.deploy_by_digest", "signatures.release_signs_digest"):
+        assert results(tmp_path, control) == {"go": "fail"}
+
+
+def test_an_unknown_target_of_another_job_is_no_smoke_test(tmp_path):
+    site = job(step("actions/deploy-pages@v4", ""), needs="go")
+    write(tmp_path, {"go": job(step("flyctl deploy"), environment="production"), "site": site})
+    assert results(tmp_path, SMOKE) == {"go": "fail", "site": "unknown"}
+
+
 def test_an_image_for_staging_needs_no_signature(tmp_path):
     def build(tag: str) -> dict:
         return job(step(f"docker build --push -t ghcr.io/my-org/shop:{tag} .", ""))

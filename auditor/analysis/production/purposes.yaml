@@ -26,8 +26,8 @@ publication: [crates, maven, npm, nuget, publish, pypi, release, releases, rubyg
 # Words that show that a site on GitHub Pages contains documentation or reports, and not the application.
 documentation: [
   allure, apidocs, benchmark, benchmarks, book, chart, charts, coverage, doc, docc, docfx, docs, documentation,
-  docusaurus, dokka, doxygen, helm, javadoc, mdbook, mike, mkdocs, pdoc, report, reports, rustdoc, sphinx, storybook,
-  swagger, typedoc, vitepress,
+  docusaurus, dokka, doxygen, helm, jacoco, javadoc, lighthouse, mdbook, mike, mkdocs, pdoc, report, reports, rustdoc,
+  sphinx, storybook, swagger, typedoc, unlighthouse, vitepress,
 ]
 
 # Programs that start the program or script that follows them.

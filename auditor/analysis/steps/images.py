@@ -14,6 +14,8 @@ from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference
 from auditor.readers.text.regex import compile_lazily
 
+UNNAMED_BUILD = "unnamed build"
+"""Key in `Actions.current` after a command has built images whose names it does not show, such as `docker compose build`."""
 _LOCAL_REGISTRY = compile_lazily(r"(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\])(?::[^/]*)?/")
 """A registry on the machine of the job, as tests use it. Its images are not published."""
 
@@ -122,6 +124,9 @@ def record_push(command: Command, reference: str, context: JobContext) -> None:
         or context.actions.local_images.get(origin) == "(built)"
         or find_built_image(name, tag or "latest", context) is not None
     )
+    if not built and UNNAMED_BUILD in context.actions.current and "/" not in origin:
+        record_build(context, name, [tag or "latest"], command.at, pushes=True, defaulted=not tag)
+        return
     if not built and origin:
         source = image_origin(origin, context, command.files)
         record_publication(context, name, tag or "latest", command.at, by="promotion", defaulted=not tag, source=source)

@@ -36,12 +36,17 @@ from auditor.readers.folders import walk_names
 from auditor.readers.git.missing import EMPTY_SUBMODULE, submodules
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 _HINT_READABLE = "Make it readable for the user who runs the audit."
 _NOT_DEPLOYED = re.compile(
     r"^(?:docs?|\.github)/|^auditor\.yaml$|(?:^|/)(?:CODEOWNERS|LICENSE|NOTICE|\.gitignore)$|\.(?:md|rst)$"
 )
+_WITHOUT_SCHEMA = compile_lazily(
+    r"(?i)^docs?(?:/|$)|(?:^|[/_-])(?:configs?|profiles?|secrets?|themes?|ya?ml)(?:$|[/_-])"
+)
+"""Paths of submodules with documentation, settings or themes."""
 _NEW_FILE = "new.yaml"
 """Stands for a file that a change adds."""
 _HINT_REVIEW = "Review these pipelines manually. To accept the unknown results, use `allow_unknown` in auditor.yaml."
@@ -121,7 +126,7 @@ def _migration_facts(
     missing = {
         path: why
         for path, why in tree.empty_submodules.items()
-        if NOT_RUN.isdisjoint(path.split("/")) and not _NOT_DEPLOYED.search(f"{path}/")
+        if NOT_RUN.isdisjoint(path.split("/")) and not _WITHOUT_SCHEMA.search(path)
     }
     unreadable = tree.unreadable | missing
     is_deployed = partial(context.deploys_each_merge, tree.repository.name)

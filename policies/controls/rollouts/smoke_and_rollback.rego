@@ -73,13 +73,16 @@ import future.keywords.not
 
 _absent := ["job.touches", "job.smokes", "job.after"]
 
+# The unknown target of another job cannot add a smoke test.
+_no_test := ["job.touches.verb", "job.smokes", "job.after"]
+
 subjects contains deployment.job if some deployment in data.lib.rollouts.deployments
 
 subjects contains id if some id in data.lib.jobs.undecided.deploy
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": _absent, "fix": _fix(deployment), "example": _job(deployment),
+	"absent": _no_test, "fix": _fix(deployment), "example": _job(deployment),
 } if {
 	some deployment in data.lib.rollouts.deployments
 	at := deployment.touch.at

@@ -8,7 +8,7 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
-from auditor.analysis.steps.images import record_builds, record_copy, record_push
+from auditor.analysis.steps.images import UNNAMED_BUILD, record_builds, record_copy, record_push
 from auditor.analysis.steps.inputs.sources import list_layer_caches
 from auditor.analysis.steps.uploading import record_cache_export
 from auditor.model.facts.actions import Check
@@ -75,6 +75,7 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         _run_container(command, operands, context, run_tool)
     elif verb == "compose" and "build" in operands and {"run", "exec", "push", "--push"}.isdisjoint(operands):
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
+        context.actions.current[UNNAMED_BUILD] = verb
     elif verb in {"compose", "stack", "service", "swarm"} and {
         "up",
         "deploy",

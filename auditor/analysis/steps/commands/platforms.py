@@ -66,10 +66,13 @@ def waits_for_deployment(command: Command, words: list[str]) -> bool:
 
 
 def note_preparation(command: Command, words: list[str], context: JobContext) -> None:
-    """Record what a later deployment runs: a task definition of Amazon ECS, or an image that Kamal builds."""
-    arguments = options.parse(command.words[1:], _OPTIONS | {"-c"})
+    """Record what a later deployment runs: a task definition of Amazon ECS, or an image that Heroku or Kamal builds."""
+    arguments = options.parse(command.words[1:], _OPTIONS | {"-a", "--app", "-c"})
     if command.name == "aws" and words[:2] == ["ecs", "register-task-definition"]:
         context.actions.current[_REGISTERED] = arguments.last("--cli-input-json").removeprefix("file://")
+    if command.name == "heroku" and words[:1] == ["container:push"]:
+        image = "/".join(["registry.heroku.com", arguments.last("-a", "--app") or "${HEROKU_APP}", *words[1:2]])
+        record_build(context, image, ["latest"], command.at, pushes=True)
     builds = words[:1] in (["deploy"], ["redeploy"], ["setup"]) and not arguments.has("--skip-push", "-P")
     if command.name == "kamal" and (builds or words[:2] in (["build", "push"], ["build", "deliver"])):
         try:
@@ -89,6 +92,10 @@ def find_images(command: Command, words: list[str], target: Target, context: Job
     if command.name == "kamal":  # the tag is the commit by default
         trace = Trace(kind="tag", text=arguments.last("--version")[:300])
         return [ImageSetting(key="--version" if trace.text else "kamal deploy", form="tag", trace=trace, at=command.at)]
+    if words[:1] == ["container:release"]:  # Heroku runs the image with the tag `latest`
+        return [
+            ImageSetting(key="container:release", form="tag", trace=Trace(kind="tag", text="latest"), at=command.at)
+        ]
     if words[:1] == ["ecs"] and (definition := arguments.last("--task-definition", "--cli-input-json")):
         file = definition if words[1:2] == ["deploy"] else context.actions.current.get(_REGISTERED, "")
         images = task_definitions.find_images(file, command, context) if file else []

@@ -49,6 +49,7 @@ gcloud run: {platform: source, waits: unless --async}
 gcloud run jobs: {platform: task}
 gcloud run services replace: {platform: other, waits: unless --async, deploys: "true"}
 heroku: {platform: source, waits: always}
+"heroku container:release": {platform: containers, waits: never}
 kamal: {platform: containers, waits: always}
 netlify: {platform: source, waits: always}
 nomad: {platform: other, waits: unless -detach --detach}
