@@ -30,6 +30,7 @@ _LAUNCHERS = _LISTS.words("launchers")
 _WORD = compile_lazily(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _SOURCE_SLOT = frozenset({"--slot", "-s", "-SourceSlotName"})
 """Options with the source of a swap in Azure App Service. Its target is production by default."""
+_CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
 _ACTIVITIES = frozenset({"acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
 """Words that name an environment or an activity."""
@@ -58,8 +59,10 @@ def _is_deployment_word(word: str) -> bool:
 
 
 def names_deployment(text: str) -> bool:
-    """Return whether a command or title names a deployment."""
-    return any(map(_is_deployment_word, _words(text)))
+    """Return whether a command or title names a deployment. "Prune deployments" does not."""
+    words = _words(text)
+    is_cleanup = not _CLEANUP.isdisjoint(words)
+    return any(_is_deployment_word(word) and not (is_cleanup and word == "deployments") for word in words)
 
 
 def names_other_work(text: str) -> bool:
@@ -115,7 +118,8 @@ def stages_of_title(title: str) -> set[Stage]:
     stages: set[Stage] = set()
     for part in _CONJUNCTION.split(_PRODUCTS.sub("", title)):
         words = _words(part)
-        start = next((index for index, word in enumerate(words) if _is_deployment_word(word)), len(words))
+        starts = (index for index, word in enumerate(words) if _is_deployment_word(word) or word == "apply")
+        start = next(starts, len(words))
         kept = [word for index, word in enumerate(words) if word not in _ACTIVITIES or (index > start and word != "ci")]
         stages |= stages_of_name(" ".join(kept))
     return stages
