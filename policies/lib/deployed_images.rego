@@ -18,11 +18,11 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 }
 
 # The images that a job, and the jobs that it waits for, build and push.
-pushed_before(id) := {image | some image in _pushed; _precedes(image.job, id)}
+pushed_before(id) := {image | some job in (data.lib.jobs.up_to(id) & _pushing); some image in _pushed_by[job]}
 
-_precedes(earlier, id) if {
-	earlier == id
-} else if earlier in input.job[id].after
+_pushing := object.keys(_pushed_by)
+
+_pushed_by[image.job] contains image if some image in _pushed
 
 _deployed contains image if {
 	some deployment in _deployments

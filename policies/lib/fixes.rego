@@ -59,9 +59,8 @@ _changes_only_non_production(touch) if {
 # A pipeline that also validates or builds: in a job that neither waits for an approval nor runs after a
 # production job.
 mixed(pipeline) if {
-	acting := {acts | some acts, job in data.lib.jobs.production; job.pipeline == pipeline}
-	some id, other in input.job
-	other.pipeline == pipeline
+	acting := object.keys(data.lib.pipelines.production_jobs(pipeline))
+	some id, other in data.lib.pipelines.jobs(pipeline)
 	not acting[id]
 	other.gates == []
 	is_array(other.after)

@@ -75,17 +75,31 @@ _secrets(job, touch) := {touch.credential | touch.credential != ""} | {key.name 
 }
 
 _other_users(id, job, names) := sprintf(" %v %v.", [_other_jobs, data.lib.words.code(shown)]) if {
-	others := {regex.replace(data.lib.pipelines.name(other_id), ` \([^/]*\)`, "") |
-		some other_id, other in input.job
-		data.lib.scope.repository_of(other_id) == data.lib.scope.repository_of(id)
-		other.at != job.at
-		is_array(other.secrets)
-		some secret in other.secrets
-		secret.name in names
-	}
+	others := union({(_users[secret] - object.get(_users_only_at, {"secret": secret, "at": job.at}, set())) |
+		some name in names
+		secret := [data.lib.scope.repository_of(id), name]
+	})
 	count(others) > 0
 	shown := array.slice(sort(others), 0, 5)
 } else := ""
+
+# A secret, as repository and name, and a job that uses it -> the locations of the jobs with this name.
+_uses[use] contains job.at if {
+	some id, job in input.job
+	job.secrets != []
+	is_array(job.secrets)
+	user := regex.replace(data.lib.pipelines.name(id), ` \([^/]*\)`, "")
+	some secret in job.secrets
+	use := {"secret": [data.lib.scope.repository_of(id), secret.name], "user": user}
+}
+
+_users[use.secret] contains use.user if some use, _ in _uses
+
+_users_only_at[place] contains use.user if {
+	some use, places in _uses
+	count(places) == 1
+	place := {"secret": use.secret, "at": min(places)}
+}
 
 _other_jobs := "Other jobs then need this environment or a secret of their own, such as"
 
@@ -94,13 +108,15 @@ _skip_requests(job) := {
 	"fix": " Pull requests then skip the job. Copy the steps that they need to a job without production access.",
 	"example": concat("", ["\n    ", _not_for_requests]),
 } if {
-	some other in input.job
-	other.at == job.at
-	other.name == job.name
-	some start in data.lib.pipelines.pr[other.pipeline].starts
-	start.event == "pull_request"
+	[job.name, job.at] in _run_for_requests
 	not data.lib.pipelines.starts_only_by(input.pipeline[job.pipeline], "pull_request")
 } else := {"fix": "", "example": ""}
+
+_run_for_requests contains [job.name, job.at] if {
+	some job in input.job
+	some start in data.lib.pipelines.pr[job.pipeline].starts
+	start.event == "pull_request"
+}
 
 _not_for_requests := "if: github.event_name != 'pull_request' # combine with an existing `if`"
 

@@ -97,6 +97,9 @@ jobs(pipeline) := {id: input.job[id] | some id in _job_ids[pipeline]}
 
 _job_ids[job.pipeline] contains id if some id, job in input.job
 
+# The production jobs of a pipeline: id -> job.
+production_jobs(pipeline) := {id: data.lib.jobs.production[id] | some id in _job_ids[pipeline]}
+
 # Release pipelines and production pipelines: id -> pipeline.
 to_production[id] := pipeline if some id, pipeline in release
 

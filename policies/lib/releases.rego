@@ -116,7 +116,9 @@ attestations[predicate] := {{"id": id, "job": job.name, "pipeline": job.pipeline
 
 _delivers(pipeline) if {
 	data.lib.pipelines.release[pipeline]
-} else if pipeline in {image.pipeline | some image in data.lib.deployed_images.images}
+} else if pipeline in _building_for_production
+
+_building_for_production contains image.pipeline if some image in data.lib.deployed_images.images
 
 # Defects of an attestation, whatever its predicate: [message, kinds of which nothing was found].
 weak(made) := (({[message, absent] |
@@ -193,13 +195,17 @@ images contains image if {
 images contains image if {
 	some deployed in data.lib.deployed_images.images
 	not building[deployed.job]
-	not deployed.job in {publication.id | some publication in publications}
+	not deployed.job in _publishing
 	image := {
 		"resource": _resource(deployed.job, input.job[deployed.job]), "pipeline": deployed.pipeline,
 		"origin": deployed.job, "image": deployed.image, "name": deployed.image, "at": deployed.at,
 		"absent": deployed.absent,
 	}
 }
+
+_publishing contains publication.id if some publication in publications
+
+_images_of[image.pipeline] contains image if some image in images
 
 # The image with its tag.  The tag is empty if a variable contains the whole reference.
 reference(publish) := publish.image if {
@@ -214,8 +220,7 @@ _resource(_, job) := job.pipeline if not data.lib.ci.is_github(job)
 # The resources for the images that a job of the pipeline signs or attests.  Other arguments are those of
 # `signs`.
 resources(pipeline, target, name) := {image.resource |
-	some image in images
-	image.pipeline == pipeline
+	some image in _images_of[pipeline]
 	_concerns(image, target, name)
 }
 

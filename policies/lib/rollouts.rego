@@ -31,7 +31,7 @@ deployments contains {"job": id, "touch": touch, "number": number} if {
 
 # Commands that wait for the rollout, in a later job or later in the same job: the id of the job, the touch.
 watches(deployment) := {{"job": id, "touch": touch} |
-	some id in waiting_jobs
+	some id in waiting_from[deployment.job]
 	some touch in later(deployment, id)
 	touch.waits in {"rollout", "application"}
 }
@@ -43,6 +43,12 @@ waiting_jobs contains id if {
 	is_array(job.touches)
 	some touch in job.touches
 	touch.waits in {"rollout", "application", "deployment"}
+}
+
+# Job ID -> those of `waiting_jobs` that are this job or run after it.
+waiting_from[earlier] contains id if {
+	some id in waiting_jobs
+	some earlier in data.lib.jobs.up_to(id)
 }
 
 # What a job does after a deployment in the same place.
@@ -82,15 +88,17 @@ _are_known(value, other) if {
 
 # Smoke tests after a deployment by this job.
 smokes(deployment) := {{"job": id, "smoke": smoke} |
-	some id, job in _smoke_testing
+	some id in _smoke_testing_from[deployment.job]
+	job := input.job[id]
 	some smoke in job.smokes
 	_tests_deployment(deployment, id, job, smoke)
 }
 
-_smoke_testing[id] := job if {
+_smoke_testing_from[earlier] contains id if {
 	some id, job in input.job
 	job.smokes != []
 	is_array(job.smokes)
+	some earlier in data.lib.jobs.up_to(id)
 }
 
 # The smoke test calls something other than the deployed service.

@@ -86,9 +86,9 @@ failures contains {
 	"fix": advice.fix, "example": advice.example,
 } if {
 	some id, job in data.lib.migrations.production
-	some other, deploy in data.lib.jobs.deploys_production
+	some other, deploy in data.lib.pipelines.production_jobs(job.pipeline)
 	other != id
-	deploy.pipeline == job.pipeline
+	data.lib.jobs.deploys_production[other]
 	_advances(job)
 	is_array(deploy.after)
 	not _waits(deploy, id)

@@ -76,8 +76,7 @@ subjects contains id if some id, _ in _pipelines
 failures contains {"subject": id, "message": message, "at": gate.at, "absent": ["quorum_override"]} if {
 	some id, pipeline in _pipelines
 	not data.lib.ci.is_github(pipeline)
-	some job in data.lib.jobs.production
-	job.pipeline == id
+	some job in data.lib.pipelines.production_jobs(id)
 	is_array(job.gates)
 	count(job.gates) > 0
 	quorum := data.lib.jobs.quorum(job)
@@ -98,8 +97,7 @@ failures contains {
 	some id, pipeline in _pipelines
 	data.lib.ci.is_github(pipeline)
 	gates := sort({name |
-		some job in data.lib.jobs.production
-		job.pipeline == id
+		some job in data.lib.pipelines.production_jobs(id)
 		is_array(job.gates)
 		some name in job.gates
 	})
@@ -147,10 +145,9 @@ _pipelines[id] := pipeline if {
 
 _migrates(repository) if data.lib.migrations.has_migrations(repository)
 
-_migrates(repository) if {
-	some id, _ in data.lib.migrations.migrating
-	data.lib.scope.repository_of(id) == repository
-}
+_migrates(repository) if repository in _migrating
+
+_migrating contains data.lib.scope.repository_of(id) if some id, _ in data.lib.migrations.migrating
 
 _raised(job, minimum) if {
 	some id in data.lib.gates.deciding_ids(job)

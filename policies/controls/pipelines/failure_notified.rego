@@ -64,7 +64,7 @@ failures contains {
 	count(sent) == count(pipeline.notifications)
 	count({"failure", "always"} & {on | some on in sent}) == 0
 	message := sprintf("Pipeline `%v` %v.", [data.lib.pipelines.name(id), _does(pipeline, sent)])
-	jobs := sort([job_id | some job_id, job in data.lib.jobs.production; job.pipeline == id])
+	jobs := sort(object.keys(data.lib.pipelines.production_jobs(id)))
 	advice := data.lib.ci.notification(input.job[jobs[0]])
 }
 

@@ -96,8 +96,7 @@ _separate[id] := pipeline if {
 
 # Repository -> the workflow of GitHub Actions with the most checks.  All workflows share one result.
 _github[repository] := input.pipeline[sort(ids)[0]] if {
-	some id, _ in data.lib.pipelines.checking
-	repository := data.lib.scope.repository_of(id)
+	some repository in {data.lib.scope.repository_of(id) | some id, _ in data.lib.pipelines.checking}
 	numbers := {other: number |
 		some other, _ in data.lib.pipelines.checking
 		data.lib.scope.repository_of(other) == repository

@@ -137,7 +137,7 @@ _undecided(id, pipeline) := ["job.gates"] if {
 	count([job | some job in _production_jobs(id); job.gates == []]) == 0
 } else := []
 
-_production_jobs(id) := {job_id: job | some job_id, job in data.lib.jobs.production; job.pipeline == id}
+_production_jobs(id) := data.lib.pipelines.production_jobs(id)
 
 _cause(start) := sprintf("%v, through job `%v`,", [sender, start.sender]) if {
 	object.get(start, "sender", "") != ""

@@ -124,12 +124,12 @@ failures contains {"subject": deployment.job, "message": message, "at": at, "abs
 }
 
 failures contains {"subject": deployment.job, "message": message, "at": touch.at} if {
-	some deployment in data.lib.rollouts.deployments
-	some _, job in input.job
+	some job in input.job
 	job.touches != []
 	is_array(job.touches)
 	some touch in job.touches
 	touch.command == "promote --full"
+	some deployment in _deployments
 	data.lib.rollouts.same_place(touch, deployment.touch)
 	message := "`promote --full` skips all steps and analyses of the rollout."
 }
@@ -162,7 +162,7 @@ _doubt(deployment) := sprintf("%v, and it is unknown whether this waits", [deplo
 
 # Later commands that wait for something other than an Argo Rollout, if this is sufficient.
 _statuses(deployment) := {{"job": id, "touch": touch} |
-	some id in data.lib.rollouts.waiting_jobs
+	some id in data.lib.rollouts.waiting_from[deployment.job]
 	some touch in data.lib.rollouts.later(deployment, id)
 	touch.verb == "observe"
 	touch.waits == "deployment"
@@ -278,7 +278,7 @@ _names(deployment) := {object.name |
 _instead(deployment) := " `helm --wait` does not wait for Rollouts." if {
 	deployment.touch.waits == "release"
 } else := " `kubectl rollout status` does not support Argo Rollouts." if {
-	some id in data.lib.rollouts.waiting_jobs
+	some id in data.lib.rollouts.waiting_from[deployment.job]
 	some touch in data.lib.rollouts.later(deployment, id)
 	touch.waits == "deployment"
 	touch.tool == "kubectl"
