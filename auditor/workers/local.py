@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import atexit
 import contextlib
+import gc
 import multiprocessing
 import os
 import signal
@@ -82,6 +84,8 @@ class LocalPool:
 def _prepare_process() -> None:
     """Prepare a process: an interrupt ends it without a message, and so does the end of its parent process."""
     signal.signal(signal.SIGINT, signal.SIG_DFL)
+    gc.set_threshold(100_000, 10)  # frequent searches for cycles would take a tenth of the time
+    atexit.register(gc.freeze)  # skip the last search
     parent = multiprocessing.parent_process()
 
     def watch() -> None:
