@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from fnmatch import fnmatchcase
 from functools import lru_cache
+from itertools import compress
 from typing import Any, TypeVar
 
 from msgspec import Struct
@@ -96,19 +97,19 @@ def _map_texts(value: Any, change: Callable[[str], str]) -> Any:
         text = change(value)
         return value if text == value else text
     if isinstance(value, list):
-        items = [item and _map_texts(item, change) for item in value]
+        items = [change(item) if type(item) is str else _map_texts(item, change) for item in value]
         return value if items == value else items
     if isinstance(value, dict):
         entries = {key: _map_entry(key, item, change) for key, item in value.items()}
         return value if entries == value else entries
     if type(value) is At or not isinstance(value, Struct):
         return value
-    changes = {
-        name: new
-        for name, old in zip(value.__struct_fields__, astuple(value), strict=True)
-        if old and (new := _map_texts(old, change)) is not old
-    }
-    return replace(value, **changes) if changes else value
+    for name, old in compress(zip(value.__struct_fields__, values := astuple(value), strict=True), values):
+        if type(old) is str:
+            value = value if (new := change(old)) == old else replace(value, **{name: new})
+        elif type(old) is not At and (new := _map_texts(old, change)) is not old:
+            value = replace(value, **{name: new})
+    return value
 
 
 def _map_entry(key: str, value: Any, change: Callable[[str], str]) -> Any:

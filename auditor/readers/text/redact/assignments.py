@@ -10,11 +10,11 @@ from typing import NamedTuple
 from auditor.readers.text.redact import keys, nested
 from auditor.readers.text.redact.scalars import read_scalar, read_word
 from auditor.readers.text.redact.values import Span, literal_parts
-from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.regex import compile_lazily, join_alternatives
 
 _NAME_CHARACTERS = string.ascii_letters + string.digits + "_.-"
 _LONGEST_NAME = 100
-_NAME_END = compile_lazily(f"(?:{'|'.join(keys.STEMS)})(?<!pat(?=h|ch|t))(?<!auth(?=or(?!iz)))" + r"[\w.-]*")
+_NAME_END = compile_lazily(f"{join_alternatives(keys.STEMS)}(?<!pat(?=h|ch|t))(?<!auth(?=or(?!iz)))" + r"[\w.-]*")
 _SEPARATOR = compile_lazily(
     r"[\"']?\]?(?:(?P<default>:[-=](?=\S)|(?<!['\"])[ \t]*\|\|[ \t]*(?=['\"]))"
     r"|(?P<equals>[ \t]*(?:=>|[:?+]?=(?![=~]))[ \t]*)"
@@ -64,6 +64,7 @@ def find(text: str, lower: str) -> Iterator[Span]:
             yield start, read_until
             continue
         before = text[max(0, start - _LONGEST_NAME) : start]
+        before = before[max(0, before.rfind("\n", 0, -1)) :]  # no pattern reaches an earlier line
         is_certain = secrecy == "certain"
         if _DECLARATION.search(before):
             yield from nested.find_declared_value(text, start, end, is_certain=is_certain)

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from auditor.readers.text.redact.scalars import read_word
 from auditor.readers.text.redact.values import Span, literal_parts
-from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.regex import compile_lazily, join_alternatives
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "commands.yaml")
@@ -17,12 +17,7 @@ _POSITIONS = {part: compile_lazily(pattern) for part, pattern in _LISTS.mapping(
 _ATTACHED = ("mysql", "mariadb", "7z")
 """Programs for which `-p` followed by a space takes no value."""
 _PROGRAMS = sorted({*_PASSWORDS, *_LOGINS}, key=len, reverse=True)
-_BY_INITIAL = (
-    f"{initial}(?:{'|'.join(re.escape(name[1:]) for name in _PROGRAMS if name[0] == initial)})"
-    for initial in sorted({name[0] for name in _PROGRAMS})
-)
-"""With fewer alternatives at each position, the search is twice as fast."""
-_PROGRAM = compile_lazily(rf"(?:{'|'.join(_BY_INITIAL)})(?=[ \t]|[\"']?,|\r?\n +- )")
+_PROGRAM = compile_lazily(rf"{join_alternatives(_PROGRAMS)}(?=[ \t]|[\"']?,|\r?\n +- )")
 _LETTERS = "".join(
     sorted({word[1] for words in (_PASSWORDS | _LOGINS).values() for word in words.split() if word[0] == "-"})
 )

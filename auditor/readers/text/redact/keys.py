@@ -48,6 +48,7 @@ def is_topic(name: str) -> bool:
     return name.lower() in _TOPICS
 
 
+@lru_cache(maxsize=4096)
 def is_descriptive(name: str) -> bool:
     """Return whether a key only describes a secret or names it, such as `passwordFile` or `existingSecret`."""
     words = [word.lower() for word in _WORD.findall(name.rpartition(".")[2])]
