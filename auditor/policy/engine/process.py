@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import marshal
 import os
 import sys
 from collections.abc import Mapping
@@ -66,7 +67,7 @@ class Process:
             raise ProcessDied("The embedded Rego engine is not running.")
         try:
             with self.server.time_limit(timeout):
-                self._send(json.dumps(header).encode(), payload)
+                self._send(marshal.dumps(dict(header)), payload)
                 return json.loads(self._receive()), self._receive()
         except (OSError, EOFError, ValueError):
             raise ProcessDied(self._cause(timeout), hint=_HINT) from None

@@ -1,13 +1,13 @@
 """Run the embedded engine in a separate process: `python -I -S worker.py FOLDER_OF_REGORUS LIFELINE`.
 
 This module imports nothing from `auditor`, so that it starts in milliseconds and has no access to secrets. Each request
-and response is a JSON header and a body. Both start with their length in eight bytes. The process ends when its input
-ends.
+and response is a header and a body. Both start with their length in eight bytes. The header of a request is written with
+`marshal`, and that of a response as JSON. The process ends when its input ends.
 """
 
 from __future__ import annotations
 
-import json
+import marshal
 import os
 import sys
 
@@ -99,14 +99,14 @@ class Worker:
         engine.add_extension("auditor.refused", 0, refuse("auditor.refused"))
         engine.add_policy("self.rego", SELF_TEST)
         engine.set_input_json('{"a": {"b": 1}}')
-        answer = json.loads(engine.eval_query_as_json("data.self"))["result"][0]["expressions"][0]["value"]
+        answer = engine.eval_query("data.self")["result"][0]["expressions"][0]["value"]
         return {"passed": answer == {"absent": True, "leaves": [["a", "b"]]}}, b""
 
 
 SELF_TEST = """package self
 import future.keywords.not
 absent if not startswith(input.missing, "x")
-leaves contains path if { walk(input, [path, value]); is_number(value) }
+leaves := [path | walk(input, [path, value]); is_number(value)]
 """
 
 
@@ -168,6 +168,15 @@ def read_frame(stream: BinaryIO) -> bytes:
     return body
 
 
+def encode_header(reply: dict[str, Any]) -> bytes:
+    """Return the JSON of a header. Only errors need the module `json`, whose import doubles the time of the start."""
+    if all(value is True for value in reply.values()):
+        return b"{%s}" % ",".join(f'"{name}": true' for name in reply).encode()
+    import json
+
+    return json.dumps(reply).encode()
+
+
 def main() -> None:
     if int(sys.argv[2]) >= 0:
         die_with_parent(int(sys.argv[2]))
@@ -179,12 +188,12 @@ def main() -> None:
     worker = Worker(regorus)
     while True:
         try:
-            header, payload = json.loads(read_frame(requests)), read_frame(requests)
+            header, payload = marshal.loads(read_frame(requests)), read_frame(requests)  # noqa: S302
         except EOFError:
             return
         reply, body = worker.ask(header, payload)
         del payload
-        for part in (json.dumps(reply).encode(), body):
+        for part in (encode_header(reply), body):
             replies.write(len(part).to_bytes(8, "big"))
             replies.write(part)
         replies.flush()

@@ -141,10 +141,10 @@ def test_overwritten_module_is_refused(tmp_path: Path, monkeypatch, code: str) -
 
 
 def test_worker_imports_next_to_nothing() -> None:
-    """The worker's own imports are json, os, sys and the engine, so that it starts fast and knows nothing."""
+    """The worker's own imports are json, marshal, os, sys and the engine, so that it starts fast and knows nothing."""
     source = Path(worker.__file__).read_text(encoding="utf-8")
     names = {alias.name for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Import) for alias in node.names}
-    assert names == {"json", "os", "sys", "regorus", "resource", "fcntl"}
+    assert names == {"json", "marshal", "os", "sys", "regorus", "resource", "fcntl"}
 
 
 @pytest.mark.skipif(not Path("/proc").is_dir(), reason="reads the environment in /proc")
