@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import partial
 from typing import Literal
 
 from auditor.analysis.production.names import (
@@ -15,6 +16,7 @@ from auditor.analysis.production.names import (
     names_production,
 )
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 from auditor.readers.text.word_lists import WordLists
 
 Stage = Literal["production", "other"]
@@ -49,6 +51,7 @@ _STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)
 _PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER")
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def _words(text: str) -> list[str]:
     return [word.lower() for word in _WORD.findall(_CHANGELOG.sub("changelog", text))]
 
@@ -109,6 +112,7 @@ def stages_of_secret(name: str) -> set[Stage]:
     return stages_of_name(" ".join(word for word in _words(name) if word not in _ACTIVITIES - {"test"}))
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def stages_of_title(title: str) -> set[Stage]:
     """Return what the name of a step, job or workflow indicates. A word such as `test` counts only after a word for a
     deployment: "Deploy to test"."""
@@ -158,6 +162,7 @@ def _keep_production(fallback: re.Match[str]) -> str:
     return fallback[0] if names_production(fallback[0]) else "||"
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def _stages_of_path(path: str) -> set[Stage]:
     """Return what a path, host or other name indicates. A word such as `test` counts only at its end."""
     name = re.sub(r"\.(?:toml|ya?ml|jsonc?|tfvars|env|ini)$", "", path)

@@ -92,6 +92,8 @@ class JobSigns(Struct, kw_only=True):
 
     def declaration(self, scope: Scope) -> Literal["production", "excluded", ""]:
         """Return whether `scope.production.jobs` or `excluded_jobs` lists the job."""
+        if not (scope.production.jobs or scope.production.excluded_jobs):
+            return ""
         names = [name for identity in (self.identity, self.plain_id) for name in (identity, identity.partition("#")[2])]
         if any(matches_any(scope.production.jobs or (), name) for name in names):
             return "production"

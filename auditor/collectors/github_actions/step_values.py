@@ -48,8 +48,9 @@ class StepValues(Struct):
         for depth, layer in reversed(list(enumerate(lookup.env))):
             outer = replace(lookup, env=lookup.env[depth + 1 :])
             for name, text in layer.items():
-                values = [option for option in outer.value_of(text).options if isinstance(option, str)]
-                known_values = len(values) == len(outer.value_of(text).options) and values
+                options = outer.value_of(text).options
+                values = [option for option in options if isinstance(option, str)]
+                known_values = len(values) == len(options) and values
                 if len(values) > 1 and _OUTPUT.search(outer.fill(text.text)):  # they can depend on each other
                     known_values = False
                 copied = _VARIABLE.fullmatch(text.text.strip())

@@ -75,6 +75,10 @@ ANY_RESULT = Result((ANYTHING,), EITHER)
 
 def evaluate(expression: Expression, read_context: ReadContext, status: Status = ANY_STATUS) -> Values:
     """Return all values that the expression can have."""
+    if isinstance(expression, Access) and isinstance(expression.root, str):
+        names = [key for key in expression.keys if isinstance(key, str)]
+        if len(names) == len(expression.keys):  # most expressions only read a value
+            return known(*read_context((expression.root, *names)).options)
     return combine(get_result(expression, read_context, status).options)
 
 
