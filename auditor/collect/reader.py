@@ -89,10 +89,6 @@ class Reader(Struct, frozen=True, kw_only=True):
                 self.note(summary)
         if plan.earlier is not None:
             gathered.hosted_repositories |= plan.earlier.add_to(gathered, plan.replaced, plan.configuration)
-        if self.cache is not None:
-            for kind, facts in gathered.facts.items():
-                facts.keep_open(OPEN_JOBS if kind == "job" else OPEN_FACTS)
-            gathered.sources.keep_open(OPEN_SOURCES)
         return context, gathered
 
     def _open_reuse(self, context: CollectContext) -> Reuse | None:
@@ -107,6 +103,10 @@ class Reader(Struct, frozen=True, kw_only=True):
         they are also cached, reused and read in parallel."""
         first = [task for task in tasks if not task.collector.USES_MERGES]
         gathered = self._read_round(first, context, reuse, is_first=True)
+        if self.cache is not None:
+            for kind, facts in gathered.facts.items():
+                facts.keep_open(OPEN_JOBS if kind == "job" else OPEN_FACTS)
+            gathered.sources.keep_open(OPEN_SOURCES)
         if second := [task for task in tasks if task.collector.USES_MERGES]:
             merges = resolve.find_deployed_merges(gathered.facts["pipeline"], gathered.facts["job"], context.scope)
             context = replace(context, deployed_merges=merges)

@@ -208,7 +208,8 @@ def candidates(records: Mapping[str, R], field: str, *values: str) -> Iterator[t
     if not isinstance(records, PackedRecords):
         yield from records.items()
         return
-    search = re.compile(b"%s:(?:%s)" % (encode(field), b"|".join(re.escape(encode(value)) for value in values))).search
+    name = encode(field)[1:]  # a search for a quote would stop too often
+    search = re.compile(b"%s:(?:%s)" % (name, b"|".join(re.escape(encode(value)) for value in values))).search
     for identity in records:
         if search(records.raw_json(identity)):
             yield identity, records[identity]
@@ -216,9 +217,9 @@ def candidates(records: Mapping[str, R], field: str, *values: str) -> Iterator[t
 
 def with_entries(records: Mapping[str, R], *fields: str, single: str = "") -> Iterator[tuple[str, R]]:
     """Yield the records that may have a list of records in one of these fields, or one record in the field `single`, at
-    any depth, like `candidates`."""
+    any depth, like `candidates`. The caller can replace records meanwhile."""
     marks = [b"%s:[{" % encode(field) for field in fields] + ([b"%s:{" % encode(single)] if single else [])
-    for identity in records:
+    for identity in list(records):
         data = bytes(records.raw_json(identity)) if isinstance(records, PackedRecords) else None
         if data is None or any(map(data.__contains__, marks)):
             yield identity, records[identity]

@@ -8,6 +8,7 @@ they decide. A role that is written out is the same in every environment.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from itertools import groupby
 from typing import Literal
 
 from msgspec import Struct
@@ -22,6 +23,7 @@ from auditor.model.facts.actions import ProductionCredential
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.settings import StoredNames, StoreLevel, names_id
 from auditor.model.gap import Gap
+from auditor.model.record import group_by
 from auditor.readers.text.regex import compile_lazily
 
 _GITHUB = "GitHub Actions"
@@ -41,12 +43,12 @@ class _Use(Struct, frozen=True):
 def resolve_production_credentials(
     jobs: Mapping[str, Job], scope: Scope, stored: Mapping[str, StoredNames]
 ) -> Iterator[tuple[str, Job] | Gap]:
-    """Yield the jobs that receive a production credential, and a gap if it may only have the same name."""
-    groups: dict[tuple[str, str], list[str]] = {}
-    for identity, job in with_entries(jobs, "secrets", "cloud_logins", single="all_secrets"):
-        groups.setdefault((identity.partition("#")[0], job.product), []).append(identity)
-    for identities in groups.values():
-        yield from _resolve_repository({identity: jobs[identity] for identity in identities}, scope, stored)
+    """Yield the jobs that receive a production credential, and a gap if it may only have the same name. The IDs
+    of `jobs` are sorted."""
+    holders = with_entries(jobs, "secrets", "cloud_logins", single="all_secrets")
+    for _, own in groupby(holders, key=lambda item: item[0].partition("#")[0]):
+        for of_product in group_by(own, lambda item: item[1].product).values():
+            yield from _resolve_repository(dict(of_product), scope, stored)
 
 
 def _resolve_repository(
