@@ -8,6 +8,7 @@ from typing import Any
 import msgspec
 
 from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.production.mentions import UNDECLARED
 from auditor.analysis.production.purposes import stages_of_title
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
@@ -104,8 +105,9 @@ def _sort(pipeline: Pipeline) -> list[str]:
     by_position = sorted(graph.nodes, key=lambda name: len(graph.preceding_jobs(name)))
     order = [name for name in by_position if not graph.nodes[name].called]
     calls = [name for name, node in graph.nodes.items() if node.called]
+    awaited = set[str]().union(*map(graph.preceding_jobs, graph.nodes))
     for name in sorted(calls, key=lambda name: -name.count("/")):
-        later = (index for index, other in enumerate(order) if name in graph.preceding_jobs(other))
+        later = (i for i, other in enumerate(order if name in awaited else ()) if name in graph.preceding_jobs(other))
         order.insert(next((index for index in later if not order[index].startswith(name + "/")), len(order)), name)
     return order
 
@@ -260,7 +262,8 @@ def _build_job(
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
     actions.touches = [add_access(touch, job.reader.credentials, runner) for touch in actions.touches]
-    actions.inputs = list(list_job_inputs(job, by_node, pipeline, repository))
+    if repository.scope is not UNDECLARED:  # the scope is not assumed from inputs
+        actions.inputs = list(list_job_inputs(job, by_node, pipeline, repository))
     releases = any(on_production(touch, repository.scope) for touch in actions.touches)
     releases |= any(upload.what != "layers" for upload in actions.uploads)
     actions.inputs = job.reader.outsiders.complete(actions.inputs, changes_production=releases)
