@@ -108,21 +108,27 @@ _name(job) := data.lib.pipelines.name(job.pipeline)
 _jobs[id] := job if {
 	some id, job in input.job
 	data.lib.pipelines.main[job.pipeline]
-	not _approved(job)
+	not _approved(id, job)
 }
 
-_approved(job) if {
+_approved(_, job) if {
 	data.lib.ci.is_github(job)
 	data.lib.gates.approved(job)
 }
 
 # The job is part of a release that starts with the merge of a pull request by release-please.
-_approved(job) if {
-	data.lib.ci.is_github(job)
+_approved(id, job) if {
+	some other in _release_please
 	is_array(job.after)
-	some other in array.concat([job], [input.job[id] | some id in job.after])
-	is_array(other.tag_creations)
-	some creation in other.tag_creations
+	other in array.concat([id], job.after)
+	data.lib.ci.is_github(job)
+}
+
+_release_please contains id if {
+	some id, job in input.job
+	job.tag_creations != []
+	is_array(job.tag_creations)
+	some creation in job.tag_creations
 	startswith(creation.tool, "release-please")
 }
 

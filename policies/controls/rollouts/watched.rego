@@ -88,12 +88,13 @@ failures contains {"subject": deployment.job, "message": message, "at": at, "abs
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": _absent, "fix": _fix(deployment), "example": _job(deployment),
+	"absent": _absent, "fix": _fix(deployment, example), "example": example,
 } if {
 	some deployment in _deployments
 	at := deployment.touch.at
 	count(_watches[deployment]) == 0
 	not _doubt(deployment)
+	example := _job(deployment)
 	message := sprintf(
 		"Job `%v` deploys to production, and no job waits for the rollout.%v",
 		[data.lib.fixes.name(deployment.job), _instead(deployment)],
@@ -104,9 +105,9 @@ failures contains {
 	"subject": deployment.job, "message": message, "at": at, "absent": _absent, "fix": _repair(watch),
 } if {
 	some deployment in _deployments
-	count(_sound(deployment)) == 0
 	some watch in _watches[deployment]
 	watch.touch.fails == false
+	count(_sound(deployment)) == 0
 	at := watch.touch.at
 	message := data.lib.reasons.added(_weakness(watch.touch), watch.touch.why)
 }
@@ -229,6 +230,7 @@ _releases(deployment) := [release |
 ]
 
 _charts(deployment) := [input.chart[id] |
+	input.chart != {}
 	some release in _releases(deployment)
 	some id in data.lib.rollouts.charts(release)
 ]
@@ -285,10 +287,10 @@ _instead(deployment) := " `helm --wait` does not wait for Rollouts." if {
 } else := ""
 
 # The remediation of the control applies if the credentials, namespace or name of the rollout are unknown.
-_fix(deployment) := sprintf("Add a %v that waits for the rollout. %v", [
+_fix(deployment, example) := sprintf("Add a %v that waits for the rollout. %v", [
 	data.lib.ci.unit(input.job[deployment.job]), "It can use the credentials of the deployment.",
 ]) if {
-	_job(deployment) != ""
+	example != ""
 } else := instruction if {
 	instruction := _instructions[deployment.touch.tool]
 	not _has_rollout(deployment)
