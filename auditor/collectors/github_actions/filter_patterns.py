@@ -14,6 +14,7 @@ from auditor.readers.github_expressions import Prefix, Values, known
 
 _TOKEN = re.compile(r"(\\.|\*+|\[[^][]+\]|.)([?+]?)", re.DOTALL)
 """One character, a wildcard or a set, and the sign that says how often it occurs."""
+_SPECIAL = frozenset("*?+[\\")
 
 
 def list_filter_values(patterns: Sequence[str], folder: str = "") -> Values:
@@ -46,6 +47,8 @@ def is_selected(patterns: Sequence[str], name: str) -> bool:
 @lru_cache(maxsize=4096)
 def _matches(pattern: str, name: str) -> bool:
     """Return whether a pattern matches a complete name. Unlike a regular expression, this never backtracks."""
+    if _SPECIAL.isdisjoint(pattern):
+        return pattern == name
     ends = {0}  # the positions in the name at which the tokens so far can end
     for token, count in _TOKEN.findall(pattern):
         if token[0] == "*":
