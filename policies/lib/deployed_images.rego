@@ -20,7 +20,7 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 # The images that a job, and the jobs that it waits for, build and push.
 pushed_before(id) := {image | some job in (data.lib.jobs.up_to(id) & _pushing); some image in _pushed_by[job]}
 
-_pushing := object.keys(_pushed_by)
+_pushing contains image.job if some image in _pushed
 
 _pushed_by[image.job] contains image if some image in _pushed
 
@@ -47,11 +47,17 @@ _of_others contains image if {
 	count(pushed_before(deployment.job)) == 0
 	repository := data.lib.scope.repository_of(deployment.job)
 	not repository in _releasing_repositories
-	candidates := {pushed | some pushed in _pushed; data.lib.scope.repository_of(pushed.job) == repository}
+	candidates := _pushed_in[repository]
+	names := {other.image | some other in candidates}
 	named := {other | some other in candidates; _has_name(deployment, other.image)}
 	some image in _preferred(candidates, named)
 	not data.lib.pipelines.starts_only_by(input.pipeline[image.pipeline], "pull_request")
-	_is_meant(image, deployment, {other.image | some other in candidates})
+	_is_meant(image, deployment, names)
+}
+
+_pushed_in[repository] contains image if {
+	some image in _pushed
+	repository := data.lib.scope.repository_of(image.job)
 }
 
 _releasing_repositories contains data.lib.scope.repository_of(id) if some id, _ in data.lib.releases.building

@@ -75,9 +75,10 @@ _secrets(job, touch) := {touch.credential | touch.credential != ""} | {key.name 
 }
 
 _other_users(id, job, names) := sprintf(" %v %v.", [_other_jobs, data.lib.words.code(shown)]) if {
-	others := union({(_users[secret] - object.get(_users_only_at, {"secret": secret, "at": job.at}, set())) |
+	others := union({(_users[secret] - own) |
 		some name in names
 		secret := [data.lib.scope.repository_of(id), name]
+		own := {user | some user in _users_only_at[{"secret": secret, "at": job.at}]}
 	})
 	count(others) > 0
 	shown := array.slice(sort(others), 0, 5)

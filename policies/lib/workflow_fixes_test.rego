@@ -27,6 +27,17 @@ test_an_environment_names_the_trust_policy_and_other_users_of_the_secret if {
 	endswith(fix, "such as `ci.yml/test`.")
 }
 
+test_a_job_with_the_same_name_in_another_place_is_another_user_of_the_secret if {
+	deploy := data.lib.github_sample_test.deploying({
+		"environment": "", "secrets": [{"name": "SHIP"}],
+		"touches": [{"verb": "deploy", "credential": "SHIP", "production": "named"}],
+	})
+	endswith(_gate(deploy).fix, "Store `SHIP` only in this environment.")
+	other := {"at": data.lib.sample_test.line(9), "secrets": [{"name": "SHIP"}]}
+	fix := _gate(object.union(deploy, {"job": {concat("", [_id, " (eu)"]): other}})).fix
+	endswith(fix, sprintf("such as `%v`.", [data.lib.pipelines.name(_id)]))
+}
+
 test_an_environment_is_skipped_for_pull_requests if {
 	deploy := data.lib.github_sample_test.deploying({"environment": "", "target_input": "stage"})
 	doc := object.union(deploy, {"job": {"o/r#ci.yml/test": {"name": "deploy"}}})

@@ -126,9 +126,12 @@ _by_release[id] := job if {
 
 _skips_staging(id, job) if {
 	not job.pipeline in _staging_pipelines
-	some pipeline in _staging_pipelines
-	pipeline in {publication.pipeline | some publication in data.lib.releases.publications}
-	data.lib.scope.repository_of(pipeline) == data.lib.scope.repository_of(id)
+	data.lib.scope.repository_of(id) in _staging_releases
+}
+
+_staging_releases contains data.lib.scope.repository_of(publication.pipeline) if {
+	some publication in data.lib.releases.publications
+	publication.pipeline in _staging_pipelines
 }
 
 _staging_pipelines contains job.pipeline if {

@@ -241,15 +241,18 @@ _wrong_image(cut, check) := [message |
 	message := sprintf("The check is for pipeline `%v`, which does not build `%v`.", [check.pipeline, released])
 ]
 
-_released(id) := {publication.publish.image |
+_released(id) := {image | some image in _published[id]}
+
+_published[publication.pipeline] contains publication.publish.image if {
 	some publication in data.lib.releases.publications
-	publication.pipeline == id
 	is_string(publication.publish.image)
 }
 
-_built_by(name) := {build.image |
+_built_by(name) := {image | some image in _built[name]}
+
+_built[name] contains build.image if {
 	some id, pipeline in data.lib.pipelines.main
-	split(pipeline.name, " (")[0] == name
+	name := split(pipeline.name, " (")[0]
 	some job in data.lib.pipelines.jobs(id)
 	job.builds != []
 	is_array(job.builds)
@@ -323,7 +326,7 @@ _earlier_names(job) := {data.lib.fixes.name(id) | is_array(job.after); some id i
 # The main branch pipeline that builds the released image, or any other if none does.
 _main(cut) := building[0] if {
 	released := _released(cut.pipeline)
-	building := sort([name | some name in _main_names; count(_built_by(name) & released) > 0])
+	building := sort([name | some name, images in _built; (images & released) != set()])
 	count(building) > 0
 } else := sort(testing)[0] if {
 	data.lib.ci.is_github(cut.job)

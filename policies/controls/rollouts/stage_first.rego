@@ -139,12 +139,13 @@ _publishing[id] := pipeline if {
 # A project on GitHub can publish images for others, and run no service itself.
 _only_publishes(id, pipeline) if {
 	data.lib.ci.is_github(pipeline)
-	repository := data.lib.scope.repository_of(id)
-	count([1 |
-		some name, job in input.job
-		data.lib.scope.repository_of(name) == repository
-		_may_deploy(job)
-	]) == 0
+	not data.lib.scope.repository_of(id) in _deploying_repositories
+}
+
+_deploying_repositories contains data.lib.scope.repository_of(id) if {
+	some id, job in input.job
+	job.touches != []
+	_may_deploy(job)
 }
 
 _may_deploy(job) if job.touches == null
@@ -159,10 +160,10 @@ _may_deploy(job) if {
 # Jobs that deploy to staging, id -> job, for each pipeline that publishes a release, or in a pipeline that it
 # starts.
 _deploying[id] := {name: job |
-	some name, job in input.job
+	some other in ({id} | {later | some later in _started_by[[data.lib.scope.repository_of(id), pipeline.name]]})
+	some name, job in data.lib.pipelines.jobs(other)
 	job.touches != []
 	is_array(job.touches)
-	_belongs(job.pipeline, id, pipeline)
 	some touch in job.touches
 	touch.verb == "deploy"
 	data.lib.jobs.on_stage(touch)
@@ -170,16 +171,13 @@ _deploying[id] := {name: job |
 	some id, pipeline in _publishing
 }
 
-_belongs(other, id, _) if other == id
-
-_belongs(other, id, pipeline) if {
-	is_string(other)
-	data.lib.scope.repository_of(other) == data.lib.scope.repository_of(id)
-	starts := input.pipeline[other].starts
-	is_array(starts)
-	some start in starts
+# Repository and name of a pipeline -> the pipelines that it starts.
+_started_by[upstream] contains id if {
+	some id, pipeline in input.pipeline
+	is_array(pipeline.starts)
+	some start in pipeline.starts
 	start.cause == "upstream"
-	start.source == pipeline.name
+	upstream := [data.lib.scope.repository_of(id), start.source]
 }
 
 _smokes[id] := [found.smoke |
