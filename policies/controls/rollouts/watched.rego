@@ -90,12 +90,13 @@ failures contains {"subject": deployment.job, "message": message, "at": at, "abs
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": _absent, "fix": _fix(deployment), "example": _job(deployment),
+	"absent": _absent, "fix": _fix(deployment, example), "example": example,
 } if {
 	some deployment in _deployments
 	at := deployment.touch.at
 	count(_watches[deployment]) == 0
 	not _doubt(deployment)
+	example := _job(deployment)
 	message := sprintf(
 		"Job `%v` deploys to production, and no job waits for the rollout.%v",
 		[data.lib.fixes.name(deployment.job), _instead(deployment)],
@@ -106,9 +107,9 @@ failures contains {
 	"subject": deployment.job, "message": message, "at": at, "absent": _absent, "fix": _repair(watch),
 } if {
 	some deployment in _deployments
-	count(_sound(deployment)) == 0
 	some watch in _watches[deployment]
 	watch.touch.fails == false
+	count(_sound(deployment)) == 0
 	at := watch.touch.at
 	message := data.lib.reasons.added(_weakness(watch.touch), watch.touch.why)
 }
@@ -126,12 +127,12 @@ failures contains {"subject": deployment.job, "message": message, "at": at, "abs
 }
 
 failures contains {"subject": deployment.job, "message": message, "at": touch.at} if {
-	some deployment in data.lib.rollouts.deployments
-	some _, job in input.job
+	some job in input.job
 	job.touches != []
 	is_array(job.touches)
 	some touch in job.touches
 	touch.command == "promote --full"
+	some deployment in _deployments
 	data.lib.rollouts.same_place(touch, deployment.touch)
 	message := "`promote --full` skips all steps and analyses of the rollout."
 }
@@ -164,7 +165,7 @@ _doubt(deployment) := sprintf("%v, and it is unknown whether this waits", [deplo
 
 # Later commands that wait for something other than an Argo Rollout, if this is sufficient.
 _statuses(deployment) := {{"job": id, "touch": touch} |
-	some id in data.lib.rollouts.waiting_jobs
+	some id in data.lib.rollouts.waiting_from[deployment.job]
 	some touch in data.lib.rollouts.later(deployment, id)
 	touch.verb == "observe"
 	touch.waits == "deployment"
@@ -231,6 +232,7 @@ _releases(deployment) := [release |
 ]
 
 _charts(deployment) := [input.chart[id] |
+	input.chart != {}
 	some release in _releases(deployment)
 	some id in data.lib.rollouts.charts(release)
 ]
@@ -280,17 +282,17 @@ _names(deployment) := {object.name |
 _instead(deployment) := " `helm --wait` does not wait for Rollouts." if {
 	deployment.touch.waits == "release"
 } else := " `kubectl rollout status` does not support Argo Rollouts." if {
-	some id in data.lib.rollouts.waiting_jobs
+	some id in data.lib.rollouts.waiting_from[deployment.job]
 	some touch in data.lib.rollouts.later(deployment, id)
 	touch.waits == "deployment"
 	touch.tool == "kubectl"
 } else := ""
 
 # The remediation of the control applies if the credentials, namespace or name of the rollout are unknown.
-_fix(deployment) := sprintf("Add a %v that waits for the rollout. %v", [
+_fix(deployment, example) := sprintf("Add a %v that waits for the rollout. %v", [
 	data.lib.ci.unit(input.job[deployment.job]), "It can use the credentials of the deployment.",
 ]) if {
-	_job(deployment) != ""
+	example != ""
 } else := instruction if {
 	instruction := _instructions[deployment.touch.tool]
 	not _has_rollout(deployment)
