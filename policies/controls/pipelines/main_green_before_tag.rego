@@ -333,7 +333,7 @@ _earlier_names(job) := {data.lib.fixes.name(id) | is_array(job.after); some id i
 # The main branch pipeline that builds the released image, or any other if none does.
 _main(cut) := building[0] if {
 	released := _released(cut.pipeline)
-	building := sort([name | some name, images in _built; (images & released) != set()])
+	building := sort([name | some name, images in _built; images & released != set()])
 	count(building) > 0
 } else := sort(testing)[0] if {
 	data.lib.ci.is_github(cut.job)
