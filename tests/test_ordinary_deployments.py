@@ -40,8 +40,7 @@ def over_ssh(script: str) -> dict:
         (over_ssh("git pull\nsudo systemctl restart shop\nsystemctl is-active shop"), "unknown"),
         (step("azd deploy --no-prompt"), "pass"),
         (step('curl -X POST "$DEPLOY_HOOK"', "DEPLOY_HOOK"), "fail"),
-        (step("railway up"), "pass"),
-        (step("railway up --detach"), "fail"),
+        (step("railway up"), "fail"),
         (step("someone/action-netlify-cli@v1"), "pass"),
         (step("someone/beanstalk-deploy@v1"), "pass"),
         (step("someone/beanstalk-deploy@v1", **{"with": {"wait_for_deployment": False}}), "fail"),
@@ -159,8 +158,8 @@ def test_an_output_with_an_image_keeps_its_name(tmp_path):
 
 @pytest.mark.parametrize(("condition", "is_unknown"), [({}, False), ({"if": "vars.NAME"}, True)])
 def test_an_action_reads_the_variables_that_earlier_steps_wrote(tmp_path, condition, is_unknown):
-    name = step('echo "IMAGE=ghcr.io/my-org/shop:${{ github.sha }}" >> $GITHUB_ENV', "", **condition)
-    build = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ env.IMAGE }}"}})
+    name = step('echo "new-image=ghcr.io/my-org/shop:${{ github.sha }}" >> $GITHUB_ENV', "", **condition)
+    build = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ env.new-image }}"}})
     write(tmp_path, {"go": job(name, build)})
     assert ("unknown" in results(tmp_path, "pipelines.scan_before_publish").values()) == is_unknown
 
@@ -288,3 +287,9 @@ def test_a_release_without_any_check_fails_wherever_its_tag_points(tmp_path):
 def test_the_name_of_an_unknown_action_can_contain_its_linter(tmp_path, action, has_linter):
     write(tmp_path, {"go": job(step("pytest", ""), step(f"{action}@v1", ""))}, "pull_request")
     assert ("runs a linter" not in messages(tmp_path, "pipelines.pr_validates")) == has_linter
+
+
+def test_an_unread_workflow_that_pushes_images_may_publish_for_pull_requests(tmp_path):
+    call = {"uses": "other/ci/.github/workflows/build-push.yml@v1", "with": {"env": "staging"}}
+    write(tmp_path, {"staging": call}, "pull_request")
+    assert results(tmp_path, "pipelines.pr_never_publishes") == {"staging": "unknown"}

@@ -169,6 +169,7 @@ SINGLE_JOBS = [
     ("check", job(step('curl "$DEPLOY_URL"', "DEPLOY_URL")), "no"),
     ("apply-user-testing", job(step("terraform apply", "AWS_SECRET_ACCESS_KEY")), "no"),
     ("go", job(step("node prune-deployments.js")), "unknown"),
+    ("go", job(step("zork up --service login-api", name="Deploy")), "assumed"),
     ("go", job(step("git push origin main", "")), "no"),
     ("go", job(step('pg_dump "$DATABASE_URL" -f all.dump', "DATABASE_URL")), "no"),
     ("deploy", job(step("python deploy.py", "GH_PAT")), "unknown"),

@@ -123,7 +123,7 @@ default digest_output(_, _) := {"fix": "", "example": ""}
 digest_output(job, build) := {
 	"fix": concat(" ", [
 		"After the push, write the digest to the job's output file. Declare the digest in `outputs`.",
-		"If a plugin builds the image, replace the plugin with this script.",
+		"If a plugin builds the image, replace the plugin with the script below.",
 	]),
 	"example": sprintf(
 		`%v:

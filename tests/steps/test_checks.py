@@ -65,11 +65,17 @@ def test_a_new_branch_is_no_tag(actions, script, count):
     ("script", "tag"),
     [
         ("./gradlew jib --image=r.example/shop:v1", "v1"),
+        ("gcloud builds submit --tag r.example/shop:v1 .", "v1"),
         ("docker push r.example/shop:$(node -p 'require(\"./a.json\").v')", '$(node -p require("./a.json").v)'),
     ],
 )
 def test_the_name_of_a_pushed_image(actions, script, tag):
     assert [(each.image, each.tag) for each in actions(script).publishes] == [("r.example/shop", tag)]
+
+
+def test_a_build_in_the_registry_of_azure_changes_nothing_else(actions):
+    found = actions("az acr build -r acme -t shop:v1 .")
+    assert ([each.image for each in found.publishes], found.touches) == (["acme.azurecr.io/shop"], [])
 
 
 @pytest.mark.parametrize(("paths", "verb"), [("s3://shop/env.yml .", "observe"), ("env.yml s3://shop", "change")])

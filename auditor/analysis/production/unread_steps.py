@@ -42,6 +42,7 @@ _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![
 _IIS = compile_lazily(r"(?i)inetpub|^iisreset|^(?:Stop|Start|Restart)-(?:WebAppPool|Website|IISSite)")
 _RESTART = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
+_OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _IMAGES = compile_lazily(r"(?i)docker|container|image")
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
@@ -177,7 +178,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         return None
     is_named = _is_named_deployment(effect, job)
     is_explained = any(map(names_other_work, clues.titles[:1])) or _builds_for_neighbor(job)
-    is_other_work = names_other_work(effect.command) or (is_explained and not is_named)
+    is_other_work = _runs_other_work(effect.command, is_named=is_named) or (is_explained and not is_named)
     is_in_deployment = _is_deployment_job(job)
     is_pages = _PAGES.search(effect.command) is not None
     if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
@@ -218,6 +219,12 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     else:
         is_possible = _is_unexplained(job)
     return UnreadStep(effect, credentials, False) if is_possible else None
+
+
+def _runs_other_work(command: str, *, is_named: bool) -> bool:
+    """Return whether a command names other work. In a step that is named like a deployment, the values of its options
+    do not count, because they name the service."""
+    return names_other_work(_OPTION_VALUE.sub(r"\1", command) if is_named else command)
 
 
 def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool:

@@ -25,7 +25,7 @@ _COMMIT_IN_TAG = compile_lazily(r"\$\((?:git rev-parse |echo \$\{*\s*(?:github\.
 # Commands that may run only under a condition.
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
-_VARIABLE = compile_lazily(r"\$\{\{\s*env\.(\w+)\s*\}\}")
+_VARIABLE = compile_lazily(r"\$\{\{\s*env\.([\w-]+)\s*\}\}")
 # A variable with a default value: `${NAME:-prod}`.
 _DEFAULT = compile_lazily(r"\$\{(\w+):?[-=]")
 

@@ -36,6 +36,7 @@ _HARMLESS_CALL = re.compile(
     r"|asana|jira|slack|notif",
     re.IGNORECASE,
 )
+_PUSHES_IMAGE = re.compile(r"build.*push|(?:push|publish).*(?:image|docker)", re.IGNORECASE)
 # Names of calls that publish a chart, or deploy it.
 _CHART = re.compile(r"helm|chart", re.IGNORECASE)
 
@@ -57,6 +58,8 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     has_secrets = any(is_confidential(name) and not is_harmless(name) for name in context.secrets)
     context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
+    if _PUSHES_IMAGE.search(file_name):  # the token of the job can be enough
+        context.mark_unknown(("publishes",), node.problem, at, node.hint)
     is_named = any(map(names_deployment, [file_name, *job.names]))
     secrets = [name for name in context.secrets.difference(job.git_tokens) if may_deploy_with(name)]
     secrets += [name for name in context.secrets if is_named and not is_harmless(name)]

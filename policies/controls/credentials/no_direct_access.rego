@@ -6,9 +6,9 @@
 #   - The control also fails if a user or group can obtain such a permission, for example by impersonation or
 #     with `bind` or `escalate`. Access to the token, Secret or Pod of a ServiceAccount that deploys counts
 #     too.
-#   - The control skips ServiceAccounts and the system accounts of Kubernetes and your cloud provider. It also
-#     skips the accounts in `scope.deployers` and `scope.machine_accounts`. However, every account in
-#     `scope.people` is evaluated.
+#   - The control does not report ServiceAccounts themselves, or system accounts that belong to Kubernetes or
+#     your cloud provider. It also skips the accounts in `scope.deployers` and `scope.machine_accounts`.
+#     However, every account in `scope.people` is evaluated.
 #   - The administrator groups that every cluster has, such as `system:masters`, are not evaluated.
 #   - If no user or group has such access, the control passes for the cluster.
 #   - Manifests are evaluated only if one of their bindings names a user or group of people.

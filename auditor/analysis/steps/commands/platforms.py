@@ -11,7 +11,7 @@ import msgspec
 
 from auditor.analysis.steps import manifests, options, task_definitions, terraform_variables
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.images import record_build
+from auditor.analysis.steps.images import record_build, record_builds
 from auditor.model.facts.actions import ImageSetting, Platform, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -63,6 +63,20 @@ def waits_for_deployment(command: Command, words: list[str]) -> bool:
     if command.name == "aws":
         return words[1:2] == ["wait"] and _WAITERS.fullmatch("".join(words[2:3])) is not None
     return command.name == "az" and "wait" in words[:4] and bool({"--created", "--updated"} & set(command.words))
+
+
+def record_remote_build(command: Command, words: list[str], context: JobContext) -> bool:
+    """Record the image that Cloud Build or Azure Container Registry builds. Return whether the command names one."""
+    if [command.name, *words[:2]] not in (["gcloud", "builds", "submit"], ["az", "acr", "build"]):
+        return False
+    arguments = options.parse(command.words[1:], frozenset({"--image", "--registry", "--tag", "-r", "-t"}))
+    images = arguments.all("--image", "--tag", "-t")
+    if (registry := arguments.last("--registry", "-r")) and command.name == "az":
+        host = registry if registry.endswith(".azurecr.io") else f"{registry}.azurecr.io"
+        images = [image if ".azurecr.io/" in image else f"{host}/{image}" for image in images]
+    if images:
+        record_builds(command, images, context, pushes=not arguments.has("--no-push"))
+    return bool(images)
 
 
 def note_preparation(command: Command, words: list[str], context: JobContext) -> None:

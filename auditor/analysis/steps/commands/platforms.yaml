@@ -54,7 +54,7 @@ kamal: {platform: containers, waits: always}
 netlify: {platform: source, waits: always}
 nomad: {platform: other, waits: unless -detach --detach}
 railway redeploy: {platform: other, waits: never}
-railway up: {platform: source, waits: unless --detach -d --ci -c}
+railway up: {platform: source, waits: never}  # in CI, it ends with the build
 render: {platform: other, waits: with wait-for-success=true wait_deploy=true}
 s3: {platform: source, waits: always}
 sam: {platform: other, waits: always}

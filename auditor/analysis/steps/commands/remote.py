@@ -175,6 +175,8 @@ def cloud(command: Command, context: JobContext) -> None:
         return
     if arguments.has("--help"):
         return
+    if platforms.record_remote_build(command, words, context):
+        return
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
     known, is_waiter = platforms.find_target(command.name, words), platforms.waits_for_deployment(command, words)
