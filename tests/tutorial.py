@@ -82,7 +82,7 @@ class Reader:
             case ["gh", "run", "download", "--name", name, "--dir", folder]:
                 shutil.copytree(Path("..", name), folder, ignore=shutil.ignore_patterns("cache"))
             case _:
-                assert words[0] in {"cp", "git", "openssl"}, line
+                assert words[0] in {"cp", "echo", "git", "openssl"}, line
                 return subprocess.run(["sh", "-c", line], capture_output=True, text=True, check=True).stdout
         return ""
 

@@ -59,7 +59,7 @@ class Config(Record, frozen=True, kw_only=True):
     path: str = PIPELINES
     """The pipeline folder, a single file, or a glob of them, relative to the folder of the configuration."""
     version: Version = "0.93"
-    """The version of gocdnext that you use."""
+    """Which behavior of gocdnext to assume: that of version 0.93, or the behavior that its documentation describes."""
     url: str = ""
     """The URL of the gocdnext server. Without it, only the files are read. GOCDNEXT_TOKEN contains the token."""
     project: str = ""
