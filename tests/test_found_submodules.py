@@ -59,6 +59,8 @@ def test_a_submodule_with_manifests(tmp_path: Path, path: str, url: str) -> None
         ("docs/notes", "not_applicable"),
         ("be-config", "not_applicable"),
         ("backend", "unknown"),
+        ("services/user-profile", "unknown"),
+        ("config-service", "unknown"),
     ],
 )
 def test_a_submodule_with_tests_contains_no_migrations(tmp_path: Path, path: str, status: str) -> None:

@@ -46,6 +46,11 @@ def over_ssh(script: str) -> dict:
         (step("someone/beanstalk-deploy@v1", **{"with": {"wait_for_deployment": False}}), "fail"),
         (step("someone/render-deploy-action@v1"), "fail"),
         (step("someone/heroku-docker-deploy@v1"), "unknown"),
+        (step("sam-smith/deploy-action@v1"), "unknown"),
+        (step("someone/s3-codedeploy-action@v1", name="Deploy"), "unknown"),
+        (step("someone/vercel-deploy-hook@v1"), "unknown"),
+        (step("scp shop.jar app@shop.example:/srv", "SSH_KEY"), "unknown"),
+        (over_ssh("git pull\nsudo systemctl restart shop\nuntil nc -z localhost 80; do sleep 1; done"), "unknown"),
     ],
 )
 def test_waiting_and_smoke_tests_apply_on_every_platform(tmp_path, deployment, waits):
@@ -93,6 +98,7 @@ def test_the_health_check_of_the_action_for_heroku(tmp_path, rolls_back, expecte
         ({"deploy.yml": "- service: {name: shop, state: restarted}"}, "fail"),
         ({"deploy.yml": "- import_tasks: up.yml", "up.yml": "- uri: {url: 'http://localhost'}"}, "unknown"),
         ({"deploy.yml": "- roles: [other.web]", "requirements.yml": "- other.web"}, "unknown"),
+        ({"deploy.yml": "- roles: [web]"}, "unknown"),
         ({}, "unknown"),
     ],
 )
@@ -211,14 +217,6 @@ def test_a_deployment_with_an_unknown_target_is_on_the_first_screen(tmp_path):
     assert "deploy.yml/go  on a push, may change production" in screen
 
 
-@pytest.mark.parametrize(("on", "expected"), [("workflow_dispatch", "pass"), ("push", "unknown")])
-def test_a_manual_start_passes_whatever_the_job_changes(tmp_path, on, expected):
-    write(tmp_path, {"ship": job(step("flyctl deploy"), environment="production")}, "workflow_dispatch")
-    write(tmp_path, {"go": CALL}, on, "other")
-    for control in ("pipelines.production_manual_only", "duties.only_production_pipeline_deploys"):
-        assert results(tmp_path, control)["go"] == expected
-
-
 @pytest.mark.parametrize(("secret", "expected"), [("PROFILE_PRD", "named"), ("PROFILE_KEY", "unknown")])
 def test_the_name_of_the_workflow_contradicts_its_only_environment(tmp_path, secret, expected):
     write(tmp_path, {"go": job(step("flyctl deploy", secret), environment="development")}, file="deploy-prod")
@@ -245,7 +243,7 @@ def test_a_second_environment_for_the_same_tool_may_be_a_stage(tmp_path):
 def test_a_workflow_that_nothing_calls_is_not_production(tmp_path):
     write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")})
     image = job(step("./gradlew jib", "AWS_SECRET_ACCESS_KEY"))
-    deploy = job(step("kamal deploy"), environment="${{ inputs.target }}")
+    deploy = job(step("kamal deploy", "OLD_KEY"), environment="${{ inputs.target }}")
     write(
         tmp_path, {"image": image, "old": deploy}, {"workflow_call": {"inputs": {"target": {"type": "string"}}}}, "old"
     )
@@ -283,7 +281,10 @@ def test_a_release_without_any_check_fails_wherever_its_tag_points(tmp_path):
     assert set(results(tmp_path, "pipelines.main_green_before_tag").values()) == {"fail"}
 
 
-@pytest.mark.parametrize(("action", "has_linter"), [("someone/eslint-action", True), ("someone/lint-pr-title", False)])
+@pytest.mark.parametrize(
+    ("action", "has_linter"),
+    [("someone/eslint-action", True), ("someone/lint-pr-title", False), ("someone/commitlint-github-action", False)],
+)
 def test_the_name_of_an_unknown_action_can_contain_its_linter(tmp_path, action, has_linter):
     write(tmp_path, {"go": job(step("pytest", ""), step(f"{action}@v1", ""))}, "pull_request")
     assert ("runs a linter" not in messages(tmp_path, "pipelines.pr_validates")) == has_linter
@@ -293,3 +294,101 @@ def test_an_unread_workflow_that_pushes_images_may_publish_for_pull_requests(tmp
     call = {"uses": "other/ci/.github/workflows/build-push.yml@v1", "with": {"env": "staging"}}
     write(tmp_path, {"staging": call}, "pull_request")
     assert results(tmp_path, "pipelines.pr_never_publishes") == {"staging": "unknown"}
+
+
+@pytest.mark.parametrize(
+    ("request_", "expected"),
+    [("kamal app exec 'curl -f localhost || true'", "unknown"), ("heroku run curl -f https://shop.example", "fail")],
+)
+def test_a_remote_request_can_lose_its_exit_code(tmp_path, request_, expected):
+    write(tmp_path, {"deploy": job(step(f"kamal deploy\n{request_} || kamal rollback", "SSH_KEY"))})
+    assert results(tmp_path, SMOKE) == {"deploy": expected}
+
+
+@pytest.mark.parametrize(("secret", "expected"), [("ECR_REPO", "pass"), ("GH_TOKEN_REPO", "fail")])
+def test_a_token_for_a_resource_is_confidential(tmp_path, secret, expected):
+    write(tmp_path, {"go": job(step(f'zork login "${secret}"', secret))})
+    assert results(tmp_path, "credentials.not_on_argv") == {"go": expected}
+
+
+def test_an_unread_workflow_can_pass_any_token_as_an_argument(tmp_path):
+    write(tmp_path, {"go": {"uses": "a/b/.github/workflows/c.yml@v1", "secrets": {"a": "${{ secrets.SONAR_TOKEN }}"}}})
+    assert results(tmp_path, "credentials.not_on_argv") == {"go": "unknown"}
+
+
+@pytest.mark.parametrize(("name", "expected"), [("deploy-prod", "unknown"), ("notify-deploy", "no")])
+def test_a_service_can_be_named_like_a_workflow_for_messages(tmp_path, name, expected):
+    write(tmp_path, {name: {**CALL, "uses": "other/ci/.github/workflows/slack-bot.yml@v1"}})
+    assert statuses(tmp_path) == {name: expected}
+
+
+def test_an_unread_deployment_with_all_secrets_can_migrate(tmp_path):
+    write(tmp_path, {"all": {**CALL, "secrets": "inherit"}, "one": CALL})
+    assert results(tmp_path, "migrations.forward_only") == {"all": "unknown"}
+
+
+def test_an_unknown_program_can_replace_a_variable(tmp_path):
+    name = step('echo "IMAGE=ghcr.io/my-org/shop:1" >> $GITHUB_ENV', "")
+    change = step("actions/github-script@v8", "", **{"with": {"script": "core.exportVariable(a, b)"}})
+    build = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ env.IMAGE }}"}})
+    write(tmp_path, {"go": job(name, change, build)})
+    assert set(results(tmp_path, "pipelines.scan_before_publish").values()) == {"unknown"}
+
+
+@pytest.mark.parametrize(
+    ("deployment", "files"),
+    [
+        (job(step("./mvnw jib:build k8s:apply", "KUBECONFIG")), {}),
+        (job(step("./gradlew test")), {"gradlew": "#!/bin/sh\nflyctl deploy\n"}),
+        (job(step("aws s3 sync s3://shop /srv/shop", "AWS_SECRET_ACCESS_KEY"), **{"runs-on": "self-hosted"}), {}),
+    ],
+)
+def test_builds_and_downloads_can_deploy(tmp_path, deployment, files):
+    for name, content in files.items():
+        (tmp_path / name).write_text(content)
+    write(tmp_path, {"deploy": deployment})
+    assert statuses(tmp_path)["deploy"] != "no"
+
+
+def test_another_repository_can_call_a_workflow_with_a_production_credential(tmp_path):
+    write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")})
+    write(tmp_path, {"old": job(step("kamal deploy"))}, "workflow_call", "old")
+    assert statuses(tmp_path)["old"] == "unknown"
+
+
+def test_an_application_on_pages_can_report_its_coverage(tmp_path):
+    build = job(step("zork build", "", name="Coverage"))
+    write(tmp_path, {"build": build, "site": job(step("actions/deploy-pages@v4", ""), needs="build")}, file="web")
+    write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")})
+    assert statuses(tmp_path)["site"] == "unknown"
+
+
+def test_a_deployed_image_needs_a_signature_whatever_its_tag(tmp_path):
+    builds = {tag: job(step(f"docker build --push -t ghcr.io/my-org/{tag}:{tag} .", "")) for tag in ("staging", "v1")}
+    deploy = job(step("flyctl deploy --image ghcr.io/my-org/staging:staging"), needs=[*builds], environment="prod")
+    write(tmp_path, {**builds, "deploy": deploy})
+    assert results(tmp_path, "signatures.release_signs_digest")["staging"] == "fail"
+
+
+def test_a_path_of_the_deployed_site_is_no_hook(tmp_path):
+    write(tmp_path, {"after-deploy": job(step('curl -f "$DEPLOY_URL/up"', "DEPLOY_URL"))})
+    assert statuses(tmp_path) == {"after-deploy": "no"}
+
+
+def test_compose_does_not_build_a_pulled_image(tmp_path):
+    script = (
+        "docker compose build\ndocker pull redis:8\ndocker tag redis:8 r.example/redis:8\ndocker push r.example/redis:8"
+    )
+    write(tmp_path, {"go": job(step(script))})
+    [found] = auditing.collect(tmp_path).job.values()
+    assert [each.by for each in found.publishes] == ["promotion"]
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [("autoscaling start-instance-refresh", "unknown"), ("cloudfront create-invalidation", "pass")],
+)
+def test_a_later_command_can_start_the_copied_files(tmp_path, command, expected):
+    steps = [step(f"aws {text}", "AWS_SECRET_ACCESS_KEY") for text in ("s3 sync dist s3://shop", command)]
+    write(tmp_path, {"deploy": job(*steps)})
+    assert results(tmp_path, WATCHED) == {"deploy": expected}

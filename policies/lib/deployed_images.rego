@@ -27,18 +27,19 @@ _pushed_by[image.job] contains image if some image in _pushed
 _deployed contains image if {
 	some deployment in _deployments
 	pushed := pushed_before(deployment.job)
-	some image in _preferred(pushed, {other | some other in pushed; not _is_for_staging(other)})
+	some image in _preferred(pushed, {other | some other in pushed; not _is_for_staging(other, deployment)})
 }
 
 _preferred(all, some_of_them) := some_of_them if {
 	count(some_of_them) > 0
 } else := all
 
-_is_for_staging(image) if {
+_is_for_staging(image, deployment) if {
 	some build in input.job[image.job].builds
 	build.at == image.at
 	count(build.tags) > 0
 	every tag in build.tags { regex.match(`^(dev|develop|preview|qa|stage|staging|test|uat)($|-)`, tag) }
+	count([tag | some tag in build.tags; some setting in deployment.touch.images; endswith(setting.trace.text, tag)]) == 0
 }
 
 # Another pipeline builds the image.  If a repository releases images, these are the ones in production.

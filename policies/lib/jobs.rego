@@ -53,15 +53,6 @@ possibly_gated contains id if {
 
 possibly_gated contains id if some id in undecided.unread
 
-# Jobs that may change production, in a workflow that only people start.
-undecided_manual contains id if {
-	some id in undecided.change
-	data.lib.ci.is_github(input.job[id])
-	starts := input.pipeline[input.job[id].pipeline].starts
-	is_array(starts)
-	{start.cause | some start in starts} == {"manual"}
-}
-
 # A commit can deploy any image, and the receiver of a dispatch can do anything.
 _effects(touch) := {"change", "deploy", "images"} if {
 	is_commit(touch)

@@ -153,7 +153,7 @@ How to fix it: Sign the digest after the scan, and before the image gets its rel
   <testsuite name="Digest pinning" tests="106" failures="8" errors="6" skipped="3" timestamp="2026-11-24T14:30:00">
     <testcase classname="digests.deploy_by_digest" name="my-org/shop#main/deploy-preview (design)"><failure message="A deployment can run a different image than the one that was built. Job `deploy-preview` sets the image by tag in `image.tag`." type="critical">A deployment can run a different image than the one that was built
 my-org/shop/.gocdnext/main.yaml:41: Job `deploy-preview` sets the image by tag in `image.tag`.
-How to fix it: After the push, write the digest to the job's output file. Declare the digest in `outputs`. If a plugin builds the image, replace the plugin with this script. Then run the audit again to get the next fix, which deploys this digest.
+How to fix it: After the push, write the digest to the job's output file. Declare the digest in `outputs`. If a plugin builds the image, replace the plugin with the script below. Then run the audit again to get the next fix, which deploys this digest.
 
     build:
       outputs:

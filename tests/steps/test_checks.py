@@ -4,8 +4,8 @@ import pytest
 
 FILES = {
     "justfile": "image:\n    {{ just_executable() }} inner\ninner:\n    docker compose build\n",
-    "gradlew": '#!/bin/sh\nexec "$JAVACMD" "$@"\n',
-    "mvnw": '#!/bin/sh\nexec "$MAVEN_HOME/bin/mvn" "$@"\n',
+    "gradlew": '#!/bin/sh\nexec "$JAVACMD" -jar gradle-wrapper.jar "$@"\n',
+    "mvnw": '#!/bin/sh\n# Maven Wrapper\nexec "$MAVEN_HOME/bin/mvn" "$@"\n',
 }
 
 

@@ -20,6 +20,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.production.declared import list_targets, matches_any, on_production
 from auditor.analysis.production.names import (
+    PRODUCTION_WORDS,
     is_platform_namespace,
     may_be_product_name,
     names_production,
@@ -45,7 +46,6 @@ from auditor.readers.text.word_lists import WordLists
 
 _GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools") | {TYPED_COMMAND}
 _DEPLOYING_COMMANDS = WordLists(__file__, "decision.yaml").words("deploying_commands")
-_PRODUCTION = frozenset({"prd", "prod", "production"})
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
 _PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
@@ -91,7 +91,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     assumptions: dict[str, Assumed] = {}
     for change in changes:
         job, touch, status = change.job, change.touch, change.status
-        if status == "unnamed" and others.has_named and _is_beside_production(touch, job):
+        if status == "unnamed" and others.has_named and _is_beside_production(touch, job, others):
             status = "other"
         reason = _find_assumption(touch, job, scope, others) if status == "unnamed" else ""
         if reason and not on_production(touch, scope):
@@ -137,14 +137,18 @@ def _describe_repository(changes: list[_Change], *, is_complete: bool) -> _Repos
         has_named=not is_complete or any(_deploys(change.touch, change.job) for change in named),
         credentials={name for change in named for name in _list_credentials(change.touch, change.job)},
         tools={change.touch.tool for change in deployments if change.status == "named"},
-        gated_tools={change.touch.tool for change in named if change.job.context.environment.lower() in _PRODUCTION},
+        gated_tools={
+            change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
+        },
         staging_pipelines={change.job.pipeline for change in deployments if change.status == "other"},
     )
 
 
-def _is_beside_production(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a job publishes documentation, or is in a workflow that nothing in its repository calls."""
-    return (touch.tool in _PAGES_TOOLS and job.follows_documentation) or set(job.causes) == {"call"}
+def _is_beside_production(touch: Touch, job: JobSigns, others: _Repository) -> bool:
+    """Return whether a job publishes documentation, or has no production credential in a workflow that nothing in its
+    repository calls."""
+    is_unused = set(job.causes) == {"call"} and others.credentials.isdisjoint(_list_credentials(touch, job))
+    return is_unused or (touch.tool in _PAGES_TOOLS and job.follows_documentation)
 
 
 def _is_other_component(touch: Touch, job: JobSigns, others: _Repository) -> bool:

@@ -11,7 +11,9 @@ from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.model.facts.actions import Platform, Touch
 from auditor.readers.text.regex import compile_lazily
 
-_COPIES = compile_lazily(r"^(?:rsync|scp|sftp) |\b(?:s3|gsutil|storage)\b.* (?:cp|r?sync|upload-batch) ")
+_STORAGE = frozenset({"gsutil", "s3", "storage"})
+_FOLDER_COPIES = frozenset({"--recursive", "-r", "rsync", "sync", "upload-batch"})
+_CLEARS_CACHE = compile_lazily(r"(?i)invalidat|purge")
 
 
 def mark_named_deployment(job: JobSigns) -> None:
@@ -24,7 +26,7 @@ def mark_named_deployment(job: JobSigns) -> None:
         return
     at, remote = changes[-1].at, {touch.at: job.clues(touch.at) for touch in changes if touch.tool == "ssh"}
     commands = [command for clues in remote.values() for command in clues.server_commands]
-    waits = servers.find_waiting(commands) if remote else "deployment"
+    waits = servers.find_waiting(commands) if remote else "deployment" if _is_served(changes[-1], job) else "unknown"
     platform: Platform = "source" if waits == "deployment" else "other"
     for index, touch in enumerate(actions.touches):
         if touch.at == at and touch in changes:
@@ -39,9 +41,17 @@ def _may_deploy(touch: Touch, job: JobSigns) -> bool:
 
 
 def _copies_files(touch: Touch, job: JobSigns) -> bool:
-    return (
-        touch.tool != "ssh" and _COPIES.search(" ".join([touch.tool, *job.clues(touch.at).arguments, ""])) is not None
-    )
+    words = {touch.tool, *job.clues(touch.at).arguments}
+    is_upload = bool(words & _STORAGE and words & {"cp", "rsync", "sync", "upload-batch"})
+    return touch.tool in {"rsync", "scp", "sftp"} or (is_upload and touch.tool != "ssh")
+
+
+def _is_served(copy: Touch, job: JobSigns) -> bool:
+    """Return whether a copy takes effect by itself: it copies a folder, and later changes only clear a cache."""
+    touches = job.context.actions.touches
+    later = [job.clues(touch.at).arguments for touch in touches[touches.index(copy) + 1 :] if touch.verb != "observe"]
+    is_folder = not _FOLDER_COPIES.isdisjoint([copy.tool, *job.clues(copy.at).arguments])
+    return is_folder and all(any(map(_CLEARS_CACHE.search, arguments)) for arguments in later)
 
 
 def _is_named(touch: Touch, job: JobSigns) -> bool:

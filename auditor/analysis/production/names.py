@@ -25,7 +25,7 @@ from auditor.words import clip
 _LISTS = WordLists(__file__, "names.yaml")
 
 _WORD = compile_lazily(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
-_PRODUCTION = frozenset({"prod", "prd", "production", "live"})
+PRODUCTION_WORDS = frozenset({"prod", "prd", "production", "live"})
 _OTHER_ENVIRONMENTS = _LISTS.words("other_environments")
 _READ_ONLY = frozenset(
     {"plan", "planner", "read", "reader", "readonly", "ro", "view", "viewer", "audit", "auditor", "drift"}
@@ -58,7 +58,7 @@ def _find_environment_words(name: str) -> list[bool]:
     words = [word.lower() for word in _WORD.findall(name)]
     results = []
     for before, word, after in zip(["", *words], words, [*words[1:], ""], strict=False):
-        if word in _PRODUCTION:
+        if word in PRODUCTION_WORDS:
             results.append(before not in _NEGATIONS and after != "like")
         elif word in _OTHER_ENVIRONMENTS:
             results.append(False)

@@ -28,6 +28,7 @@ _MAINTENANCE = _LISTS.words("maintenance")
 _PUBLICATION = _LISTS.words("publication")
 _DOCUMENTATION = _LISTS.words("documentation")
 _LAUNCHERS = _LISTS.words("launchers")
+_AROUND_TOOLS = _LISTS.words("around_tools")
 
 _WORD = compile_lazily(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _SOURCE_SLOT = frozenset({"--slot", "-s", "-SourceSlotName"})
@@ -64,7 +65,7 @@ def _is_deployment_word(word: str) -> bool:
 def names_deployment(text: str) -> bool:
     """Return whether a command or title names a deployment. "Prune deployments" does not."""
     words = _words(text)
-    is_cleanup = not _CLEANUP.isdisjoint(words)
+    is_cleanup = not _CLEANUP.isdisjoint(words) and "and" not in words
     return any(_is_deployment_word(word) and not (is_cleanup and word == "deployments") for word in words)
 
 
@@ -97,6 +98,17 @@ def names_publication(text: str) -> bool:
 def names_documentation(text: str) -> bool:
     """Return whether a command or title names documentation or reports."""
     return not _DOCUMENTATION.isdisjoint(_words(text))
+
+
+def names_manual(text: str) -> bool:
+    """Return whether a command or title names documentation, and not only a report that any build can create."""
+    return not (_DOCUMENTATION - _OTHER_WORK).isdisjoint(_words(text))
+
+
+def find_action_tool(action: str) -> str:
+    """Return the name of an action without its owner and general words: `netlify` for `someone/netlify-deploy-action`."""
+    words = re.split(r"[/_-]", action.lower().partition("@")[0].partition("/")[2])
+    return "-".join(word for word in words if word not in _AROUND_TOOLS)
 
 
 def find_program(command: str) -> str:

@@ -32,3 +32,6 @@ documentation: [
 
 # Programs that start the program or script that follows them.
 launchers: [bash, bun, bundle, bunx, dlx, exec, node, npx, pipx, poetry, python, python3, ruby, run, sh, uv, uvx]
+
+# Words in the name of an action that leave its tool unchanged, as in `netlify-deploy-action`.
+around_tools: [action, actions, aws, cli, deploy, deployment, elastic, gh, gha, github, hosting, run, sync, to, upload]

@@ -11,6 +11,7 @@ from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.purposes import (
     Stage,
     names_documentation,
+    names_manual,
     stages_of_arguments,
     stages_of_name,
     stages_of_secret,
@@ -87,9 +88,9 @@ class JobSigns(Struct, kw_only=True):
 
     @property
     def follows_documentation(self) -> bool:
-        """Whether the commands of an earlier job indicate documentation or reports."""
+        """Whether the commands of an earlier job indicate documentation."""
         earlier = self.context.earlier_jobs.values()
-        return any(names_documentation(text) for actions in earlier for text in _list_texts(actions))
+        return any(names_manual(text) for actions in earlier for text in _list_texts(actions))
 
     def clues(self, at: At) -> Clues:
         """Return what is known about the command or action at a location."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any, NamedTuple
 
 from auditor.analysis.production.access import (
@@ -15,6 +14,7 @@ from auditor.analysis.production.access import (
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.named_deployments import mark_named_deployment
 from auditor.analysis.production.purposes import (
+    find_action_tool,
     find_program,
     names_deployment,
     names_maintenance,
@@ -127,11 +127,8 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     """Return what a tool deploys and waits for, as arguments of `record_touch`. Return none if this is unknown."""
     clues = job.clues(effect.at)
     words = clues.arguments or effect.command.split()
-    if _ACTION.fullmatch(effect.command) and not _IMAGES.search(
-        tool
-    ):  # its name usually contains the program that it runs
-        targets = (find_target(word, []) for word in re.split(r"[/_-]", tool.lower()))
-        target = next((each for each in targets if each.waits), Target())
+    if _ACTION.fullmatch(effect.command):
+        target = Target() if _IMAGES.search(tool) else find_target(find_action_tool(tool), [])
     else:
         target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else [])
     return {"platform": target.platform, "waits": target.waiting([*words, *clues.switches])} if target.waits else {}
@@ -148,7 +145,9 @@ def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
     return names_maintenance(next(names, ""))
 
 
-def limit_question(actions: Actions, names: list[str], *, may_deploy: bool, is_call: bool = False) -> None:
+def limit_question(
+    actions: Actions, names: list[str], *, may_deploy: bool, is_call: bool = False, has_all_secrets: bool = False
+) -> None:
     """Record what a job can do if it changes production, so that other controls do not become unknown. `is_call`: it
     calls a workflow that was not read."""
     if actions.touches or "touches" in actions.unknown_lists:
@@ -157,7 +156,9 @@ def limit_question(actions: Actions, names: list[str], *, may_deploy: bool, is_c
     actions.possible_changes += ["deploy"] if may_deploy else []
     actions.possible_changes += ["images"] if may_deploy and is_call else []
     actions.possible_changes += ["unread"] if is_call else []
-    actions.possible_changes += ["migrate"] if any(map(_DATABASE.search, names)) else []
+    actions.possible_changes += (
+        ["migrate"] if (may_deploy and has_all_secrets) or any(map(_DATABASE.search, names)) else []
+    )
 
 
 def _is_named_deployment(effect: UnknownCommand, job: JobSigns) -> bool:

@@ -124,7 +124,12 @@ def record_push(command: Command, reference: str, context: JobContext) -> None:
         or context.actions.local_images.get(origin) == "(built)"
         or find_built_image(name, tag or "latest", context) is not None
     )
-    if not built and UNNAMED_BUILD in context.actions.current and "/" not in origin:
+    if (
+        not built
+        and UNNAMED_BUILD in context.actions.current
+        and "/" not in origin
+        and split(origin)[1] in {"", "latest"}
+    ):
         record_build(context, name, [tag or "latest"], command.at, pushes=True, defaulted=not tag)
         return
     if not built and origin:

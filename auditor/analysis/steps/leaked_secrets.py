@@ -32,9 +32,10 @@ _IDENTIFIER = compile_lazily(
 )
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
-    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|SERVICE_ACCOUNT|REPO|REPOSITORY|SECURITY_GROUPS?"
-    r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|IMAGE|LOCATION|PACKAGE|PREFIX|TAG|(?<=_)ENVIRONMENT|(?:SITE|BASE|APP)_URL"
-    r"|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$",
+    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|SERVICE_ACCOUNT|REPOSITORY|SECURITY_GROUPS?"
+    r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|(?:SITE|BASE|APP)_URL"
+    r"|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
+    r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:IMAGE|LOCATION|PACKAGE|PREFIX|REPO|TAG|(?<=_)ENVIRONMENT)$",
     re.IGNORECASE,
 )
 _URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://")

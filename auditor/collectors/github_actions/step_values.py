@@ -69,7 +69,7 @@ class StepValues(Struct):
             is_known = len(values) == 1 and match[1] not in self._optional and not _SHELL_VALUE.search(values[0])
             return values[0] if is_known else match[0]
 
-        return _VARIABLE.sub(fill, text) if self.written and "env." in text else text
+        return _VARIABLE.sub(fill, text) if self.written and "env." in text and not self.may_be_replaced else text
 
     def allow_defaults(self, script: str, lookup: Lookup) -> None:
         """Add the empty value to the variables that may not be set, if a script has a default value for them."""

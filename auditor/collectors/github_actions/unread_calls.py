@@ -54,9 +54,11 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     context.add_unknown_effect(node.problem, at, node.job.uses.text[:200])
     file_name = name.rpartition("/")[2]
-    if _HARMLESS_CALL.search(file_name) and not suggests_deployment(file_name):
+    is_for_deployment = any(names_deployment(name) and not names_other_work(name) for name in job.names)
+    is_for_deployment |= "environment" in node.job.inputs and any(map(is_for_infrastructure, context.secrets))
+    if _HARMLESS_CALL.search(file_name) and not (is_for_deployment or suggests_deployment(file_name)):
         return
-    has_secrets = any(is_confidential(name) and not is_harmless(name) for name in context.secrets)
+    has_secrets = any(map(is_confidential, context.secrets))
     context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
     if _PUSHES_IMAGE.search(file_name):  # the token of the job can be enough
         context.mark_unknown(("publishes",), node.problem, at, node.hint)
@@ -78,7 +80,13 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         texts = [file_name, *job.names, *node.job.inputs, *secrets]
         is_deployment = is_named or not (is_other_work or any(map(names_maintenance, names)))
         if is_named or not is_deployment:  # without a telling name, the workflow can do anything
-            limit_question(context.actions, texts, may_deploy=is_deployment, is_call=True)
+            limit_question(
+                context.actions,
+                texts,
+                may_deploy=is_deployment,
+                is_call=True,
+                has_all_secrets=node.job.inherits_secrets,
+            )
         hint = f"{node.hint} {suggest_declaration(name, node.job.inputs, {})}".strip()
         context.mark_unknown(("touches",), f"{node.problem}. It receives credentials", at, hint)
 

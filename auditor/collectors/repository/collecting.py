@@ -44,7 +44,7 @@ _NOT_DEPLOYED = re.compile(
     r"^(?:docs?|\.github)/|^auditor\.yaml$|(?:^|/)(?:CODEOWNERS|LICENSE|NOTICE|\.gitignore)$|\.(?:md|rst)$"
 )
 _WITHOUT_SCHEMA = compile_lazily(
-    r"(?i)^docs?(?:/|$)|(?:^|[/_-])(?:configs?|profiles?|secrets?|themes?|ya?ml)(?:$|[/_-])"
+    r"(?i)^docs?(?:/|$)|(?:^|/)(?:profiles?|themes?)(?:/|$)|(?:^|[/_-])(?:configs?|secrets?|themes?|ya?ml)$"
 )
 """Paths of submodules with documentation, settings or themes."""
 _NEW_FILE = "new.yaml"

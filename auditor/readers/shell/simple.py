@@ -28,6 +28,7 @@ from auditor.words import clip
 SHELLS = frozenset({"sh", "bash", "dash", "ash", "zsh", "ksh"})
 _BUILD_WRAPPERS = frozenset({"gradlew", "mvnw"})
 """Generated scripts that download a build tool and pass their arguments to it. They count as this tool."""
+_WRAPPER = compile_lazily(r"(?i)(?:gradle|maven)[ -]?wrapper")
 MAX_FILES = 5
 MAX_STARTED = 1000
 DECLARING = frozenset({"export", "local", "declare", "typeset", "readonly"})
@@ -406,10 +407,10 @@ def _change_folder(words: list[str], state: State) -> None:
 
 def _find_script(state: State, path: str) -> Script | None:
     """Return a script in the current folder, otherwise in the repository, because the folder can be wrong."""
-    if path.rsplit("/", 1)[-1] in _BUILD_WRAPPERS:
-        return None
     script = state.find_script(posixpath.join(state.folder, path)) if state.folder else None
-    return script or state.find_script(path)
+    script = script or state.find_script(path)
+    is_generated = script and path.rsplit("/", 1)[-1] in _BUILD_WRAPPERS and _WRAPPER.search(script.text)
+    return None if is_generated else script
 
 
 def _run_script_file(script: Script, words: list[str], at: At, context: Context, state: State) -> str:

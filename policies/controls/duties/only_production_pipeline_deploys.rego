@@ -60,9 +60,6 @@ import future.keywords.not
 
 subjects contains id if some id, _ in data.lib.jobs.production
 
-# These jobs pass whether or not they change production.
-subjects contains id if some id in data.lib.jobs.undecided_manual
-
 failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} if {
 	some id, job in data.lib.jobs.production
 	not data.lib.ci.is_github(job)

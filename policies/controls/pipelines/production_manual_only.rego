@@ -64,9 +64,6 @@ subjects contains id if some id, _ in _pipelines
 
 subjects contains id if some id, _ in _on_server
 
-# These jobs pass whether or not they change production.
-subjects contains id if some id in data.lib.jobs.undecided_manual
-
 _on_server[id] := pipeline if {
 	some id, pipeline in input.server_pipeline
 	pipeline.production == true

@@ -129,7 +129,7 @@ def interpret(command: Command, context: JobContext) -> None:
         migrations.forget_local_database(context)
         migrations.record_migration(_started_tool(nested_command) or nested_command, context)
         if name in {"fly", "flyctl", "heroku", "kamal"} and nested_command.name in HTTP_CLIENTS:
-            smoke_tests.record_remote_request(nested_command, context)
+            smoke_tests.record_remote_request(nested_command, command, context)
     contained = nested.container_command(command)
     if contained is not None:
         checks.record_container_check(_started_tool(contained) or contained, context)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from auditor.analysis.production.purposes import names_documentation
+from auditor.analysis.production.purposes import find_action_tool, names_documentation
 from auditor.analysis.steps import exit_codes, ineffective_checks, options
 from auditor.analysis.steps.commands import launchers, smoke_tests
 from auditor.analysis.steps.context import JobContext
@@ -31,23 +31,6 @@ _COMMANDS = {
 }
 _PHRASES = [(kind, text.split()) for kind, texts in _COMMANDS.items() for text in sorted(texts)]
 _KIND_OF_COMMAND = {"lint": "lint", "spec": "tests", "test": "tests", "build": "build"}
-_BESIDE_CHECKS = frozenset(
-    {
-        "annotations",
-        "badge",
-        "build",
-        "cache",
-        "comment",
-        "coverage",
-        "install",
-        "pr",
-        "report",
-        "reporter",
-        "setup",
-        "title",
-    }
-)
-"""Words for actions that prepare a check, show its results, or check something other than code."""
 _MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
 _TASK_OPTIONS = frozenset(
     {"-C", "-F", "-f", "-p", "--base", "--directory", "--exclude", "--file", "--filter", "--projects"}
@@ -78,6 +61,7 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
 _DEPLOYS = compile_lazily(r"deploy|prod(?!uct)|release|promote|rollout|ship", re.IGNORECASE)
 _MAVEN_CHECKS = frozenset({"package", "install", "verify", "deploy"})
 _MAVEN_LINTER = compile_lazily(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
+_MAVEN_DEPLOYMENT = compile_lazily(r"(?!deploy:|nexus|site:|spotless:)\w[\w-]*:(?:apply|(?:re)?deploy\w*)")
 _JIB_IMAGE = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _GRADLE = frozenset({"gradle", "gradlew"})
 _GRADLE_OPTIONS = frozenset({"-x", "--exclude-task", "-p", "--project-dir", "--tests", "-P", "-D"})
@@ -141,7 +125,8 @@ def record_check(command: Command, context: JobContext) -> bool:
         for word in words
     ):
         _record_plugin_image(command, context)
-    if name in _GRADLE and kinds and any(word.rsplit(":", 1)[-1].startswith("deploy") for word in words):
+    has_task = name in _GRADLE and kinds and any(word.rsplit(":", 1)[-1].startswith("deploy") for word in words)
+    if has_task or (name in {"mvn", "mvnw"} and any(map(_MAVEN_DEPLOYMENT.fullmatch, words))):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     for kind in kinds:
         _add_check(kind, command, context)
@@ -184,13 +169,10 @@ def record_unknown_check(command: Command, context: JobContext) -> None:
         _add_check(kind, command, context)
 
 
-def find_named_checks(name: str) -> list[Literal["lint", "tests"]]:
-    """Return the checks whose tools the name of an action contains, as in `someone/eslint-action`."""
-    words = set(re.split(r"[/_-]", name))
-    if not _BESIDE_CHECKS.isdisjoint(words):
-        return []
-    is_linter = any(word.endswith(("lint", "linter")) for word in words) or not words.isdisjoint(LINTERS - {"standard"})
-    return ["lint"] if is_linter else ["tests"] if words & TESTERS else []
+def find_named_check(action: str) -> Literal["lint", "tests"] | None:
+    """Return the check of an action that is named after a linter or test runner, such as `someone/eslint-action`."""
+    tool = find_action_tool(action)
+    return "lint" if tool in LINTERS or tool == "lint" else "tests" if tool in TESTERS else None
 
 
 def record_container_check(command: Command, context: JobContext) -> None:

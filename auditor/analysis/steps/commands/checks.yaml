@@ -11,7 +11,6 @@ linters:
   - cfn-lint
   - checkstyle
   - clippy
-  - commitlint
   - detekt
   - djlint
   - erb_lint

@@ -1,7 +1,7 @@
 # What the deployment commands of cloud clients and other tools run, and whether they wait until it is healthy. The row with the most
 # words applies. For a command without a row, both are unknown. Keep the rows sorted.
 #
-# A row without a command also applies to unknown actions whose name contains it. Their inputs are options in the
+# A row without a command also applies to unknown actions that are named after it. Their inputs are options in the
 # form `NAME=VALUE`.
 #
 # platform: as in `Touch.platform`. An option such as `--image` also sets an image on the platform `source`.

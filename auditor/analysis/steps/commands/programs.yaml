@@ -32,6 +32,7 @@ harmless:
   - column
   - comm
   - command
+  - commitlint
   - conform
   - continue
   - corepack

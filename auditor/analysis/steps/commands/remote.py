@@ -37,6 +37,7 @@ _VERCEL_LOCAL = frozenset({"build", "dev", "link", "pull", "whoami"})
 _SSH = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
 _CLOUD = compile_lazily(r"GCP|GCLOUD|GOOGLE|AWS|AZURE|ARM_|CLOUD|TF_|TERRAFORM|PULUMI|DEPLOY", re.IGNORECASE)
 _HOST = compile_lazily(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)|(?:scp|rsync)://")
+_OUTSIDE_JOB = compile_lazily(r"[$~]|/(?!tmp\b)")  # on a self-hosted runner, such a folder can be served
 _BUCKET = compile_lazily(r"(?:gs|s3)://")
 _STORED = compile_lazily(r"\$\{\{ *(?:secrets|vars)\.")
 _LOCAL_FOLDER = compile_lazily(r"(?i)te?mp(?!l)|workspace|\$\{?(?:HOME|PWD)\b|cache")
@@ -220,7 +221,7 @@ def cloud(command: Command, context: JobContext) -> None:
 def _is_download(words: list[str]) -> bool:
     """Return whether a command copies files from a bucket to a folder of the job."""
     is_copy = len(words) > 2 and words[-3] in {"cp", "rsync", "sync"} and _BUCKET.match(words[-2]) is not None
-    return is_copy and "://" not in words[-1] and not words[-1].startswith("$")
+    return is_copy and "://" not in words[-1] and not _OUTSIDE_JOB.match(words[-1])
 
 
 def _record_variable_command(command: Command, words: list[str], context: JobContext) -> str:

@@ -7,6 +7,7 @@ from typing import Any, Literal
 
 from auditor.analysis.steps import manifests, messages, options
 from auditor.analysis.steps.commands.nested import skip_options
+from auditor.analysis.steps.commands.smoke_tests import mark_remote_script
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.deployments import referenced_images
 from auditor.analysis.steps.workspace import join_path
@@ -26,7 +27,7 @@ _WRITES_FILES = compile_lazily(
     r"(?:cd|chmod|chown|cp|echo|export|git|ln|ls|mkdir|mv|rm|rsync|set|tar|unzip)\b"
     r"|(?:composer|npm|pnpm|yarn) (?:ci|install|(?:run )?build)\b"
 )
-_STATE = compile_lazily(r"(?i)\b(?:is-active|status|inspect|health\w*)\b|--wait|\.sh\b")
+_STATE = compile_lazily(r"(?i)\b(?:is-active|status|inspect|health\w*|nc|until|while|wait\w*)\b|--wait|\.sh\b")
 _WAITING_TASK = compile_lazily(r"\b(?:uri|wait\w*|until):|--wait|\b(?:curl|wget|is-active|rollout status)\b")
 _MAX_TASK_FILES = 200
 _SERVICE_MANAGERS = frozenset({"pm2", "service", "supervisorctl", "systemctl"})
@@ -57,8 +58,7 @@ def find_waiting(commands: list[Command]) -> Literal["", "deployment", "unknown"
 def mark_requests(commands: list[Command], context: JobContext) -> None:
     """Mark the smoke tests as unknown if one of the commands on a server sends a request."""
     if (request := next(filter(_is_request, commands), None)) is not None:
-        reason = "a script on the server sends a request after the deployment, and its conditions are not evaluated"
-        context.mark_unknown(("smokes",), reason, request.at, "Run the smoke test in a step of its own.")
+        mark_remote_script(request, context)
 
 
 def _is_request(command: Command) -> bool:
@@ -82,7 +82,9 @@ def may_playbooks_wait(playbooks: list[str], context: JobContext) -> bool:
         files = [name for name in files if name.endswith((".yml", ".yaml", ".sh")) and not name.startswith(".github/")]
         if not files or len(files) > _MAX_TASK_FILES or any("requirements.y" in name for name in files):
             return True
-        return any(_WAITING_TASK.search(context.workspace.text(name, {}) or "") for name in files)
+        texts = [context.workspace.text(name, {}) or "" for name in files]
+        has_roles = any("roles/" in name for name in files)
+        return any(_WAITING_TASK.search(text) or "../" in text or (not has_roles and "role" in text) for text in texts)
     except Unreadable:
         return True
 

@@ -11,8 +11,10 @@ from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.model.facts.actions import Smoke
 from auditor.model.place import At
 from auditor.readers.shell.state import SOMETIMES, Command
+from auditor.readers.text.regex import compile_lazily
 
 _REQUESTS = HTTP_CLIENTS | {"grpcurl", "grpc_health_probe", "httpie"}
+_HIDES_EXIT_CODE = compile_lazily(r"[|;\n]|(?<!&)&(?:\s|$)")
 NO_FAIL = "without `--fail`, error responses count as success"
 _WITH_ROLLBACK = frozenset({"argocd", "heroku", "kamal", "serverless", "sls", "vercel", "wrangler"})
 
@@ -77,9 +79,20 @@ def is_rollback(command: Command) -> bool:
     return name in _WITH_ROLLBACK and bool({"rollback", "releases:rollback"} & set(words))
 
 
-def record_remote_request(request: Command, context: JobContext) -> None:
-    """Record a request that runs beside the deployed application, where `localhost` is this application."""
-    record_probe(request, context, request.name, NO_FAIL if ignores_errors(request.words) else "")
+def record_remote_request(request: Command, client: Command, context: JobContext) -> None:
+    """Record a request that the client of a platform runs beside the deployed application."""
+    if any(_HIDES_EXIT_CODE.search(word) for word in client.words):
+        mark_remote_script(request, context)
+    elif client.name == "heroku" and {"-x", "--exit-code"}.isdisjoint(client.words):
+        record_probe(request, context, request.name, "without `--exit-code`, `heroku run` ignores the failure")
+    else:
+        record_probe(request, context, request.name, NO_FAIL if ignores_errors(request.words) else "")
+
+
+def mark_remote_script(request: Command, context: JobContext) -> None:
+    """Mark the smoke tests as unknown because of a request in a script that runs on another machine."""
+    reason = "a script on the server sends a request after the deployment, and its conditions are not evaluated"
+    context.mark_unknown(("smokes",), reason, request.at, "Run the smoke test in a step of its own.")
 
 
 def ignores_errors(words: list[str]) -> bool:

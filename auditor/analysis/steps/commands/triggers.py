@@ -15,7 +15,7 @@ _HOOK = compile_lazily(
     r"(?i)(?:DEPLOY|BUILD|RENDER|COOLIFY|PORTAINER|FORGE|DOKPLOY|EASYPANEL|CAPROVER)\w*(?:HOOK|TRIGGER)|HOOK\w*DEPLOY"
     r"|(?:^|_)(?:FORGE|ENVOYER|PLOI|WATCHTOWER)_\w*(?:URL|TOKEN)"
 )
-_DEPLOY_URL = compile_lazily(r"(?i)(?:^|_)(?:DEPLOY|REDEPLOY|RENDER)_\w*UR[IL]$")
+_DEPLOY_URL = compile_lazily(r"(?i)(?:^|_)(?:DEPLOY|REDEPLOY|RENDER)_\w{0,60}UR[IL]$")
 _CHAT = compile_lazily(r"(?i)SLACK|DISCORD|TEAMS|NOTIF")
 
 
@@ -35,17 +35,19 @@ def record_hook(command: Command, context: JobContext) -> bool:
     """Record a request to a secret URL that starts a deployment and does not wait for it. Return whether the request has
     such a URL."""
     secrets = context.secrets_in(" ".join(command.words))
-    hooks = [name for name in secrets if _is_hook(name, context) and not _CHAT.search(name)]
+    hooks = [name for name in secrets if _is_hook(name, command, context) and not _CHAT.search(name)]
     if hooks:
         record_touch(context, command.at, "deploy", command.name, credentials=hooks, unread=True, platform="other")
     return bool(hooks)
 
 
-def _is_hook(secret: str, context: JobContext) -> bool:
-    """Return whether a secret is a deploy hook. `DEPLOY_URL` is one only if nothing before the request can deploy,
-    because it can also be the address of the deployed site."""
+def _is_hook(secret: str, command: Command, context: JobContext) -> bool:
+    """Return whether a secret is a deploy hook. `DEPLOY_URL` can also be the address of the deployed site, so it is one
+    only if no path follows it, and nothing before the request has deployed."""
     if _HOOK.search(secret):
         return True
     job, actions = context.identity.rpartition("/")[2], context.actions
-    is_first = not (actions.touches or actions.unknown_effects)
-    return is_first and bool(_DEPLOY_URL.search(secret)) and names_deployment(job) and not names_other_work(job)
+    is_first = not (actions.unknown_effects or any(each.touches for each in (actions, *context.earlier_jobs.values())))
+    has_path = any("/" in word and secret in context.secrets_in(word) for word in command.words)
+    is_named = bool(_DEPLOY_URL.search(secret)) and names_deployment(job) and not names_other_work(job)
+    return is_named and is_first and not has_path

@@ -81,7 +81,7 @@ def run_action(step: ActionStep) -> bool:
     step.context.actions.storage.has_unknown_artifacts |= not is_known(step.name)
     if not is_known(step.name):
         running.run_possible_commands(step)
-        scanning.record_named_checks(step)
+        scanning.record_named_check(step)
         return False
     if (handler := _find_handler(step.name)) is not None:
         run_with_inputs(step, handler)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 from auditor.analysis.steps.commands import interpret
-from auditor.analysis.steps.commands.checks import find_named_checks
+from auditor.analysis.steps.commands.checks import find_named_check
 from auditor.analysis.steps.digest_origin import NOTHING
 from auditor.analysis.steps.ineffective_checks import parse_settings
 from auditor.analysis.steps.scanning import record_scan
@@ -152,9 +152,9 @@ def analyze_with_codeql(step: ActionStep) -> None:
     _record_check(step, "vulnerabilities", "CodeQL does not fail the job if it finds a vulnerability")
 
 
-def record_named_checks(step: ActionStep) -> None:
-    """Record the linter or test runner that the name of an unknown action contains."""
-    for kind in find_named_checks(step.name.partition("/")[2]):
+def record_named_check(step: ActionStep) -> None:
+    """Record the linter or test runner that an unknown action is named after."""
+    if kind := find_named_check(step.name):
         _record_check(step, kind)
 
 
