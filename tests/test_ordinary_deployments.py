@@ -392,3 +392,23 @@ def test_a_later_command_can_start_the_copied_files(tmp_path, command, expected)
     steps = [step(f"aws {text}", "AWS_SECRET_ACCESS_KEY") for text in ("s3 sync dist s3://shop", command)]
     write(tmp_path, {"deploy": job(*steps)})
     assert results(tmp_path, WATCHED) == {"deploy": expected}
+
+
+@pytest.mark.parametrize(("on", "expected"), [({"push": {"tags": ["v*"]}}, "no"), ("push", "unknown")])
+def test_an_environment_for_each_push_precedes_production_for_releases(tmp_path, on, expected):
+    write(tmp_path, {"edge": job(step("flyctl deploy"), environment="edge")})
+    write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")}, on, "ship")
+    assert statuses(tmp_path) == {"edge": expected, "go": "scope"}
+
+
+@pytest.mark.parametrize(("target", "expected"), [("", "no"), ("-n prod", "scope")])
+def test_a_possible_change_in_a_job_for_staging(tmp_path, target, expected):
+    script = f'if [ "$(zork)" = old ]; then kubectl delete pod web {target}; fi'
+    write(tmp_path, {"staging": job(step(script, "KUBECONFIG"))})
+    assert statuses(tmp_path) == {"staging": expected}
+
+
+@pytest.mark.parametrize(("on", "expected"), [({"push": {"branches": ["main"]}}, "fail"), ("pull_request", "pass")])
+def test_a_called_workflow_adds_no_trigger(tmp_path, on, expected):
+    write(tmp_path, {"go": CALL}, on)
+    assert set(results(tmp_path, "pipelines.roles").values()) == {expected}

@@ -39,7 +39,8 @@ _is_for_staging(image, deployment) if {
 	build.at == image.at
 	count(build.tags) > 0
 	every tag in build.tags { regex.match(`^(dev|develop|preview|qa|stage|staging|test|uat)($|-)`, tag) }
-	count([tag | some tag in build.tags; some setting in deployment.touch.images; endswith(setting.trace.text, tag)]) == 0
+	deployed := [setting.trace.text | some setting in deployment.touch.images]
+	not strings.any_suffix_match(deployed, build.tags)
 }
 
 # Another pipeline builds the image.  If a repository releases images, these are the ones in production.

@@ -75,6 +75,8 @@ class _Repository(NamedTuple):
     """The tools of deployments that are named production."""
     gated_tools: set[str]
     """The tools of jobs with the environment `production`."""
+    has_only_releases: bool
+    """Whether no push starts a job that is named production."""
     staging_pipelines: set[str]
     """The pipelines that deploy to another environment."""
 
@@ -140,15 +142,18 @@ def _describe_repository(changes: list[_Change], *, is_complete: bool) -> _Repos
         gated_tools={
             change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
         },
+        has_only_releases=all("push" not in change.job.causes for change in named),
         staging_pipelines={change.job.pipeline for change in deployments if change.status == "other"},
     )
 
 
 def _is_beside_production(touch: Touch, job: JobSigns, others: _Repository) -> bool:
-    """Return whether a job publishes documentation, or has no production credential in a workflow that nothing in its
-    repository calls."""
+    """Return whether a job publishes documentation, deploys each push to an environment of its own while production
+    gets only releases, or has no production credential in a workflow that nothing in its repository calls."""
+    is_stage = bool(job.context.environment) and touch.tool in others.gated_tools and others.has_only_releases
     is_unused = set(job.causes) == {"call"} and others.credentials.isdisjoint(_list_credentials(touch, job))
-    return is_unused or (touch.tool in _PAGES_TOOLS and job.follows_documentation)
+    is_documentation = touch.tool in _PAGES_TOOLS and job.follows_documentation
+    return is_documentation or is_unused or (is_stage and "push" in job.causes)
 
 
 def _is_other_component(touch: Touch, job: JobSigns, others: _Repository) -> bool:
@@ -211,7 +216,9 @@ def _classify(touch: Touch, job: JobSigns, scope: Scope) -> _Status:
     if matches_any(scope.stage.environments, touch.environment) and not names_production(touch.namespace or ""):
         return "other"
     targets = list_targets(touch)
-    if touch.namespace is None and (is_declared or touch.commits or job.clues(touch.at).is_possible):
+    is_possible = job.clues(touch.at).is_possible
+    may_be_production = is_possible and bool(job.context.actions.possible_targets or not job.is_elsewhere(touch.at))
+    if touch.namespace is None and (is_declared or touch.commits or may_be_production):
         return "question"
     if matches_any(scope.stage.namespaces, touch.namespace or ""):
         return "other"

@@ -30,7 +30,9 @@ _OTHER_ENVIRONMENTS = _LISTS.words("other_environments")
 _READ_ONLY = frozenset(
     {"plan", "planner", "read", "reader", "readonly", "ro", "view", "viewer", "audit", "auditor", "drift"}
 )
-_AMBIGUOUS_WORDS = frozenset({"integration", "int", "ci", "review", "preview", "acceptance", "demo", "playground"})
+_AMBIGUOUS_WORDS = frozenset(
+    {"integration", "int", "ci", "review", "preview", "previews", "acc", "acceptance", "demo", "playground"}
+)
 """Words of _OTHER_ENVIRONMENTS that are also used in the names of services."""
 _SHARED = frozenset({"all", "base", "bases", "common", "components", "default", "global", "lib", "shared", "templates"})
 _STAGE = frozenset({"stage", "staging", "stg"})

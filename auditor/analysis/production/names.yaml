@@ -2,7 +2,9 @@
 
 # Words that name an environment other than production.
 other_environments:
+  - acc
   - acceptance
+  - acceptatie
   - candidate
   - ci
   - demo
@@ -11,6 +13,9 @@ other_environments:
   - develop
   - development
   - devnet
+  - hml
+  - homolog
+  - homologacao
   - int
   - integration
   - nonprd
@@ -22,6 +27,7 @@ other_environments:
   - preprod
   - preproduction
   - preview
+  - previews
   - prodlike
   - pullpreview
   - qa

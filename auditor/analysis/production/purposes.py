@@ -35,7 +35,7 @@ _SOURCE_SLOT = frozenset({"--slot", "-s", "-SourceSlotName"})
 """Options with the source of a swap in Azure App Service. Its target is production by default."""
 _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
-_ACTIVITIES = frozenset({"acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
+_ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
 """Words that name an environment or an activity."""
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""

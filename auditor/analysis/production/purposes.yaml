@@ -16,8 +16,8 @@ other_work: [
 
 # Words that name a change without a new version. Controls about deployments do not apply to it.
 maintenance: [
-  backup, bootstrap, cleanup, destroy, invalidate, migrate, migration, migrations, prune, purge, reindex, restart, restore, rotate,
-  seed,
+  backup, bootstrap, cleaner, cleanup, destroy, invalidate, migrate, migration, migrations, prune, purge, reindex,
+  restart, restore, rotate, seed, teardown,
 ]
 
 # Words that name the publication of packages, which is not a deployment.

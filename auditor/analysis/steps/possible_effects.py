@@ -111,4 +111,5 @@ def _is_elsewhere(names: Sequence[str]) -> bool:
 def _clear_target(actions: Actions, index: int, environment: str) -> None:
     """Make the target of a change unknown. `environment`: that of the job, which no branch can change."""
     actions.clues.setdefault(actions.touches[index].at, Clues()).is_possible = True
+    actions.clues[actions.touches[index].at].arguments += filter(names_production, list_targets(actions.touches[index]))
     actions.touches[index] = replace(actions.touches[index], namespace=None, cluster="", environment=environment)

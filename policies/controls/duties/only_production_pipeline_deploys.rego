@@ -9,6 +9,8 @@
 #   - In GitHub Actions, a production job may share a workflow with tests, builds or releases on two
 #     conditions. The job must wait for an environment with required reviewers, and no pull request may start
 #     it.
+#   - In GitHub Actions, a workflow that only deploys passes, even if a push starts it.
+#     `pipelines.production_manual_only` evaluates its triggers.
 #   - Several dedicated production pipelines are allowed. All controls for production apply to each of them.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -16,8 +18,8 @@
 # custom:
 #   risk: A multi-purpose pipeline can change production
 #   summary: >-
-#     Production jobs need a dedicated pipeline. It must not run on pull requests or pushes, or publish
-#     releases. In GitHub Actions, it may run on pushes and releases if the job needs approval.
+#     A production job must not run for pull requests, or in a pipeline that also tests, builds or releases.
+#     In GitHub Actions, it may share a workflow with these jobs if it needs approval.
 #   severity: critical
 #   aspects: [design]
 #   subjects: [job.touches]

@@ -106,7 +106,13 @@ failures contains {
 	id in _using_github
 	not _checks_requests(id)
 	message := "No workflow tests pull requests."
-	absent := ["pipeline.starts", "job.checks", "repository.other_pipelines"]
+	checks := ["job.checks" | _has_validating(id)]
+	absent := array.concat(["pipeline.starts", "repository.other_pipelines"], checks)
+}
+
+_has_validating(id) if {
+	some path, _ in data.lib.pipelines.validating
+	data.lib.scope.repository_of(path) == id
 }
 
 # The examples are for gocdnext.  Without pipelines, reports select those of the remediation.

@@ -237,6 +237,7 @@ rows:
   - uses: trufflesecurity/trufflehog@main
     effects: &secrets-scanned {scans: [{subject: repository, finds: secrets, fails: true}], checks: [{of: secrets, blocks: true}]}
   - {uses: gitleaks/gitleaks-action@v2, effects: *secrets-scanned}
+  - {uses: zricethezav/gitleaks-action@v1, effects: *secrets-scanned}
   - uses: actions/dependency-review-action@v4
     when: pull_request
     with: {fail-on-severity: high}

@@ -35,6 +35,7 @@ _MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
 _TASK_OPTIONS = frozenset(
     {"-C", "-F", "-f", "-p", "--base", "--directory", "--exclude", "--file", "--filter", "--projects"}
 )
+_EXIT_CODE_FROM = frozenset({"--exit-code-from"})  # the service of Compose whose result counts
 _SESSION_OPTIONS = frozenset({"-e", "-s", "--session", "--sessions"})
 _TEST_TASK = compile_lazily(r"(?:test|spec|parallel:spec|parallel:test)(?::(?!prepare|db)[\w:]+)?")
 _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
@@ -55,7 +56,9 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
     ),
     (
         "build",
-        compile_lazily(r"^(?:build|compile|package|install|assemble|bundle|publish|dist|all|bootJar|jar)(?:$|[:_-])"),
+        compile_lazily(
+            r"^(?:build|compile|package|install|assemble|bundle|publish|dist|all|bootJar|jar)(?:$|[:_-])|:build$"
+        ),
     ),
 )
 _DEPLOYS = compile_lazily(r"deploy|prod(?!uct)|release|promote|rollout|ship", re.IGNORECASE)
@@ -157,7 +160,8 @@ def record_check_command(command: Command, context: JobContext) -> None:
     for kind, words in _PHRASES:
         if words[0] == name and given.issuperset(words[1:]) and given.isdisjoint({"--version", "version"}):
             _add_check(kind, command, context)
-    if command.name in _FRAMEWORKS and any(map(_TEST_TASK.fullmatch, command.words[1:])):
+    service = options.parse(command.words[1:], _EXIT_CODE_FROM).last(*_EXIT_CODE_FROM) if "up" in given else ""
+    if _kinds(service) == ["tests"] or (name in _FRAMEWORKS and any(map(_TEST_TASK.fullmatch, command.words[1:]))):
         _add_check("tests", command, context)
 
 

@@ -172,7 +172,10 @@ ACTIONS = {
     "docker/scout-action": docker_scout,
     "bridgecrewio/checkov-action": run_program("checkov --soft-fail={soft_fail} --hard-fail-on={hard_fail_on}"),
     "trufflesecurity/trufflehog": run_program("trufflehog git file://. --fail {extra_args}"),
-    "gitleaks/gitleaks-action": run_program("gitleaks detect --config={config-path}"),
+    **dict.fromkeys(
+        ("gitleaks/gitleaks-action", "zricethezav/gitleaks-action"),
+        run_program("gitleaks detect --config={config-path}"),
+    ),
     "actions/dependency-review-action": review_dependencies,
     "hadolint/hadolint-action": run_program("hadolint --no-fail={no-fail} --format={format}"),
     "aquasecurity/tfsec-action": run_program("tfsec {additional_args}"),
