@@ -401,9 +401,9 @@ def test_an_environment_for_each_push_precedes_production_for_releases(tmp_path,
     assert statuses(tmp_path) == {"edge": expected, "go": "scope"}
 
 
-@pytest.mark.parametrize(("target", "expected"), [("", "no"), ("-n prod", "scope")])
+@pytest.mark.parametrize(("target", "expected"), [("", "no"), ("-n prod", "unknown")])
 def test_a_possible_change_in_a_job_for_staging(tmp_path, target, expected):
-    script = f'if [ "$(zork)" = old ]; then kubectl delete pod web {target}; fi'
+    script = f'if [ "$TO" = main ]; then kubectl delete pod web {target}; fi'
     write(tmp_path, {"staging": job(step(script, "KUBECONFIG"))})
     assert statuses(tmp_path) == {"staging": expected}
 

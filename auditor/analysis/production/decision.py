@@ -46,6 +46,7 @@ from auditor.readers.text.word_lists import WordLists
 
 _GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools") | {TYPED_COMMAND}
 _DEPLOYING_COMMANDS = WordLists(__file__, "decision.yaml").words("deploying_commands")
+_EACH_PUSH = frozenset({"push", "upstream"})
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
 _PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
@@ -142,7 +143,7 @@ def _describe_repository(changes: list[_Change], *, is_complete: bool) -> _Repos
         gated_tools={
             change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
         },
-        has_only_releases=all("push" not in change.job.causes for change in named),
+        has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         staging_pipelines={change.job.pipeline for change in deployments if change.status == "other"},
     )
 
@@ -153,7 +154,7 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: _Repository) -> b
     is_stage = bool(job.context.environment) and touch.tool in others.gated_tools and others.has_only_releases
     is_unused = set(job.causes) == {"call"} and others.credentials.isdisjoint(_list_credentials(touch, job))
     is_documentation = touch.tool in _PAGES_TOOLS and job.follows_documentation
-    return is_documentation or is_unused or (is_stage and "push" in job.causes)
+    return is_documentation or is_unused or (is_stage and not _EACH_PUSH.isdisjoint(job.causes))
 
 
 def _is_other_component(touch: Touch, job: JobSigns, others: _Repository) -> bool:
