@@ -4,8 +4,8 @@ import pytest
 
 FILES = {
     "justfile": "image:\n    {{ just_executable() }} inner\ninner:\n    docker compose build\n",
-    "gradlew": '#!/bin/sh\nexec "$JAVACMD" "$@"\n',
-    "mvnw": '#!/bin/sh\nexec "$MAVEN_HOME/bin/mvn" "$@"\n',
+    "gradlew": '#!/bin/sh\nexec "$JAVACMD" -jar gradle-wrapper.jar "$@"\n',
+    "mvnw": '#!/bin/sh\n# Maven Wrapper\nexec "$MAVEN_HOME/bin/mvn" "$@"\n',
 }
 
 
@@ -28,6 +28,9 @@ FILES = {
         ("npx nx affected -t build", "build"),
         ("docker compose up --build -d", "build"),
         ("just image", "build"),
+        ("docker compose up --exit-code-from pytest", "tests"),
+        ("docker compose up --exit-code-from seed", ""),
+        ("npm run pages:build", "build"),
         ("./gradlew build", "build tests"),
         ("CI=true sh gradlew test", "tests"),
         ("./mvnw -B package", "build tests"),

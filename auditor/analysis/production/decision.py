@@ -20,6 +20,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.production.declared import list_targets, matches_any, on_production
 from auditor.analysis.production.names import (
+    PRODUCTION_WORDS,
     is_platform_namespace,
     may_be_product_name,
     names_production,
@@ -45,7 +46,7 @@ from auditor.readers.text.word_lists import WordLists
 
 _GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools") | {TYPED_COMMAND}
 _DEPLOYING_COMMANDS = WordLists(__file__, "decision.yaml").words("deploying_commands")
-_PRODUCTION = frozenset({"prd", "prod", "production"})
+_EACH_PUSH = frozenset({"push", "upstream"})
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
 _PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
@@ -75,6 +76,8 @@ class _Repository(NamedTuple):
     """The tools of deployments that are named production."""
     gated_tools: set[str]
     """The tools of jobs with the environment `production`."""
+    has_only_releases: bool
+    """Whether no push starts a job that is named production."""
     staging_pipelines: set[str]
     """The pipelines that deploy to another environment."""
 
@@ -91,7 +94,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     assumptions: dict[str, Assumed] = {}
     for change in changes:
         job, touch, status = change.job, change.touch, change.status
-        if status == "unnamed" and others.has_named and _is_beside_production(touch, job):
+        if status == "unnamed" and others.has_named and _is_beside_production(touch, job, others):
             status = "other"
         reason = _find_assumption(touch, job, scope, others) if status == "unnamed" else ""
         if reason and not on_production(touch, scope):
@@ -137,14 +140,21 @@ def _describe_repository(changes: list[_Change], *, is_complete: bool) -> _Repos
         has_named=not is_complete or any(_deploys(change.touch, change.job) for change in named),
         credentials={name for change in named for name in _list_credentials(change.touch, change.job)},
         tools={change.touch.tool for change in deployments if change.status == "named"},
-        gated_tools={change.touch.tool for change in named if change.job.context.environment.lower() in _PRODUCTION},
+        gated_tools={
+            change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
+        },
+        has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         staging_pipelines={change.job.pipeline for change in deployments if change.status == "other"},
     )
 
 
-def _is_beside_production(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a job publishes documentation, or is in a workflow that nothing in its repository calls."""
-    return (touch.tool in _PAGES_TOOLS and job.follows_documentation) or set(job.causes) == {"call"}
+def _is_beside_production(touch: Touch, job: JobSigns, others: _Repository) -> bool:
+    """Return whether a job publishes documentation, deploys each push to an environment of its own while production
+    gets only releases, or has no production credential in a workflow that nothing in its repository calls."""
+    is_stage = bool(job.context.environment) and touch.tool in others.gated_tools and others.has_only_releases
+    is_unused = set(job.causes) == {"call"} and others.credentials.isdisjoint(_list_credentials(touch, job))
+    is_documentation = touch.tool in _PAGES_TOOLS and job.follows_documentation
+    return is_documentation or is_unused or (is_stage and not _EACH_PUSH.isdisjoint(job.causes))
 
 
 def _is_other_component(touch: Touch, job: JobSigns, others: _Repository) -> bool:
@@ -207,7 +217,9 @@ def _classify(touch: Touch, job: JobSigns, scope: Scope) -> _Status:
     if matches_any(scope.stage.environments, touch.environment) and not names_production(touch.namespace or ""):
         return "other"
     targets = list_targets(touch)
-    if touch.namespace is None and (is_declared or touch.commits or job.clues(touch.at).is_possible):
+    is_possible = job.clues(touch.at).is_possible
+    may_be_production = is_possible and bool(job.context.actions.possible_targets or not job.is_elsewhere(touch.at))
+    if touch.namespace is None and (is_declared or touch.commits or may_be_production):
         return "question"
     if matches_any(scope.stage.namespaces, touch.namespace or ""):
         return "other"

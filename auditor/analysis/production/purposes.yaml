@@ -16,8 +16,8 @@ other_work: [
 
 # Words that name a change without a new version. Controls about deployments do not apply to it.
 maintenance: [
-  backup, bootstrap, cleanup, destroy, invalidate, migrate, migration, migrations, prune, purge, reindex, restart, restore, rotate,
-  seed,
+  backup, bootstrap, cleaner, cleanup, destroy, invalidate, migrate, migration, migrations, prune, purge, reindex,
+  restart, restore, rotate, seed, teardown,
 ]
 
 # Words that name the publication of packages, which is not a deployment.
@@ -32,3 +32,6 @@ documentation: [
 
 # Programs that start the program or script that follows them.
 launchers: [bash, bun, bundle, bunx, dlx, exec, node, npx, pipx, poetry, python, python3, ruby, run, sh, uv, uvx]
+
+# Words in the name of an action that leave its tool unchanged, as in `netlify-deploy-action`.
+around_tools: [action, actions, aws, cli, deploy, deployment, elastic, gh, gha, github, hosting, run, sync, to, upload]

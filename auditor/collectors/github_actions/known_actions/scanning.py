@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 from auditor.analysis.steps.commands import interpret
-from auditor.analysis.steps.commands.checks import find_named_checks
+from auditor.analysis.steps.commands.checks import find_named_check
 from auditor.analysis.steps.digest_origin import NOTHING
 from auditor.analysis.steps.ineffective_checks import parse_settings
 from auditor.analysis.steps.scanning import record_scan
@@ -152,9 +152,9 @@ def analyze_with_codeql(step: ActionStep) -> None:
     _record_check(step, "vulnerabilities", "CodeQL does not fail the job if it finds a vulnerability")
 
 
-def record_named_checks(step: ActionStep) -> None:
-    """Record the linter or test runner that the name of an unknown action contains."""
-    for kind in find_named_checks(step.name.partition("/")[2]):
+def record_named_check(step: ActionStep) -> None:
+    """Record the linter or test runner that an unknown action is named after."""
+    if kind := find_named_check(step.name):
         _record_check(step, kind)
 
 
@@ -172,7 +172,10 @@ ACTIONS = {
     "docker/scout-action": docker_scout,
     "bridgecrewio/checkov-action": run_program("checkov --soft-fail={soft_fail} --hard-fail-on={hard_fail_on}"),
     "trufflesecurity/trufflehog": run_program("trufflehog git file://. --fail {extra_args}"),
-    "gitleaks/gitleaks-action": run_program("gitleaks detect --config={config-path}"),
+    **dict.fromkeys(
+        ("gitleaks/gitleaks-action", "zricethezav/gitleaks-action"),
+        run_program("gitleaks detect --config={config-path}"),
+    ),
     "actions/dependency-review-action": review_dependencies,
     "hadolint/hadolint-action": run_program("hadolint --no-fail={no-fail} --format={format}"),
     "aquasecurity/tfsec-action": run_program("tfsec {additional_args}"),
