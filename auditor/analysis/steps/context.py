@@ -181,6 +181,8 @@ class Clues(Struct):
 
     arguments: list[str] = []
     """The words of the command, or the inputs of the action."""
+    input_names: list[str] = []
+    """The names of the inputs of the action."""
     switches: list[str] = []
     """The inputs of the action that are `true` or `false`, as `NAME=VALUE`."""
     settings: list[str] = []

@@ -24,6 +24,7 @@ _WAITERS = compile_lazily(
     r"services-stable|deployment-successful|environment-updated|function-(?:updated|active)(?:-v2)?"
     r"|stack-(?:create|update)-complete"
 )
+_ROLLOUT_STATUS = compile_lazily(r"LastUpdateStatus|rolloutState|deploymentInfo\.status|StackStatus")
 _PARAMETER = compile_lazily(r"ParameterKey=(\w+),ParameterValue=")
 _KAMAL_IMAGE = compile_lazily(r"""(?m)^image:[ \t]*["']?([\w./:-]+)["']?[ \t]*(?:#.*)?$""")
 _REGISTERED = "task definition"
@@ -60,9 +61,19 @@ def find_target(program: str, words: list[str]) -> Target:
 
 def waits_for_deployment(command: Command, words: list[str]) -> bool:
     """Return whether a command waits for an earlier deployment, such as `aws ecs wait services-stable`."""
+    if command.name == "aws" and command.is_polled_for_failure:
+        return not command.weakness and any(map(_ROLLOUT_STATUS.search, command.words))
     if command.name == "aws":
         return words[1:2] == ["wait"] and _WAITERS.fullmatch("".join(words[2:3])) is not None
     return command.name == "az" and "wait" in words[:4] and bool({"--created", "--updated"} & set(command.words))
+
+
+def note_polling(command: Command, context: JobContext) -> None:
+    """Mark it as unknown whether the earlier deployments with a client wait, because a loop reads a state with it."""
+    touches = context.actions.touches
+    for index, touch in enumerate(touches):
+        if touch.verb == "deploy" and not touch.waits and touch.tool.partition(" ")[0] == command.name:
+            touches[index] = msgspec.structs.replace(touch, waits="unknown")
 
 
 def record_remote_build(command: Command, words: list[str], context: JobContext) -> bool:
