@@ -59,7 +59,7 @@ def test_an_unknown_image_of_another_environment_is_no_release(tmp_path, file, o
     assert ("signatures.release_signs_digest" in unknown(tmp_path)) == is_unknown
 
 
-@pytest.mark.parametrize(("test", "expected"), [("", "fail"), ("until curl -f localhost; do sleep 1; done", "unknown")])
+@pytest.mark.parametrize(("test", "expected"), [("", "fail"), ("OK=$(curl localhost)\necho $OK", "unknown")])
 def test_a_script_on_a_server_can_test_its_deployment(tmp_path, test, expected):
     inputs = {"with": {"key": "${{ secrets.SSH_KEY }}", "script": f"docker run -d ghcr.io/my-org/shop:1\n{test}"}}
     write(tmp_path, {"deploy": job(step("appleboy/ssh-action@v1", "", **inputs))})
