@@ -17,6 +17,20 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 	not image in (_deployed | _of_others)
 }
 
+# Deployments to production that build their image, so that no step can sign or attest it first.
+built_by_tools contains {"resource": resource, "at": touch.at, "text": text, "fix": fix} if {
+	some id, job in data.lib.jobs.deploys_production
+	some touch in data.lib.jobs.deployments(job)
+	touch.builds_image == true
+	data.lib.jobs.on_production(touch)
+	resource := data.lib.releases.resource_of(id, job)
+	text := sprintf("`%v` builds an image and deploys it", [touch.tool])
+	fix := sprintf("First, build and push the image in an earlier step, and pass it to `%v` with `%v`. %v", [
+		touch.tool, object.get({"azd": "--from-package"}, touch.tool, "--image"),
+		"Then run the audit again to get the next fix.",
+	])
+}
+
 # The images that a job, and the jobs that it waits for, build and push.
 pushed_before(id) := {image | some job in (data.lib.jobs.up_to(id) & _pushing); some image in _pushed_by[job]}
 

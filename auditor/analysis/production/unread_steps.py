@@ -25,7 +25,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
-from auditor.analysis.steps.commands.platforms import Target, find_target
+from auditor.analysis.steps.commands.platforms import Target, builds_image, find_target
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
@@ -117,6 +117,9 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         verb = "change" if _is_maintenance(effect, job) or _is_typed(effect) else "deploy"
         tool = TYPED_COMMAND if _is_typed(effect) else find_program(effect.command)
         details = _describe_platform(tool, effect, job) if verb == "deploy" else {}
+        if verb == "deploy":
+            clues = job.clues(effect.at)
+            details |= {"images": clues.images, "builds_image": builds_image(tool, clues.arguments, context)}
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)
         if verb == "deploy":
             mark_later_probes(effect.at, context.actions)

@@ -11,7 +11,7 @@ import msgspec
 
 from auditor.analysis.steps import manifests, options, task_definitions, terraform_variables
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.images import record_build, record_builds
+from auditor.analysis.steps.images import UNNAMED_IMAGE, record_build, record_builds
 from auditor.model.facts.actions import ImageSetting, Platform, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -26,6 +26,8 @@ _WAITERS = compile_lazily(
 )
 _PARAMETER = compile_lazily(r"ParameterKey=(\w+),ParameterValue=")
 _KAMAL_IMAGE = compile_lazily(r"""(?m)^image:[ \t]*["']?([\w./:-]+)["']?[ \t]*(?:#.*)?$""")
+_FLY_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
+_AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
 _REGISTERED = "task definition"
 """Key in `Actions.current` for the file of the last task definition that the job registered."""
 
@@ -96,8 +98,21 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
         name = _KAMAL_IMAGE.search(text or "")
         tag = arguments.last("--version") or ("${{ github.sha }}" if "github.sha" in context.tag_variables else "")
         record_build(
-            context, name[1] if name is not None else "${image}", [tag] if tag else [], command.at, pushes=True
+            context, name[1] if name is not None else UNNAMED_IMAGE, [tag] if tag else [], command.at, pushes=True
         )
+
+
+def builds_image(program: str, words: list[str], context: JobContext) -> bool:
+    """Return whether a deployment without an option for images builds one. `words`: all arguments."""
+    arguments = options.parse(words, frozenset({"--config", "-c"}))
+    try:
+        if program in {"fly", "flyctl"} and not arguments.has("--build-only", "--image", "-i"):
+            return not _FLY_IMAGE.search(context.read_text(arguments.last("--config", "-c") or "fly.toml", {}) or "")
+        if program == "azd":
+            return _AZD_CONTAINERS.search(context.read_text("azure.yaml", {}) or "") is not None
+    except Unreadable:
+        return program != "azd"
+    return program in {"az", "gcloud"} and arguments.has("--source") and bool({"containerapp", "run"} & set(words))
 
 
 def find_images(command: Command, words: list[str], target: Target, context: JobContext) -> list[ImageSetting]:

@@ -213,6 +213,7 @@ def cloud(command: Command, context: JobContext) -> None:
             credentials=cloud_credentials(command, context),
             images=images or platforms.find_images(command, words, known, context) if verb == "deploy" else [],
             platform=known.platform if verb == "deploy" else UNSET,
+            builds_image=verb == "deploy" and platforms.builds_image(command.name, command.words, context),
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",
         )

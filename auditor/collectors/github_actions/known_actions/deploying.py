@@ -106,7 +106,8 @@ def deploy_to_cloud_run(step: ActionStep) -> None:
         return
     waits = "deployment" if (service or file) and "--async" not in step.value("flags").split() else ""
     platform = "task" if job and not service else "source"
-    record_change(step, "gcloud", cluster=project, name=service or job, images=images, waits=waits, platform=platform)
+    details: dict[str, Any] = {"waits": waits, "platform": platform, "builds_image": bool(step.value("source"))}
+    record_change(step, "gcloud", cluster=project, name=service or job, images=images, **details)
 
 
 def deploy_to_app_engine(step: ActionStep) -> None:
