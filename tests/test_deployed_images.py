@@ -77,13 +77,13 @@ def test_an_image_that_the_deployment_builds_is_not_signed(tmp_path, command, fi
     ("script", "expected"),
     [
         (f'ARGS="--destination {IMAGE}:${{{{ github.ref_name }}}}"\nexecutor $ARGS', "fail"),
-        ("executor $(cat arguments)", "unknown"),
+        ("executor $(cat arguments)", "fail"),
         ("executor --no-push $(cat arguments)", None),
     ],
 )
 def test_computed_arguments_do_not_hide_a_release(tmp_path, script, expected):
     write(tmp_path, {"go": job(step(script, ""))}, ON_TAGS)
-    assert results(tmp_path, "attestations.promotion_waits").get("go") == ("fail" if expected else None)
+    assert results(tmp_path, "attestations.promotion_waits").get("go") == expected
 
 
 @pytest.mark.parametrize(
@@ -104,6 +104,17 @@ def test_a_commit_in_the_output_of_a_job_is_no_release(tmp_path, value, expected
     )
     write(tmp_path, {"name": names, "build": job(push("${{ needs.name.outputs.tag }}"), needs="name")})
     assert set(results(tmp_path, "pipelines.main_never_releases").values()) == {expected}
+
+
+@pytest.mark.parametrize(("key", "expected"), [("web", {"build": "fail"}), ("other", {})])
+def test_production_runs_the_images_that_staging_gets_with_the_same_setting(tmp_path, key, expected):
+    def deploy(namespace: str, key: str) -> dict:
+        return step(f"helm upgrade shop oci://r.example/shop -n {namespace} --set {key}.image.tag=$TAG", "KUBECONFIG")
+
+    worker = step("docker build --push -t ghcr.io/my-org/worker:${{ github.sha }} .", "")
+    write(tmp_path, {"build": job(push("${{ github.sha }}"), worker, deploy("staging", "web"))})
+    write(tmp_path, {"promote": job(deploy("prod", key))}, MANUAL, "promote")
+    assert results(tmp_path, SIGNED) == expected
 
 
 @pytest.mark.parametrize("production_builds", [True, False])

@@ -110,6 +110,17 @@ _is_meant(_, deployment, names) if {
 	count([setting | some setting in deployment.touch.images; _names_image(setting)]) == 0
 }
 
+# The run that builds the image deploys it with the same setting, to another stage.
+_is_meant(image, deployment, _) if {
+	keys := {setting.key | some setting in deployment.touch.images; setting.form == "tag"}
+	some id, job in data.lib.pipelines.jobs(image.pipeline)
+	is_array(job.touches)
+	some touch in job.touches
+	some setting in touch.images
+	setting.key in keys
+	image.job in data.lib.jobs.up_to(id)
+}
+
 _names_image(setting) if {
 	setting.form == "reference"
 	regex.match(`(^|/)[0-9a-z._-]+[:@]`, setting.trace.text)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from itertools import chain, groupby
 from typing import Any
 
 import msgspec
@@ -390,7 +389,8 @@ def _is_for_other_stage(jobs: list[AnalyzedJob], pipeline: Pipeline, repository:
     return bool(images) and any(
         images <= {build.image for job in others for build in job.actions.builds if build.pushes}
         and any(on_production(touch, repository.scope) for job in others for touch in job.actions.touches)
-        for _, others in groupby(chain(*repository.analyzed.values()), lambda job: job.signs.pipeline)
+        for others in repository.analyzed.values()
+        if all(other is not jobs[0] for other in others)
     )
 
 

@@ -132,7 +132,7 @@ def kubectl(command: Command, context: JobContext) -> None:
         "kubectl",
         images=images,
         waits=waits,
-        command_text=verb if verb == "start-build" else sets_image,
+        command_text="start-build" if verb == "start-build" else sets_image,
         is_task=effect == "deploy" and (verb == "run" or kind in _TASKS),
         without_rollouts=bool(waits) and not may_have_rollouts(context.workspace),
     )
