@@ -56,7 +56,7 @@
 #   added_in: "0.1.0"
 package controls.migrations.forward_only
 
-subjects contains id if some id, _ in data.lib.migrations.migrating
+subjects contains id if some id, _ in data.lib.migrations.with_known_tool
 
 subjects contains id if some id in data.lib.jobs.undecided.migrate
 

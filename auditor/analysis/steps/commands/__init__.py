@@ -15,6 +15,7 @@ from auditor.analysis.steps.commands import (
     git,
     helm,
     images,
+    indirect_migrations,
     kube_contexts,
     launchers,
     migrations,
@@ -139,6 +140,8 @@ def interpret(command: Command, context: JobContext) -> None:
         return
     uploading.record_package_upload(command, context, launchers.own_arguments(command))
     checks.record_check_command(command, context)
+    migrations.record_hosted_migration(command, context)
+    indirect_migrations.record_named_migration(command, context)
     handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
     if handler is not None:
         handler(command, context)

@@ -46,6 +46,12 @@ def describe_deployment(commands: Iterable[Command], at: At, context: JobContext
     return details
 
 
+def count_until_deployed(commands: list[Command], context: JobContext) -> int:
+    """Return the number of commands up to the one that starts the new version, or of all commands if none does."""
+    details, remaining = _find_deployment(commands, context)
+    return len(commands) - len(remaining) if details else len(commands)
+
+
 def find_waiting(commands: list[Command]) -> Literal["", "deployment", "unknown"]:
     """Return what commands on a server wait for, as in `Touch.waits`. Files are served as soon as they are written."""
     if not commands or any(map(_may_wait, commands)):

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, resembles_production
 from auditor.analysis.steps import manifests, task_definitions, terraform_variables
-from auditor.analysis.steps.commands import cluster, nested, servers
+from auditor.analysis.steps.commands import cluster, indirect_migrations, nested, servers
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.deployments import (
     assigned_images,
@@ -163,9 +163,15 @@ def run_over_ssh(step: ActionStep) -> None:
     lines = "\n".join(line for line in script.splitlines() if not line.lstrip().startswith("#"))
     details = servers.describe_deployment(nested.split_commands(step.command([]), lines), step.at, step.context)
     tool = "ssh" if lines.strip() else _COPYING_TOOLS.get(step.tool, "ssh")
+    commands = indirect_migrations.list_server_commands(
+        step.command([]), lines, stops=step.value("script_stop") == "true"
+    )
+    count = servers.count_until_deployed(commands, step.context)
+    indirect_migrations.record_server_migrations(commands[:count], step.context)
     record_change(
         step, tool, *keys, verb="deploy" if details else verb, cluster=host if "$" not in host else "", **details
     )
+    indirect_migrations.record_server_migrations(commands[count:], step.context)
 
 
 def deploy_to_openshift(step: ActionStep) -> None:

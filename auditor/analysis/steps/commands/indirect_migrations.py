@@ -1,0 +1,84 @@
+"""Record migrations that run through a script of the project, a job of a cloud, or an action for SSH."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from msgspec.structs import replace
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.commands import launchers, migrations, nested
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+
+_LISTS = WordLists(__file__, "migrations.yaml")
+_RUNNERS = _LISTS.words("script_runners")
+_FORWARD = _LISTS.words("forward_words")
+_MIGRATE = frozenset({"migrate", "migration", "migrations"})
+_WORD = compile_lazily(r"[a-z]+")
+_SUFFIX = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php|go|sh)\Z|/main\.go\Z")
+_JOB_OPTIONS = frozenset({"--image", "--project", "--region"})
+_STOPS = compile_lazily(r"\bset -[a-z]{0,5}e|\berrexit\b|\$\?")
+_IGNORED = "the script on the server continues after an error"
+
+
+def record_named_migration(command: Command, context: JobContext) -> None:
+    """Record a script or cloud job whose name says that it migrates. Its other effects stay unknown."""
+    if command.is_expanded:
+        return
+    if command.name == "gcloud":
+        _record_cloud_job(command, context)
+    elif _names_migration(command) and not any(touch.verb == "migrate" for touch in context.actions.touches):
+        migrations.record_change(command.name, command, context, " ".join(command.words), "", unread=True)
+
+
+def _names_migration(command: Command) -> bool:
+    """Return whether the name and the arguments of a script say only that it applies migrations."""
+    words = command.words
+    if command.name in _RUNNERS:
+        words = [word for word in launchers.own_arguments(command) if word != "run"]
+    elif not (len(words) == 1 if command.name == "migrate" else "/" in words[0]):  # golang-migrate has arguments
+        return False
+    operands = [word for word in words if not word.startswith("-")]
+    if not operands or not migrations.REPORTS_ONLY.isdisjoint(words):
+        return False
+    name = set(_WORD.findall(_SUFFIX.sub("", operands[0]).rpartition("/")[2].lower()))
+    others = {*name, *operands[1:]} - _MIGRATE
+    return bool(name & _MIGRATE) and others <= _FORWARD
+
+
+def _record_cloud_job(command: Command, context: JobContext) -> None:
+    """Record the start of a job of Cloud Run whose name says that it migrates."""
+    arguments = options.parse(command.words[1:], _JOB_OPTIONS)
+    words = [word for word in arguments.positional if word not in {"alpha", "beta"}]
+    waits = arguments.is_on("--wait")
+    starts = words[2:3] == ["execute"] or waits or arguments.is_on("--execute-now")
+    if words[:2] == ["run", "jobs"] and starts and _MIGRATE.intersection(_WORD.findall("".join(words[3:4]).lower())):
+        if not waits and command.fails:
+            command = replace(command, fails=False, why="`gcloud run jobs` does not wait without `--wait`")
+        migrations.record_change(command.name, command, context, " ".join(command.words), "", unread=True)
+
+
+def list_server_commands(command: Command, script: str, *, stops: bool) -> list[Command]:
+    """Return the commands of a script that runs on a server, each with whether its error fails the script. `stops`:
+    whether the first error ends the script."""
+    lines = [line.strip() for line in script[: nested.MAX_TEXT].splitlines() if line.strip()]
+    stops = stops or _STOPS.search(script) is not None
+    commands: list[Command] = []
+    for number, line in enumerate(lines, 1):
+        continues = not stops and number < len(lines) and not line.endswith("&&")
+        is_ignored = command.fails and "exit" not in line and (continues or "||" in line)
+        commands += nested.split_commands(replace(command, fails=False, why=_IGNORED) if is_ignored else command, line)
+    return commands
+
+
+def record_server_migrations(commands: Iterable[Command], context: JobContext) -> None:
+    """Record the migrations among commands on a server, including those in its containers."""
+    for outer in commands:
+        migrations.forget_local_database(context)
+        for inner in (outer, *nested.nested_commands(outer)):
+            command = launchers.started_program(inner) or inner
+            migrations.record_migration(command, context)
+            record_named_migration(command, context)
