@@ -124,3 +124,10 @@ def test_merges_to_another_deployed_branch_are_releases(tmp_path, branch, is_dep
     commit_long_ago(tmp_path, "db/migration/V1__drop.sql", "DROP TABLE users;", "v1.0.0")
     subprocess.run(["git", "branch", branch], cwd=tmp_path, check=True)
     assert any("each commit on" in assumed.value for assumed in auditing.audit(tmp_path).assumed) == is_deployed
+
+
+def test_migration_does_not_hide_an_unknown_deployment(tmp_path):
+    (tmp_path / "package.json").write_text('{"scripts": {"tool": "supabase"}}')
+    steps = step("node migrate.js", "DATABASE_URL"), step("npm run tool -- functions deploy shop")
+    write(tmp_path, {"deploy": job(*steps, environment="production")})
+    assert results(tmp_path, "rollouts.watched") == {"deploy": "pass"}

@@ -48,7 +48,8 @@ _is_maintenance(job) if {
 	starts := input.pipeline[job.pipeline].starts
 	is_array(starts)
 	{start.cause | some start in starts} - {"manual"} == {"schedule"}
-	{touch.tool | some touch in job.touches; touch.verb == "migrate"} - {"mariadb", "mysql", "psql", "sqlcmd"} == set()
+	tools := {touch.tool | some touch in job.touches; touch.verb == "migrate"}
+	count(tools - {"mariadb", "mysql", "psql", "sqlcmd"}) == 0
 }
 
 # In GitHub Actions, a job without a secret for the database, or with tests, migrates a database of its own.
