@@ -36,7 +36,7 @@ def unknown(root, name: str = "go") -> set[str]:
         ({"go": job(step("$COMMAND", KEY))}, ALL),
         ({"go": call("lint")}, GATE | APPROVERS),
         ({"go": call("migrate")}, GATE | APPROVERS | MIGRATIONS),
-        ({"go": call("deploy")}, ALL - MIGRATIONS),
+        ({"go": call("deploy")}, ALL),
         ({"go": call("notify-slack")}, set()),
         ({"go": call("run")}, ALL),
     ],

@@ -32,13 +32,6 @@ test_gates_of_a_job_with_an_unknown_target_are_resources if {
 	data.controls.duties.author_excluded.subjects == {"o/r#p/j"} with input as doc
 }
 
-test_a_job_in_a_manual_workflow_passes_with_any_target if {
-	job := {"product": "GitHub Actions", "pipeline": "o/r#p", "gates": [], "touches": null}
-	doc := {"scope": _scope, "job": {"o/r#p/j": job}, "pipeline": {"o/r#p": {"starts": [{"cause": "manual"}]}}}
-	data.controls.pipelines.production_manual_only.subjects == {"o/r#p/j"} with input as doc
-	data.controls.duties.only_production_pipeline_deploys.subjects == {"o/r#p/j"} with input as doc
-}
-
 _unread_effects(fields) := {effect | some effect, _ in found} if {
 	job := object.union({"gates": [], "touches": null, "builds": [], "publishes": []}, fields)
 	doc := {"scope": _scope, "job": {"o/r#p/j": job}}

@@ -15,6 +15,7 @@ from auditor.analysis.steps.commands import (
     git,
     helm,
     images,
+    indirect_migrations,
     kube_contexts,
     launchers,
     migrations,
@@ -123,7 +124,7 @@ def interpret(command: Command, context: JobContext) -> None:
     if name == "docker" and command.words[1:2] == ["scout"]:
         scanning.docker_scout(command, context)
         return
-    for nested_command in nested.nested_commands(command):
+    for nested_command in nested.nested_commands(command) if name != "ssh" else ():  # its handler reads the script
         migrations.forget_local_database(context)
         migrations.record_migration(_started_tool(nested_command) or nested_command, context)
         if name in {"fly", "flyctl", "heroku", "kamal"} and nested_command.name in HTTP_CLIENTS:
@@ -137,6 +138,8 @@ def interpret(command: Command, context: JobContext) -> None:
         return
     uploading.record_package_upload(command, context, launchers.own_arguments(command))
     checks.record_check_command(command, context)
+    migrations.record_hosted_migration(command, context)
+    indirect_migrations.record_named_migration(command, context)
     handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
     if handler is not None:
         handler(command, context)

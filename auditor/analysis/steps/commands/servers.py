@@ -7,6 +7,7 @@ from typing import Any, Literal
 
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import server_checks
+from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
 from auditor.analysis.steps.commands.nested import UNREAD, FindScript, skip_options
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.deployments import referenced_images
@@ -46,7 +47,10 @@ def record_commands(commands: list[Command], at: At, context: JobContext, record
         details["waits"] = "unknown"
     elif details and details["waits"] == "deployment":
         details["why"] = commands[end - 1].why if not commands[end - 1].fails else ""
+    before = end if details else len(commands)
+    record_server_migrations(commands[:before], context)
     record(**details)
+    record_server_migrations(commands[before:], context)
     server_checks.record_requests(commands, end, context)
 
 
