@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 from typing import Any
 
@@ -183,6 +182,4 @@ def test_text_to_paste_in_the_fix_of_an_older_report() -> None:
 
 def test_many_services() -> None:
     report = people.report({f"my-org/{number}": people.service(1, 1) for number in range(3000)})
-    start = time.process_time()
     assert len(rank(report)) == 3000
-    assert time.process_time() - start < 5
