@@ -63,6 +63,7 @@ class Run:
         self.times: list[str] = []
         self.problems: list[str] = []
         self.passed: set[str] = set()
+        self.passed_groups: list[str] = []
         self.skipped: dict[str, str] = {}
         self.installations: dict[str, Future[None]] = {}
         self.linting: Future[None] | None = None
@@ -84,24 +85,25 @@ class Run:
             if broad := [name for name in self.groups if name.startswith(("misconfigurations", "cheap", "expensive:"))]:
                 self.step(" ".join(name for name in broad if ":" not in name), lambda: self.newest("cheap", broad))
             if "expensive" in self.groups:
-                self.step("expensive", lambda: self.newest("expensive", ["expensive"]))
+                self.step("expensive", lambda: self.newest("expensive", ["expensive"]), ["expensive"])
             if "lowest" in self.groups:
-                self.step("lowest", self.lowest)
+                self.step("lowest", self.lowest, ["lowest"])
             if with_programs := [name for name in PROGRAM_GROUPS if name in self.groups]:
-                self.step(" ".join(with_programs), lambda: self.with_programs(with_programs))
+                self.step(" ".join(with_programs), lambda: self.with_programs(with_programs), with_programs)
         if output := os.environ.get("CI_DURATIONS"):
             records = [path.parent for path in self.work.glob("records/newest-*/collected.json")]
             run(sys.executable, "-m", "tests.durations", output, *records)
 
-    def step(self, name: str, action: Callable[[], object]) -> None:
-        """Run a step, and record its time and its failure."""
-        start = time.monotonic()
+    def step(self, name: str, action: Callable[[], object], groups: Iterable[str] = ()) -> None:
+        """Run a step, and record its time and its failure. `groups`: those that pass if no problem occurs."""
+        start, problems = time.monotonic(), len(self.problems)
         print(f"== {start - self.start:.0f} s: {name}")
         try:
             action()
         except Exception as error:
             self.problems.append(f"{name}: {error if isinstance(error, StepError) else repr(error)}")
             print(self.problems[-1])
+        self.passed_groups += groups if len(self.problems) == problems else ()
         self.times.append(f"{time.monotonic() - start:5.0f} s  {name}")
 
     def wait_for_programs(self, groups: Iterable[str]) -> None:
@@ -265,7 +267,11 @@ def main(arguments: list[str]) -> int:
     else:
         print(f"Usage: .ci/run [all | GROUP...]. The groups are: {' '.join(selection.GROUPS)}", file=sys.stderr)
         return 2
+    commit = selection.git(ROOT, "rev-parse", "HEAD")
     if selection.git(ROOT, "status", "--porcelain"):
+        if os.environ.get("CI_RECORD"):
+            print("CI_RECORD records a commit. Commit your changes first.", file=sys.stderr)
+            return 2
         explanation.append("Most tests run in a clone, without your uncommitted changes.")
     print(*explanation, sep="\n")
     prepare_environment()
@@ -275,6 +281,8 @@ def main(arguments: list[str]) -> int:
             this.run_groups()
         except StepError as error:
             this.problems.append(str(error))
+    if os.environ.get("CI_RECORD"):
+        selection.record_passed(ROOT, this.passed_groups, commit)
     this.print_summary(explanation)
     return 1 if this.problems else 0
 

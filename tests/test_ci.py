@@ -24,6 +24,10 @@ def load(name):
 selection, outcomes = load("selection"), load("outcomes")
 
 
+def select(*paths):
+    return selection.select({group: list(paths) for group in selection.PATHS})
+
+
 @pytest.mark.parametrize(
     ("path", "selected"),
     [
@@ -37,25 +41,27 @@ selection, outcomes = load("selection"), load("outcomes")
 )
 def test_a_changed_path_selects_its_groups(path, selected):
     """The other groups are named as left out."""
-    groups, lines = selection.select([path])
+    groups, lines = select(path)
     assert {group for group in groups if ":" not in group} == {*selection.ALWAYS, *selected}
     left_out = {line.split()[2].rstrip(",") for line in lines if line.startswith("Left out")}
     assert left_out == selection.PATHS.keys() - selected
 
 
 def test_expensive_tests_of_a_changed_area_are_selected():
-    groups, _ = selection.select(["auditor/runs/history/news.py", "tests/test_sample.py"])
+    groups, _ = select("auditor/runs/history/news.py", "tests/test_sample.py")
     assert {"expensive:history", "expensive:sample"} <= set(groups)
     assert "expensive:github" not in groups
-    assert "expensive:comparison" in selection.select(["auditor/compare/facts.py"])[0]
+    assert "expensive:comparison" in select("auditor/compare/facts.py")[0]
 
 
-def test_the_change_consists_of_all_commits_since_the_base(tmp_path, monkeypatch):
-    """Without a base before HEAD, the change is unknown and all groups run."""
+@pytest.fixture
+def git(tmp_path, monkeypatch):
+    """Run Git in a repository whose three commits add the files a, b and c."""
 
     def git(*arguments):
         user = ["-c", "user.name=a", "-c", "user.email=a@example.com", "-c", "commit.gpgsign=false"]
-        subprocess.run(["git", *user, *arguments], cwd=tmp_path, check=True, capture_output=True)
+        done = subprocess.run(["git", *user, *arguments], cwd=tmp_path, check=True, capture_output=True, text=True)
+        return done.stdout.strip()
 
     monkeypatch.delenv("CI_BASE", raising=False)
     git("init", "-b", "main")
@@ -63,18 +69,35 @@ def test_the_change_consists_of_all_commits_since_the_base(tmp_path, monkeypatch
         (tmp_path / name).write_text(name)
         git("add", name)
         git("commit", "-m", name)
-    assert selection.find_changes(tmp_path) == []
+    return git
+
+
+def test_the_change_consists_of_all_commits_since_the_base(git, tmp_path, monkeypatch):
+    """Without a base before HEAD, the change is unknown and all groups run."""
+    assert selection.find_changes(tmp_path) == {}
     git("update-ref", "refs/remotes/origin/main", "HEAD")
-    assert selection.find_changes(tmp_path) == []
-    assert selection.select([])[0] == list(selection.GROUPS)
+    assert selection.find_changes(tmp_path) == {}
+    assert selection.select({})[0] == list(selection.GROUPS)
     git("update-ref", "refs/remotes/origin/main", "HEAD~2")
     git("mv", "a", "d")
     git("commit", "-m", "rename")
-    assert selection.find_changes(tmp_path) == ["a", "b", "c", "d"]
+    assert selection.find_changes(tmp_path) == {group: ["a", "b", "c", "d"] for group in selection.PATHS}
     monkeypatch.setenv("CI_BASE", "HEAD~1")
-    assert selection.find_changes(tmp_path) == ["a", "d"]
+    assert selection.find_changes(tmp_path)["browser"] == ["a", "d"]
     monkeypatch.setenv("CI_BASE", "no-such-commit")
-    assert selection.find_changes(tmp_path) == []
+    assert selection.find_changes(tmp_path) == {}
+
+
+def test_a_new_clone_compares_each_group_with_its_last_pass(git, tmp_path):
+    """A group runs if it has no recorded commit, or if this commit is not in the history."""
+    (tmp_path / "tests").mkdir()
+    unrelated = git("commit-tree", "HEAD^{tree}", "-m", "unrelated")
+    commits = {"browser": git("rev-parse", "HEAD~2"), "lowest": git("rev-parse", "HEAD"), "cluster": unrelated}
+    for group, commit in (commits | {"kyverno": "0" * 40}).items():
+        selection.record_passed(tmp_path, [group], commit)
+    changes = selection.find_changes(tmp_path)
+    assert changes == {"browser": ["b", "c"], "lowest": []}
+    assert set(selection.GROUPS) - set(selection.select(changes)[0]) == {"browser", "lowest"}
 
 
 def test_the_workflow_runs_every_group():
