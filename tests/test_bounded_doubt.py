@@ -32,7 +32,7 @@ def unknown(root, name: str = "go") -> set[str]:
         ({"go": job(step("python sync.py", KEY))}, GATE | DEPLOYMENT),
         ({"go": job(step("python sync.py", KEY)), "image": BUILD}, GATE | DEPLOYMENT | IMAGES),
         ({"go": job(step("python cleanup.py", KEY)), "image": BUILD}, GATE),
-        ({"go": job(step("python migrate.py", KEY))}, GATE | MIGRATIONS),
+        ({"go": job(step("python cleanup_database.py", KEY))}, GATE | MIGRATIONS),
         ({"go": job(step("$COMMAND", KEY))}, ALL),
         ({"go": call("lint")}, GATE | APPROVERS),
         ({"go": call("migrate")}, GATE | APPROVERS | MIGRATIONS),

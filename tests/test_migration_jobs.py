@@ -43,7 +43,7 @@ def test_migration_after_the_deployment_fails(tmp_path, command, migrates):
 
 def test_name_of_a_script_does_not_show_that_it_only_migrates_forward(tmp_path):
     write(tmp_path, {"deploy": job(step("node migrate.js", "DATABASE_URL"), DEPLOY, environment="production")})
-    assert "pass" not in results(tmp_path, "migrations.forward_only").values()
+    assert results(tmp_path, "migrations.forward_only") == {"deploy": "unknown"}
 
 
 @pytest.mark.parametrize(

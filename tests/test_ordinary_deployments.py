@@ -412,3 +412,11 @@ def test_a_possible_change_in_a_job_for_staging(tmp_path, target, expected):
 def test_a_called_workflow_adds_no_trigger(tmp_path, on, expected):
     write(tmp_path, {"go": CALL}, on)
     assert set(results(tmp_path, "pipelines.roles").values()) == {expected}
+
+
+@pytest.mark.parametrize(
+    ("variable", "status"), [("$STAGE", "assumed"), ("${DEPLOY_STAGE}", "assumed"), ("$STAGING", "no")]
+)
+def test_a_variable_for_the_stage_does_not_mean_staging(tmp_path, variable, status):
+    write(tmp_path, {"go": job(step(f"./deploy.sh {variable}", "DEPLOY_TOKEN"))})
+    assert statuses(tmp_path) == {"go": status}

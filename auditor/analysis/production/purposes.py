@@ -44,7 +44,7 @@ _PRODUCTS = compile_lazily(r"(?i)^azure-dev$|dev[ _-]containers?")
 """Names of products that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
 _NO_TARGET = compile_lazily(
     r"/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
-    r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+"
+    r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+|\$\{?(?:\w{1,40}_)?(?:STAGE|stage)(?:_NAME)?\b\}?"
 )
 """Devices, the domain `.dev`, user names, and build modes, which are `production` in staging too."""
 _FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})")
@@ -154,11 +154,13 @@ def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
 
 def _list_values(arguments: Iterable[str]) -> Iterator[str]:
     """Yield the arguments and values of options that can name a target. Of a script for a server, these are its paths."""
-    previous, is_swap = "", False
+    previous, is_swap, is_retag = "", False, False
     for argument in arguments:
         option = argument.partition("=")[0]
         is_swap = is_swap or (previous, argument) == ("slot", "swap") or argument == "Switch-AzWebAppSlot"
-        if is_swap and not _SOURCE_SLOT.isdisjoint({option, previous}):
+        is_source_image = is_retag and ":" in argument
+        is_retag = (is_retag and not is_source_image) or (previous, argument) == ("oc", "tag")
+        if is_source_image or (is_swap and not _SOURCE_SLOT.isdisjoint({option, previous})):
             previous = argument
             continue
         text = re.sub(

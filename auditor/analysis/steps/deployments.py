@@ -38,7 +38,7 @@ def record_touch(
     environment: str = "",
     credentials: list[str] | None = None,
     images: list[ImageSetting] | None = None,
-    command: str = "",
+    command: str | None = "",
     name: str = "",
     waits: str = "",
     why: str = "",

@@ -197,9 +197,9 @@ class Touch(Record, frozen=True, kw_only=True):
     commits: list[Commit] = []
     """The commit, if the action changes manifests in a Git repository. For the repository of the job, `verb` is `observe`
     unless these manifests are known to be deployed."""
-    command: str = ""
-    """Subcommands of a migration tool, such as `up`, `down` or `repair`. `promote --full` for a rollout, `set image`,
-    `restart` or `start-build` for `kubectl`."""
+    command: str | None = ""
+    """Subcommands of a migration tool, such as `up`, `down` or `repair`, and `null` for a migration script that was not
+    read. `promote --full` for a rollout, `set image`, `restart` or `start-build` for `kubectl`."""
     disabled_timeouts: list[Remark] = []
     """Lock or statement timeouts that a migration disables."""
     waits: Literal["", "rollout", "deployment", "release", "application", "unknown"] = ""

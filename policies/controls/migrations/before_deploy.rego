@@ -168,7 +168,9 @@ _repeats(job, deploy) if {
 	data.lib.pipelines.starts_only_by(input.pipeline[job.pipeline], "manual")
 	is_array(deploy.after)
 	some id in deploy.after
-	data.lib.migrations.production[id].at == job.at
+	twin := data.lib.migrations.production[id]
+	twin.at == job.at
+	twin.pipeline != job.pipeline
 }
 
 _gate(id, job) := data.lib.ci.approval_gate(id, job).fix if {

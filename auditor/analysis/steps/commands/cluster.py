@@ -143,7 +143,7 @@ def _record_stage_tags(command: Command, context: JobContext, arguments: Options
     The earlier builds of the job then only prepare the image, unless their namespace indicates production."""
     source, *targets = arguments.positional[1:] or [""]
     stages = [split(target)[1] for target in targets]
-    if not stages or arguments.has("--delete", "-d") or not all(map(stages_of_name, stages)):
+    if not stages or arguments.has("--delete", "-d") or any("$" in tag or not stages_of_name(tag) for tag in stages):
         return False
     touches = context.actions.touches
     for index, touch in enumerate(touches):

@@ -29,7 +29,7 @@ def record_named_migration(command: Command, context: JobContext) -> None:
     if command.name == "gcloud":
         _record_cloud_job(command, context)
     elif _names_migration(command) and not any(touch.verb == "migrate" for touch in context.actions.touches):
-        migrations.record_change(command.name, command, context, " ".join(command.words), "", unread=True)
+        migrations.record_change(command.name, command, context, " ".join(command.words), None)
 
 
 def _names_migration(command: Command) -> bool:
@@ -56,7 +56,7 @@ def _record_cloud_job(command: Command, context: JobContext) -> None:
     if words[:2] == ["run", "jobs"] and starts and _MIGRATE.intersection(_WORD.findall("".join(words[3:4]).lower())):
         if not waits and command.fails:
             command = replace(command, fails=False, why="`gcloud run jobs` does not wait without `--wait`")
-        migrations.record_change(command.name, command, context, " ".join(command.words), "", unread=True)
+        migrations.record_change(command.name, command, context, " ".join(command.words), None)
 
 
 def record_server_migrations(commands: Iterable[Command], context: JobContext) -> None:

@@ -230,15 +230,9 @@ def _has_database_settings(command: Command, context: JobContext) -> bool:
 
 
 def record_change(
-    tool: str,
-    command: Command,
-    context: JobContext,
-    text: str,
-    verbs: str,
-    disabled: list[Remark] | None = None,
-    *,
-    unread: bool = False,
+    tool: str, command: Command, context: JobContext, text: str, verbs: str | None, disabled: list[Remark] | None = None
 ) -> None:
+    """Record a migration. `verbs`: the subcommands of the tool, None for a script that was not read."""
     if _is_in_service(command, text, context):
         return
     if _LOCAL_DATABASE in context.actions.current and not _has_database_settings(command, context):
@@ -258,5 +252,5 @@ def record_change(
         command=verbs,
         why="" if command.fails else command.why,
         disabled=[*disabled_timeouts(command), *(disabled or [])],
-        unread=unread,
+        unread=verbs is None,
     )
