@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -10,9 +11,8 @@ from msgspec import Struct
 from auditor.collect.runner import Task
 from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
-from auditor.readers.text.regex import compile_lazily
 
-_FROM_FIRST_GLOB = compile_lazily(r"[^/]*[*?\[{].*")
+_FROM_FIRST_GLOB = re.compile(r"[^/]*[*?\[{].*")
 
 
 class SharedPaths(Struct):

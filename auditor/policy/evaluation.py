@@ -27,13 +27,9 @@ CONTAINERS_PER_PROCESS = 5
 
 
 class LoadedPolicies:
-    """Policies that stay loaded to evaluate several documents. Use as a context manager.
+    """Policies that stay loaded to evaluate several documents. Use as a context manager."""
 
-    `with_engine_hash`: whether reports identify the engine by its hash, besides its name and version.
-    """
-
-    def __init__(self, *, with_engine_hash: bool = True) -> None:
-        self._with_engine_hash = with_engine_hash
+    def __init__(self) -> None:
         self._engines: dict[str, Engine] = {}
         self._identities: dict[str, Callable[[], dict[str, str]]] = {}
         self._policies: dict[tuple[str, str, bytes], Policies] = {}
@@ -44,12 +40,8 @@ class LoadedPolicies:
         from auditor.policy.engine.streaming import in_background
 
         if engine not in self._engines:
-            rego = self._engines[engine] = open_engine(engine, wait=False)
-            self._identities[engine] = (
-                in_background(rego.identity)
-                if self._with_engine_hash
-                else lambda: {"name": rego.name, "version": rego.version()}
-            )
+            self._engines[engine] = open_engine(engine, wait=False)
+            self._identities[engine] = in_background(self._engines[engine].identity)
         return self._engines[engine]
 
     def identity(self, engine: str) -> dict[str, str]:

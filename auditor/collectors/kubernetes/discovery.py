@@ -50,7 +50,6 @@ from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.hcl.files import TERRAFORM
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, text_of
 
 _MARKS = (b"argoproj.io/", b"flagger.app/", *(f"{group}/".encode() for group in POLICY_GROUPS))
@@ -62,14 +61,12 @@ _ENGINE_MARKS = (
 )
 """Texts in ConfigMaps, Namespaces and chart values that configure an admission controller."""
 _WORKLOADS = {"apps": {"Deployment", "StatefulSet", "DaemonSet"}, "batch": {"Job", "CronJob"}}
-_RUNS = compile_lazily(
-    rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b"""
-)
+_RUNS = re.compile(rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b""")
 _OBJECT = re.compile(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with Kubernetes objects."""
 _TARGETS = (b"kind: Application", b"targetNamespace:")
 _SUFFIXES = frozenset({".yaml", ".yml", ".json"})
-_REMOTE = compile_lazily(
+_REMOTE = re.compile(
     rb"""^\s*(?:-|resources:|bases:|components:)[^#\n]*?["'\s\[,-](?:https?://|ssh://|git@|github\.com/)""",
     re.MULTILINE,
 )
@@ -123,7 +120,7 @@ class Manifests(Discovery):
             self._building.append(file.path)
         if file.name == CHART:
             self._charts.add(file.path.parent)
-        if file.suffix in _SUFFIXES and "templates" in file.path.parts:
+        if "templates" in file.path.parts and file.suffix in _SUFFIXES:
             self._templates.setdefault(file.path.parent, set()).update(_created_objects(file.data or b""))
         if may_declare_releases(file.path) and installs_policy_chart(file.data or b"", file.path, self.tree.root):
             self._installing.append(file.path)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
@@ -9,9 +10,8 @@ from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.model.facts.federation import FederationTrust
 from auditor.model.facts.pipelines import Job
-from auditor.readers.text.regex import compile_lazily
 
-_PIPELINE = compile_lazily(r":pipeline:([^:]+)")
+_PIPELINE = re.compile(r":pipeline:([^:]+)")
 _HINT = "In the trust policy, compare `sub` with an exact value."
 
 
