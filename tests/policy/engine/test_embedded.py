@@ -255,7 +255,8 @@ def test_workers_die_with_their_parent(how: signal.Signals, jobs: int) -> None:
 
 def test_requests_to_a_dead_worker() -> None:
     """A worker that was killed from outside is Dead to the next request, and so are all after it."""
-    process = open_embedded().start()
+    engine = open_embedded()  # its first process ends when the engine is freed
+    process = engine.start()
     os.kill(process.server.process.pid, signal.SIGKILL)
     for _ in range(2):
         with pytest.raises(ProcessDied):
