@@ -152,7 +152,8 @@ def test_worker_has_no_environment(monkeypatch) -> None:
     """A worker's environment holds nothing of ours but what it needs to start."""
     monkeypatch.setenv("GITHUB_TOKEN", "ghp_secret")
     monkeypatch.setenv("RUST_BACKTRACE", "full")
-    process = open_embedded().start()
+    engine = open_embedded()
+    process = engine.start()
     process.request({"do": "self_test"}, timeout=10)
     names = {
         entry.partition(b"=")[0]
