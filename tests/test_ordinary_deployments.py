@@ -39,6 +39,7 @@ def over_ssh(script: str) -> dict:
         (over_ssh("sudo systemctl restart shop"), "fail"),
         (over_ssh("git pull\nsudo systemctl restart shop\nsystemctl is-active shop"), "unknown"),
         (step("azd deploy --no-prompt"), "pass"),
+        (step("nix develop -c wrangler deploy"), "pass"),
         (step('curl -X POST "$DEPLOY_HOOK"', "DEPLOY_HOOK"), "fail"),
         (step("railway up"), "fail"),
         (step("someone/action-netlify-cli@v1"), "pass"),

@@ -170,6 +170,11 @@ to-%:
         ("poetry run ./ops/go.sh", MAKE, "ops"),
         ("bundle exec bash ops/go.sh", MAKE, "ops"),
         ("doppler run -- just step x", JUST, "x"),
+        ("doppler run --command 'just step x'", JUST, "x"),
+        ("nix develop .#ci -c just step x", JUST, "x"),
+        ("nix develop --command bash -c 'cd ops && make'", MAKE, "ops"),
+        ("nix-shell --run 'make live'", MAKE, "prod"),
+        ("direnv exec . make live", MAKE, "prod"),
     ],
 )
 def test_the_commands_of_a_task_are_followed(actions, script, files, expected):

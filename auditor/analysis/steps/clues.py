@@ -33,9 +33,14 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
     for command in (command for command in commands if command.at in places and command.name not in {"echo", "printf"}):
         clues = actions.clues.setdefault(command.at, Clues())
         if len(clues.arguments) < MAX_ARGUMENTS:
-            clues.arguments += map(remove_marks, command.words[:MAX_ARGUMENTS])
+            clues.arguments += map(remove_marks, _skip_nix(command.words)[:MAX_ARGUMENTS])
             prefix = {name: (value,) for name, value in command.prefix.items()}
             clues.settings += list_settings(context.variables | prefix)
+
+
+def _skip_nix(words: list[str]) -> list[str]:
+    """Return the words without `nix develop`, which names no environment."""
+    return words[2:] if words[:2] == ["nix", "develop"] else words
 
 
 def list_settings(variables: Mapping[str, tuple[str, ...]]) -> list[str]:

@@ -14,7 +14,7 @@ _PACKAGE_PROGRAMS = _LISTS.words("package_programs")
 _PROGRAM_OF_PACKAGE = _LISTS.mapping("program_of_package")
 _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
 _INTERPRETERS = frozenset({"php", "python", "python3", "ruby"})
-_WRAPPERS = _LISTS.words("wrappers")
+_WRAPPERS = {program: markers.split() for program, markers in _LISTS.mapping("wrappers").items()}
 _PROGRAMS = frozenset({*_INTERPRETERS, *_WRAPPERS, *(launcher[0] for launcher in _LAUNCHERS)})
 
 
@@ -30,7 +30,7 @@ def list_started_words(words: list[str]) -> list[str]:
     if name not in _PROGRAMS:
         return []
     if name in _WRAPPERS:
-        return words[words.index("--") + 1 :] if "--" in words else []
+        return _wrapped_words(words, _WRAPPERS[name])
     arguments = [word for word in words[1:] if word != "--"]
     return _interpreted_words(arguments) if name in _INTERPRETERS else _launched_words(name, arguments)
 
@@ -38,6 +38,12 @@ def list_started_words(words: list[str]) -> list[str]:
 def own_arguments(command: Command) -> list[str]:
     """Return the arguments from the command on. For a package manager, the selection of a workspace is omitted."""
     return _skip_options(command.name, command.words[1:]) if command.name in _PACKAGE_MANAGERS else command.words[1:]
+
+
+def _wrapped_words(words: list[str], markers: list[str]) -> list[str]:
+    """Return the command after the first marker. If it is one argument with spaces, a shell runs it."""
+    command = next((words[index + 1 :] for index, word in enumerate(words) if word in markers), [])
+    return ["sh", "-c", *command] if len(command) == 1 and " " in command[0] else command
 
 
 def _interpreted_words(words: list[str]) -> list[str]:

@@ -32,16 +32,24 @@ launchers:
   - yarn dlx
   - yarn exec
 
-# Programs that set variables, and then start the command after `--`. Add a tool that loads secrets or selects versions.
+# Programs that set variables and then start a command, with the words that this command follows. Add a tool that loads
+# secrets or selects versions.
 wrappers:
-  - aws-vault
-  - chamber
-  - doppler
-  - dotenv
-  - dotenvx
-  - infisical
-  - mise
-  - op
+  aws-vault: --
+  bws: --
+  chamber: --
+  devbox: --
+  devenv: --
+  direnv: .
+  doppler: -- --command
+  dotenv: --
+  dotenvx: --
+  flox: -- -c
+  infisical: -- --command
+  mise: -- -c --command
+  nix: -c --command
+  nix-shell: --run --command
+  op: --
 
 # Options of launchers and package managers with a value. If an option is missing here, auditor reads its value as the
 # program or the command.
