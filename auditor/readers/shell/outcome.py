@@ -109,7 +109,7 @@ def list_last_rounds(node: Loop) -> list[tuple[Item, ...]]:
     """Return the branches in a `for` loop that run in its last round unless its only attempt has succeeded, as after
     `if [ "$i" -eq 30 ]`."""
     written = " ".join(word.raw for word in node.words)
-    if _HAS_STEP.search(written) or _count_exits(node.body) != 1:
+    if _HAS_STEP.search(written) or count_exits(node.body) != 1:
         return []
     last, bodies = [node.variable, *_NAME_OR_NUMBER.findall(written)[-1:]], []
     for item in takewhile(lambda item: not calls_any((item,), {"continue"}), node.body):
@@ -121,12 +121,12 @@ def list_last_rounds(node: Loop) -> list[tuple[Item, ...]]:
             if pipe is not None and not pipe.negated and isinstance(test := pipe.parts[0].node, SimpleCommand):
                 match = _IS_LAST.fullmatch(" ".join(word.raw.strip("\"'${}") for word in test.words))
                 bodies += [body] if match is not None and [*match.groups()] == last else []
-            if not _count_exits(body):  # this branch can run instead of the later ones
+            if not count_exits(body):  # this branch can run instead of the later ones
                 break
     return bodies
 
 
-def _count_exits(items: tuple[Item, ...]) -> int:
+def count_exits(items: tuple[Item, ...]) -> int:
     """Return the number of commands that leave a loop with success."""
     count = 0
     for node in (part.node for item in items for pipe in item.pipes for part in pipe.parts):
@@ -134,7 +134,7 @@ def _count_exits(items: tuple[Item, ...]) -> int:
             words = [word.raw for word in node.words[:2]]
             count += words[:1] == ["break"] or words in (["exit", "0"], ["return", "0"])
         else:
-            count += sum(map(_count_exits, _find_bodies(node)))
+            count += sum(map(count_exits, _find_bodies(node)))
     return count
 
 

@@ -8,7 +8,7 @@ from functools import partial
 
 from msgspec.structs import replace
 
-from auditor.readers.shell import branches, conditions, constants, option_loops, outcome, simple
+from auditor.readers.shell import branches, conditions, constants, option_loops, outcome, simple, tested_output
 from auditor.readers.shell.assigning import assign
 from auditor.readers.shell.expand import Substitute, certain_values, create_field, expand_arguments, expand_word
 from auditor.readers.shell.memo import Readers
@@ -52,6 +52,7 @@ def run(text: str, state: State) -> None:
     for command in state.commands if state.hides_failures else []:
         command.fails = command.stops = False
         command.why = command.why or "a trap always ends the script successfully"
+    tested_output.mark_tested_outputs(state)
 
 
 def run_once(
@@ -246,17 +247,9 @@ def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
         with branches.separate_shell(state) if len(pipe.parts) > 1 else nullcontext():
             printed = _run_part(part, part_context, state, printed)
         state.ended = state.ended if len(pipe.parts) == 1 else ""
-    if len(pipe.parts) > 1 and not pipe.negated and len(state.commands) > start and _tests_input(state.commands[-1]):
-        for command in state.commands[start:-1]:
-            command.is_output_tested = True
+    if len(pipe.parts) > 1 and len(state.commands) > start:
+        state.commands[-1].sources += state.commands[start:-1]
     return printed
-
-
-def _tests_input(command: Command) -> bool:
-    """Return whether a command fails the script unless its input has an expected content."""
-    letters = "".join(word for word in command.words[1:] if word[:1] == "-" and word[1:2] != "-")
-    is_test = (command.name == "grep" and "v" not in letters) or (command.name == "jq" and "e" in letters)
-    return is_test and command.fails
 
 
 def _run_part(part: Part, context: Context, state: State, stdin: str) -> str:
@@ -360,9 +353,12 @@ def _run_loop(node: Loop, context: Context, state: State) -> str:
     first = len(state.commands)
     _run_items(node.condition, context.ignore_failures("its failure only ends a loop"), state)
     middle = len(state.commands)
-    certain = node.variable and any(word.raw for word in node.words)
+    is_endless = not node.until and [command.words for command in state.commands[first:]] in ([["true"]], [[":"]])
+    certain = is_endless or (node.variable and any(word.raw for word in node.words))
     printed = _run_items(node.body, context if certain else context.as_conditional(), state)
-    if node.variable and any(_fails_job(body, context, state) for body in outcome.list_last_rounds(node)):
+    last_rounds = outcome.list_last_rounds(node) if node.variable else []
+    has_one_exit = is_endless and outcome.count_exits(node.body) == 1 and context.fails_job(state)
+    if has_one_exit or any(_fails_job(body, context, state) for body in last_rounds):
         outcome.mark_attempts(state.commands[middle:])
     negated = bool(node.condition) and node.condition[-1].pipes[-1].negated
     if node.condition and node.until is not negated:
@@ -378,17 +374,17 @@ def _run_case(node: Case, context: Context, state: State) -> str:
     if len(arms) == 1:
         return _run_items(arms[0][0], context, state)
     substitute = _create_substitute(context.ignore_failures(SUBSTITUTED), state)
+    first = len(state.commands)
     subject = expand_word(node.word, state, substitute)
     passing = [
         patterns for patterns, arm in zip(node.patterns, node.arms, strict=False) if not _fails_job(arm, context, state)
     ]
     failing = [patterns for patterns in node.patterns if patterns not in passing]
-    if (
-        len(passing) == 1
-        and len(passing[0]) == 1
-        and passing[0][0].raw != "*"
-        and any(word.raw == "*" for patterns in failing for word in patterns)
-    ):
+    is_test = any(word.raw == "*" for patterns in failing for word in patterns)
+    if is_test:
+        sources = tested_output.list_sources([node.word], first, state)
+        tested_output.mark_sources(sources, is_conditional=context.conditional or state.may_end)
+    if is_test and len(passing) == 1 and len(passing[0]) == 1 and passing[0][0].raw != "*":
         tested = replace(context, strict=False, status=True)
         for pattern in expand_word(passing[0][0], state, substitute):
             simple.run_command(["[", subject[0], "=", pattern, "]"], simple.Invocation(node.word.line), tested, state)
@@ -512,7 +508,10 @@ def _run_simple(
                 state.saved_statuses[name] = list(state.last_commands)
                 state.set(name, (f"${{{name}}}",), maybe=False)
                 continue
+            first = len(state.commands)
             values = expand_word(word, state, _create_substitute(context, state))
+            sources = tested_output.list_sources([word], first, state)
+            tested_output.record_sources(name, sources, state, maybe=context.conditional)
             certain = constants.UNKNOWN if word.raw.startswith("(") else constants.evaluate_word(word, state)
             assign(name, values, certain, context, state)
         return stdin if context.nested and not node.assigns else ""  # `$(<FILE)`
@@ -530,7 +529,10 @@ def _run_simple(
         for file in expand_word(redirect.target, state, substitute)
     ]
     printed, call = "", simple.Invocation(node.line, prefix, [file for _, file in files], stdin)
+    first = len(state.commands)
     vectors = expand_arguments(node.words, state, substitute)
+    inputs = [redirect.target for redirect in redirects if redirect.operator == "<<<"]
+    sources = tested_output.list_sources([*node.words, *inputs], first, state)
     for piece in (piece for word in node.words for piece in word.pieces if piece.operator in {":=", "="}):
         state.certain[piece.text] = constants.evaluate_piece(piece, state)
     before, ends = state.certain, []
@@ -538,7 +540,10 @@ def _run_simple(
         state.certain = dict(before) if len(vectors) > 1 else before
         state.written_words = node.words
         if words:
+            first = len(state.commands)
             printed = simple.run_command(words, call, context, state)
+            if sources and len(state.commands) == first + 1:
+                state.commands[first].sources += sources
         ends.append(state.certain)
     state.certain = constants.merge(ends) if len(ends) > 1 else state.certain
     for append, file in files:

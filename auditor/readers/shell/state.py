@@ -63,6 +63,10 @@ class Command(Struct, eq=False, dict=True):
     locate: Callable[[int], At] | None = None
     is_output_tested: bool = False
     """Whether the script fails unless its output has an expected content, as in `curl URL | grep OK`."""
+    is_test_conditional: bool = False
+    """Whether the script can skip the test of its output."""
+    sources: list[Command] = []
+    """The commands whose output is in its arguments or its input."""
     is_expanded: bool = False
     """Whether the commands that it runs are also recorded, as for `make`."""
     started_count: int = 0
@@ -236,6 +240,8 @@ class State(Struct):
     """Variable that contains an exit code -> the commands that it is from."""
     captured: dict[str, list[Command]] = {}
     """The output of commands in substitutions -> these commands."""
+    sources: dict[str, list[Command]] = {}
+    """Variable -> the commands whose output it contains."""
     flags: dict[str, set[Command]] = {}
     """Variable -> the commands on whose result it depends whether the variable is set."""
     trap_commands: list[Command] = []
@@ -341,6 +347,7 @@ class State(Struct):
         for command in self.commands:
             size += 1000 + 170 * len(command.words) + 2 * sum(map(len, command.words)) + len(command.output)
             size += len(command.stdin) + 50 * len(command.on_failure) + 8 * len(command.tested_commands)
+            size += 8 * len(command.sources)
         return size
 
     def add_flags(self, names: Iterable[str], commands: list[Command]) -> None:

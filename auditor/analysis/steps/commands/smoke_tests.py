@@ -33,7 +33,7 @@ def record_probe(command: Command, context: JobContext, tool: str, why: str = ""
     ]
     why = why or command.weakness
     if command.is_output_tested and tool in _REQUESTS:  # no response and an error response both fail the test
-        why = SOMETIMES if command.conditional else ""
+        why = SOMETIMES if command.is_test_conditional else ""
     rollbacks = set(filter(is_rollback, command.on_failure))
     if "deploy" in follows:
         context.actions.rollback_commands |= rollbacks

@@ -1,0 +1,64 @@
+"""Determine whose output a script checks, also through variables and filters. The result is `Command.is_output_tested`.
+
+The exit code of such a command does not matter: `CODE=$(curl URL || echo 000); [ "$CODE" = 200 ]` fails without a server.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import pairwise
+
+from auditor.readers.shell.outcome import TESTS, find_variables
+from auditor.readers.shell.state import Command, State
+from auditor.readers.shell.tree import Word
+from auditor.readers.text.regex import compile_lazily
+
+_MAX_SOURCES = 50
+_ERROR_VALUE = compile_lazily(r"0+|[45]\d\d|null|")
+_EQUAL = frozenset({"=", "==", "=~", "-eq"})
+_UNEQUAL = frozenset({"!=", "-ne"})
+
+
+def list_sources(words: Iterable[Word], first: int, state: State) -> list[Command]:
+    """Return the commands whose output is in expanded words. `first`: the position of their first substitution."""
+    names = sorted(find_variables(word.raw for word in words)) if state.sources else ()
+    return [*state.commands[first:], *(source for name in names for source in state.sources.get(name, ()))]
+
+
+def record_sources(name: str, sources: list[Command], state: State, *, maybe: bool) -> None:
+    """Record the commands whose output a variable contains. `maybe`: it can also keep its value."""
+    if sources or name in state.sources:
+        state.sources[name] = [*sources, *(state.sources.get(name, ()) if maybe else ())][:_MAX_SOURCES]
+
+
+def mark_tested_outputs(state: State) -> None:
+    """Mark the commands whose output must have an expected content for the script to succeed."""
+    flagged = {tested for test in state.commands if test.fails or test.stops for tested in test.tested_commands}
+    for test in state.commands:
+        if test.sources and _requires_content(test, has_flag=test in flagged):
+            mark_sources(test.sources, is_conditional=test.conditional)
+
+
+def mark_sources(sources: list[Command], *, is_conditional: bool) -> None:
+    """Mark commands and their own sources as tested. `is_conditional`: whether the test can be skipped."""
+    pending = list(sources)
+    while pending:
+        command = pending.pop()
+        if not command.is_output_tested or (command.is_test_conditional and not is_conditional):
+            command.is_output_tested, command.is_test_conditional = True, is_conditional
+            pending += command.sources
+
+
+def _requires_content(test: Command, *, has_flag: bool) -> bool:
+    """Return whether a command fails the script unless its input has an expected content. `has_flag`: its result sets a
+    variable that decides whether the script fails."""
+    words = test.words[1:]
+    if test.words[0] not in TESTS:
+        letters = "".join(word for word in words if word[:1] == "-" and word[1:2] != "-")
+        return test.fails and ((test.name == "grep" and "v" not in letters) or (test.name == "jq" and "e" in letters))
+    pairs = [pair for pair in pairwise(words) if not _ERROR_VALUE.fullmatch(pair[1])]
+    is_equal = any(word in _EQUAL or (word, value) == ("-ge", "200") for word, value in pairs)
+    is_unequal = any(word in _UNEQUAL or (word, value) == ("-lt", "200") for word, value in pairs)
+    if "!" in words:
+        is_equal, is_unequal = is_unequal, is_equal
+    return (is_equal and test.fails) or (is_unequal and (test.stops or has_flag))
