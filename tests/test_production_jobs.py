@@ -53,6 +53,7 @@ def statuses(root: Path, scope: Scope | None = None) -> dict[str, str]:
 
 
 WINDOWS, WINDOWS_SERVER = {"runs-on": "windows-2025"}, {"runs-on": ["self-hosted", "windows"]}
+SERVER = {"runs-on": "self-hosted"}
 SINGLE_JOBS = [
     ("go", job(step("Copy-Item out/* C:\\inetpub\\shop -Recurse", ""), **WINDOWS_SERVER), "assumed"),
     ("go", job(step("Stop-WebAppPool shop\nCopy-Item out/* $site", ""), **WINDOWS_SERVER), "assumed"),
@@ -89,6 +90,16 @@ SINGLE_JOBS = [
     ("go", job(step('curl "$DEPLOY_HOOK_URL"', "DEPLOY_HOOK_URL")), "assumed"),
     ("deploy", job(step("docker compose up -d", ""), **{"runs-on": "self-hosted"}), "assumed"),
     ("deploy", job(step("docker compose up -d", "")), "no"),
+    ("go", job(step('cp shop.jar /opt/shop && sudo systemctl start "$UNIT"', ""), **SERVER), "assumed"),
+    ("go", job(step("pm2 reload shop", ""), **SERVER), "assumed"),
+    ("go", job(step("sudo service shop restart", ""), **SERVER), "assumed"),
+    ("go", job(step("sudo systemctl start docker && sudo service postgresql start", ""), **SERVER), "no"),
+    ("go", job(step("systemctl status shop", ""), **SERVER), "no"),
+    ("test", job(step("sudo systemctl restart shop", ""), **SERVER), "no"),
+    ("go", job(step("sudo systemctl restart shop", "")), "no"),
+    ("deploy", job(step("zork up", ""), environment="production", **SERVER), "unknown"),
+    ("deploy", job(step("zork up", ""), environment="staging", **SERVER), "no"),
+    ("go", job(step("zork up", "AZURE_OPENAI_KEY")), "no"),
     ("publish", job(step("aws s3 sync public s3://shop", "AWS_SECRET_ACCESS_KEY")), "assumed"),
     ("go", job(step("ssh dev@shop.example /home/dev/up.sh", "SSH_KEY")), "assumed"),
     ("go", job(step("helm upgrade shop repo/shop --set preview.enabled=false", "KUBECONFIG")), "assumed"),

@@ -17,6 +17,7 @@ _PUBLISHING = compile_lazily(
     r"(?i)GHCR|DOCKER|REGISTRY|QUAY|HARBOR|COSIGN|NPM|NODE_AUTH|PYPI|TWINE|CARGO|CRATES|RUBYGEMS|GEM_HOST|NUGET|MAVEN|OSSRH"
     r"|SONATYPE|ARTIFACTORY|NEXUS|HEX_|VSCE|OVSX|HOMEBREW|CHOCO|WINGET|SNAPCRAFT|GPG|PGP|SIGNING|KEYSTORE|NOTARI|APPLE_"
 )
+_MODELS = compile_lazily(r"(?i)ANTHROPIC|CLAUDE|CODEX|DEEPSEEK|GEMINI|GROQ|MISTRAL|OPEN_?AI|OPENROUTER")
 _GIT_HOST = compile_lazily(
     r"(?i)(?:^|_)(?:GH|GITHUB|GIT|PAT|BOT|RENOVATE)(?:_|$)|PERSONAL_ACCESS|(?:^|_)APP_PRIVATE_KEY$"
 )
@@ -51,7 +52,7 @@ def is_for_git_host(secret: str) -> bool:
 
 def may_deploy_with(secret: str) -> bool:
     """Return whether a secret may give access to a server, cluster or hosting platform."""
-    is_for_other_use = _PUBLISHING.search(secret) is not None or is_for_git_host(secret)
+    is_for_other_use = bool(_PUBLISHING.search(secret) or _MODELS.search(secret)) or is_for_git_host(secret)
     return not is_harmless(secret) and (not is_for_other_use or _SERVER.search(secret) is not None)
 
 

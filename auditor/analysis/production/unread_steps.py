@@ -39,7 +39,11 @@ _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
 _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
 _ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
-_IIS = compile_lazily(r"(?i)inetpub|^iisreset|^(?:Stop|Start|Restart)-(?:WebAppPool|Website|IISSite)")
+_SERVES = compile_lazily(
+    r"(?i)inetpub|^iisreset|^(?:Stop|Start|Restart)-(?:WebAppPool|Website|IISSite)"
+    r"|^(?:pm2|service|supervisorctl|systemctl)(?!.* (?:containerd|docker|mysql|postgres|redis)).* (?:re)?(?:start|load)"
+)
+"""Commands that change what a server runs, except for the services that a build needs."""
 _RESTART = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
@@ -141,8 +145,8 @@ def _list_names(effect: UnknownCommand, job: JobSigns) -> list[str]:
 
 def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether the nearest name that shows the purpose of a command names a change that is no deployment."""
-    names = (name for name in _list_names(effect, job) if names_deployment(name) or names_maintenance(name))
-    return names_maintenance(next(names, ""))
+    names = _list_names(effect, job)[1 if _SERVES.search(effect.command) else 0 :]  # a restart starts the new version
+    return names_maintenance(next((name for name in names if names_deployment(name) or names_maintenance(name)), ""))
 
 
 def limit_question(
@@ -186,9 +190,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
         is_certain = is_in_deployment and not is_pages and job.find_stage(effect.at) == "production"
         return UnreadStep(effect, ["" if is_certain else "a token for GitHub"], is_certain) if is_possible else None
-    if (
-        job.has_own_runner and job.is_releasing and _IIS.search(" ".join([effect.command, *clues.arguments]))
-    ):  # the runner is the server
+    is_server = job.has_own_runner and job.is_releasing
+    if is_server and _SERVES.search(" ".join([effect.command, *clues.arguments])):
         is_named, is_other_work = True, False
         is_in_deployment = is_in_deployment or not any(map(names_other_work, job.telling_names))
     if not credentials and is_named and not is_other_work:
@@ -197,7 +200,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         credentials = [name for name in sorted(clues.credentials) if _may_be_misnamed(name, effect, job)]
         return UnreadStep(effect, credentials, False) if credentials and not job.is_elsewhere(effect.at) else None
     if not credentials and not is_other_work and _is_production_deployment(job) and not context.actions.touches:
-        return UnreadStep(effect, ["a token for GitHub"], False)  # a platform can deploy the branch that it changes
+        # The runner can be the server, and a platform can deploy a branch that the token changes.
+        return UnreadStep(effect, ["the access of its runner" if is_server else "a token for GitHub"], False)
     if not credentials:
         hooks = [name for name in sorted(clues.credentials) if may_be_deploy_hook(name)]
         may_deploy = is_in_deployment or (job.is_releasing and bool(context.actions.publishes))
@@ -255,9 +259,11 @@ def _is_deployment_job(job: JobSigns) -> bool:
 
 
 def _is_production_deployment(job: JobSigns) -> bool:
-    """Return whether a job runs for releases, and one of its own names indicates a deployment to production."""
+    """Return whether a job runs for releases and is named like a deployment, and this name or its environment indicates
+    production."""
     names = (name for name in job.names if names_deployment(name) and not names_other_work(name))
-    return job.is_releasing and any(stages_of_title(name) == {"production"} for name in names)
+    environment = stages_of_name(job.context.environment)
+    return job.is_releasing and any((stages_of_title(name) or environment) == {"production"} for name in names)
 
 
 def _is_unexplained(job: JobSigns) -> bool:
