@@ -43,6 +43,7 @@ def over_ssh(script: str) -> dict:
         (step('curl -X POST "$DEPLOY_HOOK"', "DEPLOY_HOOK"), "fail"),
         (step("railway up"), "fail"),
         (step("someone/action-netlify-cli@v1"), "pass"),
+        (step("dokku/github-action@v1"), "pass"),
         (step("someone/beanstalk-deploy@v1"), "pass"),
         (step("someone/beanstalk-deploy@v1", **{"with": {"wait_for_deployment": False}}), "fail"),
         (step("someone/render-deploy-action@v1"), "fail"),
@@ -421,3 +422,16 @@ def test_a_called_workflow_adds_no_trigger(tmp_path, on, expected):
 def test_a_variable_for_the_stage_does_not_mean_staging(tmp_path, variable, status):
     write(tmp_path, {"go": job(step(f"./deploy.sh {variable}", "DEPLOY_TOKEN"))})
     assert statuses(tmp_path) == {"go": status}
+
+
+def test_an_action_deploys_beside_commands_that_only_configure(tmp_path):
+    steps = step("ssh dokku@shop.example config:set shop A=1", "SSH_KEY"), step("dokku/github-action@v1", name="Deploy")
+    write(tmp_path, {"deploy": job(*steps, environment="production")})
+    assert results(tmp_path, WATCHED) == {"deploy": "pass"}
+
+
+@pytest.mark.parametrize(("event", "expected"), [("pull_request", {}), ("push", {"build": "unknown"})])
+def test_an_unknown_image_of_a_pull_request_is_no_release(tmp_path, event, expected):
+    write(tmp_path, {"build": {"uses": "other/ci/.github/workflows/build-push.yml@v1"}}, on=event)
+    assert results(tmp_path, "attestations.sbom_attested") == expected
+    assert event == "push" or results(tmp_path, "pipelines.pr_never_publishes") == {"build": "unknown"}

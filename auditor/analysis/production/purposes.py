@@ -106,9 +106,10 @@ def names_manual(text: str) -> bool:
 
 
 def find_action_tool(action: str) -> str:
-    """Return the name of an action without its owner and general words: `netlify` for `someone/netlify-deploy-action`."""
-    words = re.split(r"[/_-]", action.lower().partition("@")[0].partition("/")[2])
-    return "-".join(word for word in words if word not in _AROUND_TOOLS)
+    """Return the name of an action without its owner and general words: `netlify` for `someone/netlify-deploy-action`.
+    If nothing remains, the owner is the tool."""
+    owner, _, name = action.lower().partition("@")[0].partition("/")
+    return "-".join(word for word in re.split(r"[/_-]", name) if word not in _AROUND_TOOLS) or owner
 
 
 def find_program(command: str) -> str:

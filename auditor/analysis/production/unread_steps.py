@@ -279,7 +279,8 @@ def _adds_to(changes: list[Touch], step: UnreadStep, job: JobSigns, scope: Scope
     """Return whether the known changes of a job do not explain an unknown command."""
     stage = job.find_stage(step.effect.at)
     deployments = [touch for touch in changes if touch.verb == "deploy" and not touch.commits]
-    if step.deploys and names_deployment(step.effect.command) and not deployments:
+    is_named_action = _ACTION.fullmatch(step.effect.command) and _is_named_deployment(step.effect, job)
+    if step.deploys and (is_named_action or names_deployment(step.effect.command)) and not deployments:
         return True
     if any(on_production(touch, scope) or job.find_stage(touch.at) == "production" for touch in changes):
         return False

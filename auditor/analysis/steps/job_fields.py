@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping
 from operator import attrgetter
-from typing import Any
+from typing import Any, Literal
 
 from msgspec import UNSET
 
-from auditor.analysis.steps.context import REGISTRY, Actions
+from auditor.analysis.steps.context import REGISTRY, Actions, UnknownList
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
@@ -33,37 +33,36 @@ ACTIONS = (
     "releases",
     "uploads",
 )
+Publication = Literal["release", "preview", "stage"]
+"""What an image of a job can be: a release, the preview of a pull request, or a build for another environment."""
 _get_lists = attrgetter(*ACTIONS)
 _PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|(?:docker|image)(?!_)", re.IGNORECASE)
 
 
 def action_fields(
-    actions: Actions, identity: str, at: At, secrets: Collection[str], *, may_release: bool = True
+    actions: Actions, identity: str, at: At, secrets: Collection[str], *, publication: Publication = "release"
 ) -> tuple[dict[str, Any], list[Gap]]:
     """Return the lists of actions, None for each unknown one, and the gaps. Some gaps are about a single field of an
-    action. `may_release`: whether an unknown image or tag of the job can be a release."""
+    action."""
     inputs = {"inputs": list(dict.fromkeys(actions.inputs)) or UNSET}
     if actions.unreadable_reason:
         location = actions.unreadable_at or at
         return dict.fromkeys(ACTIONS) | inputs, [
             job_gap(identity, name, actions.unreadable_reason, actions.unreadable_hint, location) for name in ACTIONS
         ]
-    missing = set(actions.unknown_lists)
-    gaps = [
-        job_gap(identity, name, reason.message, reason.hint, reason.at)
-        for name, reason in actions.unknown_lists.items()
-    ]
-    unpublished = _find_unknown_publication(actions, secrets) if may_release else None
-    if "publishes" not in missing and unpublished is not None:
-        missing.add("publishes")
-        gaps.append(
-            job_gap(identity, "publishes", unpublished.message, "Specify the images in the pipeline.", unpublished.at)
-        )
-    fields = dict(zip(ACTIONS, _get_lists(actions), strict=True)) | dict.fromkeys(missing.intersection(ACTIONS))
+    missing = dict(actions.unknown_lists)
+    if publication != "stage" and (command := _find_unknown_publication(actions, secrets)) is not None:
+        hint = "Specify the images in the pipeline."
+        missing.setdefault("publishes", UnknownList(message=command.message, hint=hint, at=command.at))
+    if publication == "preview" and "publishes" in missing:  # the controls for releases do not read uploads
+        missing.setdefault("uploads", missing.pop("publishes"))
+    gaps = [job_gap(identity, name, reason.message, reason.hint, reason.at) for name, reason in missing.items()]
+    fields = dict(zip(ACTIONS, _get_lists(actions), strict=True)) | dict.fromkeys(missing.keys() & ACTIONS)
     fields |= {"dispatches": actions.dispatches, "merges": actions.merges} | inputs
     if "touches" in missing and actions.possible_changes:
         fields["possible_changes"] = actions.possible_changes
-    gaps += [gap for gap in _find_detail_gaps(actions, identity) if may_release or gap.kind != "job.publishes.tag"]
+    details = _find_detail_gaps(actions, identity)
+    gaps += [gap for gap in details if publication == "release" or gap.kind != "job.publishes.tag"]
     return fields, [*gaps, *_find_setting_gaps(identity, fields)]
 
 

@@ -14,7 +14,7 @@ from auditor.analysis.production.unread_steps import find_unread_steps, record_u
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, JobContext
-from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
+from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.authentication import (
@@ -231,9 +231,9 @@ def job_facts(
     _connect_rollbacks(jobs, pipeline)
     has_production = any(on_production(touch, scope) for job in jobs for touch in job.actions.touches)
     for job in jobs:
-        may_release = has_production or _may_release(job, pipeline)
+        publication = "release" if has_production else _classify_publication(job, pipeline)
         earlier_jobs = preceding[job.node.id]
-        yield from _build_job(job, earlier_jobs, by_node, pipeline, identity, repository, may_release=may_release)
+        yield from _build_job(job, earlier_jobs, by_node, pipeline, identity, repository, publication)
     yield from call_facts(graph, identity)
 
 
@@ -256,8 +256,7 @@ def _build_job(
     pipeline: Pipeline,
     identity: str,
     repository: Repository,
-    *,
-    may_release: bool,
+    publication: Publication,
 ) -> Iterator[tuple[str, Fact] | Gap]:
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
@@ -270,7 +269,7 @@ def _build_job(
     if job.secrets or node.job.inherits_secrets or list_token_writes(node) or releases:
         yield from (job_gap(job.id, "inputs.outsiders", *doubt) for doubt in job.reader.outsiders.doubts[:1])
     secrets = [secret.name for secret in job.secrets]
-    lists, gaps = action_fields(actions, job.id, at, secrets, may_release=may_release)
+    lists, gaps = action_fields(actions, job.id, at, secrets, publication=publication)
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
         yield job_gap(job.id, "touches.namespace", *job.signs.question)
@@ -366,14 +365,15 @@ def _build_job(
     )
 
 
-def _may_release(job: AnalyzedJob, pipeline: Pipeline) -> bool:
-    """Return whether an image of a job can be a release. Previews and workflows for other environments publish none."""
+def _classify_publication(job: AnalyzedJob, pipeline: Pipeline) -> Publication:
+    """Return what an image of a job can be, in a pipeline without a production job."""
     if all(event.name == "pull_request" and not event.merged for event in pipeline.events):
-        return not job.actions.publishes  # `pipelines.pr_never_publishes` needs to know whether there is an image
+        return "preview"
     if all(event.cause == "call" for event in pipeline.events):  # only a caller can start a release
-        return False
+        return "stage"
     stages = {stage for name in job.signs.pipeline_names for stage in stages_of_title(name)}
-    return stages != {"other"} or not {"tag", "release", "pull_request"}.isdisjoint(job.signs.causes)
+    is_stage = stages == {"other"} and {"tag", "release", "pull_request"}.isdisjoint(job.signs.causes)
+    return "stage" if is_stage else "release"
 
 
 def _check_name(node: JobNode) -> str:

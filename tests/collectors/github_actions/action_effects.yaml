@@ -541,6 +541,8 @@ rows:
   - {uses: google-github-actions/release-please-action@v3, with: {release-type: node}, effects: *released}
   - {uses: cycjimmy/semantic-release-action@v6, effects: *released}
   - {uses: cycjimmy/semantic-release-action@v6, with: {dry_run: true}, effects: {}}
+  - {uses: python-semantic-release/python-semantic-release@v10, effects: {tag_creations: [{what: release}]}}
+  - {uses: python-semantic-release/python-semantic-release@v10, with: {no_operation_mode: true}, effects: {}}
   - {uses: mathieudutour/github-tag-action@v6.2, effects: {tag_creations: [{what: tag}]}}
   - {uses: mathieudutour/github-tag-action@v6.2, with: {dry_run: true}, effects: {}}
   - {uses: anothrNick/github-tag-action@v1, effects: {tag_creations: [{what: tag}]}}

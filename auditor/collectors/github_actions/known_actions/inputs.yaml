@@ -66,6 +66,7 @@ pre-commit/action: {disabled_by: {extra_args: [--help]}}
 psf/black: {renamed: {black_args: options}}
 pypa/gh-action-pip-audit: {ignores_failures: {internal-be-careful-allow-failure: [true]}}
 pypa/gh-action-pypi-publish: {renamed: {repository_url: repository-url}}
+python-semantic-release/python-semantic-release: {disabled_by: {no_operation_mode: [true]}}
 redhat-actions/buildah-build: {renamed: {tag: tags}}
 redhat-actions/push-to-registry: {renamed: {tag: tags}}
 release-drafter/release-drafter: {disabled_by: {dry-run: [true], disable-releaser: [true]}}

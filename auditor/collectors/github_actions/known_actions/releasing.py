@@ -92,6 +92,7 @@ ACTIONS = {
         release_from_commits("release"),
     ),
     "cycjimmy/semantic-release-action": run_semantic_release,
+    "python-semantic-release/python-semantic-release": release_from_commits("release"),
     **dict.fromkeys(
         ("mathieudutour/github-tag-action", "anothrnick/github-tag-action", "chainguard-dev/actions/git-tag"),
         release_from_commits("tag"),
