@@ -54,7 +54,7 @@ class Tree:
     def __init__(self, root: Path, base: Path) -> None:
         """Search in `root`. Paths in `sources` are relative to `base`."""
         self.root, self.base = root, base
-        self._prefix = f"{root.as_posix()}/"
+        self._root_parts = root.parts
         self.mentions = Mentions()
         self.repositories: set[Path] = set()
         """Folders that are repositories themselves."""
@@ -76,8 +76,9 @@ class Tree:
 
     def relative_path(self, path: Path) -> str:
         """Return a path relative to the searched folder, for messages."""
-        name, start = path.as_posix(), self._prefix
-        return name[len(start) :] if name.startswith(start) else path.relative_to(self.root).as_posix()
+        parts, depth = path.parts, len(self._root_parts)
+        is_inside = len(parts) > depth and parts[:depth] == self._root_parts  # faster than `relative_to`
+        return "/".join(parts[depth:]) if is_inside else path.relative_to(self.root).as_posix()
 
     def repository_of(self, path: Path) -> Path:
         """Return the checkout that contains a path if the searched folder only contains checkouts, otherwise this
@@ -145,6 +146,8 @@ class File:
 
     def __init__(self, path: Path, root: Path, owners: Collection[Discovery] = ()) -> None:
         self.path, self.name, self.suffix = path, path.name, path.suffix
+        self.relative = "/".join(path.parts[len(root.parts) :])
+        """Its path from the searched folder."""
         self.owners = owners
         self._root = root
 

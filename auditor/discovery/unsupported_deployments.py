@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
+from functools import lru_cache
 from pathlib import Path
 
 from auditor.analysis.production.names import names_production
@@ -108,12 +109,10 @@ _SUFFIXES = tuple(_YAML | _HCL)
 _UNUSED_FOLDERS = NOT_LIVE | ARCHIVES
 _OPENSHIFT = compile_lazily(rb"""apiVersion["']?\s*:\s*["']?(?:template\.openshift\.io/)?v1["']?\s*(?:[,}#\n]|$)""")
 """The API version of OpenShift templates. Other products have objects of the same kind."""
-_KNOWN_PATH = compile_lazily(
-    "(?:.*/)?(?:"
-    + "|".join(re.escape(pattern).replace(r"\*", "[^/]*") for patterns in _NAMES.values() for pattern in patterns)
-    + ")"
+_MARK = compile_lazily(
+    "|".join(re.escape(max(pattern.split("*"), key=len)) for patterns in _NAMES.values() for pattern in patterns)
 )
-"""Matches each path that a pattern in `_NAMES` matches. Most paths match none."""
+"""Matches a part of each path that a pattern in `_NAMES` matches. Most paths have none."""
 
 PRODUCTS = tuple(dict.fromkeys([*_NAMES, *(product for product, *_ in _TEXTS)]))
 
@@ -134,11 +133,10 @@ def find(root: Path, prefix: str = "") -> dict[str, list[str]]:
 def _products_of(file: ListedFile) -> Iterator[str]:
     """Yield the products that use a file."""
     name = file.name
-    parts = tuple(name.split("/"))
-    if any(part.lstrip("._").lower() in _UNUSED_FOLDERS for part in parts[:-1]):
+    if _is_unused(name.rpartition("/")[0]):
         return
-    known = set()
-    for product, patterns in _NAMES.items() if _KNOWN_PATH.fullmatch(name) else ():
+    parts, known = tuple(name.split("/")), set()
+    for product, patterns in _NAMES.items() if _MARK.search(name) else ():
         if any(_matches(parts, pattern) for pattern in patterns) and (
             product != COMPOSE or any(map(names_production, parts)) or parts[-1].startswith("docker-stack")
         ):
@@ -146,6 +144,11 @@ def _products_of(file: ListedFile) -> Iterator[str]:
             yield product
     if name.endswith(_SUFFIXES) and not file.entry.is_symlink():
         yield from _products_in(file.folder / file.entry.name, known)
+
+
+@lru_cache(maxsize=1)  # the files of a folder follow each other
+def _is_unused(folder: str) -> bool:
+    return any(part.lstrip("._").lower() in _UNUSED_FOLDERS for part in folder.split("/"))
 
 
 def _products_in(path: Path, known: set[str]) -> Iterator[str]:

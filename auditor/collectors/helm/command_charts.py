@@ -22,6 +22,7 @@ from auditor.collectors.helm.action_charts import find_action_arguments
 from auditor.collectors.helm.defaults import is_production_name
 from auditor.collectors.helm.gitops import Delivery
 from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST, UNREAD_VALUES
+from auditor.discovery.base import File
 from auditor.readers.text import redact
 from auditor.readers.text.regex import compile_lazily
 
@@ -75,9 +76,9 @@ class ChartCommand(Struct, frozen=True):
     production."""
 
 
-def is_script(path: Path, relative: str) -> bool:
-    """Return whether a file contains commands. `relative`: its path from the searched folder."""
-    return path.suffix in _SCRIPTS or bool(_SCRIPT_NAMES.fullmatch(path.name) or _PIPELINE.search(f"/{relative}"))
+def is_script(file: File) -> bool:
+    """Return whether a file contains commands."""
+    return file.suffix in _SCRIPTS or bool(_SCRIPT_NAMES.fullmatch(file.name) or _PIPELINE.search(f"/{file.relative}"))
 
 
 def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:

@@ -55,7 +55,7 @@ class Charts(Discovery):
         if self in file.owners:
             if not any(file.path.parent.is_relative_to(chart) for chart in self.found):
                 self.found.append(file.path.parent)
-        elif is_script(file.path, self.tree.relative_path(file.path)):
+        elif is_script(file):
             self._commands += find_commands(file.data_unless_plain_workflow, file.path)
         elif file.name.endswith(TERRAFORM):
             self._add_terraform(file)

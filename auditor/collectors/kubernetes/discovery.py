@@ -120,7 +120,7 @@ class Manifests(Discovery):
             self._building.append(file.path)
         if file.name == CHART:
             self._charts.add(file.path.parent)
-        if "templates" in file.path.parts and file.suffix in _SUFFIXES:
+        if file.suffix in _SUFFIXES and "templates" in file.path.parts:
             self._templates.setdefault(file.path.parent, set()).update(_created_objects(file.data or b""))
         if may_declare_releases(file.path) and installs_policy_chart(file.data or b"", file.path, self.tree.root):
             self._installing.append(file.path)

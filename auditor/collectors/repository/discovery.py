@@ -44,8 +44,7 @@ class Repositories(Discovery):
             self._checkouts[folder] = self._find_checkout(folder)
         if not self.found:
             super().see(file)
-            path = self.tree.relative_path(file.path)
-            if not self.found and may_be_marked(path) and is_marked(path, file.data or b""):
+            if not self.found and may_be_marked(file.relative) and is_marked(file.relative, file.data or b""):
                 self.found.append(file.path)
 
     def _find_checkout(self, folder: Path) -> Path:
