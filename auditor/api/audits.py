@@ -17,6 +17,7 @@ from auditor.api.runtime import Runtime, as_list, current_folder
 from auditor.api.store import open_history
 from auditor.model.notification import Destination
 from auditor.model.report import Report
+from auditor.policy.evaluation import LoadedPolicies
 from auditor.readers.text import memo
 
 
@@ -32,6 +33,7 @@ def audit(
     publish: Sequence[Destination] = (),
     exit_zero: bool = False,
     with_register: bool = True,
+    with_engine_hash: bool = True,
     on_report: Callable[[Report], None] = lambda _: None,
 ) -> Report:
     """Evaluate a folder (default: the current one) and return the report, like `auditor audit`.
@@ -40,6 +42,7 @@ def audit(
     `reuse`: whether to reuse the work of earlier runs. `probe`: test whether clusters reject unsigned images.
     `imports`: SARIF files of other tools. `publish`: destinations on GitHub; with `exit_zero`, findings do not fail
     the check run. `with_register`: whether to add the months of the register of changes, which only HTML and JSON show.
+    `with_engine_hash`: whether to compute the hash of the engine for a report that is neither saved nor published.
 
     `on_report` receives the report before anything is sent, and also if saving the run fails. Raises AuditorError.
     """
@@ -53,7 +56,8 @@ def audit(
             cache = None if run.record else history.cache  # a recording must contain all archives
             evidence = collect_project(project, run, probe=probe, cache=cache, store=str(store or ""), use_store=save)
         history.prepare(evidence)
-        report = run_policies(evidence, project.library, run, cache=history.cache)
+        with LoadedPolicies(with_engine_hash=with_engine_hash or history.has_store or bool(publish)) as loaded:
+            report = run_policies(evidence, project.library, run, loaded=loaded, cache=history.cache)
         report = history.add(report, evidence, with_register=with_register)
         report = replace(report, imported=imported)  # the saved run contains only the results of the audit
         on_report(report)

@@ -43,13 +43,14 @@ def check(
     everything: bool = False,
     publish: Sequence[Destination] = (),
     exit_zero: bool = False,
+    with_engine_hash: bool = True,
     on_report: Callable[[Report], None] = lambda _: None,
 ) -> Report:
     """Compare a folder (default: the current one) with its merge base, like `auditor check`.
 
     `base`: target branch. `head`: commit to evaluate (default: current files). `evidence`: evidence file to use
     instead of servers, at most `max_age` days old. `everything`: formats also show results that did not change.
-    `publish`, `exit_zero` and `on_report` are those of `audit`.
+    `publish`, `exit_zero`, `with_engine_hash` and `on_report` are those of `audit`.
 
     The differences and the exit code are in `Report.comparison`. Raises AuditorError.
     """
@@ -57,7 +58,8 @@ def check(
         if run.config or run.demo:
             raise UsageError("A check uses the auditor.yaml of the merge base.", "Remove `config` and `demo`.")
         publication.check(publish, run)
-        report = _compare(folder_to_audit(folder).resolve(), run, base, head, evidence, max_age)
+        with LoadedPolicies(with_engine_hash=with_engine_hash or bool(publish)) as loaded:
+            report = _compare(folder_to_audit(folder).resolve(), run, base, head, evidence, max_age, loaded)
         assert report.comparison is not None
         comparison = replace(report.comparison, whole=everything)
         report = replace(report, comparison=comparison)
@@ -66,9 +68,17 @@ def check(
         return report
 
 
-def _compare(folder: Path, runtime: Runtime, base: str, head: str, evidence: str | Path | None, max_age: int) -> Report:
+def _compare(
+    folder: Path,
+    runtime: Runtime,
+    base: str,
+    head: str,
+    evidence: str | Path | None,
+    max_age: int,
+    loaded: LoadedPolicies,
+) -> Report:
     top, as_of = _find_repository(folder), runtime.time()
-    with tempfile.TemporaryDirectory(prefix="auditor-") as workspace, LoadedPolicies() as loaded, memo.share_caches():
+    with tempfile.TemporaryDirectory(prefix="auditor-") as workspace, memo.share_caches():
         try:
             commits = Commits(top)
             change = checking.find(commits, base, head)

@@ -69,6 +69,7 @@ def command(
         publish=publish,
         exit_zero=exit_zero,
         with_register=any(target.format in {"html", "json"} for target in targets),
+        with_engine_hash=not output.is_first_screen(targets, everything=everything),
         on_report=lambda report: output.emit(
             report, targets, everything=everything, later_rows=_later_rows(report, publish)
         ),

@@ -69,6 +69,7 @@ def command(
         everything=everything,
         publish=publish,
         exit_zero=exit_zero,
+        with_engine_hash=not output.is_first_screen(targets),
         on_report=lambda report: output.emit(report, targets),
     )
     assert report.comparison is not None

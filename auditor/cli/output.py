@@ -56,6 +56,11 @@ def parse_targets(arguments: Sequence[str], names: Sequence[str] = ()) -> list[T
     return out
 
 
+def is_first_screen(targets: Sequence[Target], *, everything: bool = False) -> bool:
+    """Return whether `emit` prints only the first screen of the text report, which has no hashes."""
+    return list(targets) == [Target("text", None)] and not (everything or setting("verbose"))
+
+
 def emit(report: Report, targets: Sequence[Target], *, everything: bool = False, later_rows: int = 0) -> None:
     """Render all formats, then write them. Raises AuditorError if a file cannot be written. An existing file is then
     unchanged.

@@ -27,9 +27,13 @@ CONTAINERS_PER_PROCESS = 5
 
 
 class LoadedPolicies:
-    """Policies that stay loaded to evaluate several documents. Use as a context manager."""
+    """Policies that stay loaded to evaluate several documents. Use as a context manager.
 
-    def __init__(self) -> None:
+    `with_engine_hash`: whether reports identify the engine by its hash, besides its name and version.
+    """
+
+    def __init__(self, *, with_engine_hash: bool = True) -> None:
+        self._with_engine_hash = with_engine_hash
         self._engines: dict[str, Engine] = {}
         self._identities: dict[str, Callable[[], dict[str, str]]] = {}
         self._policies: dict[tuple[str, str, bytes], Policies] = {}
@@ -40,8 +44,12 @@ class LoadedPolicies:
         from auditor.policy.engine.streaming import in_background
 
         if engine not in self._engines:
-            self._engines[engine] = open_engine(engine, wait=False)
-            self._identities[engine] = in_background(self._engines[engine].identity)
+            rego = self._engines[engine] = open_engine(engine, wait=False)
+            self._identities[engine] = (
+                in_background(rego.identity)
+                if self._with_engine_hash
+                else lambda: {"name": rego.name, "version": rego.version()}
+            )
         return self._engines[engine]
 
     def identity(self, engine: str) -> dict[str, str]:

@@ -14,6 +14,7 @@ from auditor.model.report import Report
 class History:
     """The steps of an audit that use the run store, in their order. This base class is for audits without a store."""
 
+    has_store = False
     cache: RunCache | None = None
     """The work of earlier runs, to reuse."""
 

@@ -23,6 +23,8 @@ from auditor.runs.store.cache import StoreCache
 class StoredHistory(History):
     """Compares a run with the previous one and saves it. An error of the store does not hide the findings."""
 
+    has_store = True
+
     def __init__(self, project: Project, runs: Runs, alerts: Alerts, *, reuse: bool) -> None:
         super().__init__(project, runs.runtime)
         self._runs, self._alerts = runs, alerts
