@@ -14,6 +14,7 @@ from auditor.readers.text.regex import compile_lazily, join_alternatives
 
 _NAME_CHARACTERS = string.ascii_letters + string.digits + "_.-"
 _LONGEST_NAME = 100
+_LONG = 500
 _NAME_END = compile_lazily(f"{join_alternatives(keys.STEMS)}(?<!pat(?=h|ch|t))(?<!auth(?=or(?!iz)))" + r"[\w.-]*")
 _SEPARATOR = compile_lazily(
     r"[\"']?\]?(?:(?P<default>:[-=](?=\S)|(?<!['\"])[ \t]*\|\|[ \t]*(?=['\"]))"
@@ -53,7 +54,7 @@ class _Value(NamedTuple):
 def find(text: str, lower: str) -> Iterator[Span]:
     """Yield the secret values. `lower`: the text in lower case."""
     nested_until = read_until = overlaps = 0
-    for match in _NAME_END.finditer(lower):
+    for match in _NAME_END.finditer(lower) if len(lower) < _LONG else _find_name_ends(lower):
         end = match.end()
         before = text[max(0, match.start() - _LONGEST_NAME) : match.start()]
         start = match.start() - len(before) + len(before.rstrip(_NAME_CHARACTERS))
@@ -94,6 +95,20 @@ def find(text: str, lower: str) -> Iterator[Span]:
     if "identified " in lower or ("password " in lower and any(start in lower for start in _SQL_PASSWORDS)):
         for match in _SQL.finditer(lower):
             yield from literal_parts(text, *read_word(text, match.end()), is_certain=True)
+
+
+def _find_name_ends(lower: str) -> Iterator[re.Match[str]]:
+    """Yield the matches of `_NAME_END`. In a long text, one search for each stem is faster than the pattern."""
+    starts = []
+    for stem in keys.STEMS:
+        start = -1
+        while (start := lower.find(stem, start + 1)) >= 0:
+            starts.append(start)
+    end = 0
+    for start in sorted(starts):
+        if start >= end and (match := _NAME_END.match(lower, start)):
+            end = match.end()
+            yield match
 
 
 def _read_value(text: str, before: str, name: str, separator: re.Match[str], *, is_certain: bool) -> _Value | None:
