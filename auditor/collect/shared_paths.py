@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -11,8 +10,9 @@ from msgspec import Struct
 from auditor.collect.runner import Task
 from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
+from auditor.readers.text.regex import compile_lazily
 
-_FROM_FIRST_GLOB = re.compile(r"[^/]*[*?\[{].*")
+_FROM_FIRST_GLOB = compile_lazily(r"[^/]*[*?\[{].*")
 
 
 class SharedPaths(Struct):

@@ -8,12 +8,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 
 from auditor.model.evidence import KINDS
+from auditor.readers.text.regex import compile_lazily
 
 _PACKAGE = re.compile(r"\npackage\s+(\S+)")
 _RULE = re.compile(r"\n(?=[a-z_])")  # searching for a line break is much faster than searching for `^`
 _HEAD = re.compile(r"(?:default\s+)?([a-z_][a-z0-9_]*)")
 _COMMENT = re.compile(r"\n\s*#.*")
-_KIND = re.compile(r"\binput\.([a-z_]+)")
+_KIND = compile_lazily(r"\binput\.([a-z_]+)")
 _PRODUCTION = re.compile(r"\binput\.scope\.production\.([a-z_]+)")
 _FULL = re.compile(r"\bdata\.([a-z0-9_.]+)")
 _WORD = re.compile(r"(?<![.\w])[a-z_][a-z0-9_]*")

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.readers.text.hcl.files import TERRAFORM
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template
 
 ENGINES = ("kyverno", "policy-controller", "connaisseur")
@@ -22,7 +23,7 @@ CHARTS = _OBJECTS | {HELMFILE, HELM_RELEASE}
 """Kinds of objects that install a chart: of Flux, Argo CD, K3s, kustomize, helmfile and Terraform."""
 _FETCHING = (b"helm.toolkit.fluxcd.io/", b"source.toolkit.fluxcd.io/", b"helm.cattle.io/")
 _RELEASES = re.compile(rb"releases:(?<![^\n]releases:)")
-_OBJECT = re.compile(rb"^apiVersion:", re.MULTILINE)
+_OBJECT = compile_lazily(rb"^apiVersion:", re.MULTILINE)
 _TELLING = _OBJECTS | {"HelmChartConfig", "OCIRepository", "ConfigMap", "Secret", "Deployment", "List"}
 
 

@@ -12,6 +12,7 @@ from auditor.analysis.kubernetes.installation import CHARTS, FLAGGER, HELM_RELEA
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import is_open, items
 from auditor.readers.text import scalars
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 Layer = tuple[str, Node]
@@ -20,7 +21,7 @@ the chart; `beside`: a file beside the object; `held`: a ConfigMap or Secret; `s
 values that cannot be read."""
 FILE = "file"
 """Tag of a value that is the content of a file beside the object. The node's text is the path."""
-_INDEXED = re.compile(r"[\[{]")
+_INDEXED = compile_lazily(r"[\[{]")
 
 
 class Release(Struct, frozen=True):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -22,8 +21,9 @@ from auditor.model.facts.reviews import REVIEW_KINDS
 from auditor.model.gap import Gap
 from auditor.model.place import Source, source_id
 from auditor.model.record import ORGANIZATION, Fact, container_of, is_within
+from auditor.readers.text.regex import compile_lazily
 
-_SOURCE = re.compile(rb'"source":"(s[0-9a-f]{12})"')
+_SOURCE = compile_lazily(rb'"source":"(s[0-9a-f]{12})"')
 _OF_CLUSTERS = frozenset({kubernetes.__name__, attestations.__name__})
 _OF_BOTH = frozenset({rollouts.__name__})
 """Modules with the fact types that only clusters have, and that both clusters and repositories can have."""

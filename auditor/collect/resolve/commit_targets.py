@@ -6,7 +6,6 @@ Production workloads in the changed files decide. Otherwise, the names of files,
 from __future__ import annotations
 
 import posixpath
-import re
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
@@ -24,9 +23,10 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Commit, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
+from auditor.readers.text.regex import compile_lazily
 
 UNKNOWN_TARGET = "job.touches.namespace"
-_WILDCARD = re.compile(r"[*?]")
+_WILDCARD = compile_lazily(r"[*?]")
 
 
 def resolve_commit_targets(

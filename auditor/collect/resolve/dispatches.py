@@ -6,7 +6,6 @@ the values that it receives. If it was not read, the effect of the sender is unk
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from typing import Any
@@ -25,8 +24,9 @@ from auditor.model.facts.inputs import Input
 from auditor.model.facts.pipelines import Job, Pipeline, Start
 from auditor.model.gap import Gap
 from auditor.model.record import container_of, prefixes
+from auditor.readers.text.regex import compile_lazily
 
-_RECEIVED = re.compile(r"\b(?:inputs|client_payload)(?:\.[\w-]+)*\.([\w-]+)")
+_RECEIVED = compile_lazily(r"\b(?:inputs|client_payload)(?:\.[\w-]+)*\.([\w-]+)")
 _TRACED = frozenset({"build", "check", "promotion"})
 
 

@@ -12,10 +12,11 @@ from auditor.analysis.production.names import names_production
 from auditor.collectors.helm.gitops import Delivery, find_deliveries
 from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE
 from auditor.readers.text import files
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode
 
 _DELIVERY = re.compile(rb"""kind:(?<![^\n]kind:)[ \t]*["']?(?:Application|ApplicationSet|HelmRelease)\b""")
-_MISSING_ENVIRONMENT = re.compile(r"(?<=[-_./])(?=\.ya?ml$)")
+_MISSING_ENVIRONMENT = compile_lazily(r"(?<=[-_./])(?=\.ya?ml$)")
 """Matches the place of an environment that is missing in the name of a file."""
 
 

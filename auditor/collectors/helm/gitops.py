@@ -26,6 +26,7 @@ from auditor.analysis.production.names import (
 )
 from auditor.readers.text import files, redact
 from auditor.readers.text.document import Document
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, parse, text_of
 
 CHART_FILE = "Chart.yaml"
@@ -33,8 +34,8 @@ MAX_PARAMETERS = 200
 """Maximum number of parameter sets of one ApplicationSet."""
 _API_GROUPS = (b"argoproj.io/", b"toolkit.fluxcd.io/")
 _NO_FILE = Document("", "", b"")
-_EXPRESSION = re.compile(r"\{\{.*?\}\}")
-_GENERATED_PATH = re.compile(r"\{\{ *\.?path(?:\.path)? *\}\}")
+_EXPRESSION = compile_lazily(r"\{\{.*?\}\}")
+_GENERATED_PATH = compile_lazily(r"\{\{ *\.?path(?:\.path)? *\}\}")
 EXTERNAL_FILE = re.compile(r"\$|\w+://")
 """Matches the beginning of a values file in another repository or on a server."""
 

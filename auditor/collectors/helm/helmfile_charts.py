@@ -18,10 +18,11 @@ from auditor.collectors.helm.gitops import CHART_FILE, Delivery, flatten_setting
 from auditor.collectors.helm.value_entries import UNREAD_VALUES
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-_IMAGE_KEY = re.compile(r"image|tag|digest|sha|version|registry|repository", re.IGNORECASE)
-_INSERTED = re.compile(rb"(?<!\$)\$\{|(?<!%)%\{")
+_IMAGE_KEY = compile_lazily(r"image|tag|digest|sha|version|registry|repository", re.IGNORECASE)
+_INSERTED = compile_lazily(rb"(?<!\$)\$\{|(?<!%)%\{")
 """Matches an expression in a template of Terraform."""
 _UNKNOWN = "unknown"
 """Placeholder for a value that does not affect an image."""

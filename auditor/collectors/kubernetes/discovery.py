@@ -50,6 +50,7 @@ from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.hcl.files import TERRAFORM
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, text_of
 
 _MARKS = (b"argoproj.io/", b"flagger.app/", *(f"{group}/".encode() for group in POLICY_GROUPS))
@@ -61,12 +62,14 @@ _ENGINE_MARKS = (
 )
 """Texts in ConfigMaps, Namespaces and chart values that configure an admission controller."""
 _WORKLOADS = {"apps": {"Deployment", "StatefulSet", "DaemonSet"}, "batch": {"Job", "CronJob"}}
-_RUNS = re.compile(rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b""")
+_RUNS = compile_lazily(
+    rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b"""
+)
 _OBJECT = re.compile(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with Kubernetes objects."""
 _TARGETS = (b"kind: Application", b"targetNamespace:")
 _SUFFIXES = frozenset({".yaml", ".yml", ".json"})
-_REMOTE = re.compile(
+_REMOTE = compile_lazily(
     rb"""^\s*(?:-|resources:|bases:|components:)[^#\n]*?["'\s\[,-](?:https?://|ssh://|git@|github\.com/)""",
     re.MULTILINE,
 )

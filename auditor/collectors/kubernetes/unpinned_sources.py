@@ -28,25 +28,26 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.images import split
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, text_of
 from auditor.words import sentence
 
 _LISTS = ("resources", "bases", "components")
 _FLUX, _ARGO = "source.toolkit.fluxcd.io", "argoproj.io"
 # upstream: Masterminds/semver constraints.go, since 3.2
-_ONE = re.compile(r"=?\s*v?\d+\.\d+\.\d+(?:-[\w.-]+)?(?:\+[\w.-]+)?")
+_ONE = compile_lazily(r"=?\s*v?\d+\.\d+\.\d+(?:-[\w.-]+)?(?:\+[\w.-]+)?")
 """Matches an exact version of a chart. `1.2` is not exact, because it matches all of `1.2.x`."""
 _NEWEST = frozenset(
     ["", "latest", "stable", "release", "current", "main", "master", "head", "edge", "nightly", "rolling"]
 )
 """Tags that usually move to each new release."""
 _VERSIONS, _NAMES = frozenset({"version", "targetRevision"}), frozenset({"chart", "path"})
-_REFERENCE = re.compile(r"[?&](?:ref|version)=([^&]*)")
-_RAW = re.compile(r"(?:raw\.githubusercontent\.com/[^/]+/[^/]+|/-?/?raw|/blob)/(?:refs/(?:heads|tags)/)?([^/]+)/")
-_FILE = re.compile(r"\.(?:ya?ml|json)$")
-_LOGIN = re.compile(r"//[^/@]*@")
+_REFERENCE = compile_lazily(r"[?&](?:ref|version)=([^&]*)")
+_RAW = compile_lazily(r"(?:raw\.githubusercontent\.com/[^/]+/[^/]+|/-?/?raw|/blob)/(?:refs/(?:heads|tags)/)?([^/]+)/")
+_FILE = compile_lazily(r"\.(?:ya?ml|json)$")
+_LOGIN = compile_lazily(r"//[^/@]*@")
 """Matches credentials in an address. They are never copied."""
-_VERSION_KEY = re.compile(r"(?i)(?:tag|version|digest)$")
+_VERSION_KEY = compile_lazily(r"(?i)(?:tag|version|digest)$")
 _DIGIT = re.compile(r"\d")
 _BUILD = re.compile(r"[0-9a-f]{7}|\d+\.\d+\.\d+")
 """Matches a commit, a date or a full version in a tag."""

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.definitions import DEFINITION, SEPARATOR
 from auditor.analysis.kubernetes.names import nodes
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, parse
 
 ARGO_CD = frozenset({"Application", "ApplicationSet", "AppProject", "ArgoCD"})
@@ -23,7 +23,7 @@ _SETTING_GROUPS = frozenset(
     {"rbac.authorization.k8s.io", "external-secrets.io", "generators.external-secrets.io", "bitnami.com"}
 )
 """Kinds, and API groups, of settings, secrets and permissions, which run nothing."""
-_CLUSTER_WIDE = re.compile(r"Cluster[A-Z].*|CustomResourceDefinition|PersistentVolume|StorageClass|PriorityClass")
+_CLUSTER_WIDE = compile_lazily(r"Cluster[A-Z].*|CustomResourceDefinition|PersistentVolume|StorageClass|PriorityClass")
 """Kinds of objects that are in no namespace."""
 
 _NAMESPACE_KEYS = frozenset({"namespace", "namespaces", "targetNamespace", "matchNames"})
@@ -37,7 +37,7 @@ _DELIVERY_INPUT = frozenset(
 )
 """Keys under which an object that deploys something sets values of charts, or changes objects."""
 
-_PRODUCTION = re.compile(rb"(?<![a-z])(?:prod|prd|production|live)(?![a-z])")
+_PRODUCTION = compile_lazily(rb"(?<![a-z])(?:prod|prd|production|live)(?![a-z])")
 
 
 def namespaces_in_file(data: bytes, *, kustomization: bool = False) -> set[str]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import posixpath
-import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
@@ -40,7 +39,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 _HINT_READABLE = "Make it readable for the user who runs the audit."
-_NOT_DEPLOYED = re.compile(
+_NOT_DEPLOYED = compile_lazily(
     r"^(?:docs?|\.github)/|^auditor\.yaml$|(?:^|/)(?:CODEOWNERS|LICENSE|NOTICE|\.gitignore)$|\.(?:md|rst)$"
 )
 _WITHOUT_SCHEMA = compile_lazily(

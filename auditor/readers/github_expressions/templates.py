@@ -18,13 +18,14 @@ from auditor.readers.github_expressions.parse import (
     uses_status,
 )
 from auditor.readers.github_expressions.values import UNKNOWN, Prefix, Values, known, to_text
+from auditor.readers.text.regex import compile_lazily
 
 OPEN = "${{"
 _BODY = re.compile(r"((?:[^'}]++|'[^']*+'|\}(?!\}))*+)\}\}")
 """An expression and its closing braces. Braces in strings do not count."""
 _QUOTE = "'"
 _BLANK = re.compile(r"'[^']*+'|\s+")
-_LINE_END = re.compile(r"(?<!\\)\n")
+_LINE_END = compile_lazily(r"(?<!\\)\n")
 """A line break that does not continue a shell command."""
 _SUCCESS = Call("success")
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
@@ -10,8 +9,9 @@ from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.model.facts.federation import FederationTrust
 from auditor.model.facts.pipelines import Job
+from auditor.readers.text.regex import compile_lazily
 
-_PIPELINE = re.compile(r":pipeline:([^:]+)")
+_PIPELINE = compile_lazily(r":pipeline:([^:]+)")
 _HINT = "In the trust policy, compare `sub` with an exact value."
 
 

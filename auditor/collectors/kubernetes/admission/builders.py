@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import re
+from auditor.readers.text.regex import compile_lazily
 
-_WORKFLOW = re.compile(r"https://github\.com/[\w.-]+/[\w.-]+/\.github/workflows/[\w.-]+@[^@]*")
+_WORKFLOW = compile_lazily(r"https://github\.com/[\w.-]+/[\w.-]+/\.github/workflows/[\w.-]+@[^@]*")
 
 PATHS = {"https://slsa.dev/provenance/v1": "runDetails.builder.id", "https://slsa.dev/provenance/v0.2": "builder.id"}
 

@@ -5,13 +5,14 @@ from __future__ import annotations
 import re
 
 from auditor.model.facts.attestations import Predicate
+from auditor.readers.text.regex import compile_lazily
 
 TYPES: dict[str, Predicate] = {
     "https://cyclonedx.org/bom": "sbom",
     "https://slsa.dev/provenance/v1": "provenance",
     "https://slsa.dev/provenance/v0.2": "provenance",
 }
-_VERSIONED = re.compile(r"^https://cyclonedx\.org/bom/v1\.[0-9]{1,2}$")
+_VERSIONED = compile_lazily(r"^https://cyclonedx\.org/bom/v1\.[0-9]{1,2}$")
 # Probable category of unknown types.
 _MEANT: tuple[tuple[re.Pattern[str], Predicate], ...] = (
     (re.compile(r"slsa", re.IGNORECASE), "provenance"),

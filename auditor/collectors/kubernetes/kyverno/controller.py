@@ -16,6 +16,7 @@ from auditor.collectors.kubernetes.engines import KYVERNO, is_kyverno_controller
 from auditor.collectors.kubernetes.patterns.references import DEFAULT_REGISTRY
 from auditor.model.place import At
 from auditor.readers.text.images import tag_and_digest
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 ASSUMED_VERSION = (1, 19)
@@ -24,11 +25,11 @@ PER_RULE_ACTIONS = (1, 19)
 SETTINGS = "kyverno"
 _SWITCHES = frozenset({"forceFailurePolicyIgnore", "enablePolicyException"})
 
-_VERSION = re.compile(r"^v?([0-9]{1,3})\.([0-9]{1,3})(?:[.+-][A-Za-z0-9.+-]{0,60})?$")
+_VERSION = compile_lazily(r"^v?([0-9]{1,3})\.([0-9]{1,3})(?:[.+-][A-Za-z0-9.+-]{0,60})?$")
 # upstream: kyverno/kyverno pkg/toggle/toggle.go, since 1.9
 VARIABLES = {"FLAG_FORCE_FAILURE_POLICY_IGNORE": "forceFailurePolicyIgnore"}
 """Environment variable -> flag that it sets if the flag is missing."""
-_FLAG = re.compile(r"^--?([A-Za-z][A-Za-z0-9]{0,60})(?:=(.*))?$", re.DOTALL)
+_FLAG = compile_lazily(r"^--?([A-Za-z][A-Za-z0-9]{0,60})(?:=(.*))?$", re.DOTALL)
 
 
 Flags = dict[str, tuple[str, At]]

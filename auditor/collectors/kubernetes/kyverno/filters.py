@@ -3,7 +3,6 @@ conditions."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from typing import Any
 
@@ -24,10 +23,11 @@ from auditor.collectors.kubernetes.kyverno.kinds import RULE_POLICIES
 from auditor.collectors.kubernetes.kyverno.match import matches_kind
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError
 
 SKIPPED = ("kube-system", "kube-public", "kube-node-lease", "kyverno")
-_FILTER = re.compile(r"\[([^\[\]]{0,2000})\]")
+_FILTER = compile_lazily(r"\[([^\[\]]{0,2000})\]")
 _EXCLUDED = {
     "excludeGroups": "group",
     "excludeUsernames": "user",

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.analysis.kubernetes.values import items, texts
 from auditor.collectors.kubernetes.admission.extent import (
     NEVER,
@@ -21,10 +19,11 @@ from auditor.collectors.kubernetes.admission.requests import DEBUGGING, POD, Gro
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels, match_names
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import inflect, join_quoted
 
-_VERSION = re.compile(r"^(v[0-9]{1,4}((alpha|beta)[0-9]{1,4})?|\*)$")
+_VERSION = compile_lazily(r"^(v[0-9]{1,4}((alpha|beta)[0-9]{1,4})?|\*)$")
 
 
 def rule_matches(

@@ -7,7 +7,6 @@ assumed to be true for some Pods and false for others.
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Callable
 
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, Applicability, all_of, any_of, never, sometimes
@@ -15,9 +14,10 @@ from auditor.collectors.kubernetes.admission.match_conditions import constant_va
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_VARIABLE = re.compile(
+_VARIABLE = compile_lazily(
     r"^\{\{\s{0,20}(request\.[A-Za-z.]{1,60})\s{0,20}(?:\|\|\s{0,20}['\"`][A-Za-z]{0,40}['\"`]\s{0,20})?\}\}$"
 )
 _EQUAL, _IN = {"Equals", "Equal"}, {"In", "AnyIn", "AllIn"}

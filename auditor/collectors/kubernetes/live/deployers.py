@@ -6,7 +6,6 @@ tokens. Workloads in the cluster, such as Argo CD, Flux or an operator, do not c
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
@@ -27,6 +26,7 @@ from auditor.model.facts.accounts import Deployer
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Fact, Remark
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 EXEC_REQUIRES_CREATE = (1, 35)
@@ -35,13 +35,13 @@ _UNKNOWN_RELEASE = (
     "The version of Kubernetes could not be read. Before 1.35, the account can run commands in Pods, because it has the "
     "permission `get` on `pods/exec`."
 )
-_PLATFORM = re.compile(
+_PLATFORM = compile_lazily(
     r"kube-(?:system|public|node-lease)|openshift(?:-.*)?|cattle-.*|fleet-(?:default|local)|gke-(?:connect|managed).*"
 )
 """Matches namespaces whose accounts the provider of the cluster uses."""
 _OTHERS = frozenset({"argocd-manager", "admin-user", "headlamp-admin"})
 """ServiceAccounts for an Argo CD in another cluster and for dashboards."""
-_RUNNER = re.compile(
+_RUNNER = compile_lazily(
     r"(?:^|/)(?:gitlab-runner(?:-helper)?|actions-runner(?:-dind(?:-rootless)?)?|gocdnext-agent|inbound-agent|jnlp-slave|"
     r"jenkins|buildkite/agent|drone-runner-kube|woodpecker-agent|teamcity-agent|bitbucket-pipelines-runner|act_runner|"
     r"forgejo/runner|azp-agent|circleci/runner-agent|gocd-agent-[\w.-]+|kubernetes-agent-tentacle)(?:[:@]|$)"

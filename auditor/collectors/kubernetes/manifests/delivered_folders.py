@@ -20,12 +20,13 @@ from auditor.readers.git.remotes import remote_name
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.node_builder import merge_values, with_source
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse, text_of
 
 FLUX = "kustomize.toolkit.fluxcd.io"
 MARKS = (b"toolkit.fluxcd.io/", b"argoproj.io/")
 """Texts in files that may contain objects of Argo CD or Flux."""
-_EXPRESSION = re.compile(r"\{\{([^{}]*)\}\}")
+_EXPRESSION = compile_lazily(r"\{\{([^{}]*)\}\}")
 _WHOLE_PATHS = frozenset({"path", "path.path"})
 """Expressions of an ApplicationSet for the path of a generated folder."""
 _ARGO_FIELDS = ("namePrefix", "nameSuffix", "namespace", "patches", "components", "replicas")

@@ -18,6 +18,7 @@ from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS
 from auditor.evidence.context import CollectContext
 from auditor.readers.folders import walk
 from auditor.readers.text import files as text_files
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 INFLATED = "HelmChartInflationGenerator"
@@ -25,18 +26,18 @@ INFLATED = "HelmChartInflationGenerator"
 SUGGESTS_POLICIES = re.compile(r"(?i)kyverno|polic|sigstore|cosign|connaisseur|admission|gatekeeper")
 """Matches names and addresses of remote sources that may contain policies for images."""
 _ADMISSION = frozenset(ADMISSION_KINDS)
-_SETTINGS_GENERATOR = re.compile(r"(?i)\w*secrets?(?:generator|from\w+)?|configmapgenerator")
+_SETTINGS_GENERATOR = compile_lazily(r"(?i)\w*secrets?(?:generator|from\w+)?|configmapgenerator")
 """Matches kinds of generators that create only Secrets or ConfigMaps."""
 _DECRYPTING = frozenset({"ksops", "kustomizesops", "sops"})
 """Kinds of generators that decrypt files with objects of any kind."""
-_ENCRYPTED_KIND = re.compile(rb"^kind:[ \t\"']*ENC\[.*$", re.MULTILINE)
-_SPEC = re.compile(rb"^(?:spec|items|webhooks|rules|subjects):", re.MULTILINE)
+_ENCRYPTED_KIND = compile_lazily(rb"^kind:[ \t\"']*ENC\[.*$", re.MULTILINE)
+_SPEC = compile_lazily(rb"^(?:spec|items|webhooks|rules|subjects):", re.MULTILINE)
 _CONTROLLER_SETTINGS = re.compile(r"^(kyverno|config-policy-controller|.{0,40}connaisseur.{0,40})$")
-_DECIDING = re.compile(
+_DECIDING = compile_lazily(
     "|".join([*(re.escape(f"{group}/") for group in sorted(CONTROLLER_GROUPS)), r"kind\W+\w+AdmissionPolicy"])
 )
 """Matches a text that contains an admission policy."""
-_DEPLOYING = re.compile(r"kind\W+(?:Application|HelmRelease|Kustomization)|^dependencies:\s*-", re.MULTILINE)
+_DEPLOYING = compile_lazily(r"kind\W+(?:Application|HelmRelease|Kustomization)|^dependencies:\s*-", re.MULTILINE)
 """Matches a file of a chart that installs further content."""
 
 

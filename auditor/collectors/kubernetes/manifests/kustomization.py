@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
@@ -22,6 +21,7 @@ from auditor.collectors.kubernetes.manifests.transforming import read_changes
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import is_inside
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
@@ -38,7 +38,7 @@ __all__ = [
 
 NAMES = KUSTOMIZATIONS
 _KEYS = WordLists(__file__, "transforming.yaml").words("keys")
-_PUBLISHER = re.compile(r"(?:github|githubusercontent|gitlab)\.com[/:]([^/]+)/")
+_PUBLISHER = compile_lazily(r"(?:github|githubusercontent|gitlab)\.com[/:]([^/]+)/")
 
 
 class Kustomization(Struct):

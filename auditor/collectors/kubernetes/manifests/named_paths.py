@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase
 from os.path import normpath
@@ -13,13 +12,14 @@ from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.discovery.base import MAX_FILE
 from auditor.readers.folders import walk
 from auditor.readers.text import files
+from auditor.readers.text.regex import compile_lazily
 
 _DOCUMENTS = frozenset({".md", ".rst", ".adoc", ".txt", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".pdf", ".ico"})
-_EXPRESSION = re.compile(r"\$?\{\{[^{}\n]{0,200}\}\}|\$\{[^{}\n]{0,200}\}|\$\([^()\n]{0,200}\)|\$\w+")
-_WORD = re.compile(r"[\w.*/-]+")
-_APPLIES = re.compile(r"\b(?:kubectl|oc)\b.{0,200}\b(?:apply|create|replace)\b")
+_EXPRESSION = compile_lazily(r"\$?\{\{[^{}\n]{0,200}\}\}|\$\{[^{}\n]{0,200}\}|\$\([^()\n]{0,200}\)|\$\w+")
+_WORD = compile_lazily(r"[\w.*/-]+")
+_APPLIES = compile_lazily(r"\b(?:kubectl|oc)\b.{0,200}\b(?:apply|create|replace)\b")
 _SETTINGS = frozenset({".yaml", ".yml", ".tf", ".tfvars", ".toml", ".env", ""})
-_TOOLS = re.compile(rb"ustomiz|kubectl|\boc |argocd|argoproj|flux|overlay")
+_TOOLS = compile_lazily(rb"ustomiz|kubectl|\boc |argocd|argoproj|flux|overlay")
 """Matches other files that can deploy a kustomization, such as scripts."""
 _MAX_LINE = 1_000
 

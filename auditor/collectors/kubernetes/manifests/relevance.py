@@ -9,6 +9,7 @@ from auditor.analysis.kubernetes.values import items
 from auditor.analysis.rollouts import KINDS, OBJECTS
 from auditor.collectors.kubernetes.engines import ADMISSION_KINDS, KYVERNO_WEBHOOKS, is_any_controller
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS, find_kind
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import text_of
 
 CONTAINERS = "workload.containers"
@@ -20,7 +21,7 @@ RELEVANT = WORKLOADS | _POLICIES | _WEBHOOKS | {"Namespace", "ConfigMap", "Secre
 """Kinds of objects that controls evaluate, or that affect what they evaluate."""
 CONTROLLERS = re.compile(r"kyverno|sigstore|cosign|policy-controller|connaisseur")
 """Matches the name or service of a webhook that belongs to an admission controller."""
-_PERSON = re.compile(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?(?:User|Group)\b""")
+_PERSON = compile_lazily(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?(?:User|Group)\b""")
 
 
 def binds_users(text: bytes) -> bool:

@@ -11,10 +11,11 @@ from msgspec.structs import replace
 from auditor.collectors.kubernetes.manifests.evaluated_fields import split_field_path
 from auditor.collectors.kubernetes.manifests.patches import UnknownResult
 from auditor.readers.text import scalars
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, text_of
 
 _LITERAL = re.compile(r"[\w-]+")
-_INDEX = re.compile(r"-?[0-9]{1,9}")
+_INDEX = compile_lazily(r"-?[0-9]{1,9}")
 
 
 class Source(Struct):

@@ -12,15 +12,16 @@ from auditor.analysis.kubernetes.objects import Object
 from auditor.collectors.kubernetes.manifests.evaluated_fields import Field
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import globs
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, text_of
 
-_ANY_CHARACTER = re.compile(r"(?<!\\)\.(?![*+?{])")
-_WILDCARDS = re.compile(r"(?:[\w|-]|\\?\.[*+]?){1,200}")
+_ANY_CHARACTER = compile_lazily(r"(?<!\\)\.(?![*+?{])")
+_WILDCARDS = compile_lazily(r"(?:[\w|-]|\\?\.[*+]?){1,200}")
 """Matches expressions that consist of words, alternatives, `.`, `.*` and `.+`."""
 _MAX_WILDCARDS, _MAX_NAME = 2, 253
 _SELECTORS = {"labelSelector": "labels", "annotationSelector": "annotations"}
-_COMMA = re.compile(r",(?![^()]*\))")
-_REQUIREMENT = re.compile(r"(!?)\s*([\w./-]+)(?:\s*(==?|!=)\s*([\w.-]*)|\s+(in|notin)\s*\(([^()]*)\))?")
+_COMMA = compile_lazily(r",(?![^()]*\))")
+_REQUIREMENT = compile_lazily(r"(!?)\s*([\w./-]+)(?:\s*(==?|!=)\s*([\w.-]*)|\s+(in|notin)\s*\(([^()]*)\))?")
 
 
 class History(Struct):

@@ -13,12 +13,13 @@ from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.rollouts import OBJECTS, is_supported
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.readers.text import scalars
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 _DISABLING = "kustomize.toolkit.fluxcd.io/substitute"
 """Label or annotation that excludes an object if its value is `disabled`."""
 # upstream: drone/envsubst parse/parse.go, since 1.0
-_EXPRESSION = re.compile(r"\$\{(\w+)(?:(?::[=?+-]|=)([^{}]*)|(\^\^?|,,?))?\}")
+_EXPRESSION = compile_lazily(r"\$\{(\w+)(?:(?::[=?+-]|=)([^{}]*)|(\^\^?|,,?))?\}")
 _CASES: dict[str, Callable[[str], str]] = {
     "": lambda text: text,
     "^^": str.upper,

@@ -19,8 +19,9 @@ from auditor.collectors.kubernetes.manifests.delivered_folders import FLUX, Deli
 from auditor.collectors.kubernetes.manifests.named_paths import NamedPaths
 from auditor.discovery.references import find_unreferenced
 from auditor.readers.folders import is_below, parents_of
+from auditor.readers.text.regex import compile_lazily
 
-_COMMENTED_PATH = re.compile(rb"""^[ \t]*#[ \t#-]*path:[ \t]*["']?([\w./-]+)""", re.MULTILINE)
+_COMMENTED_PATH = compile_lazily(rb"""^[ \t]*#[ \t#-]*path:[ \t]*["']?([\w./-]+)""", re.MULTILINE)
 
 
 def find_commented_folders(data: bytes, repository: Path) -> set[Path]:

@@ -7,7 +7,6 @@ resources (CREATE and UPDATE of Pods and of pods/ephemeralcontainers), and exclu
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import Literal
 
@@ -23,6 +22,7 @@ from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.admission.webhooks import Webhook, label_exemption
 from auditor.collectors.kubernetes.engines import POLICY_CONTROLLER
 from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 INCLUDE, EXCLUDE = "policy.sigstore.dev/include", "webhooks.knative.dev/exclude"
@@ -31,7 +31,7 @@ SETTINGS, HOME = "config-policy-controller", "cosign-system"
 DEFAULT_TIMEOUT = 25
 """Default timeout of the webhooks in seconds."""
 NoMatch = Literal["deny", "warn", "allow"]
-_FLAG = re.compile(r"^--?webhook-name(?:=(.*))?$")
+_FLAG = compile_lazily(r"^--?webhook-name(?:=(.*))?$")
 
 
 class PolicyController(Struct, frozen=True):
