@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import zlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache
 from typing import Any, TypeVar
 
@@ -73,6 +73,7 @@ class PackedRecords(Mapping[str, R]):
         self._size = 0
         self._opened: dict[int, dict[str, msgspec.Raw]] = {}
         self._kept: dict[int, dict[str, msgspec.Raw]] = {}
+        self._kept_json: dict[int, bytes] = {}
         self._room = 0
 
     def keep_open(self, size: int) -> None:
@@ -156,17 +157,40 @@ class PackedRecords(Mapping[str, R]):
         if number == len(self._blocks):
             return self._filling[identity]
         block = self._kept.get(number) or self._opened.get(number)
-        if block is None:
-            data = zlib.decompress(self._blocks[number])
-            block = _raw(data)
-            if len(self._blocks[number]) < len(data) <= self._room:
-                self._room -= len(data)
-                self._kept[number] = block
-            else:
-                if len(self._opened) >= OPEN_BLOCKS:
-                    del self._opened[next(iter(self._opened))]
-                self._opened[number] = block
-        return block[identity]
+        return (block or self._open(number, zlib.decompress(self._blocks[number])))[identity]
+
+    def _open(self, number: int, data: bytes) -> dict[str, msgspec.Raw]:
+        """Return the records in the JSON of a block, and keep them for further lookups."""
+        block = _raw(data)
+        if len(self._blocks[number]) < len(data) <= self._room:
+            self._room -= len(data)
+            self._kept[number], self._kept_json[number] = block, data  # the records refer to these bytes
+        else:
+            if len(self._opened) >= OPEN_BLOCKS:
+                del self._opened[next(iter(self._opened))]
+            self._opened[number] = block
+        return block
+
+    def select(self, has_mark: Callable[[bytes], object]) -> Iterator[tuple[str, R]]:
+        """Yield the records whose JSON contains a mark. Blocks without one are not divided into records. The caller can
+        replace records meanwhile."""
+        is_marked: dict[int, bool] = {}
+        for identity in list(self):
+            number = self._block_of[identity]
+            if number not in is_marked:
+                is_marked[number] = self._may_have_mark(number, has_mark)
+            if is_marked[number] and has_mark(bytes(self.raw_json(identity))):
+                yield identity, self[identity]
+
+    def _may_have_mark(self, number: int, has_mark: Callable[[bytes], object]) -> bool:
+        if number in self._kept:
+            return bool(has_mark(self._kept_json[number]))
+        if number == len(self._blocks) or number in self._opened:
+            return True
+        data = zlib.decompress(self._blocks[number])
+        if (is_marked := bool(has_mark(data))) or len(data) <= self._room:
+            self._open(number, data)
+        return is_marked
 
     def pieces(self) -> Iterator[bytes]:
         """Yield the canonical JSON of the mapping in parts."""
@@ -205,21 +229,19 @@ def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: s
 def candidates(records: Mapping[str, R], field: str, *values: str) -> Iterator[tuple[str, R]]:
     """Yield the records that may have one of these values in a field of this name, at any depth. This only avoids
     decoding the others: the caller must still check the field."""
-    if not isinstance(records, PackedRecords):
-        yield from records.items()
-        return
     name = encode(field)[1:]  # a search for a quote would stop too often
-    search = re.compile(b"%s:(?:%s)" % (name, b"|".join(re.escape(encode(value)) for value in values))).search
-    for identity in records:
-        if search(records.raw_json(identity)):
-            yield identity, records[identity]
+    pattern = re.compile(b"%s:(?:%s)" % (name, b"|".join(re.escape(encode(value)) for value in values)))
+    return _select(records, pattern.search)
 
 
 def with_entries(records: Mapping[str, R], *fields: str, single: str = "") -> Iterator[tuple[str, R]]:
     """Yield the records that may have a list of records in one of these fields, or one record in the field `single`, at
     any depth, like `candidates`. The caller can replace records meanwhile."""
     marks = [b"%s:[{" % encode(field) for field in fields] + ([b"%s:{" % encode(single)] if single else [])
-    for identity in list(records):
-        data = bytes(records.raw_json(identity)) if isinstance(records, PackedRecords) else None
-        if data is None or any(map(data.__contains__, marks)):
-            yield identity, records[identity]
+    return _select(records, lambda data: any(map(data.__contains__, marks)))
+
+
+def _select(records: Mapping[str, R], has_mark: Callable[[bytes], object]) -> Iterator[tuple[str, R]]:
+    if isinstance(records, PackedRecords):
+        return records.select(has_mark)
+    return ((identity, records[identity]) for identity in list(records))

@@ -104,3 +104,16 @@ def test_new_blocks_are_not_compressed_up_to_a_size():
         records.add(identity, record)
     assert size / 2 < sum(len(block) for block in records.blocks()[1] if b"x" * 200 in block) < size * 1.1
     assert dict(records) == sources(100)
+
+
+@pytest.mark.parametrize("size", [0, 10**6])
+def test_candidates_are_found_in_closed_and_open_blocks_while_records_are_replaced(size):
+    records = packed(sources(100))
+    records.keep_open(size)
+    for _ in range(2):
+        found = []
+        for name, record in candidates(records, "uri", "a/0", "a/50", "a/99"):
+            records.discard(name)
+            records.add(name, record)
+            found.append(name)
+        assert found == ["s00000", "s00050", "s00099"]
