@@ -32,7 +32,7 @@ def unknown(root, name: str = "go") -> set[str]:
         ({"go": job(step("python sync.py", KEY))}, GATE | DEPLOYMENT),
         ({"go": job(step("python sync.py", KEY)), "image": BUILD}, GATE | DEPLOYMENT | IMAGES),
         ({"go": job(step("python cleanup.py", KEY)), "image": BUILD}, GATE),
-        ({"go": job(step("python migrate.py", KEY))}, GATE | MIGRATIONS),
+        ({"go": job(step("python cleanup_database.py", KEY))}, GATE | MIGRATIONS),
         ({"go": job(step("$COMMAND", KEY))}, ALL),
         ({"go": call("lint")}, GATE | APPROVERS),
         ({"go": call("migrate")}, GATE | APPROVERS | MIGRATIONS),
@@ -59,7 +59,7 @@ def test_an_unknown_image_of_another_environment_is_no_release(tmp_path, file, o
     assert ("signatures.release_signs_digest" in unknown(tmp_path)) == is_unknown
 
 
-@pytest.mark.parametrize(("test", "expected"), [("", "fail"), ("until curl -f localhost; do sleep 1; done", "unknown")])
+@pytest.mark.parametrize(("test", "expected"), [("", "fail"), ("OK=$(curl localhost)\necho $OK", "unknown")])
 def test_a_script_on_a_server_can_test_its_deployment(tmp_path, test, expected):
     inputs = {"with": {"key": "${{ secrets.SSH_KEY }}", "script": f"docker run -d ghcr.io/my-org/shop:1\n{test}"}}
     write(tmp_path, {"deploy": job(step("appleboy/ssh-action@v1", "", **inputs))})

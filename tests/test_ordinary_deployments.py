@@ -71,9 +71,9 @@ def test_only_a_request_after_the_copy_is_a_smoke_test(tmp_path, order, message)
     assert message in messages(tmp_path, SMOKE)
 
 
-def test_a_request_on_the_server_may_be_a_smoke_test(tmp_path):
+def test_a_request_on_the_server_is_a_smoke_test(tmp_path):
     write(tmp_path, {"deploy": job(over_ssh("./release.sh\ncurl -f localhost"))})
-    assert results(tmp_path, SMOKE) == {"deploy": "unknown"}
+    assert "does not roll back" in messages(tmp_path, SMOKE)
 
 
 def test_a_request_in_the_application_is_a_smoke_test(tmp_path):

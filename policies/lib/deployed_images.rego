@@ -17,6 +17,20 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 	not image in (_deployed | _of_others)
 }
 
+# Deployments to production that build their image, so that no step can sign or attest it first.
+built_by_tools contains {"resource": resource, "at": touch.at, "text": text, "fix": fix} if {
+	some id, job in data.lib.jobs.deploys_production
+	some touch in data.lib.jobs.deployments(job)
+	touch.builds_image == true
+	data.lib.jobs.on_production(touch)
+	resource := data.lib.releases.resource_of(id, job)
+	text := sprintf("`%v` builds an image and deploys it", [touch.tool])
+	fix := sprintf("First, build and push the image in an earlier step, and pass it to `%v` with `%v`. %v", [
+		touch.tool, object.get({"azd": "--from-package"}, touch.tool, "--image"),
+		"Then run the audit again to get the next fix.",
+	])
+}
+
 # The images that a job, and the jobs that it waits for, build and push.
 pushed_before(id) := {image | some job in (data.lib.jobs.up_to(id) & _pushing); some image in _pushed_by[job]}
 
@@ -94,6 +108,17 @@ _is_meant(_, deployment, names) if {
 	count(names) == 1
 	data.lib.platforms.runs_images(deployment.touch)
 	count([setting | some setting in deployment.touch.images; _names_image(setting)]) == 0
+}
+
+# The run that builds the image deploys it with the same setting, to another stage.
+_is_meant(image, deployment, _) if {
+	keys := {setting.key | some setting in deployment.touch.images; setting.form == "tag"}
+	some id, job in data.lib.pipelines.jobs(image.pipeline)
+	is_array(job.touches)
+	some touch in job.touches
+	some setting in touch.images
+	setting.key in keys
+	image.job in data.lib.jobs.up_to(id)
 }
 
 _names_image(setting) if {

@@ -10,7 +10,10 @@ _document(jobs) := {
 		},
 		"stage": {"namespaces": [], "environments": []},
 	},
-	"pipeline": {"o/r#ship": {"at": _at, "name": "ship", "starts": [{"cause": "manual"}]}},
+	"pipeline": {
+		"o/r#build": {"at": _at, "name": "build", "starts": [{"cause": "push"}]},
+		"o/r#ship": {"at": _at, "name": "ship", "starts": [{"cause": "manual"}]},
+	},
 	"job": jobs,
 }
 
@@ -31,8 +34,20 @@ _deploy(namespace, key, tag) := {
 }
 
 _names(jobs) := {image.image | some image in found} if {
-	doc := _document(jobs)
-	found := data.lib.deployed_images.images with input as doc
+	found := data.lib.deployed_images.images with input as _document(jobs)
+}
+
+test_an_image_that_the_deployment_builds_fails if {
+	touch := object.union(_deploy("prod", "", ""), {"tool": "flyctl", "images": [], "builds_image": true})
+	doc := _document({"o/r#ship/job": _job("o/r#ship", {"touches": [touch]})})
+	signatures := data.controls.signatures.release_signs_digest.failures with input as doc
+	sboms := data.controls.attestations.sbom_attested.failures with input as doc
+	provenance := data.controls.attestations.provenance_attested.failures with input as doc
+	{failure.message | some failure in ((signatures | sboms) | provenance)} == {
+		"`flyctl` builds an image and deploys it without a signature.",
+		"`flyctl` builds an image and deploys it without an attested SBOM.",
+		"`flyctl` builds an image and deploys it without attested provenance.",
+	}
 }
 
 _after_two_builds(tag) := {"o/r#ship/job": _job("o/r#ship", {
@@ -43,4 +58,31 @@ _after_two_builds(tag) := {"o/r#ship/job": _job("o/r#ship", {
 test_an_image_with_a_tag_for_staging_counts_only_if_it_is_deployed if {
 	_names(_after_two_builds("abc")) == {"r/web"}
 	_names(_after_two_builds("qa")) == {"r/web", "r/demo"}
+}
+
+_promoted(key) := {
+	"o/r#build/job": _job("o/r#build", {
+		"builds": [_build("r/web", "abc"), _build("r/worker", "abc")],
+		"touches": [_deploy("staging", "web.tag", "abc")],
+	}),
+	"o/r#ship/job": _job("o/r#ship", {"touches": [_deploy("prod", key, "$TAG")]}),
+}
+
+test_production_runs_the_images_that_staging_gets_with_the_same_setting if {
+	_names(_promoted("web.tag")) == {"r/web", "r/worker"}
+	_names(_promoted("other.tag")) == set()
+}
+
+_released(source) := {image.name | some image in found} if {
+	publish := {
+		"at": _at, "image": "r/web", "tag": "1.0.0", "tag_kind": "release", "by": "promotion",
+		"source": {"kind": "tag", "text": source, "job": ""},
+	}
+	job := _job("o/r#ship", {"builds": [_build("r/web", "abc")], "publishes": [publish]})
+	found := data.lib.releases.images with input as _document({"o/r#ship/job": job})
+}
+
+test_a_new_tag_for_the_own_build_is_no_further_image if {
+	_released("r/web:abc") == {"r/web"}
+	"r/web:1.0.0" in _released("r/web:old")
 }

@@ -12,10 +12,19 @@ migrating[id] := job if {
 	data.lib.scope.production_repository(id)
 }
 
+# Those of them with a known migration tool.  For the others, only the name of a script says that it migrates.
+with_known_tool[id] := job if {
+	some id, job in migrating
+	some touch in job.touches
+	touch.verb == "migrate"
+	not touch.unread
+}
+
 # Jobs that migrate production: with a production namespace, environment, cluster or credential, or without
 # any of these in a pipeline that deploys to production.
 production[id] := job if {
 	some id, job in migrating
+	not _is_maintenance(job)
 	some touch in job.touches
 	touch.verb == "migrate"
 	data.lib.jobs.on_production(touch)
@@ -23,6 +32,7 @@ production[id] := job if {
 
 production[id] := job if {
 	some id, job in migrating
+	not _is_maintenance(job)
 	some touch in job.touches
 	touch.verb == "migrate"
 	touch.environment == ""
@@ -31,6 +41,15 @@ production[id] := job if {
 	_reaches_database(job, touch)
 	some deploy in data.lib.jobs.deploys_production
 	deploy.pipeline == job.pipeline
+}
+
+# A database client that runs on a schedule imports or cleans up data.
+_is_maintenance(job) if {
+	starts := input.pipeline[job.pipeline].starts
+	is_array(starts)
+	{start.cause | some start in starts} - {"manual"} == {"schedule"}
+	tools := {touch.tool | some touch in job.touches; touch.verb == "migrate"}
+	count(tools - {"mariadb", "mysql", "psql", "sqlcmd"}) == 0
 }
 
 # In GitHub Actions, a job without a secret for the database, or with tests, migrates a database of its own.

@@ -175,7 +175,7 @@ images contains image if {
 	build.pushes == true
 	name := build.image
 	image := {
-		"resource": _resource(id, job), "pipeline": job.pipeline, "origin": id,
+		"resource": resource_of(id, job), "pipeline": job.pipeline, "origin": id,
 		"image": name, "name": name, "at": build.at,
 	}
 }
@@ -184,9 +184,10 @@ images contains image if {
 	some publication in publications
 	publish := publication.publish
 	origin(publication) == ""
+	not _renames_own_build(publication)
 	name := reference(publish)
 	image := {
-		"resource": _resource(publication.id, publication.job), "pipeline": publication.pipeline,
+		"resource": resource_of(publication.id, publication.job), "pipeline": publication.pipeline,
 		"origin": "", "image": "", "name": name, "at": publish.at,
 	}
 }
@@ -197,10 +198,19 @@ images contains image if {
 	not building[deployed.job]
 	not deployed.job in _publishing
 	image := {
-		"resource": _resource(deployed.job, input.job[deployed.job]), "pipeline": deployed.pipeline,
+		"resource": resource_of(deployed.job, input.job[deployed.job]), "pipeline": deployed.pipeline,
 		"origin": deployed.job, "image": deployed.image, "name": deployed.image, "at": deployed.at,
 		"absent": deployed.absent,
 	}
+}
+
+# The job adds a tag to an image that it has pushed, which is listed already.
+_renames_own_build(publication) if {
+	some build in building[publication.id].builds
+	build.pushes == true
+	build.image == publication.publish.image
+	some tag in build.tags
+	publication.publish.source.text == concat(":", [build.image, tag])
 }
 
 _publishing contains publication.id if some publication in publications
@@ -213,9 +223,9 @@ reference(publish) := publish.image if {
 } else := sprintf("%v:%v", [publish.image, publish.tag])
 
 # The resource of results about an image: its pipeline, or in GitHub Actions the job that builds or copies it.
-_resource(id, job) := id if data.lib.ci.is_github(job)
+resource_of(id, job) := id if data.lib.ci.is_github(job)
 
-_resource(_, job) := job.pipeline if not data.lib.ci.is_github(job)
+resource_of(_, job) := job.pipeline if not data.lib.ci.is_github(job)
 
 # The resources for the images that a job of the pipeline signs or attests.  Other arguments are those of
 # `signs`.

@@ -126,7 +126,7 @@ def test_a_folder_is_applied_with_the_manifests_that_the_job_writes(actions):
 
 
 @pytest.mark.parametrize("deployment", ["docker run -d --name a r/a:1", "git pull && sudo systemctl restart a"])
-def test_request_after_a_deployment_on_a_server_may_be_a_smoke_test(actions, deployment):
+def test_request_after_a_deployment_on_a_server_is_a_smoke_test(actions, deployment):
     request = "curl -f https://shop.example.com/health"
-    assert "smokes" in actions(f"ssh host '{deployment} && {request}'").unknown_lists
-    assert "smokes" not in actions(f"ssh host '{request} && {deployment}'").unknown_lists
+    assert actions(f"ssh host '{deployment} && {request}'").probes
+    assert not actions(f"ssh host '{request} && {deployment}'").probes

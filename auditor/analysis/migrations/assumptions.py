@@ -29,6 +29,15 @@ def assume_older_irrelevant(place: RepositoryRoot, count: int) -> Assumed:
     )
 
 
+def assume_older_code_irrelevant(place: RepositoryRoot, folders: list[str]) -> Assumed:
+    """Return the assumption that migrations in unsupported languages from before the audit period do not matter."""
+    return Assumed(
+        what=f"migrations of {place.name} in an unsupported language that are too old to be evaluated",
+        value=shorten_list(folders, MOST_NAMED),
+        line="controls: {parameters: {migrations.expand_contract: {older: true}}}",
+    )
+
+
 def assume_branch_released(place: RepositoryRoot, branch: str) -> Assumed:
     """Return the assumption that a branch is the released version. `branch`: the name with the date."""
     return Assumed(

@@ -83,11 +83,11 @@ def folder_facts(
     parts = [part for folder in folders for part in databases(folder)]
     other_mentions = collect_unparsed(folders, locations, paths, reader.peek, releases)
     yield from _changes(parts, reader, pasts, searched, since, other_mentions, whole=whole)
+    yield from _code(locations, reader, other_mentions, 0 if context.older else since)
     if releases.untagged and any(not isinstance(past, Unreadable) for past in pasts.read()):
         yield assumptions.assume_branch_released(place, releases.tags[-1].tag)
     if releases.deployed_branch:
         yield assumptions.assume_merges_released(place, releases.deployed_branch)
-    yield from _code(locations, reader, other_mentions, 0 if context.older else since)
     releases.close()
     return {step.file for folder in schema_dumps for step in folder.steps}
 
@@ -260,11 +260,12 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
 
 def _code(
     locations: MigrationFiles, reader: RepositoryReader, other_mentions: UnparsedMigrations, since: int
-) -> Iterator[tuple[str, Fact] | Gap]:
+) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
     """Return folders and gaps for migrations in programming languages, which are not supported. Schema changes are
     reported as missing only if no release before `since` contained the migration."""
     place = reader.place
     reported = {home.path for home in locations.folders}
+    older: list[str] = []
     for folder, (language, file) in sorted(locations.code.items()):
         identity = f"{reader.identify(folder)}/" if folder else f"{place.name}/"
         at = reader.context.mention(place.root / file)
@@ -275,6 +276,7 @@ def _code(
             if folder in locations.marked
             else other_mentions.find_newer_file(folder, file, since)
         )
+        older += [] if newer else [folder or "."]
         for kind, unread in (("migration", file), ("schema_change", newer)):
             if unread:
                 yield Gap(
@@ -284,3 +286,5 @@ def _code(
                     source=reader.context.mention(place.root / unread).source,
                     unsupported=True,
                 )
+    if older:
+        yield assumptions.assume_older_code_irrelevant(place, older)

@@ -15,7 +15,7 @@ from typing import Any, BinaryIO
 from auditor.analysis.migrations.deployment_tags import find_other_tags
 from auditor.analysis.migrations.dumps import MAX_DUMP
 from auditor.readers import inputs
-from auditor.readers.git.checkout import find_default_branch
+from auditor.readers.git.checkout import find_branch, find_default_branch
 from auditor.readers.git.tags import list_tags
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -49,6 +49,10 @@ _SAME_MERGE = 2
 MIN_PRERELEASE_AGE = 183 * 86_400
 """Seconds after which a pre-release counts as a release if no final release has followed."""
 _PLAIN = frozenset({"", "v", "ver", "version", "r", "rel", "release", "releases", "prod", "production"})
+_RELEASE_BRANCHES = ("production", "prod", "main", "master", "release")
+"""Branches that can be deployed instead of the default branch, as in Git Flow."""
+_BACKEND = frozenset({"backend", "be", "server"})
+"""Names of the component that uses the database, if no tag has the name of the repository or only a version."""
 
 
 _DATED = compile_lazily(r"(?:\d+[._-])+$")
@@ -190,6 +194,8 @@ class Releases:
                 return merges
             other_tags = find_other_tags(identities, self.names)
             accepted = {tag: is_release(tag, self.names) for tag in identities}
+            if not self.prefix and not any(accepted.values()):
+                accepted = {tag: is_release(tag, self.names | _BACKEND) for tag in identities}
             accepted |= {
                 tag: False for tag, other_tag in other_tags.items() if other_tag.commit or accepted[tag] is None
             }
@@ -205,12 +211,13 @@ class Releases:
             raise type(error)(f"the git history could not be read: {error.reason}", error.hint) from None
 
     def _list_merges(self, root: Path, tags: Collection[str]) -> list[Release]:
-        """Return the commits of the default branch, oldest first, if each merge is deployed. `tags`: object IDs."""
+        """Return the commits of the branch whose merges are deployed, oldest first. `tags`: object IDs."""
         try:
-            branch, identity = find_default_branch(root)
+            branches = filter(self._is_deployed, (find_default_branch(root)[0], *_RELEASE_BRANCHES))
+            branch, identity = next(((name, tip) for name in branches if (tip := find_branch(root, name))), ("", ""))
         except Unreadable:
             return []
-        if not self._is_deployed(branch):
+        if not branch:
             return []
         self.deployed_branch = branch
         tagged = {self._target(tag) for tag in tags}

@@ -22,6 +22,7 @@ def mark_named_deployment(job: JobSigns) -> None:
     if any(touch.verb == "deploy" for touch in actions.touches):
         return
     changes = [touch for touch in actions.touches if _may_deploy(touch, job) and _is_named(touch, job)]
+    changes = changes or [touch for touch in actions.touches if _is_named_request(touch, job)]
     if not changes:
         return
     at, remote = changes[-1].at, {touch.at: job.clues(touch.at) for touch in changes if touch.tool == "ssh"}
@@ -32,12 +33,19 @@ def mark_named_deployment(job: JobSigns) -> None:
         if touch.at == at and touch in changes:
             actions.touches[index] = replace(touch, verb="deploy", platform=platform, waits=waits)
     mark_later_probes(at, actions)
-    servers.mark_requests(commands, job.context)
 
 
 def _may_deploy(touch: Touch, job: JobSigns) -> bool:
     is_remote = touch.tool == "ssh" or _copies_files(touch, job)
     return touch.verb == "change" and is_remote and not job.clues(touch.at).handles_failure
+
+
+def _is_named_request(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a request is the only change of a job, in a step that is named like a deployment."""
+    clues = job.clues(touch.at)
+    is_alone = all(other.at == touch.at for other in job.context.actions.touches if other.verb != "observe")
+    is_request = touch.tool == "curl" and touch.verb == "change" and not clues.handles_failure
+    return is_request and is_alone and any(map(names_deployment, clues.titles[:1])) and _is_named(touch, job)
 
 
 def _copies_files(touch: Touch, job: JobSigns) -> bool:
@@ -51,7 +59,7 @@ def _is_served(copy: Touch, job: JobSigns) -> bool:
     touches = job.context.actions.touches
     later = [job.clues(touch.at).arguments for touch in touches[touches.index(copy) + 1 :] if touch.verb != "observe"]
     is_folder = not _FOLDER_COPIES.isdisjoint([copy.tool, *job.clues(copy.at).arguments])
-    return is_folder and all(any(map(_CLEARS_CACHE.search, arguments)) for arguments in later)
+    return copy.tool != "curl" and is_folder and all(any(map(_CLEARS_CACHE.search, arguments)) for arguments in later)
 
 
 def _is_named(touch: Touch, job: JobSigns) -> bool:

@@ -154,11 +154,13 @@ def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
 
 def _list_values(arguments: Iterable[str]) -> Iterator[str]:
     """Yield the arguments and values of options that can name a target. Of a script for a server, these are its paths."""
-    previous, is_swap = "", False
+    previous, is_swap, is_retag = "", False, False
     for argument in arguments:
         option = argument.partition("=")[0]
         is_swap = is_swap or (previous, argument) == ("slot", "swap") or argument == "Switch-AzWebAppSlot"
-        if is_swap and not _SOURCE_SLOT.isdisjoint({option, previous}):
+        is_source_image = is_retag and ":" in argument
+        is_retag = (is_retag and not is_source_image) or (previous, argument) == ("oc", "tag")
+        if is_source_image or (is_swap and not _SOURCE_SLOT.isdisjoint({option, previous})):
             previous = argument
             continue
         text = re.sub(

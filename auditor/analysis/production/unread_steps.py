@@ -25,7 +25,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
-from auditor.analysis.steps.commands.platforms import Target, find_target
+from auditor.analysis.steps.commands.platforms import Target, builds_image, find_target
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
@@ -44,6 +44,10 @@ _RESTART = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _IMAGES = compile_lazily(r"(?i)docker|container|image")
+_CDN = compile_lazily(r"cloudfront|distribution|cdn")
+_SERVICE = compile_lazily(
+    r"app\w{0,8}[-_](?:id|name)|cluster|command|function|group|host|image|lambda|script|service|stack"
+)
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
 
@@ -117,6 +121,9 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         verb = "change" if _is_maintenance(effect, job) or _is_typed(effect) else "deploy"
         tool = TYPED_COMMAND if _is_typed(effect) else find_program(effect.command)
         details = _describe_platform(tool, effect, job) if verb == "deploy" else {}
+        if verb == "deploy":
+            clues = job.clues(effect.at)
+            details |= {"images": clues.images, "builds_image": builds_image(tool, clues.arguments, context)}
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)
         if verb == "deploy":
             mark_later_probes(effect.at, context.actions)
@@ -129,9 +136,16 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     words = clues.arguments or effect.command.split()
     if _ACTION.fullmatch(effect.command):
         target = Target() if _IMAGES.search(tool) else find_target(find_action_tool(tool), [])
+        target = find_target("s3", []) if not target.waits and _only_fills_bucket(clues.input_names) else target
     else:
         target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else [])
     return {"platform": target.platform, "waits": target.waiting([*words, *clues.switches])} if target.waits else {}
+
+
+def _only_fills_bucket(inputs: list[str]) -> bool:
+    """Return whether the only targets in the names of an action's inputs are a bucket and a CDN."""
+    text = " ".join(inputs)
+    return "bucket" in text and _CDN.search(text) is not None and _SERVICE.search(text) is None
 
 
 def _list_names(effect: UnknownCommand, job: JobSigns) -> list[str]:

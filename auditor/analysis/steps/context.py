@@ -181,6 +181,8 @@ class Clues(Struct):
 
     arguments: list[str] = []
     """The words of the command, or the inputs of the action."""
+    input_names: list[str] = []
+    """The names of the inputs of the action."""
     switches: list[str] = []
     """The inputs of the action that are `true` or `false`, as `NAME=VALUE`."""
     settings: list[str] = []
@@ -195,6 +197,8 @@ class Clues(Struct):
     """Whether it runs only after a failure."""
     server_commands: list[Command] = []
     """The commands that it runs over SSH."""
+    images: list[ImageSetting] = []
+    """The images in the inputs of an unknown action."""
     hint: str = ""
     """How to make an unknown action readable, or to declare its effect."""
 
@@ -227,6 +231,8 @@ class Actions(Struct):
     """Whether there can be outputs that the files do not show."""
     versions: set[str] = set()
     """Outputs that contain the version to release."""
+    commits: set[str] = set()
+    """Outputs that contain the commit."""
     current: dict[str, str] = {}
     """The namespace, cluster, credential and folder that later commands use by default."""
 

@@ -38,7 +38,7 @@ def record_touch(
     environment: str = "",
     credentials: list[str] | None = None,
     images: list[ImageSetting] | None = None,
-    command: str = "",
+    command: str | None = "",
     name: str = "",
     waits: str = "",
     why: str = "",
@@ -47,6 +47,7 @@ def record_touch(
     platform: Platform | UnsetType = UNSET,
     without_rollouts: bool = False,
     folder: str = "",
+    builds_image: bool = False,
 ) -> None:
     """Record a change of an outside system, once for each credential that the command may use.
 
@@ -71,6 +72,7 @@ def record_touch(
             waits=waits,  # type: ignore[arg-type]
             without_rollouts=without_rollouts or UNSET,
             platform=platform,
+            builds_image=(builds_image and not images) or UNSET,
             folder=remove_marks(folder) or UNSET,
             fails=not why,
             why=why,

@@ -16,6 +16,8 @@ from auditor.readers.text.regex import compile_lazily
 
 UNNAMED_BUILD = "unnamed build"
 """Key in `Actions.current` after a command has built images whose names it does not show, such as `docker compose build`."""
+UNNAMED_IMAGE = "${image}"
+"""The name of a pushed image that the files do not contain."""
 _LOCAL_REGISTRY = compile_lazily(r"(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\])(?::[^/]*)?/")
 """A registry on the machine of the job, as tests use it. Its images are not published."""
 
@@ -32,6 +34,8 @@ def record_builds(
     """Record the images that a command such as `docker build -t NAME` builds. `by_digest`: they are pushed without a
     tag."""
     images: dict[str, list[str]] = {}
+    if pushes and not names:  # a variable contains the option with the name
+        names = [UNNAMED_IMAGE]
     for name in names or [""]:
         image, tag, _ = split(name)
         images.setdefault(image, []).append(tag or ("latest" if image and not by_digest else ""))

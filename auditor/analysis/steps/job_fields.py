@@ -80,8 +80,8 @@ def job_gap(identity: str, field: str, reason: str, hint: str, at: At) -> Gap:
 
 
 def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
-    """Yield a gap for attestations with unknown content, an image with an unknown tag, and a smoke test with an uncertain
-    target."""
+    """Yield a gap for attestations with unknown content, an image with an unknown tag, a migration script that was not
+    read, and a smoke test with an uncertain target."""
     for name, reason in (
         ("body", "the pipeline does not show the content of {}"),
         ("source", "the pipeline does not show what {} was generated from"),
@@ -95,6 +95,11 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
     if unnamed is not None:
         reason = f"the tag of the image `{unnamed.image}` is set by a value that the files do not contain"
         yield job_gap(identity, "publishes.tag", reason, "Write the tag into the command.", unnamed.at)
+    script = next((touch for touch in actions.touches if touch.command is None), None)
+    if script is not None:
+        reason = f"`{script.tool}` runs a migration script that was not read"
+        hint = "Check that the script only applies new migrations, and add a waiver."
+        yield job_gap(identity, "touches.command", reason, hint, script.at)
     uncertain = next((smoke for smoke in actions.smokes if smoke.elsewhere is None), None)
     if uncertain is not None:
         reason = f"the smoke test calls {uncertain.host}, which seems to be in staging, but the deployment is in another environment"

@@ -39,6 +39,11 @@ def requested_host(words: Iterable[str]) -> str:
     return hosts.pop() if len(hosts) == 1 else ""
 
 
+def is_own_host(host: str) -> bool:
+    """Return whether a host is the machine that sends the request."""
+    return _OWN.match(host) is not None
+
+
 def opens_tunnel(words: list[str]) -> bool:
     """Return whether a command may make a service available at a local address of the job."""
     return bool(words) and (words[0].rsplit("/", 1)[-1] in _TUNNELS or "port-forward" in words or "proxy" in words[1:3])

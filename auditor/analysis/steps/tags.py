@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 
 from auditor.analysis.steps.context import UNRESOLVED, JobContext, Reference, TagKind
 from auditor.readers.text.references import is_reference, mask_references
@@ -54,6 +55,11 @@ def tag_kind(tag: str, context: JobContext) -> TagKind:
         return "other"
     literal = "" if is_reference(tag) else _text_around_references(tag)
     return "release" if literal in {"", "v", "V"} else "candidate"
+
+
+def list_commits(outputs: Mapping[str, str], context: JobContext) -> set[str]:
+    """Return the outputs of a job or workflow that pass on a tag with the commit, and have no alternative value."""
+    return {name for name, text in outputs.items() if "||" not in text and tag_kind(text, context) == "commit"}
 
 
 def _template_kind(tag: str) -> TagKind | None:
@@ -126,6 +132,8 @@ def _output_kind(output: Reference, context: JobContext) -> TagKind:
     actions = context.earlier_jobs.get(output.job)
     origin = actions.outputs.get(output.name) if actions is not None else None
     if origin is not None and _PRINTS_COMMIT.search(origin.text) and "git describe" not in origin.text:
+        return "commit"
+    if actions is not None and output.name in actions.commits:
         return "commit"
     is_version = actions is not None and output.name in actions.versions
     return "release" if is_version or _RELEASES.search(output.name) else "other"

@@ -63,6 +63,9 @@ def _interpret_runner(
     effect_places = {effect.at for effect in unknown} | {touch.at for touch in actions.touches}
     for at in places & effect_places:  # `deploy:staging` names their target
         actions.clues.setdefault(at, Clues()).titles.append(remove_marks(" ".join(runner.words[1:])))
+    task, separator, arguments = " ".join(runner.words).partition(" -- ")
+    if separator and not _DELIVERS.search(task) and any(effect.command.endswith(arguments) for effect in unknown):
+        actions.unknown_effects = []  # the command that gets the arguments stands for the task
     effects = dict.fromkeys([*earlier, *filter(may_deploy, actions.unknown_effects), *unknown])
     actions.unknown_effects = list(effects)[:100]
 

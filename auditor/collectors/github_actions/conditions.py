@@ -14,7 +14,9 @@ from auditor.readers.github_expressions import (
     parse_condition,
 )
 from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
 
+_RESULT = compile_lazily(r"\bneeds\.([\w-]+)\.result\b")
 SUCCEEDED = Status(success=known(True), failure=known(False), cancelled=known(False))
 """No earlier step failed."""
 FAILED = Status(success=known(False), failure=known(True), cancelled=known(False))
@@ -42,6 +44,17 @@ def follows_failure(condition: Text, lookup: Lookup) -> bool:
     except ExpressionError:
         return bool(failed)
     return bool(ParallelRuns(lookup, FAILED, failed).select(expression, sum(failed.values()))[0])
+
+
+def requires_success(condition: Text, need: str, lookup: Lookup) -> bool:
+    """Return whether the `if` of a job is false unless the job `need` has succeeded."""
+
+    def assume(result: str) -> Text:
+        return Text(_RESULT.sub(lambda match: result if match[1] == need else "vars.any", condition.text), condition.at)
+
+    results = ("'failure'", "'skipped'", "'cancelled'")
+    is_plain = need in _RESULT.findall(condition.text) and "needs[" not in condition.text
+    return is_plain and not any(is_possible(assume(result), lookup, ANY_STATUS) for result in results)
 
 
 def can_be_skipped(step: Step, lookup: Lookup) -> bool:

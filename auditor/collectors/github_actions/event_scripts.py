@@ -15,7 +15,7 @@ from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.scripts import describe_repository
 from auditor.collectors.github_actions.budget import STEP
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues, list_written
-from auditor.collectors.github_actions.conditions import FAILED, can_be_skipped, is_possible, may_run
+from auditor.collectors.github_actions.conditions import FAILED, can_be_skipped, is_possible, may_run, requires_success
 from auditor.collectors.github_actions.expand import JobNode, sort_jobs
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunContext, output_key
@@ -195,10 +195,10 @@ def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterat
     """Yield the known outputs of the jobs that a job needs. They are unknown if it can run without them."""
     node, condition = lookup.node, lookup.node.job.condition
     ignores_status = condition is not None and _STATUS.search(condition.text) is not None
-    if condition is not None and ignores_status and is_possible(condition, lookup, FAILED):
-        return
+    follows_failure = condition is not None and ignores_status and is_possible(condition, lookup, FAILED)
     for need in (nodes[name] for name in node.needs):
-        if not (ignores_status and (need.needs or need.job.condition is not None or need.is_call)):
+        may_be_missing = follows_failure or (ignores_status and (need.needs or need.job.condition or need.is_call))
+        if not may_be_missing or (condition is not None and requires_success(condition, need.job.id, lookup)):
             for name, texts in _list_job_outputs(need, lookup.run, nodes):
                 yield output_key(node, "needs", need.job.id, name), known(*texts)
 

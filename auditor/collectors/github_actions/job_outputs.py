@@ -13,6 +13,7 @@ from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.origins import Origin
 from auditor.analysis.steps.scripts import name_output
 from auditor.analysis.steps.storage import Storage
+from auditor.analysis.steps.tags import list_commits
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
@@ -29,14 +30,16 @@ class Variant(Struct, frozen=True):
     """Identifies the job of the matrix. Variants for different inputs of a run can have the same one."""
     outputs: dict[str, Trace]
     files: Storage
+    commits: set[str]
+    """The outputs that contain the commit."""
 
 
 def finish_variant(lookup: Lookup, context: JobContext) -> Variant:
     """Return the outputs and artifacts of a variant, and remove its files: the next variant runs on another machine.
     GitHub removes outputs that contain a secret."""
     actions, outputs = context.actions, dict[str, Trace]()
-    for name, text in lookup.node.job.outputs.items():
-        value = lookup.fill(text.text)
+    values = {name: lookup.fill(text.text) for name, text in lookup.node.job.outputs.items()}
+    for name, value in values.items():
         origin = output_origin(value, context)
         if any(secret_names(value)) or context.secrets_in(f"{origin.text} {_source_text(value, context)}"):
             outputs[name] = Trace(kind="none", text=origin.text)
@@ -44,7 +47,7 @@ def finish_variant(lookup: Lookup, context: JobContext) -> Variant:
         else:
             outputs[name] = origin
             name_output(name, origin, context)
-    variant = Variant(_identify_leg(lookup), outputs, actions.storage)
+    variant = Variant(_identify_leg(lookup), outputs, actions.storage, list_commits(values, context))
     actions.files, actions.storage, actions.image_settings, actions.edited_texts = {}, Storage(), [], {}
     return variant
 
@@ -87,6 +90,7 @@ def combine_variants(node: JobNode, identity: str, jobs: Sequence[tuple[Actions,
             for actions, _ in jobs:
                 _drop_output(actions, name)
         combined.outputs[name] = origin
+    combined.commits = {name for name in combined.outputs if all(name in variant.commits for variant in variants)}
     files = combined.storage
     files.artifacts = [
         replace(item, leg=item.leg or variant.leg) for variant in variants for item in variant.files.artifacts
@@ -141,4 +145,6 @@ def call_outputs(
     context = JobContext(identity="", variables={}, workspace=workspace, earlier_jobs=done)
     context.references = reference_finder(f"{pipeline}/{node.id}", context)
     outputs = trigger.outputs if trigger is not None else {}
-    return Actions(outputs={name: output_origin(text.text, context) for name, text in outputs.items()})
+    values = {name: text.text for name, text in outputs.items()}
+    passed = {name: output_origin(value, context) for name, value in values.items()}
+    return Actions(outputs=passed, commits=list_commits(values, context))

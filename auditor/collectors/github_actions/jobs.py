@@ -14,6 +14,7 @@ from auditor.analysis.production.unread_steps import find_unread_steps, record_u
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, JobContext
+from auditor.analysis.steps.implied_images import add_pushed_images
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
@@ -226,10 +227,13 @@ def job_facts(
     }
     for job in jobs:
         earlier = [other.actions for other in preceding[job.node.id]]
+        add_pushed_images(job.actions, earlier)
         across_jobs.add_smoke_tests(job.actions, earlier, scope)
         across_jobs.resolve_release_tags(job.actions, earlier, by_tag="tag" in causes)
     _connect_rollbacks(jobs, pipeline)
     has_production = any(on_production(touch, scope) for job in jobs for touch in job.actions.touches)
+    if not has_production and _is_for_other_stage(jobs, pipeline, repository):
+        across_jobs.mark_unreleased([job.actions for job in jobs])
     for job in jobs:
         may_release = has_production or _may_release(job, pipeline)
         earlier_jobs = preceding[job.node.id]
@@ -374,6 +378,20 @@ def _may_release(job: AnalyzedJob, pipeline: Pipeline) -> bool:
         return False
     stages = {stage for name in job.signs.pipeline_names for stage in stages_of_title(name)}
     return stages != {"other"} or not {"tag", "release", "pull_request"}.isdisjoint(job.signs.causes)
+
+
+def _is_for_other_stage(jobs: list[AnalyzedJob], pipeline: Pipeline, repository: Repository) -> bool:
+    """Return whether a pipeline builds images only to deploy them to another stage, and production builds its own."""
+    targets = [touch.namespace for job in jobs for touch in job.actions.touches if touch.verb == "deploy"]
+    if not targets or None in targets or any(job.actions.tag_creations or _may_release(job, pipeline) for job in jobs):
+        return False
+    images = {build.image for job in jobs for build in job.actions.builds if build.pushes}
+    return bool(images) and any(
+        images <= {build.image for job in others for build in job.actions.builds if build.pushes}
+        and any(on_production(touch, repository.scope) for job in others for touch in job.actions.touches)
+        for others in repository.analyzed.values()
+        if all(other is not jobs[0] for other in others)
+    )
 
 
 def _check_name(node: JobNode) -> str:

@@ -14,6 +14,7 @@ from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.digest_origin import output_origin
+from auditor.analysis.steps.implied_images import find_input_images
 from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.leaked_secrets import is_confidential
@@ -104,6 +105,8 @@ class StepReader(Struct, kw_only=True):
     """The earlier steps with `continue-on-error`."""
     _probes: dict[str, range] = {}
     """ID of such a step -> the positions of its requests in `Actions.probes`."""
+    _is_tested: bool = False
+    """Whether an earlier step always runs tests that can fail the job."""
     _in_optional_action: bool = False
     """Whether the current step belongs to a composite action that can be skipped."""
 
@@ -112,7 +115,7 @@ class StepReader(Struct, kw_only=True):
         cluster contexts of other variants."""
         actions = self.context.actions
         actions.current, actions.checkouts, actions.edits = {}, {}, []
-        actions.has_cloned = actions.has_own_cluster = False
+        actions.has_cloned = actions.has_own_cluster = self._is_tested = False
         self.context.variables, self._continued, self._probes = {}, [], {}
         self.values = StepValues(self.context)
         self.files.clear()
@@ -167,6 +170,8 @@ class StepReader(Struct, kw_only=True):
             del actions.fetched.verifications[verified:]
         if why:
             weaken(actions, counts, why)
+        if not level:
+            self._note_tests(step, lookup, counts)
         if step.condition is not None and self._reacts_to_failure(step, lookup):
             self._note_notification(step, handles_failure)
         elif not level and (job_condition := lookup.node.job.condition) and follows_failure(job_condition, lookup):
@@ -185,6 +190,18 @@ class StepReader(Struct, kw_only=True):
         places = [touch.at for touch in actions.touches[counts["touches"] :]]
         places += [effect.at for effect in actions.unknown_effects[unknown_count:]]
         note_step(step, lookup, self.context, places, self.credentials.list_stored(), handles_failure=handles_failure)
+
+    def _note_tests(self, step: Step, lookup: Lookup, counts: Mapping[str, int]) -> None:
+        """Mark the tags and images of a step that runs only if the tests of an earlier step have passed."""
+        actions = self.context.actions
+        if self._is_tested and (step.condition is None or not is_possible(step.condition, lookup, FAILED)):
+            tags, images = counts["tag_creations"], counts["publishes"]
+            actions.tag_creations[tags:] = [replace(tag, tested=True) for tag in actions.tag_creations[tags:]]
+            actions.publishes[images:] = [replace(image, tested=True) for image in actions.publishes[images:]]
+        if step.run is not None and any(
+            each.of == "tests" and each.blocks for each in actions.checks[counts["checks"] :]
+        ):
+            self._is_tested |= not can_be_skipped(step, lookup)
 
     def _weakness(self, step: Step, lookup: Lookup) -> str:
         """Return why a failure of the step does not fail the job."""
@@ -337,6 +354,8 @@ class StepReader(Struct, kw_only=True):
         earlier_builds = len(builds)
         if not known_actions.run_action(action):
             self.context.add_unknown_command(uses.text[:120], uses.at, "action")
+            if images := find_input_images(action.command([]), action.inputs, self.context):
+                self.context.actions.clues.setdefault(uses.at, Clues()).images += images
             self._note_scan(uses)
         if level == 0 and "digest" in action.outputs and action.outputs["digest"].kind == "build":
             builds[earlier_builds:] = [replace(build, step=step.id) for build in builds[earlier_builds:]]

@@ -12,6 +12,7 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, Clues, JobContext
+from auditor.analysis.steps.implied_images import add_pushed_images
 from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.scripts import note_missing_outputs, run_script
@@ -63,6 +64,7 @@ def job_facts(pipeline_context: PipelineContext, analyzed: Mapping[str, JobSigns
     for name, job in pipeline.jobs.items():
         jobs_before = order.jobs_before(name)
         actions, earlier_actions = by_name[name], [by_name[other.name] for other in jobs_before]
+        add_pushed_images(actions, earlier_actions)
         across_jobs.add_smoke_tests(actions, earlier_actions, pipeline_context.scope)
         across_jobs.resolve_release_tags(actions, earlier_actions, by_tag=by_tag)
         earlier = {pipeline_context.job_id(other.name): analyzed[other.name].context for other in (*jobs_before, job)}

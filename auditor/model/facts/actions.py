@@ -197,9 +197,9 @@ class Touch(Record, frozen=True, kw_only=True):
     commits: list[Commit] = []
     """The commit, if the action changes manifests in a Git repository. For the repository of the job, `verb` is `observe`
     unless these manifests are known to be deployed."""
-    command: str = ""
-    """Subcommands of a migration tool, such as `up`, `down` or `repair`. `promote --full` for a rollout, `set image` for
-    `kubectl`."""
+    command: str | None = ""
+    """Subcommands of a migration tool, such as `up`, `down` or `repair`, and `null` for a migration script that was not
+    read. `promote --full` for a rollout, `set image`, `restart` or `start-build` for `kubectl`."""
     disabled_timeouts: list[Remark] = []
     """Lock or statement timeouts that a migration disables."""
     waits: Literal["", "rollout", "deployment", "release", "application", "unknown"] = ""
@@ -212,6 +212,8 @@ class Touch(Record, frozen=True, kw_only=True):
     """What a deployment runs. `containers`: a service with images, outside of Kubernetes; `source`: code or files, unless
     `images` is set; `task`: containers that run once or on a schedule; `other`: a template or stack, which can contain
     images. Missing if `tool` determines this."""
+    builds_image: bool | UnsetType = UNSET
+    """`true` if the command builds the image that it deploys, as `flyctl deploy` does. Missing otherwise."""
     leg: int | UnsetType = UNSET
     """Number of the job of a matrix. Actions with different numbers run on different machines, in any order. Missing
     if their order does not matter."""
@@ -297,6 +299,9 @@ class Publish(Record, frozen=True, kw_only=True):
     follows: list[At] = []
     """Locations of the scans, signatures and attestations that run earlier in the same job, for a promotion. Always
     empty for gocdnext."""
+    tested: bool | UnsetType = UNSET
+    """`true` if the step runs only after tests in an earlier step of its job have passed. Missing otherwise, and for
+    gocdnext."""
     at: At
 
 
@@ -469,6 +474,9 @@ class TagCreation(Record, frozen=True, kw_only=True):
     revision: str | None = ""
     """Tagged revision, if it is not the commit of the run. Empty if it is, `null` if a release may create its tag at a
     different commit."""
+    tested: bool | UnsetType = UNSET
+    """`true` if the step runs only after tests in an earlier step of its job have passed. Missing otherwise, and for
+    gocdnext."""
     at: At
 
 

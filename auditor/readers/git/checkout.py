@@ -71,8 +71,15 @@ def find_default_branch(root: Path) -> tuple[str, str]:
     if not info.branch:
         reason = info.reasons.get("default_branch", "the default branch is unknown")
         raise Unreadable(reason, "Run `git remote set-head origin --auto` to set it.")
+    if commit := find_branch(root, info.branch):
+        return info.branch, commit
+    raise Unreadable(f"the default branch {info.branch} is not in this clone", f"Run `git fetch origin {info.branch}`.")
+
+
+def find_branch(root: Path, branch: str) -> str:
+    """Return the commit of a branch as of the last fetch, "" if the clone does not have it. Raises Unreadable."""
     common = find_common_folder(find_git_folder(root))
     for prefix in ("refs/remotes/origin", "refs/heads"):
-        if ".." not in info.branch and (commit := _resolve_reference(common, f"{prefix}/{info.branch}")):
-            return info.branch, commit
-    raise Unreadable(f"the default branch {info.branch} is not in this clone", f"Run `git fetch origin {info.branch}`.")
+        if ".." not in branch and (commit := _resolve_reference(common, f"{prefix}/{branch}")):
+            return commit
+    return ""

@@ -10,7 +10,7 @@ from auditor.readers.shell import constants
 from auditor.readers.shell.own_folder import evaluate_folder
 from auditor.readers.shell.state import MAX_VALUE, MAX_VALUES, Options, State
 from auditor.readers.shell.tree import Piece, Word
-from auditor.readers.text.references import split_words
+from auditor.readers.text.references import mask_references, split_words
 
 Substitute = Callable[[Piece], str]
 
@@ -156,16 +156,10 @@ def split_word(word: Word, chosen: Mapping[str, str], state: State, substitute: 
             arguments[-1:] = [arguments[-1] + part for part in parts[:1]] + parts[1:] if parts else arguments[-1:]
             continue
         quoted = quoted or piece.quoted or piece.kind == "text"
-        if (
-            piece.kind != "variable"
-            or piece.quoted
-            or not (set(value) & set(" \t\n"))
-            or "$(" in value
-            or "${{" in value
-        ):
+        if piece.kind != "variable" or piece.quoted or not _can_split(value):
             arguments[-1] += value
             continue
-        parts = value.split()
+        parts = split_words(value)
         if value[:1].isspace() and arguments[-1]:
             arguments.append("")
         for index, part in enumerate(parts):
@@ -173,6 +167,12 @@ def split_word(word: Word, chosen: Mapping[str, str], state: State, substitute: 
                 arguments.append("")
             arguments[-1] += part
     return arguments if arguments != [""] or quoted or not word.pieces else []
+
+
+def _can_split(value: str) -> bool:
+    """Return whether a value has whitespace outside of its references, and the end of each reference is known."""
+    mask = mask_references(value)
+    return bool(set(mask) & set(" \t\n")) and "$(" not in mask and "${{" not in mask
 
 
 def _expand_piece(piece: Piece, chosen: Mapping[str, str], state: State, substitute: Substitute, depth: int) -> str:

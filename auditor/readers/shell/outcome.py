@@ -145,6 +145,14 @@ def mark_attempts(commands: Iterable[Command]) -> None:
             command.fails, command.why = True, ""
 
 
+def mark_polling(commands: Sequence[Command]) -> None:
+    """Mark the commands of a loop if it sleeps between its rounds."""
+    for command in commands if any(command.name == "sleep" for command in commands) else ():
+        command.is_polled = True
+        for tested in command.tested_commands if command.stops else ():
+            tested.is_polled_for_failure = True
+
+
 def mark_script_end(state: State) -> None:
     """Mark the commands that run at the end: traps after a failure. If the script ends with a failure, commands whose
     success would have ended it earlier can fail the job."""

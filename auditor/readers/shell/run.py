@@ -34,6 +34,7 @@ from auditor.readers.text.regex import compile_lazily
 MAX_TESTS = 6
 """The number of commands at the beginning of a chain that can decide whether the next one runs."""
 _CHANGES_NUMBER = compile_lazily(r"\+\+|--|=")
+_UNPACKERS = frozenset({"apt-key", "gpg", "gunzip", "tar"})
 PIPED = "only the last command of a pipe can fail the script"
 SUBSTITUTED = "failures in a command substitution are ignored"
 
@@ -49,6 +50,10 @@ def run(text: str, state: State) -> None:
         raise ShellError("the script is nested too deeply", 0) from None
     branches.rejoin(state, "exit")
     outcome.mark_script_end(state)
+    installed = {text for _, texts in state.unread_code for text in texts}
+    installed |= {command.stdin for command in state.commands if command.name in _UNPACKERS}
+    for command in state.commands if installed else []:
+        command.is_output_installed = bool(command.output) and command.output in installed
     for command in state.commands if state.hides_failures else []:
         command.fails = command.stops = False
         command.why = command.why or "a trap always ends the script successfully"
@@ -304,7 +309,7 @@ def _run_compound(node: If | Loop | Case | Group | Function, context: Context, s
         return _run_if(node, context, state)
     if isinstance(node, Case):
         return _run_case(node, context, state)
-    outer, first = state.is_in_rounds, len(state.left)
+    outer, first, start = state.is_in_rounds, len(state.left), len(state.commands)
     rounds = option_loops.list_rounds(node, state)
     state.is_in_rounds = True
     printed = _run_rounds(node, rounds, context, state) if rounds is not None else None
@@ -320,6 +325,7 @@ def _run_compound(node: If | Loop | Case | Group | Function, context: Context, s
             state.left += [] if state.has_failed else [(state.ended, dict(state.certain))]
             state.ended = ""
     branches.rejoin(state, "break", first=first)
+    outcome.mark_polling(state.commands[start:])
     state.is_in_rounds = outer
     return printed
 

@@ -98,6 +98,13 @@ import future.keywords.not
 
 subjects contains image.resource if some image in data.lib.releases.images
 
+subjects contains image.resource if some image in data.lib.deployed_images.built_by_tools
+
+failures contains {"subject": image.resource, "message": message, "at": image.at, "fix": image.fix} if {
+	some image in data.lib.deployed_images.built_by_tools
+	message := sprintf("%v without an attested SBOM.", [image.text])
+}
+
 failures contains {
 	"subject": image.resource, "message": message, "at": image.at,
 	"absent": array.concat(_absent, data.lib.releases.unread(image, "attests")),

@@ -152,7 +152,9 @@ failures contains {
 	])
 }
 
-_instead(touch) := "a default is used" if {
+_instead(touch) := "the restarted Pods pull the tag in their manifest" if {
+	touch.command == "restart"
+} else := "a default is used" if {
 	data.lib.platforms.of(touch) == "kubernetes"
 } else := "the service pulls the one in its settings"
 

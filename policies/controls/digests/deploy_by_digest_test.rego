@@ -185,6 +185,12 @@ test_fail_image_left_to_the_chart if {
 	messages == {"Job `deploy-prod` deploys with helm without setting the image, so a default is used."}
 }
 
+test_fail_restart if {
+	restart := object.union(_deploy("prod", _checked), {"command": "restart", "images": []})
+	some message in _said(_with_job("prod/deploy-prod", {"touches": [restart]}))
+	endswith(message, "so the restarted Pods pull the tag in their manifest.")
+}
+
 test_fail_only_a_marker if {
 	doc := _with_job(
 		"prod/deploy-prod",

@@ -9,7 +9,8 @@
 #   - The control fails if a script deploys before it migrates, or continues after a failed migration.
 #   - Some migration jobs name no environment, namespace or cluster. Such a job counts as a production job if
 #     its pipeline deploys to production.
-#   - The control does not check migrations that run in init containers.
+#   - A script or Cloud Run job counts as a migration if its name says so, such as `npm run migrate`.
+#   - The control does not check migrations in init containers, or SQL that a client runs on a schedule.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/
 #     description: Migrations in the trunk-based release flow
@@ -139,6 +140,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	pipeline := input.pipeline[deploy.pipeline]
 	is_array(pipeline.starts)
 	not data.lib.pipelines.starts_by(pipeline, "upstream")
+	not _repeats(job, deploy)
 	message := sprintf(
 		"Pipeline `%v` deploys to production without waiting for the migration job `%v`.",
 		[pipeline.name, job.name],
@@ -159,6 +161,16 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ["
 		"Job `%v` may deploy to production without waiting for the migration job `%v`.",
 		[data.lib.fixes.name(other_id), job.name],
 	)
+}
+
+# A person can start the migration job that the deployment also calls and waits for.
+_repeats(job, deploy) if {
+	data.lib.pipelines.starts_only_by(input.pipeline[job.pipeline], "manual")
+	is_array(deploy.after)
+	some id in deploy.after
+	twin := data.lib.migrations.production[id]
+	twin.at == job.at
+	twin.pipeline != job.pipeline
 }
 
 _gate(id, job) := data.lib.ci.approval_gate(id, job).fix if {

@@ -88,6 +88,20 @@ test_fail_deployed_by_another_pipeline if {
 	failure.absent == ["job.touches", "job.pipeline", "pipeline.starts"]
 }
 
+test_pass_the_deployment_calls_the_same_job if {
+	deploy := object.union(_deploy, {"pipeline": "o/r#ship", "after": ["o/r#ship/migrate"]})
+	twin := {"o/r#ship/migrate": object.union(_migrate, {"pipeline": "o/r#ship"})}
+	doc := object.union(_document(_migrate, deploy, "manual"), {"job": twin})
+	count(data.controls.migrations.before_deploy.failures) == 0 with input as doc
+}
+
+test_a_database_client_on_a_schedule_is_no_migration if {
+	client := object.union(_migrate, {"touches": [_touch("migrate", "psql")]})
+	count(data.lib.migrations.production) == 0 with input as _document(client, _deploy, "schedule")
+	count(data.lib.migrations.production) == 1 with input as _document(client, _deploy, "push")
+	count(data.lib.migrations.production) == 1 with input as _document(_migrate, _deploy, "schedule")
+}
+
 test_pass_deployed_by_a_pipeline_that_follows if {
 	doc := _document(_migrate, object.union(_deploy, {"pipeline": "o/r#follow"}), "manual")
 	count(data.controls.migrations.before_deploy.failures) == 0 with input as doc

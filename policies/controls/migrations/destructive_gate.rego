@@ -24,7 +24,7 @@
 #   aspects: [design]
 #   sources: [job]
 #   subjects: [migration_folder, pipeline.name, pipeline.product, job.pipeline, job.touches]
-#   subjects_description: production pipelines of repositories with migrations
+#   subjects_description: production pipelines with an approval gate, in repositories with migrations
 #   reads: [job.gates, gate.required]
 #   looks_up: [absent quorum_override, absent job.gates, absent job.touches]
 #   per: repository
@@ -71,7 +71,10 @@ package controls.migrations.destructive_gate
 
 import future.keywords.not
 
-subjects contains id if some id, _ in _pipelines
+subjects contains id if {
+	some id, _ in _pipelines
+	not _is_ungated(id)
+}
 
 failures contains {"subject": id, "message": message, "at": gate.at, "absent": ["quorum_override"]} if {
 	some id, pipeline in _pipelines
@@ -141,6 +144,10 @@ _own_gates(job) := own if {
 _pipelines[id] := pipeline if {
 	some id, pipeline in data.lib.pipelines.prod
 	_migrates(data.lib.scope.repository_of(id))
+}
+
+_is_ungated(pipeline) if {
+	{job.gates | some job in data.lib.pipelines.production_jobs(pipeline)} == {[]}
 }
 
 _migrates(repository) if data.lib.migrations.has_migrations(repository)

@@ -21,6 +21,8 @@
 #   subjects: [job.touches]
 #   subjects_description: jobs that migrate a production database
 #   reads: [job.environment]
+#   looks_up: [pipeline.starts]
+#   in_pipeline: true
 #   per: repository
 #   prerequisite: 3
 #   frameworks:

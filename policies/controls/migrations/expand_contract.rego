@@ -22,7 +22,7 @@
 #   - It is not destructive to lengthen a `varchar`, or to rebuild a table and keep its rows. You can also
 #     change objects that have not been released yet.
 #   - Indexes, `UNIQUE`, foreign keys and other checks are not evaluated.
-#   - If a pipeline deploys each merge to production, each commit on the default branch counts as a release.
+#   - If a pipeline deploys each merge to production, each commit on the deployed branch counts as a release.
 #   - Otherwise, releases are Git tags that contain a version. A pre-release counts as a release if no final
 #     release follows it within half a year.
 #   - If no tag contains a version, tags that name a commit, a build or a deployment count as releases.

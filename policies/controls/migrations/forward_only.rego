@@ -7,6 +7,7 @@
 #     Gradle. The control also fails if `psql` runs a down migration.
 #   - `helm rollback` is allowed, because it reverts a deployment and not a migration.
 #   - Down sections of migration files are allowed if no job runs them. Comments are ignored.
+#   - The result is unknown for a migration script in a programming language, or on a server.
 #   - Migrations that run in Helm hooks, in init containers or in the application are not checked.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/
@@ -20,7 +21,7 @@
 #   aspects: [design]
 #   subjects: [job.pipeline]
 #   subjects_description: jobs that run a migration tool
-#   reads: [job.touches.namespace]
+#   reads: [job.touches.namespace, job.touches.command]
 #   per: repository
 #   prerequisite: 3
 #   frameworks:

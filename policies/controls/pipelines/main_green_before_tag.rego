@@ -11,7 +11,7 @@
 #     be created at another commit.
 #   - If a pipeline releases without a new tag, the check must run before the image is published.
 #   - If a pushed tag starts the release, the check belongs in the pipeline that creates the tag.
-#   - In GitHub Actions, a release passes if earlier jobs of the same workflow test the commit.
+#   - In GitHub Actions, a release passes if earlier jobs or steps of the same workflow test the commit.
 #   - In GitHub Actions, `gh run list` with `--commit` and `--status success` counts as a check. The job must
 #     fail if the command finds no run.
 #   - If no pipeline creates tags, the check belongs in the release pipeline. Otherwise, anyone who can push a
@@ -144,8 +144,10 @@ _tests_first(cut) if {
 	check.blocks == true
 }
 
+_tests_first(cut) if cut.tested == true
+
 # The jobs that create a release: with a tag, or by publishing an image if no tag started the pipeline.
-_cuts contains {"pipeline": job.pipeline, "job": job, "at": creation.at, "what": what} if {
+_cuts contains _cut(job, creation, what) if {
 	some job in input.job
 	job.tag_creations != []
 	is_array(job.tag_creations)
@@ -155,7 +157,7 @@ _cuts contains {"pipeline": job.pipeline, "job": job, "at": creation.at, "what":
 	what := sprintf("creates a %v", [creation.what])
 }
 
-_cuts contains {"pipeline": publication.pipeline, "job": publication.job, "at": publish.at, "what": what} if {
+_cuts contains _cut(publication.job, publish, what) if {
 	some publication in data.lib.releases.publications
 	publish := publication.publish
 	causes := _causes(publication.pipeline)
@@ -166,12 +168,17 @@ _cuts contains {"pipeline": publication.pipeline, "job": publication.job, "at": 
 	])
 }
 
-_cuts contains {"pipeline": publication.pipeline, "job": publication.job, "at": publish.at, "what": what} if {
+_cuts contains _cut(publication.job, publish, what) if {
 	some publication in data.lib.releases.publications
 	publish := publication.publish
 	causes := _causes(publication.pipeline)
 	not "tag" in causes
 	what := sprintf("publishes `%v`", [data.lib.releases.reference(publish)])
+}
+
+_cut(job, action, what) := {
+	"pipeline": job.pipeline, "job": job, "at": action.at, "what": what,
+	"tested": object.get(action, "tested", false),
 }
 
 _tag_or_release(pipeline) := "release" if {

@@ -9,7 +9,7 @@
 #     condition.
 #   - The image must be scanned before it is signed, and signed before a job publishes its release tag.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
-#     a release tag.
+#     a release tag. The control fails if the deployment builds the image itself, as `flyctl deploy` does.
 # related_resources:
 #   - ref: https://docs.sigstore.dev/cosign/signing/signing_with_containers/
 #     description: Signing containers
@@ -84,6 +84,13 @@ package controls.signatures.release_signs_digest
 import future.keywords.not
 
 subjects contains image.resource if some image in data.lib.releases.images
+
+subjects contains image.resource if some image in data.lib.deployed_images.built_by_tools
+
+failures contains {"subject": image.resource, "message": message, "at": image.at, "fix": image.fix} if {
+	some image in data.lib.deployed_images.built_by_tools
+	message := sprintf("%v without a signature.", [image.text])
+}
 
 failures contains {
 	"subject": image.resource, "message": message, "at": image.at,

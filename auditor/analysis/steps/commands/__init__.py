@@ -15,6 +15,7 @@ from auditor.analysis.steps.commands import (
     git,
     helm,
     images,
+    indirect_migrations,
     kube_contexts,
     launchers,
     migrations,
@@ -100,8 +101,6 @@ _TEST_SCRIPT = compile_lazily(
 )
 """A file whose name begins or ends with a word for tests. `seed_test_data.py` is no test."""
 _VERSION = compile_lazily(r"[-_]?v?\d[\d.]*$")  # in program names such as kubectl-1.29
-_SENDS = compile_lazily(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
-_POSTS = compile_lazily(r"--(?:post|body)-.*")  # options of wget
 
 
 def interpret(command: Command, context: JobContext) -> None:
@@ -125,7 +124,7 @@ def interpret(command: Command, context: JobContext) -> None:
     if name == "docker" and command.words[1:2] == ["scout"]:
         scanning.docker_scout(command, context)
         return
-    for nested_command in nested.nested_commands(command):
+    for nested_command in nested.nested_commands(command) if name != "ssh" else ():  # its handler reads the script
         migrations.forget_local_database(context)
         migrations.record_migration(_started_tool(nested_command) or nested_command, context)
         if name in {"fly", "flyctl", "heroku", "kamal"} and nested_command.name in HTTP_CLIENTS:
@@ -139,6 +138,8 @@ def interpret(command: Command, context: JobContext) -> None:
         return
     uploading.record_package_upload(command, context, launchers.own_arguments(command))
     checks.record_check_command(command, context)
+    migrations.record_hosted_migration(command, context)
+    indirect_migrations.record_named_migration(command, context)
     handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
     if handler is not None:
         handler(command, context)
@@ -218,37 +219,12 @@ def _record_request(command: Command, context: JobContext) -> None:
         return
     words = command.words[1:]
     text = " ".join(words).lower()
-    methods = {word.upper().removeprefix("--REQUEST=").removeprefix("--METHOD=") for word in words}
-    sends = bool(methods & {"POST", "PUT", "PATCH", "DELETE"}) or any(
-        (_POSTS if command.name == "wget" else _SENDS).fullmatch(word) for word in words
-    )
-    sends = sends or any(map(may_be_deploy_hook, context.secrets_in(" ".join(words))))
-    if not sends and not _saves_response(command.name, words):
+    sends = smoke_tests.sends_data(command) or any(map(may_be_deploy_hook, context.secrets_in(" ".join(words))))
+    if not sends and not smoke_tests.is_download(command):
         why = smoke_tests.NO_FAIL if smoke_tests.ignores_errors(command.words) and not command.nested else ""
         smoke_tests.record_probe(command, context, command.name, why, smoke_targets.requested_host(command.words))
     if sends and not git.record_api_request(command, context) and not messages.is_message(command.words):
         _record_sent_request(command, text, context)
-
-
-def _saves_response(name: str, words: list[str]) -> bool:
-    """Return whether a request downloads a file.  Other requests only test the server."""
-    for index, word in enumerate(words):
-        following = words[index + 1] if index + 1 < len(words) else ""
-        if word in {"-o", "--output", "-O"} and following in {"/dev/null", "-"}:
-            continue
-        if word in {"-O", "--output", "--output-dir", "-P"} or (word.startswith("-o") and word != "-o/dev/null"):
-            return True
-        if (
-            name == "curl"
-            and word[:1] == "-"
-            and word[1:2] != "-"
-            and word[-1:] in {"o", "O"}
-            and following not in {"/dev/null", "-"}
-        ):
-            return True
-        if name == "wget" and word in {"-qO-", "-O-", "-q", "--spider", "-qO", "-nv"}:
-            continue
-    return False
 
 
 def _record_sent_request(command: Command, text: str, context: JobContext) -> None:

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
+from auditor.analysis.production.names import names_production
+from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import helm_images, kube_contexts, smoke_tests, waiting
 from auditor.analysis.steps.commands.cluster_options import ALIASES, CONNECTION, HELM
@@ -22,6 +25,7 @@ from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.printed import BLANK
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -52,6 +56,7 @@ def record_deployment(
     waits: str = "",
     why: str = "",
     command_text: str = "",
+    environment: str = "",
     is_task: bool = False,
     without_rollouts: bool = False,
 ) -> None:
@@ -65,6 +70,7 @@ def record_deployment(
         cluster=arguments.last("--kube-context", "--context")
         or command.variable("HELM_KUBECONTEXT")
         or context.actions.current.get("cluster", ""),
+        environment=environment,
         credentials=context.kube_credentials(command, arguments.last("--kubeconfig")),
         images=images,
         command=command_text,
@@ -99,6 +105,8 @@ def kubectl(command: Command, context: JobContext) -> None:
         waits, name, why = waiting.parse_kubectl_wait(operands, arguments) if verb == "wait" else ("", "", "")
         record_deployment(command, context, arguments, "observe", "kubectl", name=name, waits=waits, why=why)
         return
+    if verb == "tag" and _record_stage_tags(command, context, arguments):
+        return
     effect, images, waits = "change", list[ImageSetting](), ""
     if (verb, *operands[:1]) in {("rollout", "restart"), ("delete", "pod"), ("delete", "pods")}:
         context.actions.fetched.restarts.append(command.at)
@@ -124,10 +132,29 @@ def kubectl(command: Command, context: JobContext) -> None:
         "kubectl",
         images=images,
         waits=waits,
-        command_text=sets_image,
+        command_text="start-build" if verb == "start-build" else sets_image,
         is_task=effect == "deploy" and (verb == "run" or kind in _TASKS),
         without_rollouts=bool(waits) and not may_have_rollouts(context.workspace),
     )
+
+
+def _record_stage_tags(command: Command, context: JobContext, arguments: Options) -> bool:
+    """Record `oc tag SOURCE NAME:STAGE`, which starts the rollout of that stage. Return whether all new tags name a stage.
+    The earlier builds of the job then only prepare the image, unless their namespace indicates production."""
+    source, *targets = arguments.positional[1:] or [""]
+    stages = [split(target)[1] for target in targets]
+    if not stages or arguments.has("--delete", "-d") or any("$" in tag or not stages_of_name(tag) for tag in stages):
+        return False
+    touches = context.actions.touches
+    for index, touch in enumerate(touches):
+        if touch.command == "start-build" and touch.namespace is not None and not names_production(touch.namespace):
+            touches[index] = replace(touch, verb="observe")
+    images = referenced_images(command, [source], context)
+    for target, stage in zip(targets, stages, strict=True):
+        if namespace := split(target)[0].rpartition("/")[0]:
+            arguments.add("--namespace", namespace)
+        record_deployment(command, context, arguments, "deploy", "kubectl", images=images, environment=stage)
+    return True
 
 
 def flux(command: Command, context: JobContext) -> None:

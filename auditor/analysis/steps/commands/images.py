@@ -8,7 +8,7 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
-from auditor.analysis.steps.images import UNNAMED_BUILD, record_builds, record_copy, record_push
+from auditor.analysis.steps.images import UNNAMED_BUILD, UNNAMED_IMAGE, record_builds, record_copy, record_push
 from auditor.analysis.steps.inputs.sources import list_layer_caches
 from auditor.analysis.steps.uploading import record_cache_export
 from auditor.model.facts.actions import Check
@@ -189,7 +189,7 @@ def ko(command: Command, context: JobContext) -> None:
         command.words[1:], frozenset({"-t", "--tags", "--platform", "--image-refs", "--sbom", "-f", "--tag"})
     )
     if arguments.verb in {"build", "publish", "apply", "resolve"}:
-        name = command.variable("KO_DOCKER_REPO")
+        name = command.variable("KO_DOCKER_REPO") or UNNAMED_IMAGE
         tags = [tag for value in arguments.all("-t", "--tags") for tag in value.split(",")] or ["latest"]
         for file in arguments.all("--image-refs"):
             context.actions.digest_files[file] = "build"

@@ -71,7 +71,7 @@ CHANGES: dict[str, frozenset[str]] = {
         ),
     }.items()
 }
-_REPORTS_ONLY = _LISTS.words("reporting_options")
+REPORTS_ONLY = _LISTS.words("reporting_options")
 _ALIASES = {"django": "django-admin", "typeorm-ts-node-commonjs": "typeorm", "typeorm-ts-node-esm": "typeorm"}
 CLIENTS = _LISTS.words("database_clients")
 TOOLS = frozenset(CHANGES) | CLIENTS | frozenset(_ALIASES) | {"prisma", "dotnet"}
@@ -144,9 +144,21 @@ def record_migration(command: Command, context: JobContext) -> bool:
             return False
     else:
         return False
-    if is_change and _REPORTS_ONLY.isdisjoint(words):
+    if is_change and REPORTS_ONLY.isdisjoint(words):
         record_change(tool, command, context, " ".join(words), " ".join(executed_verbs))
     return True
+
+
+def record_hosted_migration(command: Command, context: JobContext) -> None:
+    """Record a migration by the client of a hosting platform. Its handler records the change of the platform."""
+    words = command.words[1:]
+    if not REPORTS_ONLY.isdisjoint(words) or "--local" in words:
+        return
+    is_linked = words[:2] == ["migration", "up"] and any(word.startswith(("--linked", "--db-url")) for word in words)
+    if (command.name == "supabase" and (words[:2] == ["db", "push"] or is_linked)) or (
+        command.name == "wrangler" and words[:3] == ["d1", "migrations", "apply"] and "--remote" in words
+    ):
+        record_change(command.name, command, context, " ".join(words), "up")
 
 
 def _is_backward_target(word: str) -> bool:
@@ -218,8 +230,9 @@ def _has_database_settings(command: Command, context: JobContext) -> bool:
 
 
 def record_change(
-    tool: str, command: Command, context: JobContext, text: str, verbs: str, disabled: list[Remark] | None = None
+    tool: str, command: Command, context: JobContext, text: str, verbs: str | None, disabled: list[Remark] | None = None
 ) -> None:
+    """Record a migration. `verbs`: the subcommands of the tool, None for a script that was not read."""
     if _is_in_service(command, text, context):
         return
     if _LOCAL_DATABASE in context.actions.current and not _has_database_settings(command, context):
@@ -239,4 +252,5 @@ def record_change(
         command=verbs,
         why="" if command.fails else command.why,
         disabled=[*disabled_timeouts(command), *(disabled or [])],
+        unread=verbs is None,
     )

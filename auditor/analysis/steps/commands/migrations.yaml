@@ -23,3 +23,10 @@ reporting_options:
   - --plan
   - --pretend
   - -dryrun
+
+# Programs whose first argument is a script or task of the project. Add an interpreter or a task runner.
+script_runners: [bun, deno, go, just, make, node, npm, php, pnpm, python, python3, ruby, task, ts-node, tsx, yarn]
+
+# Words beside `migrate` in the name or the arguments of a script that applies migrations. Add only words that cannot
+# mean that the script creates, checks or reverts a migration.
+forward_words: [apply, database, db, deploy, latest, prod, production, run, schema, up]

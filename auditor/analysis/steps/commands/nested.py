@@ -3,14 +3,16 @@
 
 from __future__ import annotations
 
-import shlex
-from collections.abc import Iterator
+import json
+from collections.abc import Callable, Iterator, Mapping
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps import options
+from auditor.readers.shell.run import run
 from auditor.readers.shell.simple import SHELLS, unwrap
-from auditor.readers.shell.state import Command
+from auditor.readers.shell.state import Command, Script, State
+from auditor.readers.shell.tree import ShellError
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -18,13 +20,20 @@ from auditor.readers.text.word_lists import WordLists
 _CONTAINERS = frozenset({"kubectl", "oc", "docker", "podman", "nerdctl", "docker-compose"})
 _PLATFORMS = frozenset({"aws", "az", "fly", "flyctl", "heroku", "kamal"})
 """Clients that can run a command beside the deployed application."""
-_ENDS = frozenset({"&&", "||", ";", "|", "&", "\n"})
 SSH_OPTIONS = frozenset(
     ["-i", "-p", "-l", "-o", "-F", "-J", "-L", "-R", "-D", "-E", "-b", "-c", "-e", "-m", "-W", "-P"]
 )
 _FLAGS = WordLists(__file__, "images.yaml").words("run_flags")
 _DETACHES = compile_lazily(r"-[itT]*d[itT]*")
+_READS_INPUT = compile_lazily(r"(?:^| )(?:[\w/]{0,20}/)?(?:ba|z)?sh(?: -([a-bd-z]{1,6}))?(?:$|(?<=s) (?!-c))")
+_SSM_COMMANDS = compile_lazily(r"""\bcommands"? ?[=:] ?(?=\[)""")
+_FILE = compile_lazily(r"\$\(cat ([\w./-]+)\)")
+_OPERATORS = frozenset(";|\n")
 MAX_TEXT = 16 * 1024
+UNREAD = "$(script)"
+"""The program of a command that stands for code that cannot be evaluated."""
+
+FindScript = Callable[[str], Script | None]
 
 
 def nested_commands(command: Command) -> Iterator[Command]:
@@ -42,14 +51,13 @@ def nested_commands(command: Command) -> Iterator[Command]:
             for index in range(3, min(len(words), 12)):
                 yield from _unwrap_command(command, words[index:])
     elif command.name == "ssh":
-        arguments = options.parse(words[1:], SSH_OPTIONS).positional[1:]
-        yield from split_commands(command, " ".join(arguments) or command.stdin)
+        yield from ssh_commands(command)
     elif command.name in _PLATFORMS and {"exec", "run", "console", "execute-command"} & set(words[1:4]):
         for index in range(2, min(len(words), 16)):
             text = words[index].removeprefix("--command=")
-            yield from split_commands(command, text) if " " in text else _unwrap_command(command, words[index:])
+            yield from evaluate_script(command, text) if " " in text else _unwrap_command(command, words[index:])
     elif command.name in {"su", "runuser"} and "-c" in words[:-1]:
-        yield from split_commands(command, words[words.index("-c") + 1])
+        yield from evaluate_script(command, words[words.index("-c") + 1])
 
 
 def container_command(command: Command) -> Command | None:
@@ -77,25 +85,61 @@ def skip_options(words: list[str]) -> list[str]:
 def _unwrap_command(command: Command, words: list[str]) -> Iterator[Command]:
     words, _ = unwrap(words, {})
     if len(words) > 2 and words[0].rsplit("/", 1)[-1] in SHELLS and words[1].startswith("-") and "c" in words[1]:
-        yield from split_commands(command, words[2])
+        yield from evaluate_script(command, words[2])
     elif words:
         yield replace(command, words=[words[0].rsplit("/", 1)[-1], *words[1:]])
 
 
-def split_commands(command: Command, text: str) -> Iterator[Command]:
-    """Yield the commands in a text. Supports only words and operators such as `&&`."""
-    lexer = shlex.shlex(text[:MAX_TEXT].replace("\n", " ; "), posix=True, punctuation_chars=";&|")
-    lexer.whitespace_split = True
-    lexer.commenters = ""
-    current: list[str] = []
+def ssh_commands(command: Command, find_script: FindScript = lambda _: None) -> list[Command]:
+    """Return the commands that `ssh` runs, from its arguments or its input. `find_script`: as in `evaluate_script`."""
+    index = 1
+    for _ in range(2):  # options can precede and follow the host
+        while index < len(command.words) and command.words[index].startswith("-"):
+            index += 2 if command.words[index] in SSH_OPTIONS else 1
+        index += 1
+    text = " ".join(command.words[index - 1 :])
+    shell = _READS_INPUT.search(text) if command.stdin else None
+    if text and (shell is None or not _OPERATORS.isdisjoint(text)):
+        return evaluate_script(command, text, find_script)
+    script = f"source {file[1]}" if (file := _FILE.fullmatch(command.stdin)) else command.stdin
+    return evaluate_script(command, script, find_script, errexit=shell is not None and "e" in (shell[1] or ""))
+
+
+def ssm_commands(command: Command, find_script: FindScript) -> list[Command]:
+    """Return the commands of `aws ssm send-command`. They run after it has returned."""
+    text = " ".join(command.words)[:MAX_TEXT]
+    start = _SSM_COMMANDS.search(text)
     try:
-        for word in [*lexer, ";"]:
-            if word not in _ENDS:
-                current.append(word)
-                continue
-            while current and "=" in current[0] and current[0].split("=")[0].isidentifier():
-                current = current[1:]
-            yield from _unwrap_command(command, current)
-            current = []
-    except ValueError:  # unclosed quote
-        return
+        lines = json.JSONDecoder(strict=False).raw_decode(text, start.end())[0] if start is not None else []
+    except (ValueError, RecursionError):
+        lines = []
+    return evaluate_script(replace(command, conditional=True), "\n".join(map(str, lines)), find_script)
+
+
+def evaluate_script(
+    client: Command,
+    text: str,
+    find_script: FindScript = lambda _: None,
+    *,
+    errexit: bool = False,
+    variables: Mapping[str, tuple[str, ...]] | None = None,
+) -> list[Command]:
+    """Return the commands of a script that `client` runs in another shell. They fail the job only if the client does.
+    `find_script` returns a script of the repository that this shell can run."""
+    state = State(lambda _: client.at, find_script, str, errexit=errexit, variables=dict(variables or {}))
+    try:
+        run(text[:MAX_TEXT], state)
+        is_complete = len(text) <= MAX_TEXT
+    except (ShellError, Unreadable):
+        is_complete = False
+    commands = state.commands
+    unread = [position for position, _ in state.unread_code]
+    for position in reversed(unread if is_complete and (unread or not state.unread) else [*unread, len(commands)]):
+        commands.insert(position, replace(client, words=[UNREAD], on_failure=set()))
+    for command in commands:
+        command.on_failure |= client.on_failure
+        command.conditional |= client.conditional
+        if not client.fails:
+            command.fails, command.stops, command.why = False, False, client.why
+            command.is_output_tested = client.is_output_tested and len(commands) == 1
+    return [command for command in commands if not command.is_expanded]

@@ -11,7 +11,7 @@ import msgspec
 
 from auditor.analysis.steps import manifests, options, task_definitions, terraform_variables
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.images import record_build, record_builds
+from auditor.analysis.steps.images import UNNAMED_IMAGE, record_build, record_builds
 from auditor.model.facts.actions import ImageSetting, Platform, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -24,8 +24,11 @@ _WAITERS = compile_lazily(
     r"services-stable|deployment-successful|environment-updated|function-(?:updated|active)(?:-v2)?"
     r"|stack-(?:create|update)-complete"
 )
+_ROLLOUT_STATUS = compile_lazily(r"LastUpdateStatus|rolloutState|deploymentInfo\.status|StackStatus")
 _PARAMETER = compile_lazily(r"ParameterKey=(\w+),ParameterValue=")
 _KAMAL_IMAGE = compile_lazily(r"""(?m)^image:[ \t]*["']?([\w./:-]+)["']?[ \t]*(?:#.*)?$""")
+_FLY_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
+_AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
 _REGISTERED = "task definition"
 """Key in `Actions.current` for the file of the last task definition that the job registered."""
 
@@ -60,9 +63,19 @@ def find_target(program: str, words: list[str]) -> Target:
 
 def waits_for_deployment(command: Command, words: list[str]) -> bool:
     """Return whether a command waits for an earlier deployment, such as `aws ecs wait services-stable`."""
+    if command.name == "aws" and command.is_polled_for_failure:
+        return not command.weakness and any(map(_ROLLOUT_STATUS.search, command.words))
     if command.name == "aws":
         return words[1:2] == ["wait"] and _WAITERS.fullmatch("".join(words[2:3])) is not None
     return command.name == "az" and "wait" in words[:4] and bool({"--created", "--updated"} & set(command.words))
+
+
+def note_polling(command: Command, context: JobContext) -> None:
+    """Mark it as unknown whether the earlier deployments with a client wait, because a loop reads a state with it."""
+    touches = context.actions.touches
+    for index, touch in enumerate(touches):
+        if touch.verb == "deploy" and not touch.waits and touch.tool.partition(" ")[0] == command.name:
+            touches[index] = msgspec.structs.replace(touch, waits="unknown")
 
 
 def record_remote_build(command: Command, words: list[str], context: JobContext) -> bool:
@@ -96,8 +109,21 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
         name = _KAMAL_IMAGE.search(text or "")
         tag = arguments.last("--version") or ("${{ github.sha }}" if "github.sha" in context.tag_variables else "")
         record_build(
-            context, name[1] if name is not None else "${image}", [tag] if tag else [], command.at, pushes=True
+            context, name[1] if name is not None else UNNAMED_IMAGE, [tag] if tag else [], command.at, pushes=True
         )
+
+
+def builds_image(program: str, words: list[str], context: JobContext) -> bool:
+    """Return whether a deployment without an option for images builds one. `words`: all arguments."""
+    arguments = options.parse(words, frozenset({"--config", "-c"}))
+    try:
+        if program in {"fly", "flyctl"} and not arguments.has("--build-only", "--image", "-i"):
+            return not _FLY_IMAGE.search(context.read_text(arguments.last("--config", "-c") or "fly.toml", {}) or "")
+        if program == "azd":
+            return _AZD_CONTAINERS.search(context.read_text("azure.yaml", {}) or "") is not None
+    except Unreadable:
+        return program != "azd"
+    return program in {"az", "gcloud"} and arguments.has("--source") and bool({"containerapp", "run"} & set(words))
 
 
 def find_images(command: Command, words: list[str], target: Target, context: JobContext) -> list[ImageSetting]:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
+from typing import Any
 
 from msgspec import UNSET
 
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options, terraform_variables
 from auditor.analysis.steps.commands import platforms, servers
-from auditor.analysis.steps.commands.nested import SSH_OPTIONS, nested_commands
+from auditor.analysis.steps.commands.nested import SSH_OPTIONS, ssh_commands, ssm_commands
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images
 from auditor.analysis.steps.digest_origin import locate_file
@@ -72,9 +73,14 @@ def ssh(command: Command, context: JobContext) -> None:
         return
     key = arguments.last("-i")
     secrets = context.secrets_in(key + command.files.get(key, ""))
-    details = servers.describe_deployment(nested_commands(command), command.at, context)
-    verb = "deploy" if details else "change"
-    record_touch(context, command.at, verb, command.name, credentials=secrets or context.secrets_like(_SSH), **details)
+
+    def record(**details: Any) -> None:
+        verb, credentials = "deploy" if details else "change", secrets or context.secrets_like(_SSH)
+        record_touch(context, command.at, verb, command.name, credentials=credentials, **details)
+
+    find_script = servers.find_copied_scripts(" ".join([*command.words, command.stdin]), context, sent=command.stdin)
+    commands = ssh_commands(command, find_script) if command.name == "ssh" else []
+    servers.record_commands(commands, command.at, context, record)
 
 
 def _copies_to_host(paths: list[str], command: Command, context: JobContext) -> bool:
@@ -176,7 +182,7 @@ def cloud(command: Command, context: JobContext) -> None:
         return
     if arguments.has("--help"):
         return
-    if platforms.record_remote_build(command, words, context):
+    if platforms.record_remote_build(command, words, context) or _record_ssm_deployment(command, words, context):
         return
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
@@ -185,6 +191,8 @@ def cloud(command: Command, context: JobContext) -> None:
     verb = verb or _record_variable_command(command, words, context)
     if not verb and command.name in _HOSTING and words and not _PREPARATION.search(" ".join(words[:2])):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
+    if verb == "observe" and command.is_polled and not is_waiter:
+        platforms.note_polling(command, context)
     platforms.note_preparation(command, words, context)
     references = arguments.all(*sorted(_IMAGE_OPTIONS))
     if references and verb != "observe" and _service(command, words) in _IMAGE_SERVICES:
@@ -213,9 +221,28 @@ def cloud(command: Command, context: JobContext) -> None:
             credentials=cloud_credentials(command, context),
             images=images or platforms.find_images(command, words, known, context) if verb == "deploy" else [],
             platform=known.platform if verb == "deploy" else UNSET,
+            builds_image=verb == "deploy" and platforms.builds_image(command.name, command.words, context),
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",
         )
+
+
+def _record_ssm_deployment(command: Command, words: list[str], context: JobContext) -> bool:
+    """Record the script of `aws ssm send-command`. Return whether it starts a new version."""
+    if words[:2] != ["ssm", "send-command"]:
+        return False
+    deployments = []
+
+    def record(**details: Any) -> None:
+        if details:  # only a later command can receive the result
+            details["waits"] = details["waits"] and "unknown"
+            deployments.append(details)
+            credentials = cloud_credentials(command, context)
+            record_touch(context, command.at, "deploy", "aws ssm", credentials=credentials, **details)
+
+    commands = ssm_commands(command, servers.find_copied_scripts(" ".join(command.words), context))
+    servers.record_commands(commands, command.at, context, record)
+    return bool(deployments)
 
 
 def _is_download(words: list[str]) -> bool:

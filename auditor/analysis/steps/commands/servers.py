@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable
 from typing import Any, Literal
 
-from auditor.analysis.steps import manifests, messages, options
-from auditor.analysis.steps.commands.nested import skip_options
-from auditor.analysis.steps.commands.smoke_tests import mark_remote_script
+from auditor.analysis.steps import manifests, options
+from auditor.analysis.steps.commands import server_checks
+from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
+from auditor.analysis.steps.commands.nested import UNREAD, FindScript, skip_options
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.deployments import referenced_images
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.place import At
-from auditor.readers.shell.state import Command
+from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
@@ -24,26 +25,53 @@ _IMAGE = compile_lazily(r"""(?m)(?:^[ \t]+|\{ ?)image:[ \t]*["']?([^\s"'#,]+)"""
 _BUILD = compile_lazily(r"(?m)^[ \t]+build:")
 _CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
 _WRITES_FILES = compile_lazily(
-    r"(?:cd|chmod|chown|cp|echo|export|git|ln|ls|mkdir|mv|rm|rsync|set|tar|unzip)\b"
-    r"|(?:composer|npm|pnpm|yarn) (?:ci|install|(?:run )?build)\b"
+    r"(?:cd|chmod|chown|cp|echo|export|git|ln|ls|mkdir|mv|rm|rsync|set|tar|unzip)\b|(?:\[\[?|test|printf|touch) "
+    r"|(?:bundle|composer|npm|pip3?|pnpm|yarn) (?:ci|dump-autoload|install|(?:run )?build)\b"
+    r"|php artisan (?:down|up|migrate|optimize|\w+:(?:cache|clear|link))\b"
 )
-_STATE = compile_lazily(r"(?i)\b(?:is-active|status|inspect|health\w*|nc|until|while|wait\w*)\b|--wait|\.sh\b")
+_STATE = compile_lazily(r"(?i)\b(?:is-active|status|inspect|health\w*|nc|wait\w*)\b|--wait|\.sh\b")
 _WAITING_TASK = compile_lazily(r"\b(?:uri|wait\w*|until):|--wait|\b(?:curl|wget|is-active|rollout status)\b")
+_UPDATES_CODE = compile_lazily(r"\bgit (?:pull|checkout|reset|clone)\b")
 _MAX_TASK_FILES = 200
 _SERVICE_MANAGERS = frozenset({"pm2", "service", "supervisorctl", "systemctl"})
 
 
-def describe_deployment(commands: Iterable[Command], at: At, context: JobContext) -> dict[str, Any]:
-    """Return the arguments of `record_touch` for commands that start a new version, none for other commands. `at`: the
-    location of the command or action that runs them."""
-    commands = list(commands)
+def record_commands(commands: list[Command], at: At, context: JobContext, record: Callable[..., None]) -> None:
+    """Record the commands on a server. `at`: the location of the command or action that runs them. `record` receives the
+    arguments of `record_touch` if they start a new version, and none otherwise."""
     context.actions.clues.setdefault(at, Clues()).server_commands += commands
-    details, remaining = _find_deployment(commands, context)
-    if details and any(map(_may_wait, remaining)):
-        details["waits"] = details["waits"] or "unknown"
-    if details:
-        mark_requests(remaining, context)
-    return details
+    details, end = _find_deployment(commands, context)
+    if details and commands[end - 1].fails and _proves_health(commands[end:]):
+        details["waits"] = "deployment"
+    elif details and any(map(_may_wait, commands[end:])) and not (details["waits"] and commands[end - 1].fails):
+        details["waits"] = "unknown"
+    elif details and details["waits"] == "deployment":
+        details["why"] = commands[end - 1].why if not commands[end - 1].fails else ""
+    before = end if details else len(commands)
+    record_server_migrations(commands[:before], context)
+    record(**details)
+    record_server_migrations(commands[before:], context)
+    server_checks.record_requests(commands, end, context)
+
+
+def find_copied_scripts(text: str, context: JobContext, *, sent: str = "") -> FindScript:
+    """Return a function that finds the scripts of the repository on a server: all if the job copies files or the script
+    `text` updates a clone, otherwise only the one that the client reads in the text `sent`."""
+    has_code = _has_copied(context) or _UPDATES_CODE.search(text) is not None
+
+    def find_script(path: str) -> Script | None:
+        if sent == f"$(cat {path})":
+            return context.find_script(path)
+        parts = path.split("/")
+        starts = range(1, min(len(parts), 8)) if path.startswith(("/", "~")) else [0]
+        paths = ("/".join(parts[start:]) for start in starts if has_code and "$" not in path)
+        return next(filter(None, map(context.find_script, paths)), None)
+
+    return find_script
+
+
+def _has_copied(context: JobContext) -> bool:
+    return any(touch.tool in {"rsync", "scp"} for touch in context.actions.touches)
 
 
 def find_waiting(commands: list[Command]) -> Literal["", "deployment", "unknown"]:
@@ -55,22 +83,24 @@ def find_waiting(commands: list[Command]) -> Literal["", "deployment", "unknown"
     return "deployment" if all(_WRITES_FILES.match(" ".join(command.words)) for command in commands) else "unknown"
 
 
-def mark_requests(commands: list[Command], context: JobContext) -> None:
-    """Mark the smoke tests as unknown if one of the commands on a server sends a request."""
-    if (request := next(filter(_is_request, commands), None)) is not None:
-        mark_remote_script(request, context)
+def _proves_health(commands: list[Command]) -> bool:
+    """Return whether the job fails unless the server responds after its last change."""
+    requests = server_checks.list_requests(commands)
+    handlers = {handler for request in requests for handler in request.on_failure}
+    changes = [number for number, each in enumerate(commands, 1) if each not in handlers and _may_start(each)]
+    return any(map(server_checks.proves_health, server_checks.list_requests(commands[max(changes, default=0) :])))
 
 
-def _is_request(command: Command) -> bool:
-    is_client = not options.HTTP_CLIENTS.isdisjoint(word.rpartition("(")[2] for word in command.words[:3])
-    return is_client and not messages.is_message(command.words)
+def _may_start(command: Command) -> bool:
+    return not server_checks.starts_nothing(command) and not server_checks.list_requests([command])
 
 
 def _may_wait(command: Command) -> bool:
     """Return whether a command tests the state of a service, or is a script that may do so."""
     if command.name in {"echo", "printf"}:
         return False
-    return _is_request(command) or _STATE.search(" ".join(command.words)) is not None
+    is_unknown = command.name == UNREAD or command.is_polled or _STATE.search(" ".join(command.words)) is not None
+    return is_unknown or bool(server_checks.list_requests([command]))
 
 
 def may_playbooks_wait(playbooks: list[str], context: JobContext) -> bool:
@@ -89,9 +119,9 @@ def may_playbooks_wait(playbooks: list[str], context: JobContext) -> bool:
         return True
 
 
-def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict[str, Any], list[Command]]:
-    """Return the details of the deployment, and the commands after it."""
-    has_new_code = any(touch.tool in {"rsync", "scp"} for touch in context.actions.touches)
+def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict[str, Any], int]:
+    """Return the details of the deployment, and the position after it."""
+    has_new_code = _has_copied(context)
     details, end = dict[str, Any](), 0
     for number, command in enumerate(commands, 1):
         words = command.words[1:]
@@ -99,14 +129,14 @@ def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict
             arguments = options.parse(words, _COMPOSE_OPTIONS)
             if "up" in arguments.positional[:2]:
                 images = [] if arguments.has("--build") else _find_compose_images(arguments, command, context)
-                return _describe(images, "deployment" if arguments.has("--wait") else ""), commands[number:]
+                return _describe(images, "deployment" if arguments.has("--wait") else ""), number
         elif command.name in {"docker", "podman"} and words[:1] == ["run"] and {"-d", "--detach"} & set(words):
-            return _describe(referenced_images(command, skip_options(words[1:])[:1], context), ""), commands[number:]
+            return _describe(referenced_images(command, skip_options(words[1:])[:1], context), ""), number
         elif command.name == "git" and {"pull", "checkout", "reset"} & set(words):
             has_new_code = True
         elif has_new_code and command.name in _SERVICE_MANAGERS and {"restart", "reload"} & set(words):
             details, end = {"platform": "source", "waits": "unknown" if "--wait-ready" in words else ""}, number
-    return details, commands[end:]
+    return details, end
 
 
 def _describe(images: list[ImageSetting], waits: str) -> dict[str, Any]:

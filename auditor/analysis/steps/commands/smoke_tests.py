@@ -16,6 +16,8 @@ from auditor.readers.text.regex import compile_lazily
 _REQUESTS = HTTP_CLIENTS | {"grpcurl", "grpc_health_probe", "httpie"}
 _HIDES_EXIT_CODE = compile_lazily(r"[|;\n]|(?<!&)&(?:\s|$)")
 NO_FAIL = "without `--fail`, error responses count as success"
+_SENDS = compile_lazily(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
+_POSTS = compile_lazily(r"--(?:post|body)-.*")  # options of wget
 _WITH_ROLLBACK = frozenset({"argocd", "heroku", "kamal", "serverless", "sls", "vercel", "wrangler"})
 
 
@@ -91,8 +93,36 @@ def record_remote_request(request: Command, client: Command, context: JobContext
 
 def mark_remote_script(request: Command, context: JobContext) -> None:
     """Mark the smoke tests as unknown because of a request in a script that runs on another machine."""
-    reason = "a script on the server sends a request after the deployment, and its conditions are not evaluated"
+    reason = "a script on the server sends a request after the deployment, and the effect of its failure is unknown"
     context.mark_unknown(("smokes",), reason, request.at, "Run the smoke test in a step of its own.")
+
+
+def sends_data(request: Command) -> bool:
+    """Return whether a request has a body, or a method that changes something."""
+    words = request.words[1:]
+    methods = {word.upper().removeprefix("--REQUEST=").removeprefix("--METHOD=") for word in words}
+    pattern = _POSTS if request.name == "wget" else _SENDS
+    return bool(methods & {"POST", "PUT", "PATCH", "DELETE"}) or any(map(pattern.fullmatch, words))
+
+
+def is_download(command: Command) -> bool:
+    """Return whether a request downloads a file. Other requests only test the server."""
+    name, words = command.name, command.words[1:]
+    for index, word in enumerate(words):
+        following = words[index + 1] if index + 1 < len(words) else ""
+        if word in {"-o", "--output", "-O"} and following in {"/dev/null", "-"}:
+            continue
+        if word in {"-O", "--output", "--output-dir", "-P"} or (word.startswith("-o") and word != "-o/dev/null"):
+            return True
+        if (
+            name == "curl"
+            and word[:1] == "-"
+            and word[1:2] != "-"
+            and word[-1:] in {"o", "O"}
+            and following not in {"/dev/null", "-"}
+        ):
+            return True
+    return command.is_output_installed
 
 
 def ignores_errors(words: list[str]) -> bool:

@@ -16,6 +16,10 @@ _HOOK = compile_lazily(
     r"|(?:^|_)(?:FORGE|ENVOYER|PLOI|WATCHTOWER)_\w*(?:URL|TOKEN)"
 )
 _DEPLOY_URL = compile_lazily(r"(?i)(?:^|_)(?:DEPLOY|REDEPLOY|RENDER)_\w{0,60}UR[IL]$")
+_HOOK_URL = compile_lazily(
+    r"/v1/webhooks/native$|/api/stacks/webhooks/|//api\.(?:render\.com/deploy|netlify\.com/build_hooks)/"
+    r"|//api\.vercel\.com/v1/integrations/deploy/"
+)
 _CHAT = compile_lazily(r"(?i)SLACK|DISCORD|TEAMS|NOTIF")
 
 
@@ -36,6 +40,7 @@ def record_hook(command: Command, context: JobContext) -> bool:
     such a URL."""
     secrets = context.secrets_in(" ".join(command.words))
     hooks = [name for name in secrets if _is_hook(name, command, context) and not _CHAT.search(name)]
+    hooks = hooks or (secrets if any(map(_HOOK_URL.search, command.words)) else [])
     if hooks:
         record_touch(context, command.at, "deploy", command.name, credentials=hooks, unread=True, platform="other")
     return bool(hooks)

@@ -80,6 +80,8 @@ def run_action(step: ActionStep) -> bool:
     is unknown."""
     step.context.actions.storage.has_unknown_artifacts |= not is_known(step.name)
     if not is_known(step.name):
+        if running.run_named_client(step):
+            return True
         running.run_possible_commands(step)
         scanning.record_named_check(step)
         return False

@@ -29,6 +29,7 @@ from auditor.model.place import At
 from auditor.readers.text.references import split_words
 
 _VARIABLE = re.compile(r"\$(?:(\w+)|\{(\w+)\})")
+_HAS_SCRIPT_STOP = re.compile(r"v(?:0\.[\d.]+|1\.[01]\.\d+|1\.2\.0)")
 _COPYING_TOOLS = {"ftp-deploy-action": "sftp", "rsync-deployments": "rsync", "scp-action": "scp", "ssh-deploy": "rsync"}
 
 
@@ -106,7 +107,8 @@ def deploy_to_cloud_run(step: ActionStep) -> None:
         return
     waits = "deployment" if (service or file) and "--async" not in step.value("flags").split() else ""
     platform = "task" if job and not service else "source"
-    record_change(step, "gcloud", cluster=project, name=service or job, images=images, waits=waits, platform=platform)
+    details: dict[str, Any] = {"waits": waits, "platform": platform, "builds_image": bool(step.value("source"))}
+    record_change(step, "gcloud", cluster=project, name=service or job, images=images, **details)
 
 
 def deploy_to_app_engine(step: ActionStep) -> None:
@@ -159,13 +161,25 @@ def run_over_ssh(step: ActionStep) -> None:
     keys = ("key", "password", "ssh_private_key", "remote_key", "passphrase")
     is_dry_run = {"--dry-run", "-n"} & set(build_arguments(step, "{switches} {args}"))  # options of rsync
     verb = "observe" if is_dry_run and not (step.value("script_before") or step.value("script_after")) else "change"
-    script = "\n".join(map(step.value, ("script", "script_after"))).replace("\\\n", " ")
-    lines = "\n".join(line for line in script.splitlines() if not line.lstrip().startswith("#"))
-    details = servers.describe_deployment(nested.split_commands(step.command([]), lines), step.at, step.context)
-    tool = "ssh" if lines.strip() else _COPYING_TOOLS.get(step.tool, "ssh")
-    record_change(
-        step, tool, *keys, verb="deploy" if details else verb, cluster=host if "$" not in host else "", **details
+    file = step.value("script_path") or step.value("script_file")
+    script = step.value("script") or step.value("script_after") or (file and f"source {file}")
+    client = step.command([])
+    if step.value("script_after") and not step.is_enabled("script_after_required"):
+        client = replace(client, fails=False, why="`SCRIPT_AFTER_REQUIRED` is not set")
+    commands = nested.evaluate_script(
+        client,
+        script,
+        servers.find_copied_scripts(script, step.context, sent=f"$(cat {file})"),
+        errexit=step.is_enabled("script_stop") and _HAS_SCRIPT_STOP.fullmatch(step.reference) is not None,
+        variables={name: client.variables[name] for name in step.items("envs") if name in client.variables},
     )
+
+    def record(why: str = "", **details: Any) -> None:
+        tool, cluster = "ssh" if script else _COPYING_TOOLS.get(step.tool, "ssh"), host if "$" not in host else ""
+        own = replace(step, why=step.why or why)
+        record_change(own, tool, *keys, verb="deploy" if details else verb, cluster=cluster, **details)
+
+    servers.record_commands(commands, step.at, step.context, record)
 
 
 def deploy_to_openshift(step: ActionStep) -> None:

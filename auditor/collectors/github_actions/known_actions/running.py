@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from auditor.analysis.steps.commands import interpret
+from auditor.analysis.production.purposes import find_action_tool
+from auditor.analysis.steps.commands import TOOLS, interpret, remote
 from auditor.analysis.steps.leaked_secrets import record_arguments
 from auditor.analysis.steps.scripts import run_script
 from auditor.collectors.github_actions.known_actions.step import ActionStep
@@ -69,6 +70,18 @@ def run_commands(*names: str, errexit: bool = True, pipefail: bool = False) -> C
                 step.context.add_unknown_command(script.splitlines()[0][:60], at, f"{shell[:40]} script")
 
     return record
+
+
+def run_named_client(step: ActionStep) -> bool:
+    """Record an unknown action that is named after a cloud client and only receives its arguments, if these deploy."""
+    program, names, touches = find_action_tool(step.name), list(step.inputs), step.context.actions.touches
+    if TOOLS.get(program) is not remote.cloud or names not in (["args"], ["command"], ["cmd"]):
+        return False
+    count, text = len(touches), step.value(names[0])
+    if {*";|&\n"}.isdisjoint(text) and not text.startswith(("$", program)):
+        remote.cloud(step.command([program, *split_words(text)]), step.context)
+    touches[count:] = [touch for touch in touches[count:] if touch.verb == "deploy"]
+    return len(touches) > count
 
 
 def run_possible_commands(step: ActionStep) -> None:

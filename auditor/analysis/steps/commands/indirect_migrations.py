@@ -1,0 +1,69 @@
+"""Record migrations that run through a script of the project, a job of a cloud, or a script on a server."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from msgspec.structs import replace
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.commands import launchers, migrations, nested
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+
+_LISTS = WordLists(__file__, "migrations.yaml")
+_RUNNERS = _LISTS.words("script_runners")
+_FORWARD = _LISTS.words("forward_words")
+_MIGRATE = frozenset({"migrate", "migration", "migrations"})
+_WORD = compile_lazily(r"[a-z]+")
+_SUFFIX = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php|go|sh)\Z|/main\.go\Z")
+_JOB_OPTIONS = frozenset({"--image", "--project", "--region"})
+
+
+def record_named_migration(command: Command, context: JobContext) -> None:
+    """Record a script or cloud job whose name says that it migrates. Its other effects stay unknown."""
+    if command.is_expanded:
+        return
+    if command.name == "gcloud":
+        _record_cloud_job(command, context)
+    elif _names_migration(command) and not any(touch.verb == "migrate" for touch in context.actions.touches):
+        migrations.record_change(command.name, command, context, " ".join(command.words), None)
+
+
+def _names_migration(command: Command) -> bool:
+    """Return whether the name and the arguments of a script say only that it applies migrations."""
+    words = command.words
+    if command.name in _RUNNERS:
+        words = [word for word in launchers.own_arguments(command) if word != "run"]
+    elif not (len(words) == 1 if command.name == "migrate" else "/" in words[0]):  # golang-migrate has arguments
+        return False
+    operands = [word for word in words if not word.startswith("-")]
+    if not operands or not migrations.REPORTS_ONLY.isdisjoint(words):
+        return False
+    name = set(_WORD.findall(_SUFFIX.sub("", operands[0]).rpartition("/")[2].lower()))
+    others = {*name, *operands[1:]} - _MIGRATE
+    return bool(name & _MIGRATE) and others <= _FORWARD
+
+
+def _record_cloud_job(command: Command, context: JobContext) -> None:
+    """Record the start of a job of Cloud Run whose name says that it migrates."""
+    arguments = options.parse(command.words[1:], _JOB_OPTIONS)
+    words = [word for word in arguments.positional if word not in {"alpha", "beta"}]
+    waits = arguments.is_on("--wait")
+    starts = words[2:3] == ["execute"] or waits or arguments.is_on("--execute-now")
+    if words[:2] == ["run", "jobs"] and starts and _MIGRATE.intersection(_WORD.findall("".join(words[3:4]).lower())):
+        if not waits and command.fails:
+            command = replace(command, fails=False, why="`gcloud run jobs` does not wait without `--wait`")
+        migrations.record_change(command.name, command, context, " ".join(command.words), None)
+
+
+def record_server_migrations(commands: Iterable[Command], context: JobContext) -> None:
+    """Record the migrations among commands on a server, including those in its containers."""
+    for outer in commands:
+        migrations.forget_local_database(context)
+        for inner in (outer, *nested.nested_commands(outer)):
+            command = launchers.started_program(inner) or inner
+            migrations.record_migration(command, context)
+            record_named_migration(command, context)

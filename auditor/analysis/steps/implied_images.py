@@ -1,0 +1,66 @@
+"""Find the images of deployments that do not set one with a known option."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+
+from msgspec.structs import replace
+
+from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
+from auditor.analysis.steps.context import Actions, JobContext
+from auditor.analysis.steps.deployments import image_setting
+from auditor.analysis.steps.origins import SOUND
+from auditor.model.facts.actions import ImageSetting, Touch, Trace
+from auditor.readers.shell.state import Command
+from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
+
+_TAG_INPUT = compile_lazily(r"(?:docker|container|image|(?:docker|container)image)tag|imageversion")
+_IMAGE_INPUT = compile_lazily(r"(?:app|container|deploy|docker|ecr|new)?image(?:name|path|ref|reference|uri|url)?")
+_SEPARATOR = compile_lazily(r"[-_.]")
+
+
+def find_input_images(command: Command, inputs: Mapping[str, Text], context: JobContext) -> list[ImageSetting]:
+    """Return the images in the inputs of an unknown action. It is unknown whether the action uses a digest."""
+    names = {name: _SEPARATOR.sub("", name) for name, value in inputs.items() if "://" not in value.text}
+    has_image = any(map(_IMAGE_INPUT.fullmatch, names.values()))
+    keys = {name: "image" for name, word in names.items() if _IMAGE_INPUT.fullmatch(word)}
+    keys |= {name: "tag" for name, word in names.items() if _TAG_INPUT.fullmatch(word) or (has_image and word == "tag")}
+    keys |= {
+        name: "digest" for name, word in names.items() if word == "imagedigest" or (has_image and word == "digest")
+    }
+    settings = [
+        replace(setting, key=name, at=inputs[name].at)
+        for name, key in keys.items()
+        if inputs[name].text.strip() and (setting := image_setting(command, "", key, inputs[name].text, context))
+    ]
+    digests = [setting for setting in settings if setting.trace.kind in {*SOUND, "artifact"}]
+    unknown = [replace(setting, trace=Trace(kind="unknown", text=setting.trace.text)) for setting in digests]
+    return unknown or [setting for setting in settings if setting.form == "tag"] or settings
+
+
+def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
+    """Complete the changes that deploy an image of the run: a restart of Pods after the run has pushed a mutable tag, and
+    an unknown command with the pushed reference in its arguments."""
+    if not any(touch.unread or touch.at in actions.fetched.restarts for touch in actions.touches):
+        return
+    publishes = [publish for job in (*earlier_jobs, actions) for publish in job.publishes]
+    references = {f"{publish.image}:{publish.tag}" if publish.tag else publish.image for publish in publishes} - {""}
+    has_mutable_tag = any(publish.tag_kind in {"moving", "other"} for publish in publishes)
+    deployments = [touch for job in (*earlier_jobs, actions) for touch in job.touches if touch.verb == "deploy"]
+    for index, touch in enumerate(actions.touches):
+        if touch.verb == "change" and touch.tool == "kubectl" and touch.at in actions.fetched.restarts:
+            if has_mutable_tag and not any(_has_same_target(touch, other) for other in deployments):
+                actions.touches[index] = replace(touch, verb="deploy", command="restart")
+                mark_later_probes(touch.at, actions)
+        elif touch.verb == "deploy" and touch.unread and not touch.images and touch.at in actions.clues:
+            values = {part for word in actions.clues[touch.at].arguments for part in (word, word.partition("=")[2])}
+            traces = [Trace(kind="tag", text=text[:300]) for text in sorted(references & values)]
+            images = [ImageSetting(key="image", form="reference", trace=trace, at=touch.at) for trace in traces]
+            actions.touches[index] = replace(touch, images=images)
+
+
+def _has_same_target(touch: Touch, other: Touch) -> bool:
+    """Return whether no name shows that two changes have different targets."""
+    names = ((touch.namespace, other.namespace), (touch.environment, other.environment), (touch.cluster, other.cluster))
+    return touch.production == other.production and all(one == two or not (one and two) for one, two in names)

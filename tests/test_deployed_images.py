@@ -1,0 +1,185 @@
+"""Results of the controls about images, for deployments and tags that do not show the image directly."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.test_ordinary_deployments import messages, results
+from tests.test_production_jobs import job, statuses, step, write
+
+DIGEST, SIGNED = "digests.deploy_by_digest", "signatures.release_signs_digest"
+SBOM, GREEN = "attestations.sbom_attested", "pipelines.main_green_before_tag"
+IMAGE = "ghcr.io/my-org/shop"
+ON_TAGS, MANUAL = {"push": {"tags": ["v*"]}}, {"workflow_dispatch": None}
+
+
+def push(tag: str, **keys) -> dict:
+    return step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": f"{IMAGE}:{tag}"}}, **keys)
+
+
+def kubectl(arguments: str) -> dict:
+    return step(f"kubectl {arguments}", "KUBECONFIG")
+
+
+@pytest.mark.parametrize(("tag", "expected"), [("on-prod", "fail"), ("latest", "fail"), ("${{ github.sha }}", None)])
+def test_a_restart_deploys_the_mutable_tag_that_the_run_pushed(tmp_path, tag, expected):
+    restart = job(kubectl("rollout restart deployment/shop -n prod"), needs="build")
+    write(tmp_path, {"build": job(push(tag)), "deploy": restart})
+    assert (results(tmp_path, DIGEST).get("deploy"), results(tmp_path, SIGNED).get("build")) == (expected, expected)
+
+
+@pytest.mark.parametrize(("namespace", "expected"), [("prod", "pass"), ("staging", "fail")])
+def test_a_restart_adds_nothing_to_a_deployment_with_the_same_target(tmp_path, namespace, expected):
+    sets = kubectl(f"set image deployment/shop app={IMAGE}@${{{{ steps.push.outputs.digest }}}} -n {namespace}")
+    write(tmp_path, {"go": job(push("latest", id="push"), sets, kubectl("rollout restart deployment/shop -n prod"))})
+    assert results(tmp_path, DIGEST) == {"go": expected}
+
+
+@pytest.mark.parametrize(
+    ("inputs", "expected"),
+    [
+        ({"docker-tag": "${{ github.sha }}"}, "fail"),
+        ({"image": "shop", "tag": "v1"}, "fail"),
+        ({"image_uri": "ghcr.io/my-org/other:1"}, "fail"),
+        ({"registry": f"{IMAGE}:latest"}, "fail"),
+        ({"image": f"{IMAGE}@${{{{ steps.push.outputs.digest }}}}"}, "unknown"),
+        ({"image": "${{ vars.IMAGE }}", "digest": "${{ steps.push.outputs.digest }}"}, "unknown"),
+        ({"base-image": "node:24", "tag": "v1"}, "unknown"),
+    ],
+)
+def test_the_inputs_of_an_unknown_action_show_its_image(tmp_path, inputs, expected):
+    write(tmp_path, {"go": job(push("latest", id="push"), step("someone/zork-deploy@v1", **{"with": inputs}))})
+    assert results(tmp_path, DIGEST) == {"go": expected}
+
+
+@pytest.mark.parametrize(
+    ("command", "files", "expected"),
+    [
+        ("flyctl deploy --remote-only", {}, "fail"),
+        ("flyctl deploy -c fly.staging.toml", {}, None),
+        ("flyctl deploy", {"fly.toml": "[build]\n  image = 'redis:8'\n"}, None),
+        ("flyctl deploy --image redis:8", {}, None),
+        ("gcloud run deploy shop --source .", {}, "fail"),
+        ("gcloud functions deploy shop --source .", {}, None),
+        ("az containerapp up -n shop --source=.", {}, "fail"),
+        ("azd deploy", {"azure.yaml": "services:\n  web:\n    host: containerapp\n"}, "fail"),
+        ("azd deploy", {"azure.yaml": "services:\n  web:\n    host: appservice\n"}, None),
+    ],
+)
+def test_an_image_that_the_deployment_builds_is_not_signed(tmp_path, command, files, expected):
+    write(tmp_path, {"go": job(step("actions/checkout@v5", ""), step(command, "DEPLOY_KEY"))})
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    assert (results(tmp_path, SIGNED).get("go"), results(tmp_path, SBOM).get("go")) == (expected, expected)
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        (f'ARGS="--destination {IMAGE}:${{{{ github.ref_name }}}}"\nexecutor $ARGS', "fail"),
+        ("executor $(cat arguments)", "fail"),
+        ("executor --no-push $(cat arguments)", None),
+    ],
+)
+def test_computed_arguments_do_not_hide_a_release(tmp_path, script, expected):
+    write(tmp_path, {"go": job(step(script, ""))}, ON_TAGS)
+    assert results(tmp_path, "attestations.promotion_waits").get("go") == expected
+
+
+@pytest.mark.parametrize(
+    ("namespace", "tag", "is_production"),
+    [("tools", "dev", False), ("tools", "prod", True), ("shop-prod", "dev", True), ("tools", "$STAGE", True)],
+)
+def test_the_new_tag_of_an_image_stream_names_the_stage(tmp_path, namespace, tag, is_production):
+    script = f"oc start-build shop -n {namespace}\noc tag -n {namespace} shop:test shop:{tag}"
+    write(tmp_path, {"go": job(step(script, "OPENSHIFT_TOKEN"))})
+    assert (statuses(tmp_path)["go"] != "no") == is_production
+    assert tag != "prod" or results(tmp_path, DIGEST) == {"go": "fail"}
+
+
+@pytest.mark.parametrize(("value", "expected"), [("sha-$(git rev-parse HEAD)", "pass"), ("$(cat VERSION)", "fail")])
+def test_a_commit_in_the_output_of_a_job_is_no_release(tmp_path, value, expected):
+    names = job(
+        step(f'echo "tag={value}" >> $GITHUB_OUTPUT', "", id="a"), outputs={"tag": "${{ steps.a.outputs.tag }}"}
+    )
+    write(tmp_path, {"name": names, "build": job(push("${{ needs.name.outputs.tag }}"), needs="name")})
+    assert set(results(tmp_path, "pipelines.main_never_releases").values()) == {expected}
+
+
+@pytest.mark.parametrize(("key", "expected"), [("web", {"build": "fail"}), ("other", {})])
+def test_production_runs_the_images_that_staging_gets_with_the_same_setting(tmp_path, key, expected):
+    def deploy(namespace: str, key: str) -> dict:
+        return step(f"helm upgrade shop oci://r.example/shop -n {namespace} --set {key}.image.tag=$TAG", "KUBECONFIG")
+
+    worker = step("docker build --push -t ghcr.io/my-org/worker:${{ github.sha }} .", "")
+    write(tmp_path, {"build": job(push("${{ github.sha }}"), worker, deploy("staging", "web"))})
+    write(tmp_path, {"promote": job(deploy("prod", key))}, MANUAL, "promote")
+    assert results(tmp_path, SIGNED) == expected
+
+
+@pytest.mark.parametrize("production_builds", [True, False])
+def test_a_version_for_development_is_no_release_if_production_builds_its_own(tmp_path, production_builds):
+    def deploy(namespace: str) -> dict:
+        return kubectl(f"set image deployment/shop app={IMAGE}:1.2.3 -n {namespace}")
+
+    write(tmp_path, {"dev": job(push("1.2.3"), deploy("dev"))}, file="deploy-dev")
+    write(tmp_path, {"prod": job(*[push("1.2.3")] * production_builds, deploy("prod"))}, MANUAL, "deploy-prod")
+    assert ("dev" in results(tmp_path, SIGNED)) != production_builds
+
+
+TESTS, TAG = step("npm test", ""), step("git tag v1.2.3\ngit push --tags", "")
+
+
+@pytest.mark.parametrize(
+    ("steps", "expected"),
+    [
+        ([TESTS, TAG], "pass"),
+        ([TESTS, push("1.2.3")], "pass"),
+        ([TAG, TESTS], "fail"),
+        ([TESTS, {**TAG, "if": "always()"}], "fail"),
+        ([{**TESTS, "continue-on-error": True}, TAG], "fail"),
+        ([{**TESTS, "if": "vars.TEST"}, TAG], "fail"),
+        ([step("npm test || true", ""), TAG], "fail"),
+    ],
+)
+def test_earlier_steps_can_test_a_release(tmp_path, steps, expected):
+    write(tmp_path, {"go": job(*steps)}, MANUAL)
+    assert set(results(tmp_path, GREEN).values()) == {expected}
+
+
+@pytest.mark.parametrize(("operator", "expected"), [("&&", "no"), ("||", "unknown")])
+def test_a_job_that_requires_the_success_of_another_receives_its_outputs(tmp_path, operator, expected):
+    select = step("echo \"to=${{ inputs.to || 'staging' }}\" >> $GITHUB_OUTPUT", "", id="a")
+    condition = {"if": f"always() {operator} needs.select.result == 'success'", "needs": ["select", "test"]}
+    jobs = {
+        "select": job(select, outputs={"to": "${{ steps.a.outputs.to }}"}),
+        "test": job(TESTS),
+        "go": job(kubectl("apply -k . -n ${{ needs.select.outputs.to }}"), **condition),
+    }
+    write(tmp_path, jobs)
+    assert (statuses(tmp_path)["go"] == "no") == (expected == "no")
+
+
+def test_another_tag_of_a_build_adds_no_finding(tmp_path):
+    copy = step(f"crane tag {IMAGE}:${{{{ github.sha }}}} ${{{{ github.ref_name }}}}", "")
+    write(tmp_path, {"go": job(push("${{ github.sha }}"), copy)}, ON_TAGS)
+    assert messages(tmp_path, SBOM).count("no job attests") == 1
+
+
+@pytest.mark.parametrize(
+    "build",
+    [
+        step("az acr build -r shop ."),
+        step("gcloud builds submit --config cloudbuild.yaml"),
+        step("./gradlew jib"),
+        step(f"docker compose build\ndocker push {IMAGE}"),
+        step("docker buildx build --push $TAGS ."),
+        step("ko build ./cmd"),
+        step("docker/build-push-action@v6", **{"with": {"push": True}}),
+    ],
+)
+def test_no_message_has_an_empty_image_name(tmp_path, build):
+    write(tmp_path, {"go": job(build, kubectl("set image deployment/shop app=$IMAGE -n prod"))}, ON_TAGS)
+    text = messages(tmp_path, SBOM) + messages(tmp_path, GREEN)
+    assert "``" not in text
+    assert "`:" not in text

@@ -1,0 +1,133 @@
+"""Results for jobs that migrate through scripts, servers and platforms, and for migrations in other languages."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+
+import pytest
+
+from tests import auditing
+from tests.test_ordinary_deployments import messages, results
+from tests.test_production_jobs import job, step, write
+
+BEFORE = "migrations.before_deploy"
+DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
+FLYWAY = step("flyway migrate", "PROD_DATABASE_URL")
+
+
+def on_server(script: str) -> dict:
+    return step("appleboy/ssh-action@v1", "", **{"with": {"key": "${{ secrets.SSH_KEY }}", "script": script}})
+
+
+@pytest.mark.parametrize(
+    ("command", "migrates"),
+    [
+        ("npm run db:migrate", True),
+        ("npx tsx src/migrate.ts", True),
+        ("go run ./cmd/migrate up", True),
+        ("gcloud run jobs execute shop-migrate --wait", True),
+        ("supabase db push", True),
+        ("npx wrangler d1 migrations apply shop --remote", True),
+        ("npm run migrate:status", False),
+        ("node migrate.js check", False),
+        ("node migrate-images.js", False),
+        ("gcloud run jobs update shop-migrate", False),
+        ("supabase db push --dry-run", False),
+    ],
+)
+def test_migration_after_the_deployment_fails(tmp_path, command, migrates):
+    write(tmp_path, {"deploy": job(DEPLOY, step(command, "DATABASE_URL"), environment="production")})
+    assert ("deploys before it migrates" in messages(tmp_path, BEFORE)) == migrates
+
+
+def test_name_of_a_script_does_not_show_that_it_only_migrates_forward(tmp_path):
+    write(tmp_path, {"deploy": job(step("node migrate.js", "DATABASE_URL"), DEPLOY, environment="production")})
+    assert results(tmp_path, "migrations.forward_only") == {"deploy": "unknown"}
+
+
+@pytest.mark.parametrize(
+    ("script", "problem"),
+    [
+        ("git pull\nphp artisan migrate --force\nphp artisan up", "although the migration has failed"),
+        ("set -e\ndocker compose up -d\ndocker compose exec app php artisan migrate", "deploys before it migrates"),
+        ("set -e\ngit pull\nphp artisan migrate --force\nphp artisan up", ""),
+    ],
+)
+def test_migration_on_a_server(tmp_path, script, problem):
+    write(tmp_path, {"deploy": job(on_server(script), environment="production")})
+    found = messages(tmp_path, BEFORE)
+    assert "deploy" in results(tmp_path, BEFORE)
+    assert problem in found if problem else not found
+
+
+@pytest.mark.parametrize(("event", "migrates"), [({"schedule": [{"cron": "0 3 * * *"}]}, False), ("push", True)])
+def test_scheduled_sql_is_no_migration(tmp_path, event, migrates):
+    write(tmp_path, {"load": job(step("psql -f rows.sql", "PROD_DATABASE_URL"))}, on=event)
+    assert ("load" in results(tmp_path, BEFORE)) == migrates
+
+
+@pytest.mark.parametrize("calls", [True, False])
+def test_manual_start_of_a_migration_that_the_deployment_calls(tmp_path, calls):
+    events = {"workflow_dispatch": None, "workflow_call": None}
+    write(tmp_path, {"migrate": job(FLYWAY, environment="production")}, on=events, file="database")
+    call = {"uses": "./.github/workflows/database.yml", "secrets": "inherit"} if calls else job(step("echo", ""))
+    write(tmp_path, {"first": call, "deploy": job(DEPLOY, environment="production", needs=["first"])})
+    assert ("without waiting for the migration job" in messages(tmp_path, BEFORE)) != calls
+
+
+def test_pipeline_without_approval_does_not_pass_for_destructive_migrations(tmp_path):
+    write(tmp_path, {"deploy": job(FLYWAY, DEPLOY)})
+    assert "pass" not in results(tmp_path, "migrations.destructive_gate").values()
+
+
+def commit_long_ago(root, file: str, text: str, tag: str) -> None:
+    (root / file).parent.mkdir(parents=True, exist_ok=True)
+    (root / file).write_text(text)
+    dates = dict.fromkeys(("GIT_AUTHOR_DATE", "GIT_COMMITTER_DATE"), "2020-01-01T00:00:00Z")
+    for words in (["init", "-qb", "main"], ["add", "."], ["commit", "-qm", "Start"], ["tag", tag]):
+        git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.com", *words]
+        subprocess.run(git, cwd=root, env=os.environ | dates, check=True)
+
+
+@pytest.mark.parametrize(
+    ("file", "text"),
+    [
+        ("priv/repo/migrations/20200101000000_drop.exs", ""),
+        ("database/migrations/2020_01_01_000000_drop.php", ""),
+        ("migrations/Version20200101000000.php", ""),
+        ("src/Shop/Migrations/20200101000000_Drop.cs", ""),
+        ("migrations/20200101000000_drop.js", ""),
+        ("src/migration/1577836800000-Drop.ts", ""),
+        ("db/00002_drop.go", "goose.AddMigrationContext(up, down)"),
+        ("drizzle/0001_drop.sql", "CREATE TABLE a (b int, c int);\nDROP TABLE users;"),
+        ("migrations/2020-01-01-000000_drop/up.sql", "DROP TABLE users;"),
+    ],
+)
+def test_old_migrations_are_found_and_unsupported_ones_are_named(tmp_path, file, text):
+    write(tmp_path, {"test": job(step("make test", ""))})
+    commit_long_ago(tmp_path, file, text, "v1.0.0")
+    report = auditing.audit(tmp_path)
+    assert file.endswith(".sql") != any("unsupported language" in assumed.what for assumed in report.assumed)
+    assert not any("are not migrations" in assumed.what for assumed in report.assumed)
+
+
+@pytest.mark.parametrize(("tag", "is_release"), [("be-v1.0.0", True), ("chart-v1.0.0", False)])
+def test_tags_of_the_backend_are_releases(tmp_path, tag, is_release):
+    commit_long_ago(tmp_path, "db/migration/V1__drop.sql", "DROP TABLE users;", tag)
+    assert any("other components" in gap.reason for gap in auditing.audit(tmp_path).gaps) != is_release
+
+
+@pytest.mark.parametrize(("branch", "is_deployed"), [("production", True), ("staging", False)])
+def test_merges_to_another_deployed_branch_are_releases(tmp_path, branch, is_deployed):
+    write(tmp_path, {"deploy": job(FLYWAY, DEPLOY, environment=branch)}, on={"push": {"branches": [branch]}})
+    commit_long_ago(tmp_path, "db/migration/V1__drop.sql", "DROP TABLE users;", "v1.0.0")
+    subprocess.run(["git", "branch", branch], cwd=tmp_path, check=True)
+    assert any("each commit on" in assumed.value for assumed in auditing.audit(tmp_path).assumed) == is_deployed
+
+
+def test_migration_does_not_hide_an_unknown_deployment(tmp_path):
+    (tmp_path / "package.json").write_text('{"scripts": {"tool": "supabase"}}')
+    steps = step("node migrate.js", "DATABASE_URL"), step("npm run tool -- functions deploy shop")
+    write(tmp_path, {"deploy": job(*steps, environment="production")})
+    assert results(tmp_path, "rollouts.watched") == {"deploy": "pass"}

@@ -1,0 +1,87 @@
+"""Waiting and smoke tests in scripts on servers, in loops that poll, and around requests."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.test_ordinary_deployments import SMOKE, WATCHED, messages, over_ssh, results
+from tests.test_production_jobs import job, step, write
+
+UP, CHECK = "docker compose up -d", "curl -fsS http://localhost/up"
+POLL = f'for i in $(seq 9); do\nB="$({CHECK} || true)"\nif echo "$B" | grep -q UP; then exit 0; fi\nsleep 2\ndone'
+LAMBDA = """aws lambda update-function-code --function-name shop
+for i in $(seq 9); do
+S=$(aws lambda get-function-configuration --function-name shop --query LastUpdateStatus)
+if [ "$S" = Successful ]; then break; fi
+if [ "$S" = Failed ]; then %s; fi
+sleep 2
+done"""
+
+
+@pytest.mark.parametrize(
+    ("script", "waits", "smoke"),
+    [
+        (f"{UP}\n{CHECK}", "unknown", "does not roll back"),
+        (f"{UP} && {CHECK}", "pass", "does not roll back"),
+        (f"{UP}\n{CHECK}\necho done", "unknown", "without `set -e`"),
+        (f"set -e\n{UP}\n{CHECK}\necho done", "pass", "does not roll back"),
+        (f"{CHECK}\n{UP}", "fail", "no smoke test"),
+        (f"set -e\n{UP}\n{POLL}\nexit 1", "pass", "does not roll back"),
+        (f"set -e\n{UP}\n{POLL}", "unknown", ""),
+        (f"{UP} && curl -fsS https://monitor.example/ping", "unknown", "does not roll back"),
+        (f"set -e\n{UP}\n{CHECK} || {{ ./restore.sh; exit 1; }}", "pass", ""),
+        (f"set -e\n{UP}\n{CHECK}\n{UP} web", "unknown", "does not roll back"),
+        (f"{UP} --wait", "pass", "no smoke test"),
+        (f"{UP} --wait\ndocker image prune -f", "fail", "no smoke test"),
+    ],
+)
+def test_a_script_on_a_server_is_evaluated(tmp_path, script, waits, smoke):
+    write(tmp_path, {"deploy": job(over_ssh(script))})
+    assert results(tmp_path, WATCHED) == {"deploy": waits}
+    assert results(tmp_path, SMOKE) == {"deploy": "fail" if smoke else "unknown"}
+    assert smoke in messages(tmp_path, SMOKE)
+
+
+@pytest.mark.parametrize(
+    ("script", "waits"),
+    [
+        ("ssh app@shop.example 'bash -s' < up.sh", "pass"),
+        ("ssh app@shop.example 'bash -s' < up.sh || true", "unknown"),
+        ("scp up.sh app@shop.example:/srv\nssh app@shop.example bash /srv/up.sh", "pass"),
+        ("ssh app@shop.example bash /srv/up.sh", "unknown"),
+        (f"aws ssm send-command --parameters 'commands=[\"{UP}\"]'", "fail"),
+        (f"aws ssm send-command --parameters 'commands=[\"{UP} --wait\"]'", "unknown"),
+        (LAMBDA % "exit 1", "pass"),
+        (LAMBDA % "break", "unknown"),
+        ('curl -u "a:$SSH_KEY" -d tag=1 https://keel.example/v1/webhooks/native', "fail"),
+    ],
+)
+def test_waiting_of_scripts(tmp_path, script, waits):
+    (tmp_path / "up.sh").write_text(f"set -e\n{UP}\n{CHECK}\n")
+    write(tmp_path, {"deploy": job(step(script, "SSH_KEY"))})
+    assert results(tmp_path, WATCHED) == {"deploy": waits}
+
+
+@pytest.mark.parametrize(("receiver", "message"), [("sh", "no smoke test"), ("grep ok", "does not roll back")])
+def test_an_installer_is_no_smoke_test(tmp_path, receiver, message):
+    write(tmp_path, {"deploy": job(step(f"flyctl deploy\ncurl -fs https://shop.example | {receiver}"))})
+    assert message in messages(tmp_path, SMOKE)
+
+
+@pytest.mark.parametrize(("others", "waits"), [({}, "pass"), ({"cli": "other"}, "unknown")])
+def test_an_action_that_is_named_after_a_client_runs_it(tmp_path, others, waits):
+    write(tmp_path, {"deploy": job(step("someone/gcloud@v1", **{"with": {"args": "app deploy", **others}}))})
+    assert results(tmp_path, WATCHED) == {"deploy": waits}
+
+
+@pytest.mark.parametrize(("name", "expected"), [("Deploy to production", {"deploy": "fail"}), ("Clear the cache", {})])
+def test_a_request_can_be_the_deployment(tmp_path, name, expected):
+    write(tmp_path, {"deploy": job(step('curl -u "$API_TOKEN" -d tag=1 https://ci.example/queue', name=name))})
+    assert results(tmp_path, SMOKE) == expected
+
+
+@pytest.mark.parametrize(("others", "waits"), [({}, "pass"), ({"function_name": "shop"}, "unknown")])
+def test_an_action_for_a_bucket_and_a_cdn_copies_files(tmp_path, others, waits):
+    inputs = {"bucket": "shop", "distribution_id": "E1", **others}
+    write(tmp_path, {"deploy": job(step("someone/deploy-site@v1", **{"with": inputs}))})
+    assert results(tmp_path, WATCHED) == {"deploy": waits}
