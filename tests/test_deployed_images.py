@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from auditor.model.configuration import Production, Scope
+from auditor.model.place import At
 from tests.test_ordinary_deployments import messages, results
 from tests.test_production_jobs import job, statuses, step, write
 
@@ -59,6 +61,10 @@ def test_the_inputs_of_an_unknown_action_show_its_image(tmp_path, inputs, expect
         ("flyctl deploy -c fly.staging.toml", {}, None),
         ("flyctl deploy", {"fly.toml": "[build]\n  image = 'redis:8'\n"}, None),
         ("flyctl deploy --image redis:8", {}, None),
+        ("flyctl secrets deploy", {}, None),
+        ("flyctl -a shop deploy", {}, "fail"),
+        ("azd provision", {"azure.yaml": "services:\n  web:\n    host: containerapp\n"}, None),
+        ("azd deploy --from-package r.example/a:1", {"azure.yaml": "services:\n  web:\n    host: aks\n"}, None),
         ("gcloud run deploy shop --source .", {}, "fail"),
         ("gcloud functions deploy shop --source .", {}, None),
         ("az containerapp up -n shop --source=.", {}, "fail"),
@@ -67,7 +73,7 @@ def test_the_inputs_of_an_unknown_action_show_its_image(tmp_path, inputs, expect
     ],
 )
 def test_an_image_that_the_deployment_builds_is_not_signed(tmp_path, command, files, expected):
-    write(tmp_path, {"go": job(step("actions/checkout@v5", ""), step(command, "DEPLOY_KEY"))})
+    write(tmp_path, {"go": job(step("actions/checkout@v5", ""), step(command, "DEPLOY_KEY", name="Deploy"))})
     for name, text in files.items():
         (tmp_path / name).write_text(text)
     assert (results(tmp_path, SIGNED).get("go"), results(tmp_path, SBOM).get("go")) == (expected, expected)
@@ -87,14 +93,24 @@ def test_computed_arguments_do_not_hide_a_release(tmp_path, script, expected):
 
 
 @pytest.mark.parametrize(
-    ("namespace", "tag", "is_production"),
-    [("tools", "dev", False), ("tools", "prod", True), ("shop-prod", "dev", True), ("tools", "$STAGE", True)],
+    ("script", "is_production"),
+    [
+        ("oc tag -n tools shop:test shop:dev", False),
+        ("oc tag -n tools shop:test shop:prod", True),
+        ("oc tag -n tools shop:test shop:$STAGE", True),
+        ("oc start-build shop -n live\noc tag -n tools other:test other:dev", True),
+    ],
 )
-def test_the_new_tag_of_an_image_stream_names_the_stage(tmp_path, namespace, tag, is_production):
-    script = f"oc start-build shop -n {namespace}\noc tag -n {namespace} shop:test shop:{tag}"
+def test_the_new_tag_of_an_image_stream_names_the_stage(tmp_path, script, is_production):
     write(tmp_path, {"go": job(step(script, "OPENSHIFT_TOKEN"))})
     assert (statuses(tmp_path)["go"] != "no") == is_production
-    assert tag != "prod" or results(tmp_path, DIGEST) == {"go": "fail"}
+    assert not script.endswith("prod") or results(tmp_path, DIGEST) == {"go": "fail"}
+
+
+def test_each_new_tag_of_an_image_stream_has_its_own_namespace(tmp_path):
+    write(tmp_path, {"go": job(step("oc tag -n live shop:1 tools/shop:dev shop:test", "OPENSHIFT_TOKEN"))})
+    scope = Scope(production=Production(namespaces=["live"]), places={"production.namespaces": At(source="s")})
+    assert statuses(tmp_path, scope) == {"go": "scope"}
 
 
 @pytest.mark.parametrize(("value", "expected"), [("sha-$(git rev-parse HEAD)", "pass"), ("$(cat VERSION)", "fail")])
@@ -117,14 +133,13 @@ def test_production_runs_the_images_that_staging_gets_with_the_same_setting(tmp_
     assert results(tmp_path, SIGNED) == expected
 
 
-@pytest.mark.parametrize("production_builds", [True, False])
-def test_a_version_for_development_is_no_release_if_production_builds_its_own(tmp_path, production_builds):
+def test_a_version_for_development_is_a_release_although_production_builds_its_own(tmp_path):
     def deploy(namespace: str) -> dict:
         return kubectl(f"set image deployment/shop app={IMAGE}:1.2.3 -n {namespace}")
 
     write(tmp_path, {"dev": job(push("1.2.3"), deploy("dev"))}, file="deploy-dev")
-    write(tmp_path, {"prod": job(*[push("1.2.3")] * production_builds, deploy("prod"))}, MANUAL, "deploy-prod")
-    assert ("dev" in results(tmp_path, SIGNED)) != production_builds
+    write(tmp_path, {"prod": job(push("1.2.3"), deploy("prod"))}, MANUAL, "deploy-prod")
+    assert "dev" in results(tmp_path, SIGNED)
 
 
 TESTS, TAG = step("npm test", ""), step("git tag v1.2.3\ngit push --tags", "")
@@ -144,6 +159,16 @@ TESTS, TAG = step("npm test", ""), step("git tag v1.2.3\ngit push --tags", "")
 )
 def test_earlier_steps_can_test_a_release(tmp_path, steps, expected):
     write(tmp_path, {"go": job(*steps)}, MANUAL)
+    assert set(results(tmp_path, GREEN).values()) == {expected}
+
+
+@pytest.mark.parametrize("tag", ["1.2.3", "1.2.${{ matrix.n }}"])
+@pytest.mark.parametrize(
+    ("condition", "expected"), [("true", "pass"), ("matrix.n == 1", "fail"), ("matrix.n == 2", "fail")]
+)
+def test_each_job_of_a_matrix_tests_its_release(tmp_path, tag, condition, expected):
+    steps = step("npm test", "", **{"if": condition}), push(tag)
+    write(tmp_path, {"go": job(*steps, strategy={"matrix": {"n": [1, 2]}})}, MANUAL)
     assert set(results(tmp_path, GREEN).values()) == {expected}
 
 

@@ -11,7 +11,7 @@ from tests import auditing
 from tests.test_ordinary_deployments import messages, results
 from tests.test_production_jobs import job, step, write
 
-BEFORE = "migrations.before_deploy"
+BEFORE, FORWARD, TIMEOUTS = "migrations.before_deploy", "migrations.forward_only", "migrations.lock_timeouts"
 DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
 FLYWAY = step("flyway migrate", "PROD_DATABASE_URL")
 
@@ -43,7 +43,59 @@ def test_migration_after_the_deployment_fails(tmp_path, command, migrates):
 
 def test_name_of_a_script_does_not_show_that_it_only_migrates_forward(tmp_path):
     write(tmp_path, {"deploy": job(step("node migrate.js", "DATABASE_URL"), DEPLOY, environment="production")})
-    assert results(tmp_path, "migrations.forward_only") == {"deploy": "unknown"}
+    assert results(tmp_path, FORWARD) == results(tmp_path, TIMEOUTS) == {"deploy": "unknown"}
+
+
+def test_variable_disables_the_timeout_of_an_unread_script(tmp_path):
+    write(tmp_path, {"deploy": job(step("PGOPTIONS='-c lock_timeout=0' npm run migrate", "DATABASE_URL"))})
+    assert results(tmp_path, TIMEOUTS) == {"deploy": "fail"}
+
+
+def test_name_of_a_task_adds_nothing_to_its_migration_tool(tmp_path):
+    (tmp_path / "package.json").write_text('{"scripts": {"migrate": "flyway migrate && node warm.js"}}')
+    write(tmp_path, {"deploy": job(step("npm run migrate", "DATABASE_URL"), DEPLOY, environment="production")})
+    assert results(tmp_path, FORWARD) == {"deploy": "pass"}
+
+
+def test_second_migration_is_recorded(tmp_path):
+    write(tmp_path, {"deploy": job(FLYWAY, DEPLOY, step("node migrate.js", "DATABASE_URL"), environment="production")})
+    assert "deploys before it migrates" in messages(tmp_path, BEFORE)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        ("db reset --linked", "fail"),
+        ("--workdir api db reset --db-url $DATABASE_URL", "fail"),
+        ("migration down --linked", "fail"),
+        ("migration repair 1 --status reverted", "fail"),
+        ("db reset", "pass"),
+    ],
+)
+def test_supabase_reverts_a_hosted_database(tmp_path, arguments, expected):
+    write(tmp_path, {"deploy": job(step(f"supabase {arguments}\nsupabase db push", "DATABASE_URL"))})
+    assert results(tmp_path, FORWARD) == {"deploy": expected}
+
+
+@pytest.mark.parametrize("is_split", [True, False])
+def test_new_image_for_the_migration_job_is_no_deployment(tmp_path, is_split):
+    update = step("gcloud run jobs update migrate --image r.example/shop:1", "GCP_KEY")
+    rest = step("gcloud run jobs execute migrate --wait", "GCP_KEY"), DEPLOY
+    jobs = {"deploy": job(update, *rest, environment="production")}
+    if is_split:
+        jobs = {"update": job(update, environment="production")}
+        jobs["deploy"] = job(*rest, environment="production", needs="update")
+    write(tmp_path, jobs)
+    assert "deploy" in results(tmp_path, BEFORE)
+    assert not messages(tmp_path, BEFORE)
+
+
+@pytest.mark.parametrize(("wait", "fails"), [("", True), ("aws ssm wait command-executed --command-id $ID", False)])
+def test_job_does_not_wait_for_a_migration_that_it_sends(tmp_path, wait, fails):
+    send = step(f"aws ssm send-command --parameters 'commands=[\"flyway migrate\"]'\n{wait}", "AWS_SECRET_ACCESS_KEY")
+    write(tmp_path, {"deploy": job(send, DEPLOY, environment="production")})
+    assert ("although the migration has failed" in messages(tmp_path, BEFORE)) == fails
+    assert any("result of the migration" in gap.reason for gap in auditing.audit(tmp_path).gaps) != fails
 
 
 @pytest.mark.parametrize(
@@ -52,6 +104,11 @@ def test_name_of_a_script_does_not_show_that_it_only_migrates_forward(tmp_path):
         ("git pull\nphp artisan migrate --force\nphp artisan up", "although the migration has failed"),
         ("set -e\ndocker compose up -d\ndocker compose exec app php artisan migrate", "deploys before it migrates"),
         ("set -e\ngit pull\nphp artisan migrate --force\nphp artisan up", ""),
+        ("set -e\ngit pull\npm2 restart shop\nnpm run migrate\npm2 restart worker", "deploys before it migrates"),
+        ("set -e\npm2 restart shop\nnpm run migrate", "deploys before it migrates"),
+        ("set -e\ngit pull\nsystemctl reload nginx\nnpm run migrate\npm2 restart shop", ""),
+        ("set -e\ndocker compose up -d --wait db\ndocker compose run app flyway migrate\ndocker compose up -d", ""),
+        ("set -e\ndocker compose up -d db app\ndocker compose exec app flyway migrate", "deploys before it migrates"),
     ],
 )
 def test_migration_on_a_server(tmp_path, script, problem):
@@ -65,6 +122,17 @@ def test_migration_on_a_server(tmp_path, script, problem):
 def test_scheduled_sql_is_no_migration(tmp_path, event, migrates):
     write(tmp_path, {"load": job(step("psql -f rows.sql", "PROD_DATABASE_URL"))}, on=event)
     assert ("load" in results(tmp_path, BEFORE)) == migrates
+
+
+def test_scheduled_sql_is_a_migration_beside_a_deployment(tmp_path):
+    jobs = {"deploy": job(DEPLOY, step("psql -f schema.sql", "DATABASE_URL"), environment="production")}
+    write(tmp_path, jobs, on={"schedule": [{"cron": "0 3 * * *"}]})
+    assert "deploys before it migrates" in messages(tmp_path, BEFORE)
+
+
+def test_arguments_of_a_tool_in_a_container_are_no_script(tmp_path):
+    write(tmp_path, {"deploy": job(on_server("docker compose exec app php artisan migrate"))})
+    assert results(tmp_path, FORWARD) == {"deploy": "pass"}
 
 
 @pytest.mark.parametrize("calls", [True, False])
@@ -112,10 +180,9 @@ def test_old_migrations_are_found_and_unsupported_ones_are_named(tmp_path, file,
     assert not any("are not migrations" in assumed.what for assumed in report.assumed)
 
 
-@pytest.mark.parametrize(("tag", "is_release"), [("be-v1.0.0", True), ("chart-v1.0.0", False)])
-def test_tags_of_the_backend_are_releases(tmp_path, tag, is_release):
-    commit_long_ago(tmp_path, "db/migration/V1__drop.sql", "DROP TABLE users;", tag)
-    assert any("other components" in gap.reason for gap in auditing.audit(tmp_path).gaps) != is_release
+def test_tags_of_a_component_are_no_releases(tmp_path):
+    commit_long_ago(tmp_path, "db/migration/V1__drop.sql", "DROP TABLE users;", "server-v1.0.0")
+    assert any("other components" in gap.reason for gap in auditing.audit(tmp_path).gaps)
 
 
 @pytest.mark.parametrize(("branch", "is_deployed"), [("production", True), ("staging", False)])
@@ -131,3 +198,14 @@ def test_migration_does_not_hide_an_unknown_deployment(tmp_path):
     steps = step("node migrate.js", "DATABASE_URL"), step("npm run tool -- functions deploy shop")
     write(tmp_path, {"deploy": job(*steps, environment="production")})
     assert results(tmp_path, "rollouts.watched") == {"deploy": "pass"}
+
+
+@pytest.mark.parametrize("script", ["node migrate.js\nzork up", "node migrate.js && zork up"])
+def test_unread_migration_does_not_explain_another_command(tmp_path, script):
+    write(tmp_path, {"deploy": job(step(script), environment="production")})
+    assert results(tmp_path, "rollouts.watched") == {"deploy": "unknown"}
+
+
+def test_unread_migration_is_no_deployment(tmp_path):
+    write(tmp_path, {"go": job(step("node migrate.js"), environment="production")})
+    assert not results(tmp_path, "rollouts.watched")

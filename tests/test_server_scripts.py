@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from auditor.readers.shell.state import MAX_COMMANDS
+from tests import auditing
 from tests.test_ordinary_deployments import SMOKE, WATCHED, messages, over_ssh, results
 from tests.test_production_jobs import job, step, write
 
@@ -49,9 +51,21 @@ def test_a_script_on_a_server_is_evaluated(tmp_path, script, waits, smoke):
         ("ssh app@shop.example 'bash -s' < up.sh || true", "unknown"),
         ("scp up.sh app@shop.example:/srv\nssh app@shop.example bash /srv/up.sh", "pass"),
         ("ssh app@shop.example bash /srv/up.sh", "unknown"),
+        ("scp up.sh app@shop.example:/srv\nssh app@shop.example 'cd /srv && ./up.sh'", "pass"),
+        ("rsync -a ./ app@shop.example:/srv/\nssh app@shop.example bash /srv/up.sh", "pass"),
+        ("scp .env app@shop.example:/srv\nssh app@shop.example bash /srv/up.sh", "unknown"),
+        ("scp up.sh app@shop.example:/tmp\nssh app@shop.example bash /srv/up.sh", "unknown"),
+        ("scp up.sh app@other.example:/srv\nssh app@shop.example bash /srv/up.sh", "unknown"),
+        ("ssh app@shop.example 'cd /srv && git pull && ./up.sh'", "pass"),
+        ("ssh app@shop.example 'cd /srv && git pull && /opt/up.sh'", "unknown"),
+        ("ssh app@shop.example 'cd /srv && git pull && cd /opt && ./up.sh'", "unknown"),
+        (f"ssh -f app@shop.example '{UP} --wait'", "fail"),
+        (f"ssh -nf app@shop.example '{UP} && {CHECK}'", "unknown"),
+        ("ssh -f app@shop.example 'git pull'", "unknown"),
+        (f"ssh app@shop.example '{UP} --wait db && {UP}'", "fail"),
         (f"aws ssm send-command --parameters 'commands=[\"{UP}\"]'", "fail"),
         (f"aws ssm send-command --parameters 'commands=[\"{UP} --wait\"]'", "unknown"),
-        (LAMBDA % "exit 1", "pass"),
+        (LAMBDA % "exit 1", "unknown"),
         (LAMBDA % "break", "unknown"),
         ('curl -u "a:$SSH_KEY" -d tag=1 https://keel.example/v1/webhooks/native', "fail"),
     ],
@@ -74,14 +88,33 @@ def test_an_action_that_is_named_after_a_client_runs_it(tmp_path, others, waits)
     assert results(tmp_path, WATCHED) == {"deploy": waits}
 
 
-@pytest.mark.parametrize(("name", "expected"), [("Deploy to production", {"deploy": "fail"}), ("Clear the cache", {})])
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [("Deploy to production", {"deploy": "fail"}), ("Clear the cache", {}), ("Record deployment in New Relic", {})],
+)
 def test_a_request_can_be_the_deployment(tmp_path, name, expected):
     write(tmp_path, {"deploy": job(step('curl -u "$API_TOKEN" -d tag=1 https://ci.example/queue', name=name))})
     assert results(tmp_path, SMOKE) == expected
 
 
-@pytest.mark.parametrize(("others", "waits"), [({}, "pass"), ({"function_name": "shop"}, "unknown")])
-def test_an_action_for_a_bucket_and_a_cdn_copies_files(tmp_path, others, waits):
-    inputs = {"bucket": "shop", "distribution_id": "E1", **others}
+def test_the_inputs_of_an_unknown_action_do_not_show_that_it_waits(tmp_path):
+    inputs = {"bucket": "shop", "distribution_id": "E1"}
     write(tmp_path, {"deploy": job(step("someone/deploy-site@v1", **{"with": inputs}))})
+    assert results(tmp_path, WATCHED) == {"deploy": "unknown"}
+
+
+@pytest.mark.parametrize(("source", "waits"), [("up.sh,.env", "pass"), (".env", "unknown")])
+def test_an_action_copies_the_script(tmp_path, source, waits):
+    (tmp_path / "up.sh").write_text(f"set -e\n{UP}\n{CHECK}\n")
+    server = {"host": "${{ secrets.HOST }}", "key": "${{ secrets.SSH_KEY }}"}
+    copy = step("appleboy/scp-action@v1", "", **{"with": {**server, "source": source, "target": "/srv"}})
+    start = step("appleboy/ssh-action@v1", "", **{"with": {**server, "script": "bash /srv/up.sh"}})
+    write(tmp_path, {"deploy": job(copy, start)})
     assert results(tmp_path, WATCHED) == {"deploy": waits}
+
+
+@pytest.mark.parametrize("client", ["ssh app@shop.example", "docker exec shop sh -c"])
+def test_nested_scripts_share_the_limit_of_their_script(tmp_path, client):
+    script = f"{client} 'f() {{ {'true; ' * 50}}}; {'f; ' * 50}'\n"
+    write(tmp_path, {"deploy": job(step(script * 2, "SSH_KEY"))})
+    assert any(f"more than {MAX_COMMANDS} commands" in gap.reason for gap in auditing.audit(tmp_path).gaps)
