@@ -112,7 +112,7 @@ _is_meant(_, deployment, names) if {
 
 # The run that builds the image deploys it with the same setting, to another stage.
 _is_meant(image, deployment, _) if {
-	keys := {setting.key | some setting in deployment.touch.images; setting.form == "tag"}
+	keys := {own.key | some own in deployment.touch.images; own.form == "tag"}
 	some id, job in data.lib.pipelines.jobs(image.pipeline)
 	is_array(job.touches)
 	some touch in job.touches

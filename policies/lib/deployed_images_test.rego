@@ -34,7 +34,8 @@ _deploy(namespace, key, tag) := {
 }
 
 _names(jobs) := {image.image | some image in found} if {
-	found := data.lib.deployed_images.images with input as _document(jobs)
+	doc := _document(jobs)
+	found := data.lib.deployed_images.images with input as doc
 }
 
 test_an_image_that_the_deployment_builds_fails if {
@@ -79,7 +80,8 @@ _released(source) := {image.name | some image in found} if {
 		"source": {"kind": "tag", "text": source, "job": ""},
 	}
 	job := _job("o/r#ship", {"builds": [_build("r/web", "abc")], "publishes": [publish]})
-	found := data.lib.releases.images with input as _document({"o/r#ship/job": job})
+	doc := _document({"o/r#ship/job": job})
+	found := data.lib.releases.images with input as doc
 }
 
 test_a_new_tag_for_the_own_build_is_no_further_image if {

@@ -12,14 +12,6 @@ migrating[id] := job if {
 	data.lib.scope.production_repository(id)
 }
 
-# Those of them with a known migration tool.  For the others, only the name of a script says that it migrates.
-with_known_tool[id] := job if {
-	some id, job in migrating
-	some touch in job.touches
-	touch.verb == "migrate"
-	not touch.unread
-}
-
 # Jobs that migrate production: with a production namespace, environment, cluster or credential, or without
 # any of these in a pipeline that deploys to production.
 production[id] := job if {
@@ -43,14 +35,19 @@ production[id] := job if {
 	deploy.pipeline == job.pipeline
 }
 
-# A database client that runs on a schedule imports or cleans up data.
+# A database client that runs on a schedule, in a pipeline without deployments, imports or cleans up data.
 _is_maintenance(job) if {
 	starts := input.pipeline[job.pipeline].starts
 	is_array(starts)
 	{start.cause | some start in starts} - {"manual"} == {"schedule"}
 	tools := {touch.tool | some touch in job.touches; touch.verb == "migrate"}
 	count(tools - {"mariadb", "mysql", "psql", "sqlcmd"}) == 0
+	count([other | some other in data.lib.pipelines.jobs(job.pipeline); _may_deploy(other)]) == 0
 }
+
+_may_deploy(job) if {
+	job.touches == null
+} else if count(data.lib.jobs.deployments(job)) > 0
 
 # In GitHub Actions, a job without a secret for the database, or with tests, migrates a database of its own.
 _reaches_database(job, touch) if {

@@ -51,8 +51,6 @@ MIN_PRERELEASE_AGE = 183 * 86_400
 _PLAIN = frozenset({"", "v", "ver", "version", "r", "rel", "release", "releases", "prod", "production"})
 _RELEASE_BRANCHES = ("production", "prod", "main", "master", "release")
 """Branches that can be deployed instead of the default branch, as in Git Flow."""
-_BACKEND = frozenset({"backend", "be", "server"})
-"""Names of the component that uses the database, if no tag has the name of the repository or only a version."""
 
 
 _DATED = compile_lazily(r"(?:\d+[._-])+$")
@@ -194,8 +192,6 @@ class Releases:
                 return merges
             other_tags = find_other_tags(identities, self.names)
             accepted = {tag: is_release(tag, self.names) for tag in identities}
-            if not self.prefix and not any(accepted.values()):
-                accepted = {tag: is_release(tag, self.names | _BACKEND) for tag in identities}
             accepted |= {
                 tag: False for tag, other_tag in other_tags.items() if other_tag.commit or accepted[tag] is None
             }

@@ -4,7 +4,12 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.purposes import names_deployment, names_maintenance, names_other_work
+from auditor.analysis.production.purposes import (
+    names_deployment,
+    names_maintenance,
+    names_other_work,
+    names_start_of_deployment,
+)
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.commands import servers
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
@@ -45,7 +50,7 @@ def _is_named_request(touch: Touch, job: JobSigns) -> bool:
     clues = job.clues(touch.at)
     is_alone = all(other.at == touch.at for other in job.context.actions.touches if other.verb != "observe")
     is_request = touch.tool == "curl" and touch.verb == "change" and not clues.handles_failure
-    return is_request and is_alone and any(map(names_deployment, clues.titles[:1])) and _is_named(touch, job)
+    return is_request and is_alone and any(map(names_start_of_deployment, clues.titles[:1])) and _is_named(touch, job)
 
 
 def _copies_files(touch: Touch, job: JobSigns) -> bool:

@@ -46,7 +46,8 @@ _NO_TARGET = compile_lazily(
     r"/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
     r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+|\$\{?(?:\w{1,40}_)?(?:STAGE|stage)(?:_NAME)?\b\}?"
 )
-"""Devices, the domain `.dev`, user names, and build modes, which are `production` in staging too."""
+"""Devices, the domain `.dev`, user names, and build modes, which are `production` in staging too. A variable such as
+`$STAGE` can contain any environment, so its name does not indicate staging."""
 _FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})")
 _IGNORED_OPTION = compile_lazily(r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode)[\w-]*")
 _STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
@@ -67,6 +68,12 @@ def names_deployment(text: str) -> bool:
     words = _words(text)
     is_cleanup = not _CLEANUP.isdisjoint(words) and "and" not in words
     return any(_is_deployment_word(word) and not (is_cleanup and word == "deployments") for word in words)
+
+
+def names_start_of_deployment(title: str) -> bool:
+    """Return whether a title says that a step starts a deployment. "Record deployment" does not."""
+    verb = "".join(_words(title)[:1])
+    return names_deployment(title) and (verb in {"deploy", "run", "start", "trigger"} or verb in _DEPLOYMENT)
 
 
 def names_other_work(text: str) -> bool:

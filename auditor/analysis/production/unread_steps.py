@@ -44,10 +44,6 @@ _RESTART = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _IMAGES = compile_lazily(r"(?i)docker|container|image")
-_CDN = compile_lazily(r"cloudfront|distribution|cdn")
-_SERVICE = compile_lazily(
-    r"app\w{0,8}[-_](?:id|name)|cluster|command|function|group|host|image|lambda|script|service|stack"
-)
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
 
@@ -76,8 +72,10 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     if not changes and job.has_own_runner:  # a container that Docker restarts outlives the job
         started = [at for at in actions.started_containers if _is_deployment_job(job) or _restarts(job.clues(at))]
         steps += [UnreadStep(UnknownCommand(message="", at=at, command="docker"), [""], True) for at in started]
-    if changes:
-        steps = [step for step in steps if _adds_to(changes, step, job, scope)]
+    if changes:  # a migration script that was not read explains only its own command
+        known = [touch for touch in changes if touch.command is not None]
+        steps = [step for step in steps if step.effect.command not in actions.migration_scripts]
+        steps = [step for step in steps if not known or _adds_to(known, step, job, scope)]
     deploying = _select_deployments([step for step in steps if step.deploys], job)
     return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))
 
@@ -136,16 +134,9 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     words = clues.arguments or effect.command.split()
     if _ACTION.fullmatch(effect.command):
         target = Target() if _IMAGES.search(tool) else find_target(find_action_tool(tool), [])
-        target = find_target("s3", []) if not target.waits and _only_fills_bucket(clues.input_names) else target
     else:
         target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else [])
     return {"platform": target.platform, "waits": target.waiting([*words, *clues.switches])} if target.waits else {}
-
-
-def _only_fills_bucket(inputs: list[str]) -> bool:
-    """Return whether the only targets in the names of an action's inputs are a bucket and a CDN."""
-    text = " ".join(inputs)
-    return "bucket" in text and _CDN.search(text) is not None and _SERVICE.search(text) is None
 
 
 def _list_names(effect: UnknownCommand, job: JobSigns) -> list[str]:

@@ -78,15 +78,6 @@ def mark_released(jobs: Collection[Actions], causes: Collection[str], scope: Sco
         ]
 
 
-def mark_unreleased(jobs: Collection[Actions]) -> None:
-    """Treat the versions that jobs publish as candidates."""
-    for actions in jobs:
-        actions.publishes = [
-            msgspec.structs.replace(publish, tag_kind="candidate") if publish.tag_kind == "release" else publish
-            for publish in actions.publishes
-        ]
-
-
 def _is_release_tag(publish: Publish, scope: Scope) -> bool:
     images = scope.production.images
     return (publish.tag_kind == "moving" or not publish.tag) and (

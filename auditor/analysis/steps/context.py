@@ -168,6 +168,18 @@ class Edit(NamedTuple):
     """The images that the job writes to the file."""
 
 
+class ServerCopy(NamedTuple):
+    """A file or folder of the repository on a server."""
+
+    host: str
+    target: str
+    """Its path on the server."""
+    source: str
+    """Its path in the repository."""
+    excluded: tuple[str, ...] = ()
+    """Patterns of the files that are not copied."""
+
+
 class UnknownList(Struct):
     """The reason why a list of actions is unknown, with a hint for the user."""
 
@@ -181,8 +193,6 @@ class Clues(Struct):
 
     arguments: list[str] = []
     """The words of the command, or the inputs of the action."""
-    input_names: list[str] = []
-    """The names of the inputs of the action."""
     switches: list[str] = []
     """The inputs of the action that are `true` or `false`, as `NAME=VALUE`."""
     settings: list[str] = []
@@ -290,6 +300,14 @@ class Actions(Struct):
     """Commands that leave containers running on the machine of the job."""
     clues: dict[At, Clues] = {}
     """Location of a change or unknown command -> what surrounds it."""
+    migration_scripts: set[str] = set()
+    """The unknown commands whose names say that they migrate."""
+    is_migration_task: bool = False
+    """Whether the current command starts a task whose migrations are already recorded."""
+    server_copies: list[ServerCopy] = []
+    """The files of the repository that the job has copied to servers."""
+    evaluated_commands: int = 0
+    """The number of commands in the current script, including those that it runs in containers and on servers."""
 
     probes: list[Smoke] = []
     """Requests and test scripts. They are smoke tests if they run after a deployment."""

@@ -80,8 +80,8 @@ def job_gap(identity: str, field: str, reason: str, hint: str, at: At) -> Gap:
 
 
 def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
-    """Yield a gap for attestations with unknown content, an image with an unknown tag, a migration script that was not
-    read, and a smoke test with an uncertain target."""
+    """Yield a gap for attestations with unknown content, an image with an unknown tag, a migration with an unknown
+    script or result, and a smoke test with an uncertain target."""
     for name, reason in (
         ("body", "the pipeline does not show the content of {}"),
         ("source", "the pipeline does not show what {} was generated from"),
@@ -100,6 +100,11 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
         reason = f"`{script.tool}` runs a migration script that was not read"
         hint = "Check that the script only applies new migrations, and add a waiver."
         yield job_gap(identity, "touches.command", reason, hint, script.at)
+    sent = next((touch for touch in actions.touches if touch.fails is None), None)
+    if sent is not None:
+        reason = "it is unknown whether the job tests the result of the migration on the server"
+        hint = "Check that a failed migration stops the job before it deploys, and add a waiver."
+        yield job_gap(identity, "touches.fails", reason, hint, sent.at)
     uncertain = next((smoke for smoke in actions.smokes if smoke.elsewhere is None), None)
     if uncertain is not None:
         reason = f"the smoke test calls {uncertain.host}, which seems to be in staging, but the deployment is in another environment"

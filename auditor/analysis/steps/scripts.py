@@ -75,7 +75,11 @@ def run_script(
         _mark_unreadable(context, f"the script cannot be parsed: {error.reason}", locate(error.line))
     elif error is not None:
         _mark_unreadable(context, error.reason, locate(0))
+    context.actions.evaluated_commands = state.steps
     _record_script(state, context)
+    nested_count, context.actions.evaluated_commands = context.actions.evaluated_commands - state.steps, 0
+    if nested_count > 0:
+        note_work(nested_count)
     return state
 
 

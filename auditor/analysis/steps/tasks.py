@@ -54,7 +54,9 @@ def _interpret_runner(
         runner = replace(runner, fails=False, why=working[-1].why)
     elif own_checks and not unknown and not any(check.blocks or check.why == SOMETIMES for check in own_checks):
         runner = replace(runner, fails=False, why=own_checks[0].why)
+    actions.is_migration_task = any(touch.verb == "migrate" and touch.at in places for touch in actions.touches)
     interpret(replace(runner, is_expanded=not unknown))
+    actions.is_migration_task = False
     named = actions.checks[count:]
     may_check = any(command.fails and command.at == effect.at for command in working for effect in unknown)
     actions.checks[count:] = [check for check in named if _is_needed(check, own_checks, may_check=may_check)]

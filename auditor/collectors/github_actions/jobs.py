@@ -232,8 +232,6 @@ def job_facts(
         across_jobs.resolve_release_tags(job.actions, earlier, by_tag="tag" in causes)
     _connect_rollbacks(jobs, pipeline)
     has_production = any(on_production(touch, scope) for job in jobs for touch in job.actions.touches)
-    if not has_production and _is_for_other_stage(jobs, pipeline, repository):
-        across_jobs.mark_unreleased([job.actions for job in jobs])
     for job in jobs:
         may_release = has_production or _may_release(job, pipeline)
         earlier_jobs = preceding[job.node.id]
@@ -378,20 +376,6 @@ def _may_release(job: AnalyzedJob, pipeline: Pipeline) -> bool:
         return False
     stages = {stage for name in job.signs.pipeline_names for stage in stages_of_title(name)}
     return stages != {"other"} or not {"tag", "release", "pull_request"}.isdisjoint(job.signs.causes)
-
-
-def _is_for_other_stage(jobs: list[AnalyzedJob], pipeline: Pipeline, repository: Repository) -> bool:
-    """Return whether a pipeline builds images only to deploy them to another stage, and production builds its own."""
-    targets = [touch.namespace for job in jobs for touch in job.actions.touches if touch.verb == "deploy"]
-    if not targets or None in targets or any(job.actions.tag_creations or _may_release(job, pipeline) for job in jobs):
-        return False
-    images = {build.image for job in jobs for build in job.actions.builds if build.pushes}
-    return bool(images) and any(
-        images <= {build.image for job in others for build in job.actions.builds if build.pushes}
-        and any(on_production(touch, repository.scope) for job in others for touch in job.actions.touches)
-        for others in repository.analyzed.values()
-        if all(other is not jobs[0] for other in others)
-    )
 
 
 def _check_name(node: JobNode) -> str:

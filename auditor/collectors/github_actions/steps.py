@@ -114,7 +114,7 @@ class StepReader(Struct, kw_only=True):
         """Evaluate the steps of one variant of the job. It runs on its own machine, without the files, checkouts and
         cluster contexts of other variants."""
         actions = self.context.actions
-        actions.current, actions.checkouts, actions.edits = {}, {}, []
+        actions.current, actions.checkouts, actions.edits, actions.server_copies = {}, {}, [], []
         actions.has_cloned = actions.has_own_cluster = self._is_tested = False
         self.context.variables, self._continued, self._probes = {}, [], {}
         self.values = StepValues(self.context)

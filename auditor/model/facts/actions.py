@@ -199,7 +199,7 @@ class Touch(Record, frozen=True, kw_only=True):
     unless these manifests are known to be deployed."""
     command: str | None = ""
     """Subcommands of a migration tool, such as `up`, `down` or `repair`, and `null` for a migration script that was not
-    read. `promote --full` for a rollout, `set image`, `restart` or `start-build` for `kubectl`."""
+    read. `promote --full` for a rollout, `set image` or `restart` for `kubectl`."""
     disabled_timeouts: list[Remark] = []
     """Lock or statement timeouts that a migration disables."""
     waits: Literal["", "rollout", "deployment", "release", "application", "unknown"] = ""
@@ -217,8 +217,8 @@ class Touch(Record, frozen=True, kw_only=True):
     leg: int | UnsetType = UNSET
     """Number of the job of a matrix. Actions with different numbers run on different machines, in any order. Missing
     if their order does not matter."""
-    fails: bool = True
-    """Whether the job fails if the action fails."""
+    fails: bool | None = True
+    """Whether the job fails if the action fails. `null` if this depends on a later command that reads its result."""
     why: str = ""
     """Reason why the job does not fail. Empty if it fails."""
     cause: Literal["cancelled"] | UnsetType = UNSET

@@ -149,8 +149,6 @@ def mark_polling(commands: Sequence[Command]) -> None:
     """Mark the commands of a loop if it sleeps between its rounds."""
     for command in commands if any(command.name == "sleep" for command in commands) else ():
         command.is_polled = True
-        for tested in command.tested_commands if command.stops else ():
-            tested.is_polled_for_failure = True
 
 
 def mark_script_end(state: State) -> None:

@@ -67,8 +67,6 @@ class Command(Struct, eq=False, dict=True):
     """Whether a shell runs its output or a program unpacks it, as in `curl URL | sh`."""
     is_polled: bool = False
     """Whether it runs in a loop that sleeps."""
-    is_polled_for_failure: bool = False
-    """Whether this loop also fails the job for some output of the command."""
     is_expanded: bool = False
     """Whether the commands that it runs are also recorded, as for `make`."""
     started_count: int = 0

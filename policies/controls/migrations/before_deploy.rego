@@ -10,7 +10,8 @@
 #   - Some migration jobs name no environment, namespace or cluster. Such a job counts as a production job if
 #     its pipeline deploys to production.
 #   - A script or Cloud Run job counts as a migration if its name says so, such as `npm run migrate`.
-#   - The control does not check migrations in init containers, or SQL that a client runs on a schedule.
+#   - The control does not check migrations in init containers, or scheduled SQL in a pipeline without
+#     deployments.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/
 #     description: Migrations in the trunk-based release flow
@@ -24,7 +25,7 @@
 #   aspects: [design]
 #   subjects: [job.pipeline]
 #   subjects_description: jobs that migrate a production database
-#   reads: [job.gates, job.touches.namespace]
+#   reads: [job.gates, job.touches.namespace, job.touches.fails]
 #   looks_up: [job.touches, job.after, job.pipeline, pipeline.starts]
 #   in_pipeline: true
 #   per: repository
@@ -91,6 +92,7 @@ failures contains {
 	some other, deploy in data.lib.pipelines.production_jobs(job.pipeline)
 	other != id
 	data.lib.jobs.deploys_production[other]
+	not _only_prepares(deploy)
 	_advances(job)
 	is_array(deploy.after)
 	not _waits(deploy, id)
@@ -109,6 +111,7 @@ failures contains {"subject": id, "message": message, "at": touch.at} if {
 	before < after
 	data.lib.jobs.same_leg(deploy, touch)
 	not data.lib.jobs.is_marker(deploy)
+	not _prepares(deploy)
 	message := sprintf("Job `%v` deploys before it migrates the database.", [job.name])
 }
 
@@ -161,6 +164,18 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ["
 		"Job `%v` may deploy to production without waiting for the migration job `%v`.",
 		[data.lib.fixes.name(other_id), job.name],
 	)
+}
+
+# The deployment sets the image of the task that migrates.
+_prepares(touch) if {
+	touch.platform == "task"
+	is_string(touch.name)
+	regex.match(`(^|[-_])migrat(e|ions?)($|[-_])`, touch.name)
+}
+
+_only_prepares(job) if {
+	every touch in data.lib.jobs.deployments(job) { _prepares(touch) }
+	count(data.lib.jobs.deployments(job)) > 0
 }
 
 # A person can start the migration job that the deployment also calls and waits for.

@@ -97,9 +97,29 @@ test_pass_the_deployment_calls_the_same_job if {
 
 test_a_database_client_on_a_schedule_is_no_migration if {
 	client := object.union(_migrate, {"touches": [_touch("migrate", "psql")]})
-	count(data.lib.migrations.production) == 0 with input as _document(client, _deploy, "schedule")
-	count(data.lib.migrations.production) == 1 with input as _document(client, _deploy, "push")
-	count(data.lib.migrations.production) == 1 with input as _document(_migrate, _deploy, "schedule")
+	elsewhere := object.union(_deploy, {"pipeline": "o/r#ship"})
+	_migrations(client, elsewhere, "schedule") == 0
+	_migrations(client, elsewhere, "push") == 1
+	_migrations(_migrate, elsewhere, "schedule") == 1
+	_migrations(client, _deploy, "schedule") == 1
+	_migrations(client, object.union(_deploy, {"touches": null}), "schedule") == 1
+}
+
+_migrations(migrate, deploy, cause) := number if {
+	doc := _document(migrate, deploy, cause)
+	number := count(data.lib.migrations.production) with input as doc
+}
+
+_failures_after_task(name) := number if {
+	task := object.union(_touch("deploy", "gcloud"), {"platform": "task", "name": name})
+	migrate := _job("migrate", [_gate], [task, _touch("migrate", "gcloud")])
+	doc := _document(migrate, _job("update", [_gate], [task]), "manual")
+	number := count(data.controls.migrations.before_deploy.failures) with input as doc
+}
+
+test_only_the_task_that_migrates_can_be_deployed_first if {
+	_failures_after_task("shop-migrate") == 0
+	_failures_after_task("shop-report") == 2
 }
 
 test_pass_deployed_by_a_pipeline_that_follows if {

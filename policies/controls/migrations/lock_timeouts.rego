@@ -18,7 +18,7 @@
 #   aspects: [design]
 #   subjects: [job.touches, migration]
 #   subjects_description: migrations, and jobs that run a migration tool
-#   reads: [migration.disabled_timeouts]
+#   reads: [migration.disabled_timeouts, job.touches.command]
 #   per: repository
 #   prerequisite: 3
 #   frameworks:
@@ -39,13 +39,13 @@
 #   added_in: "0.1.0"
 package controls.migrations.lock_timeouts
 
-subjects contains id if some id, _ in data.lib.migrations.with_known_tool
+subjects contains id if some id, _ in data.lib.migrations.migrating
 
 subjects contains id if some id, _ in _migrations
 
 failures contains {"subject": id, "message": remark.message, "at": remark.at, "fix": fix} if {
 	fix := "Remove the setting from the job, or set a timeout that is acceptable in production, such as 5s."
-	some id, job in data.lib.migrations.with_known_tool
+	some id, job in data.lib.migrations.migrating
 	some touch in job.touches
 	touch.verb == "migrate"
 	is_array(touch.disabled_timeouts)

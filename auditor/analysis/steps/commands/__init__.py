@@ -124,7 +124,9 @@ def interpret(command: Command, context: JobContext) -> None:
     if name == "docker" and command.words[1:2] == ["scout"]:
         scanning.docker_scout(command, context)
         return
-    for nested_command in nested.nested_commands(command) if name != "ssh" else ():  # its handler reads the script
+    for nested_command in (
+        nested.nested_commands(command, context) if name != "ssh" else ()
+    ):  # its handler reads the script
         migrations.forget_local_database(context)
         migrations.record_migration(_started_tool(nested_command) or nested_command, context)
         if name in {"fly", "flyctl", "heroku", "kamal"} and nested_command.name in HTTP_CLIENTS:

@@ -286,7 +286,6 @@ def _add_check(kind: str, command: Command, context: JobContext, *, tool: str = 
         why = why or reason
     context.actions.has_formatted |= command.name == "gofmt"  # scripts also test the output of `gofmt -d`
     check = Check(of=kind, blocks=not why, why=why, at=command.at)  # type: ignore[arg-type]
-    if check not in context.actions.checks:
-        context.actions.checks.append(check)
+    context.actions.checks.append(check)
     if kind == "tests":
         smoke_tests.record_probe(command, context, command.name, why)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_production
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import helm_images, kube_contexts, smoke_tests, waiting
@@ -132,28 +131,23 @@ def kubectl(command: Command, context: JobContext) -> None:
         "kubectl",
         images=images,
         waits=waits,
-        command_text="start-build" if verb == "start-build" else sets_image,
+        command_text=sets_image,
         is_task=effect == "deploy" and (verb == "run" or kind in _TASKS),
         without_rollouts=bool(waits) and not may_have_rollouts(context.workspace),
     )
 
 
 def _record_stage_tags(command: Command, context: JobContext, arguments: Options) -> bool:
-    """Record `oc tag SOURCE NAME:STAGE`, which starts the rollout of that stage. Return whether all new tags name a stage.
-    The earlier builds of the job then only prepare the image, unless their namespace indicates production."""
+    """Record `oc tag SOURCE NAME:STAGE`, which starts the rollout of that stage. Return whether all new tags name a stage."""
     source, *targets = arguments.positional[1:] or [""]
     stages = [split(target)[1] for target in targets]
     if not stages or arguments.has("--delete", "-d") or any("$" in tag or not stages_of_name(tag) for tag in stages):
         return False
-    touches = context.actions.touches
-    for index, touch in enumerate(touches):
-        if touch.command == "start-build" and touch.namespace is not None and not names_production(touch.namespace):
-            touches[index] = replace(touch, verb="observe")
     images = referenced_images(command, [source], context)
     for target, stage in zip(targets, stages, strict=True):
-        if namespace := split(target)[0].rpartition("/")[0]:
-            arguments.add("--namespace", namespace)
-        record_deployment(command, context, arguments, "deploy", "kubectl", images=images, environment=stage)
+        namespace = split(target)[0].rpartition("/")[0]
+        own = replace(arguments, values=arguments.values | {"--namespace": [namespace]}) if namespace else arguments
+        record_deployment(command, context, own, "deploy", "kubectl", images=images, environment=stage)
     return True
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.timeouts import disabled_timeouts
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
@@ -75,6 +76,10 @@ REPORTS_ONLY = _LISTS.words("reporting_options")
 _ALIASES = {"django": "django-admin", "typeorm-ts-node-commonjs": "typeorm", "typeorm-ts-node-esm": "typeorm"}
 CLIENTS = _LISTS.words("database_clients")
 TOOLS = frozenset(CHANGES) | CLIENTS | frozenset(_ALIASES) | {"prisma", "dotnet"}
+_SUPABASE_OPTIONS = frozenset({"--db-url", "--password", "--profile", "--workdir", "-p"})
+_SUPABASE_HOSTED = frozenset({"db push", "migration repair"})
+_SUPABASE_LOCAL = frozenset({"db reset", "migration down", "migration up"})
+"""Commands that change the local database unless an option selects another one."""
 _LIQUIBASE_BACK = compile_lazily(r"rollback(?!.*sql).*", re.IGNORECASE)
 _BUILD_TOOLS = frozenset({"mvn", "mvnw", "gradle", "gradlew", "npm", "yarn", "pnpm", "task", "just", "make"})
 _GOAL = compile_lazily(
@@ -154,10 +159,13 @@ def record_hosted_migration(command: Command, context: JobContext) -> None:
     words = command.words[1:]
     if not REPORTS_ONLY.isdisjoint(words) or "--local" in words:
         return
-    is_linked = words[:2] == ["migration", "up"] and any(word.startswith(("--linked", "--db-url")) for word in words)
-    if (command.name == "supabase" and (words[:2] == ["db", "push"] or is_linked)) or (
-        command.name == "wrangler" and words[:3] == ["d1", "migrations", "apply"] and "--remote" in words
-    ):
+    if command.name == "supabase":
+        arguments = options.parse(words, _SUPABASE_OPTIONS)
+        verbs = " ".join(arguments.positional[:2]).replace("migrations ", "migration ")
+        is_hosted = arguments.is_on("--linked") or arguments.has("--db-url")
+        if verbs in _SUPABASE_HOSTED or (is_hosted and verbs in _SUPABASE_LOCAL):
+            record_change(command.name, command, context, " ".join(words), verbs)
+    elif command.name == "wrangler" and words[:3] == ["d1", "migrations", "apply"] and "--remote" in words:
         record_change(command.name, command, context, " ".join(words), "up")
 
 

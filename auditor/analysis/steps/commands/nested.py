@@ -8,9 +8,11 @@ from collections.abc import Callable, Iterator, Mapping
 
 from msgspec.structs import replace
 
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.run import run
 from auditor.readers.shell.simple import SHELLS, unwrap
-from auditor.readers.shell.state import Command, Script, State
+from auditor.readers.shell.state import MAX_COMMANDS, Command, Script, State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
@@ -32,11 +34,13 @@ _OPERATORS = frozenset(";|\n")
 MAX_TEXT = 16 * 1024
 UNREAD = "$(script)"
 """The program of a command that stands for code that cannot be evaluated."""
+DETACHED = "`ssh -f` does not wait for the script"
 
-FindScript = Callable[[str], Script | None]
+FindScript = Callable[[str, list[Command]], Script | None]
+"""Returns a script of the repository by its path in another shell, after the given commands of that shell."""
 
 
-def nested_commands(command: Command) -> Iterator[Command]:
+def nested_commands(command: Command, context: JobContext) -> Iterator[Command]:
     """Yield the commands that a command runs elsewhere. For a container without `--`, yield each possible beginning
     of the command."""
     words = command.words
@@ -44,20 +48,24 @@ def nested_commands(command: Command) -> Iterator[Command]:
         if "--" in words:
             arguments = words[words.index("--") + 1 :]
             image = next((word.partition("=")[2] for word in words if word.startswith("--image=")), "")
-            yield from _unwrap_command(command, arguments)
+            yield from _unwrap_command(command, arguments, context)
             if image and "--command" not in words:
                 yield replace(command, words=[split(image)[0].rsplit("/", 1)[-1], *arguments])
         elif command.name == "docker-compose" or "exec" in words[1:4] or "compose" in words[1:3]:
             for index in range(3, min(len(words), 12)):
-                yield from _unwrap_command(command, words[index:])
+                yield from _unwrap_command(command, words[index:], context)
     elif command.name == "ssh":
-        yield from ssh_commands(command)
+        yield from ssh_commands(command, context)
     elif command.name in _PLATFORMS and {"exec", "run", "console", "execute-command"} & set(words[1:4]):
         for index in range(2, min(len(words), 16)):
             text = words[index].removeprefix("--command=")
-            yield from evaluate_script(command, text) if " " in text else _unwrap_command(command, words[index:])
+            yield from (
+                evaluate_script(command, text, context)
+                if " " in text
+                else _unwrap_command(command, words[index:], context)
+            )
     elif command.name in {"su", "runuser"} and "-c" in words[:-1]:
-        yield from evaluate_script(command, words[words.index("-c") + 1])
+        yield from evaluate_script(command, words[words.index("-c") + 1], context)
 
 
 def container_command(command: Command) -> Command | None:
@@ -82,30 +90,32 @@ def skip_options(words: list[str]) -> list[str]:
     return words[index:]
 
 
-def _unwrap_command(command: Command, words: list[str]) -> Iterator[Command]:
+def _unwrap_command(command: Command, words: list[str], context: JobContext) -> Iterator[Command]:
     words, _ = unwrap(words, {})
     if len(words) > 2 and words[0].rsplit("/", 1)[-1] in SHELLS and words[1].startswith("-") and "c" in words[1]:
-        yield from evaluate_script(command, words[2])
+        yield from evaluate_script(command, words[2], context)
     elif words:
         yield replace(command, words=[words[0].rsplit("/", 1)[-1], *words[1:]])
 
 
-def ssh_commands(command: Command, find_script: FindScript = lambda _: None) -> list[Command]:
-    """Return the commands that `ssh` runs, from its arguments or its input. `find_script`: as in `evaluate_script`."""
+def ssh_commands(command: Command, context: JobContext, find_script: FindScript | None = None) -> list[Command]:
+    """Return the commands that `ssh` runs, from its arguments or its input."""
     index = 1
     for _ in range(2):  # options can precede and follow the host
         while index < len(command.words) and command.words[index].startswith("-"):
             index += 2 if command.words[index] in SSH_OPTIONS else 1
         index += 1
+    if options.parse(command.words[1 : index - 1], SSH_OPTIONS).has("-f"):
+        command = replace(command, fails=False, why=DETACHED, is_output_tested=False)
     text = " ".join(command.words[index - 1 :])
     shell = _READS_INPUT.search(text) if command.stdin else None
     if text and (shell is None or not _OPERATORS.isdisjoint(text)):
-        return evaluate_script(command, text, find_script)
+        return evaluate_script(command, text, context, find_script)
     script = f"source {file[1]}" if (file := _FILE.fullmatch(command.stdin)) else command.stdin
-    return evaluate_script(command, script, find_script, errexit=shell is not None and "e" in (shell[1] or ""))
+    return evaluate_script(command, script, context, find_script, errexit=shell is not None and "e" in (shell[1] or ""))
 
 
-def ssm_commands(command: Command, find_script: FindScript) -> list[Command]:
+def ssm_commands(command: Command, context: JobContext, find_script: FindScript) -> list[Command]:
     """Return the commands of `aws ssm send-command`. They run after it has returned."""
     text = " ".join(command.words)[:MAX_TEXT]
     start = _SSM_COMMANDS.search(text)
@@ -113,25 +123,38 @@ def ssm_commands(command: Command, find_script: FindScript) -> list[Command]:
         lines = json.JSONDecoder(strict=False).raw_decode(text, start.end())[0] if start is not None else []
     except (ValueError, RecursionError):
         lines = []
-    return evaluate_script(replace(command, conditional=True), "\n".join(map(str, lines)), find_script)
+    return evaluate_script(replace(command, conditional=True), "\n".join(map(str, lines)), context, find_script)
 
 
 def evaluate_script(
     client: Command,
     text: str,
-    find_script: FindScript = lambda _: None,
+    context: JobContext,
+    find_script: FindScript | None = None,
     *,
     errexit: bool = False,
     variables: Mapping[str, tuple[str, ...]] | None = None,
 ) -> list[Command]:
     """Return the commands of a script that `client` runs in another shell. They fail the job only if the client does.
-    `find_script` returns a script of the repository that this shell can run."""
-    state = State(lambda _: client.at, find_script, str, errexit=errexit, variables=dict(variables or {}))
+    They count toward the limit of the client's script."""
+    actions = context.actions
+    if actions.evaluated_commands > MAX_COMMANDS:
+        return [replace(client, words=[UNREAD])]
+
+    def read_script(path: str) -> Script | None:
+        return find_script(path, state.commands) if find_script is not None else None
+
+    state = State(lambda _: client.at, read_script, str, errexit=errexit, variables=dict(variables or {}))
+    state.steps = actions.evaluated_commands
     try:
         run(text[:MAX_TEXT], state)
         is_complete = len(text) <= MAX_TEXT
     except (ShellError, Unreadable):
         is_complete = False
+    actions.evaluated_commands = state.steps
+    if state.steps > MAX_COMMANDS and not actions.unreadable_reason:
+        actions.unreadable_reason = f"the script has more than {MAX_COMMANDS} commands"
+        actions.unreadable_at = client.at
     commands = state.commands
     unread = [position for position, _ in state.unread_code]
     for position in reversed(unread if is_complete and (unread or not state.unread) else [*unread, len(commands)]):

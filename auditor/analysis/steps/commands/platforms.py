@@ -24,9 +24,9 @@ _WAITERS = compile_lazily(
     r"services-stable|deployment-successful|environment-updated|function-(?:updated|active)(?:-v2)?"
     r"|stack-(?:create|update)-complete"
 )
-_ROLLOUT_STATUS = compile_lazily(r"LastUpdateStatus|rolloutState|deploymentInfo\.status|StackStatus")
 _PARAMETER = compile_lazily(r"ParameterKey=(\w+),ParameterValue=")
 _KAMAL_IMAGE = compile_lazily(r"""(?m)^image:[ \t]*["']?([\w./:-]+)["']?[ \t]*(?:#.*)?$""")
+_BUILDER_OPTIONS = frozenset({"--access-token", "--app", "--config", "--cwd", "--environment", "-a", "-c", "-e", "-t"})
 _FLY_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
 _AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
 _REGISTERED = "task definition"
@@ -63,8 +63,6 @@ def find_target(program: str, words: list[str]) -> Target:
 
 def waits_for_deployment(command: Command, words: list[str]) -> bool:
     """Return whether a command waits for an earlier deployment, such as `aws ecs wait services-stable`."""
-    if command.name == "aws" and command.is_polled_for_failure:
-        return not command.weakness and any(map(_ROLLOUT_STATUS.search, command.words))
     if command.name == "aws":
         return words[1:2] == ["wait"] and _WAITERS.fullmatch("".join(words[2:3])) is not None
     return command.name == "az" and "wait" in words[:4] and bool({"--created", "--updated"} & set(command.words))
@@ -115,11 +113,17 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
 
 def builds_image(program: str, words: list[str], context: JobContext) -> bool:
     """Return whether a deployment without an option for images builds one. `words`: all arguments."""
-    arguments = options.parse(words, frozenset({"--config", "-c"}))
+    arguments = options.parse(words, _BUILDER_OPTIONS)
+    operands = arguments.positional
+    verb = next((word for name, word in pairwise(operands) if name.rpartition("/")[2] == program), "")
     try:
-        if program in {"fly", "flyctl"} and not arguments.has("--build-only", "--image", "-i"):
+        if (
+            program in {"fly", "flyctl"}
+            and verb in {"deploy", "launch"}
+            and not arguments.has("--build-only", "--image", "-i")
+        ):
             return not _FLY_IMAGE.search(context.read_text(arguments.last("--config", "-c") or "fly.toml", {}) or "")
-        if program == "azd":
+        if program == "azd" and verb in {"deploy", "up"} and not arguments.has("--from-package"):
             return _AZD_CONTAINERS.search(context.read_text("azure.yaml", {}) or "") is not None
     except Unreadable:
         return program != "azd"

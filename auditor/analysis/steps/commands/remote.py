@@ -9,7 +9,7 @@ from msgspec import UNSET
 
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options, terraform_variables
-from auditor.analysis.steps.commands import platforms, servers
+from auditor.analysis.steps.commands import indirect_migrations, platforms, server_files, servers
 from auditor.analysis.steps.commands.nested import SSH_OPTIONS, ssh_commands, ssm_commands
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images
@@ -33,6 +33,7 @@ _IMAGE_OPTIONS = _LISTS.words("image_options")
 VERCEL_OPTIONS = _LISTS.words("vercel_options")
 _KAMAL = _LISTS.mapping("kamal_effects")
 _BUILDS = frozenset({"cdk synth", "netlify build", "sam build", "serverless package", "sls package"})
+_SSM_RESULTS = frozenset({"command-executed", "get-command-invocation", "list-command-invocations", "list-commands"})
 _VERCEL_LOCAL = frozenset({"build", "dev", "link", "pull", "whoami"})
 
 _SSH = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
@@ -78,8 +79,10 @@ def ssh(command: Command, context: JobContext) -> None:
         verb, credentials = "deploy" if details else "change", secrets or context.secrets_like(_SSH)
         record_touch(context, command.at, verb, command.name, credentials=credentials, **details)
 
-    find_script = servers.find_copied_scripts(" ".join([*command.words, command.stdin]), context, sent=command.stdin)
-    commands = ssh_commands(command, find_script) if command.name == "ssh" else []
+    if command.name in {"scp", "rsync"}:
+        server_files.record_copy_command(command, context)
+    files = server_files.ServerFiles(arguments.verb, context, sent=command.stdin)
+    commands = ssh_commands(command, context, files.find_script) if command.name == "ssh" else []
     servers.record_commands(commands, command.at, context, record)
 
 
@@ -220,6 +223,7 @@ def cloud(command: Command, context: JobContext) -> None:
             cluster=cluster or context.actions.current.get("cluster", ""),
             credentials=cloud_credentials(command, context),
             images=images or platforms.find_images(command, words, known, context) if verb == "deploy" else [],
+            name=indirect_migrations.find_cloud_job(command) if verb == "deploy" else "",
             platform=known.platform if verb == "deploy" else UNSET,
             builds_image=verb == "deploy" and platforms.builds_image(command.name, command.words, context),
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
@@ -229,6 +233,8 @@ def cloud(command: Command, context: JobContext) -> None:
 
 def _record_ssm_deployment(command: Command, words: list[str], context: JobContext) -> bool:
     """Record the script of `aws ssm send-command`. Return whether it starts a new version."""
+    if words[:1] == ["ssm"] and not _SSM_RESULTS.isdisjoint(words):
+        indirect_migrations.mark_awaited_migrations(context)
     if words[:2] != ["ssm", "send-command"]:
         return False
     deployments = []
@@ -240,8 +246,10 @@ def _record_ssm_deployment(command: Command, words: list[str], context: JobConte
             credentials = cloud_credentials(command, context)
             record_touch(context, command.at, "deploy", "aws ssm", credentials=credentials, **details)
 
-    commands = ssm_commands(command, servers.find_copied_scripts(" ".join(command.words), context))
+    first = len(context.actions.touches)
+    commands = ssm_commands(command, context, server_files.ServerFiles("", context).find_script)
     servers.record_commands(commands, command.at, context, record)
+    indirect_migrations.mark_sent_migrations(first, context)
     return bool(deployments)
 
 

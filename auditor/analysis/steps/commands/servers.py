@@ -8,18 +8,30 @@ from typing import Any, Literal
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import server_checks
 from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
-from auditor.analysis.steps.commands.nested import UNREAD, FindScript, skip_options
+from auditor.analysis.steps.commands.nested import DETACHED, UNREAD, skip_options
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.deployments import referenced_images
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.place import At
-from auditor.readers.shell.state import Command, Script
+from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
-_COMPOSE_OPTIONS = frozenset({"-f", "--file", "-p", "--project-name", "--env-file", "--profile", "--project-directory"})
+_COMPOSE_OPTIONS = frozenset(
+    {
+        "-f",
+        "--file",
+        "-p",
+        "--project-name",
+        "--env-file",
+        "--profile",
+        "--project-directory",
+        "--pull",
+        "--wait-timeout",
+    }
+)
 _COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
 _IMAGE = compile_lazily(r"""(?m)(?:^[ \t]+|\{ ?)image:[ \t]*["']?([^\s"'#,]+)""")
 _BUILD = compile_lazily(r"(?m)^[ \t]+build:")
@@ -31,9 +43,14 @@ _WRITES_FILES = compile_lazily(
 )
 _STATE = compile_lazily(r"(?i)\b(?:is-active|status|inspect|health\w*|nc|wait\w*)\b|--wait|\.sh\b")
 _WAITING_TASK = compile_lazily(r"\b(?:uri|wait\w*|until):|--wait|\b(?:curl|wget|is-active|rollout status)\b")
-_UPDATES_CODE = compile_lazily(r"\bgit (?:pull|checkout|reset|clone)\b")
 _MAX_TASK_FILES = 200
 _SERVICE_MANAGERS = frozenset({"pm2", "service", "supervisorctl", "systemctl"})
+_STARTS = frozenset({"reload", "reload-or-restart", "restart", "start", "startOrReload", "startOrRestart"})
+_BACKING_SERVICE = compile_lazily(
+    r"(?:\w{1,40}[-_])?(?:database|db|mariadb|memcached|migrate|migrations?|mongo(?:db?)?|mysqld?|postgres(?:ql)?"
+    r"|rabbitmq|redis|valkey)(?:-server)?(?:\.service)?"
+)
+_PROXY = compile_lazily(r"(?:caddy|haproxy|nginx|traefik)(?:\.service)?")
 
 
 def record_commands(commands: list[Command], at: At, context: JobContext, record: Callable[..., None]) -> None:
@@ -47,27 +64,11 @@ def record_commands(commands: list[Command], at: At, context: JobContext, record
         details["waits"] = "unknown"
     elif details and details["waits"] == "deployment":
         details["why"] = commands[end - 1].why if not commands[end - 1].fails else ""
-    before = end if details else len(commands)
+    before = next((index for index, command in enumerate(commands) if _starts_application(command)), len(commands))
     record_server_migrations(commands[:before], context)
     record(**details)
     record_server_migrations(commands[before:], context)
     server_checks.record_requests(commands, end, context)
-
-
-def find_copied_scripts(text: str, context: JobContext, *, sent: str = "") -> FindScript:
-    """Return a function that finds the scripts of the repository on a server: all if the job copies files or the script
-    `text` updates a clone, otherwise only the one that the client reads in the text `sent`."""
-    has_code = _has_copied(context) or _UPDATES_CODE.search(text) is not None
-
-    def find_script(path: str) -> Script | None:
-        if sent == f"$(cat {path})":
-            return context.find_script(path)
-        parts = path.split("/")
-        starts = range(1, min(len(parts), 8)) if path.startswith(("/", "~")) else [0]
-        paths = ("/".join(parts[start:]) for start in starts if has_code and "$" not in path)
-        return next(filter(None, map(context.find_script, paths)), None)
-
-    return find_script
 
 
 def _has_copied(context: JobContext) -> bool:
@@ -80,7 +81,8 @@ def find_waiting(commands: list[Command]) -> Literal["", "deployment", "unknown"
         return "unknown"
     if any(command.name in _SERVICE_MANAGERS | _CONTAINER_TOOLS for command in commands):
         return ""
-    return "deployment" if all(_WRITES_FILES.match(" ".join(command.words)) for command in commands) else "unknown"
+    is_complete = all(_WRITES_FILES.match(" ".join(each.words)) and each.why != DETACHED for each in commands)
+    return "deployment" if is_complete else "unknown"
 
 
 def _proves_health(commands: list[Command]) -> bool:
@@ -125,6 +127,8 @@ def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict
     details, end = dict[str, Any](), 0
     for number, command in enumerate(commands, 1):
         words = command.words[1:]
+        if command.name in _CONTAINER_TOOLS and not _starts_application(command):
+            continue
         if command.name == "docker-compose" or (command.name in {"docker", "podman"} and words[:1] == ["compose"]):
             arguments = options.parse(words, _COMPOSE_OPTIONS)
             if "up" in arguments.positional[:2]:
@@ -137,6 +141,25 @@ def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict
         elif has_new_code and command.name in _SERVICE_MANAGERS and {"restart", "reload"} & set(words):
             details, end = {"platform": "source", "waits": "unknown" if "--wait-ready" in words else ""}, number
     return details, end
+
+
+def _starts_application(command: Command) -> bool:
+    """Return whether a command starts or restarts a service that may be the application."""
+    words = command.words[1:]
+    if command.name in _SERVICE_MANAGERS:
+        names = [word for word in words if word not in _STARTS and not word.startswith("-")]
+        is_other = bool(names) and all(_BACKING_SERVICE.fullmatch(name) or _PROXY.fullmatch(name) for name in names)
+        return not _STARTS.isdisjoint(words) and not is_other
+    if command.name not in _CONTAINER_TOOLS:
+        return False
+    if words[:1] == ["run"] and command.name != "docker-compose":
+        names = [image.partition(":")[0] for image in skip_options(words[1:])[:1]]
+        starts = not {"-d", "--detach"}.isdisjoint(words)
+    else:
+        operands = options.parse(words, _COMPOSE_OPTIONS).positional
+        verb, *names = (operands[1:] if operands[:1] == ["compose"] else operands) or [""]
+        starts = verb in {"restart", "up"}
+    return starts and not (names and all(map(_BACKING_SERVICE.fullmatch, names)))
 
 
 def _describe(images: list[ImageSetting], waits: str) -> dict[str, Any]:

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, resembles_production
 from auditor.analysis.steps import manifests, task_definitions, terraform_variables
-from auditor.analysis.steps.commands import cluster, nested, servers
+from auditor.analysis.steps.commands import cluster, nested, server_files, servers
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.deployments import (
     assigned_images,
@@ -166,10 +166,14 @@ def run_over_ssh(step: ActionStep) -> None:
     client = step.command([])
     if step.value("script_after") and not step.is_enabled("script_after_required"):
         client = replace(client, fails=False, why="`SCRIPT_AFTER_REQUIRED` is not set")
+    if not is_dry_run:
+        _record_copied_files(step, host)
+    step.context.actions.evaluated_commands = 0
     commands = nested.evaluate_script(
         client,
         script,
-        servers.find_copied_scripts(script, step.context, sent=f"$(cat {file})"),
+        step.context,
+        server_files.ServerFiles(host, step.context, sent=f"$(cat {file})").find_script,
         errexit=step.is_enabled("script_stop") and _HAS_SCRIPT_STOP.fullmatch(step.reference) is not None,
         variables={name: client.variables[name] for name in step.items("envs") if name in client.variables},
     )
@@ -180,6 +184,19 @@ def run_over_ssh(step: ActionStep) -> None:
         record_change(own, tool, *keys, verb="deploy" if details else verb, cluster=cluster, **details)
 
     servers.record_commands(commands, step.at, step.context, record)
+
+
+def _record_copied_files(step: ActionStep, host: str) -> None:
+    """Record the files that an action copies to a server."""
+    target = step.value("target") or step.value("remote_path")
+    if step.tool == "scp-action" and not step.value("strip_components"):
+        for source in step.items("source"):
+            path = source.removesuffix("*")
+            server_files.record_copy(host, f"{target}/{path}", path, step.context)
+    elif _COPYING_TOOLS.get(step.tool) == "rsync" and target:
+        words = [*build_arguments(step, "{switches} {args}"), *(f"--exclude={name}" for name in step.items("exclude"))]
+        words += [*(split_words(step.value("source") or step.value("path")) or ["./"]), f"{host}:{target}"]
+        server_files.record_copy_command(step.command(["rsync", *words]), step.context)
 
 
 def deploy_to_openshift(step: ActionStep) -> None:

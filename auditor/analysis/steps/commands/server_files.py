@@ -1,0 +1,102 @@
+"""Find the scripts of the repository on a server, from the copies of a job and the clones that a script updates."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterable
+from fnmatch import fnmatchcase
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext, ServerCopy
+from auditor.readers.shell.state import Command, Script
+from auditor.readers.text.references import mask_references
+
+_SCP_OPTIONS = frozenset({"-F", "-J", "-P", "-S", "-c", "-i", "-l", "-o"})
+_RSYNC_OPTIONS = frozenset({"--chmod", "--chown", "--exclude", "--rsh", "--rsync-path", "-e"})
+_UNCERTAIN = (
+    "--dry-run",
+    "--exclude-from",
+    "--files-from",
+    "--filter",
+    "--ignore-existing",
+    "--relative",
+    "-R",
+    "-f",
+    "-n",
+)
+"""Options with which the paths do not show what is copied."""
+_GIT_OPTIONS = frozenset({"--branch", "--depth", "-C", "-b", "-c"})
+_MAX_COPIES = 100
+
+
+def record_copy_command(command: Command, context: JobContext) -> None:
+    """Record the files that `scp` or `rsync` copies to a server."""
+    arguments = options.parse(command.words[1:], _SCP_OPTIONS if command.name == "scp" else _RSYNC_OPTIONS)
+    *sources, target = arguments.positional or [""]
+    end = mask_references(target).find(":")
+    if end < 0 or arguments.has(*_UNCERTAIN):
+        return
+    host, folder, excluded = target[:end], target[end + 1 :], tuple(arguments.all("--exclude"))
+    for source in sources:
+        is_content = source.endswith("/") and command.name == "rsync"
+        path = "." if source == "*" else source.removesuffix("*") + "." if source.endswith("/*") else source
+        name = "" if is_content else posixpath.basename(path.rstrip("/"))
+        is_renamed = name.endswith(".sh") and folder.endswith(".sh")
+        copy = folder if is_renamed else posixpath.join(folder, name)
+        record_copy(host, copy, posixpath.join(context.folder, path), context, excluded)
+
+
+def record_copy(host: str, target: str, source: str, context: JobContext, excluded: tuple[str, ...] = ()) -> None:
+    """Record that the path `target` on a server contains the file or folder `source` of the repository."""
+    copies = context.actions.server_copies
+    copies.append(ServerCopy(_remove_user(host), _resolve("~", target), posixpath.normpath(source), excluded))
+    del copies[:-_MAX_COPIES]
+
+
+class ServerFiles:
+    """The files of the repository that one script on a server can read. `sent`: the input of the client, which can be
+    the text of such a file."""
+
+    def __init__(self, host: str, context: JobContext, *, sent: str = "") -> None:
+        self._context, self._sent, self._folder, self._followed = context, sent, "~", 0
+        self._copies = [copy for copy in context.actions.server_copies if copy.host == _remove_user(host)]
+
+    def find_script(self, path: str, earlier: list[Command]) -> Script | None:
+        """Return the script at a path on the server, after the commands `earlier`."""
+        if self._sent == f"$(cat {path})":
+            return self._context.find_script(path)
+        self._follow(earlier[self._followed :])
+        self._followed, path = len(earlier), _resolve(self._folder, path)
+        for copy in reversed(self._copies[-_MAX_COPIES:]):
+            if path == copy.target or path.startswith(f"{copy.target}/"):
+                source = posixpath.normpath(copy.source + path.removeprefix(copy.target))
+                if not _is_excluded(source, copy.excluded) and (script := self._context.find_script(source)):
+                    return script
+        return None
+
+    def _follow(self, commands: Iterable[Command]) -> None:
+        for command in commands:
+            if command.name in {"cd", "pushd", "popd"}:
+                self._folder = _resolve(self._folder, command.words[-1] if command.words[1:] else "~")
+            elif command.name == "git":
+                arguments = options.parse(command.words[1:], _GIT_OPTIONS)
+                folder = _resolve(self._folder, arguments.last("-C"))
+                if arguments.verb == "clone" and len(arguments.positional) == 3:
+                    self._copies.append(ServerCopy("", _resolve(folder, arguments.positional[2]), "."))
+                elif arguments.verb in {"checkout", "pull", "reset"}:
+                    self._copies.append(ServerCopy("", folder, "."))
+
+
+def _remove_user(host: str) -> str:
+    return host[mask_references(host).rfind("@") + 1 :]
+
+
+def _resolve(folder: str, path: str) -> str:
+    """Return the full path. A variable at its beginning stands for a full path."""
+    return posixpath.normpath(path if path.startswith(("~", "$")) else posixpath.join(folder, path))
+
+
+def _is_excluded(path: str, patterns: Iterable[str]) -> bool:
+    """Return whether a pattern of `rsync --exclude` may match a file."""
+    names = (name for pattern in patterns for name in pattern.strip("{}").split(","))
+    return any(fnmatchcase(f"/{path}/", f"*/{name.strip('/')}/*") for name in names)
