@@ -209,3 +209,10 @@ def test_unread_migration_does_not_explain_another_command(tmp_path, script):
 def test_unread_migration_is_no_deployment(tmp_path):
     write(tmp_path, {"go": job(step("node migrate.js"), environment="production")})
     assert not results(tmp_path, "rollouts.watched")
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_unknown_deployment_keeps_its_position(tmp_path, order):
+    steps = [step("zork deploy"), step("node migrate.js", "DATABASE_URL")][::order]
+    write(tmp_path, {"deploy": job(*steps, environment="production")})
+    assert ("deploys before it migrates" in messages(tmp_path, BEFORE)) == (order == 1)

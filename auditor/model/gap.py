@@ -40,7 +40,9 @@ def gap_at(at: At, kind: str, path: str, reason: str, **fields: Any) -> Gap:
     return Gap(kind=kind, path=path, reason=reason, source=at.source, line=at.line, **fields)
 
 
-_SEPARATE_FIELDS = frozenset({"branch_rule.pushers", "code_owners.content", "code_owners.pipelines"})
+_SEPARATE_FIELDS = frozenset(
+    {"job.touches.command", "job.touches.fails", "branch_rule.pushers", "code_owners.content", "code_owners.pipelines"}
+)
 """Fields that their fact type does not include. They are unread more often than the others, and few controls use them."""
 
 

@@ -33,6 +33,7 @@ from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch, UnknownCommand
+from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
 _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
@@ -122,10 +123,26 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         if verb == "deploy":
             clues = job.clues(effect.at)
             details |= {"images": clues.images, "builds_image": builds_image(tool, clues.arguments, context)}
+        count = len(context.actions.touches)
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)
         if verb == "deploy":
             mark_later_probes(effect.at, context.actions)
+        if verb == "deploy" and _is_named_deployment(effect, job):
+            _move_before_migrations(context.actions.touches, count, effect.at)
     return None
+
+
+def _move_before_migrations(touches: list[Touch], first: int, at: At) -> None:
+    """Move the changes from the position `first` before the migrations that follow their location `at` in its file."""
+    for index, touch in enumerate(touches[:first]):
+        is_later = touch.at.source == at.source and touch.at.line > at.line
+        if (
+            touch.verb == "migrate"
+            and is_later
+            and touch.at.pointer.split("/")[:3] == at.pointer.split("/")[:3] != [""]
+        ):
+            touches[index:] = [*touches[first:], *touches[index:first]]
+            return
 
 
 def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict[str, Any]:

@@ -152,9 +152,9 @@ def evaluate_script(
     except (ShellError, Unreadable):
         is_complete = False
     actions.evaluated_commands = state.steps
-    if state.steps > MAX_COMMANDS and not actions.unreadable_reason:
-        actions.unreadable_reason = f"the script has more than {MAX_COMMANDS} commands"
-        actions.unreadable_at = client.at
+    if state.steps > MAX_COMMANDS:
+        reason = f"the script has more than {MAX_COMMANDS} commands"
+        context.mark_unknown(("touches", "smokes"), reason, client.at, "Divide the script into several steps.")
     commands = state.commands
     unread = [position for position, _ in state.unread_code]
     for position in reversed(unread if is_complete and (unread or not state.unread) else [*unread, len(commands)]):
