@@ -24,7 +24,7 @@ PRINT = " --dry-run=client -o yaml"
         ("wrangler d1 migrations apply db -e production", None),
         ("wrangler d1 migrations create db add_users -e production", None),
         ("wrangler d1 time-travel restore db --bookmark 1 -e production", ("change", "production")),
-        ("wrangler d1 migrations apply db --remote -e production", ("change", "production")),
+        ("wrangler d1 migrations apply db --remote -e production", ("migrate", "production")),
         ("wrangler pages deploy dist --branch=main", ("deploy", "production")),
         ("wrangler pages deploy dist --branch docs", ("deploy", "preview")),
         ("wrangler pages deploy dist --branch pr-$NUMBER", ("deploy", "preview")),

@@ -13,10 +13,9 @@ from auditor.readers.github_expressions import (
     known,
     parse_condition,
 )
+from auditor.readers.github_expressions.parse import Access, Comparison, Expression, Literal, Logical
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-_RESULT = compile_lazily(r"\bneeds\.([\w-]+)\.result\b")
 SUCCEEDED = Status(success=known(True), failure=known(False), cancelled=known(False))
 """No earlier step failed."""
 FAILED = Status(success=known(False), failure=known(True), cancelled=known(False))
@@ -46,15 +45,22 @@ def follows_failure(condition: Text, lookup: Lookup) -> bool:
     return bool(ParallelRuns(lookup, FAILED, failed).select(expression, sum(failed.values()))[0])
 
 
-def requires_success(condition: Text, need: str, lookup: Lookup) -> bool:
-    """Return whether the `if` of a job is false unless the job `need` has succeeded."""
+def list_required_successes(condition: Text) -> set[str]:
+    """Return the jobs without whose success the `if` of a job is false, in lowercase."""
+    try:
+        return _list_successes(parse_condition(condition.text).expression)
+    except ExpressionError:
+        return set()
 
-    def assume(result: str) -> Text:
-        return Text(_RESULT.sub(lambda match: result if match[1] == need else "vars.any", condition.text), condition.at)
 
-    results = ("'failure'", "'skipped'", "'cancelled'")
-    is_plain = need in _RESULT.findall(condition.text) and "needs[" not in condition.text
-    return is_plain and not any(is_possible(assume(result), lookup, ANY_STATUS) for result in results)
+def _list_successes(expression: Expression) -> set[str]:
+    match expression:
+        case Logical(operator, operands):
+            first, *others = map(_list_successes, operands)
+            return first.union(*others) if operator == "&&" else first.intersection(*others)
+        case Comparison("==", Access("needs", (str(need), "result")), Literal("success")):
+            return {need.lower()}
+    return set()
 
 
 def can_be_skipped(step: Step, lookup: Lookup) -> bool:

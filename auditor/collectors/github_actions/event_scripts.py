@@ -15,7 +15,13 @@ from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.scripts import describe_repository
 from auditor.collectors.github_actions.budget import STEP
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues, list_written
-from auditor.collectors.github_actions.conditions import FAILED, can_be_skipped, is_possible, may_run, requires_success
+from auditor.collectors.github_actions.conditions import (
+    FAILED,
+    can_be_skipped,
+    is_possible,
+    list_required_successes,
+    may_run,
+)
 from auditor.collectors.github_actions.expand import JobNode, sort_jobs
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunContext, output_key
@@ -196,9 +202,10 @@ def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterat
     node, condition = lookup.node, lookup.node.job.condition
     ignores_status = condition is not None and _STATUS.search(condition.text) is not None
     follows_failure = condition is not None and ignores_status and is_possible(condition, lookup, FAILED)
+    required = list_required_successes(condition) if condition is not None and ignores_status else set()
     for need in (nodes[name] for name in node.needs):
         may_be_missing = follows_failure or (ignores_status and (need.needs or need.job.condition or need.is_call))
-        if not may_be_missing or (condition is not None and requires_success(condition, need.job.id, lookup)):
+        if not may_be_missing or need.job.id.lower() in required:
             for name, texts in _list_job_outputs(need, lookup.run, nodes):
                 yield output_key(node, "needs", need.job.id, name), known(*texts)
 

@@ -9,7 +9,7 @@
 #   - The control fails if a script deploys before it migrates, or continues after a failed migration.
 #   - Some migration jobs name no environment, namespace or cluster. Such a job counts as a production job if
 #     its pipeline deploys to production.
-#   - A script or Cloud Run job counts as a migration if its name says so, such as `npm run migrate`.
+#   - A script or Cloud Run job counts as a migration if it is named like one, such as `npm run migrate`.
 #   - The control does not check migrations in init containers, or scheduled SQL in a pipeline without
 #     deployments.
 # related_resources:

@@ -140,7 +140,7 @@ def interpret(command: Command, context: JobContext) -> None:
         return
     uploading.record_package_upload(command, context, launchers.own_arguments(command))
     checks.record_check_command(command, context)
-    migrations.record_hosted_migration(command, context)
+    migrations.record_supabase_migration(command, context)
     indirect_migrations.record_named_migration(command, context)
     handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
     if handler is not None:

@@ -154,19 +154,16 @@ def record_migration(command: Command, context: JobContext) -> bool:
     return True
 
 
-def record_hosted_migration(command: Command, context: JobContext) -> None:
-    """Record a migration by the client of a hosting platform. Its handler records the change of the platform."""
+def record_supabase_migration(command: Command, context: JobContext) -> None:
+    """Record a change of a database that Supabase hosts. Other effects of the command stay unknown."""
     words = command.words[1:]
-    if not REPORTS_ONLY.isdisjoint(words) or "--local" in words:
+    if command.name != "supabase" or not REPORTS_ONLY.isdisjoint(words) or "--local" in words:
         return
-    if command.name == "supabase":
-        arguments = options.parse(words, _SUPABASE_OPTIONS)
-        verbs = " ".join(arguments.positional[:2]).replace("migrations ", "migration ")
-        is_hosted = arguments.is_on("--linked") or arguments.has("--db-url")
-        if verbs in _SUPABASE_HOSTED or (is_hosted and verbs in _SUPABASE_LOCAL):
-            record_change(command.name, command, context, " ".join(words), verbs)
-    elif command.name == "wrangler" and words[:3] == ["d1", "migrations", "apply"] and "--remote" in words:
-        record_change(command.name, command, context, " ".join(words), "up")
+    arguments = options.parse(words, _SUPABASE_OPTIONS)
+    verbs = " ".join(arguments.positional[:2]).replace("migrations ", "migration ")
+    is_hosted = arguments.is_on("--linked") or arguments.has("--db-url")
+    if verbs in _SUPABASE_HOSTED or (is_hosted and verbs in _SUPABASE_LOCAL):
+        record_change(command.name, command, context, " ".join(words), verbs)
 
 
 def _is_backward_target(word: str) -> bool:

@@ -38,14 +38,16 @@ def wrangler(command: Command, context: JobContext) -> None:
         token = " ".join(map(command.variable, ("CLOUDFLARE_API_TOKEN", "CF_API_TOKEN", "CLOUDFLARE_API_KEY")))
         # These changes can affect production without `--env`, so `general_tools` lists them with their command.
         is_general = verb == "change" and bool(phrase) and environment != "preview"
+        is_migration = phrase == "d1 migrations apply"
         record_touch(
             context,
             command.at,
-            verb,
+            "migrate" if is_migration else verb,
             f"wrangler {words[0]}" if is_general else "wrangler",
             environment="" if "$" in environment else environment,
             credentials=context.secrets_in(token) or remote.cloud_credentials(command, context),
-            why=command.why if verb == "deploy" and not command.fails else "",
+            command="apply" if is_migration else "",
+            why=command.why if (verb == "deploy" or is_migration) and not command.fails else "",
         )
 
 
