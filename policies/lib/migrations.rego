@@ -16,6 +16,7 @@ migrating[id] := job if {
 # any of these in a pipeline that deploys to production.
 production[id] := job if {
 	some id, job in migrating
+	not _is_maintenance(job)
 	some touch in job.touches
 	touch.verb == "migrate"
 	data.lib.jobs.on_production(touch)
@@ -23,6 +24,7 @@ production[id] := job if {
 
 production[id] := job if {
 	some id, job in migrating
+	not _is_maintenance(job)
 	some touch in job.touches
 	touch.verb == "migrate"
 	touch.environment == ""
@@ -32,6 +34,20 @@ production[id] := job if {
 	some deploy in data.lib.jobs.deploys_production
 	deploy.pipeline == job.pipeline
 }
+
+# A database client that runs on a schedule, in a pipeline without deployments, imports or cleans up data.
+_is_maintenance(job) if {
+	starts := input.pipeline[job.pipeline].starts
+	is_array(starts)
+	{start.cause | some start in starts} - {"manual"} == {"schedule"}
+	tools := {touch.tool | some touch in job.touches; touch.verb == "migrate"}
+	count(tools - {"mariadb", "mysql", "psql", "sqlcmd"}) == 0
+	count([other | some other in data.lib.pipelines.jobs(job.pipeline); _may_deploy(other)]) == 0
+}
+
+_may_deploy(job) if {
+	job.touches == null
+} else if count(data.lib.jobs.deployments(job)) > 0
 
 # In GitHub Actions, a job without a secret for the database, or with tests, migrates a database of its own.
 _reaches_database(job, touch) if {

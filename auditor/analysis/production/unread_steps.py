@@ -25,7 +25,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
-from auditor.analysis.steps.commands.platforms import Target, find_target
+from auditor.analysis.steps.commands.platforms import Target, builds_image, find_target
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
@@ -33,6 +33,7 @@ from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch, UnknownCommand
+from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
 _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
@@ -76,8 +77,10 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     if not changes and job.has_own_runner:  # a container that Docker restarts outlives the job
         started = [at for at in actions.started_containers if _is_deployment_job(job) or _restarts(job.clues(at))]
         steps += [UnreadStep(UnknownCommand(message="", at=at, command="docker"), [""], True) for at in started]
-    if changes:
-        steps = [step for step in steps if _adds_to(changes, step, job, scope)]
+    if changes:  # a migration script that was not read explains only its own command
+        known = [touch for touch in changes if touch.command is not None]
+        steps = [step for step in steps if step.effect.command not in actions.migration_scripts]
+        steps = [step for step in steps if not known or _adds_to(known, step, job, scope)]
     deploying = _select_deployments([step for step in steps if step.deploys], job)
     return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))
 
@@ -121,10 +124,29 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         verb = "change" if _is_maintenance(effect, job) or _is_typed(effect) else "deploy"
         tool = TYPED_COMMAND if _is_typed(effect) else find_program(effect.command)
         details = _describe_platform(tool, effect, job) if verb == "deploy" else {}
+        if verb == "deploy":
+            clues = job.clues(effect.at)
+            details |= {"images": clues.images, "builds_image": builds_image(tool, clues.arguments, context)}
+        count = len(context.actions.touches)
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)
         if verb == "deploy":
             mark_later_probes(effect.at, context.actions)
+        if verb == "deploy" and _is_named_deployment(effect, job):
+            _move_before_migrations(context.actions.touches, count, effect.at)
     return None
+
+
+def _move_before_migrations(touches: list[Touch], first: int, at: At) -> None:
+    """Move the changes from the position `first` before the migrations that follow their location `at` in its file."""
+    for index, touch in enumerate(touches[:first]):
+        is_later = touch.at.source == at.source and touch.at.line > at.line
+        if (
+            touch.verb == "migrate"
+            and is_later
+            and touch.at.pointer.split("/")[:3] == at.pointer.split("/")[:3] != [""]
+        ):
+            touches[index:] = [*touches[first:], *touches[index:first]]
+            return
 
 
 def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict[str, Any]:

@@ -54,7 +54,9 @@ def _interpret_runner(
         runner = replace(runner, fails=False, why=working[-1].why)
     elif own_checks and not unknown and not any(check.blocks or check.why == SOMETIMES for check in own_checks):
         runner = replace(runner, fails=False, why=own_checks[0].why)
+    actions.is_migration_task = any(touch.verb == "migrate" and touch.at in places for touch in actions.touches)
     interpret(replace(runner, is_expanded=not unknown))
+    actions.is_migration_task = False
     named = actions.checks[count:]
     may_check = any(command.fails and command.at == effect.at for command in working for effect in unknown)
     actions.checks[count:] = [check for check in named if _is_needed(check, own_checks, may_check=may_check)]
@@ -63,6 +65,9 @@ def _interpret_runner(
     effect_places = {effect.at for effect in unknown} | {touch.at for touch in actions.touches}
     for at in places & effect_places:  # `deploy:staging` names their target
         actions.clues.setdefault(at, Clues()).titles.append(remove_marks(" ".join(runner.words[1:])))
+    task, separator, arguments = " ".join(runner.words).partition(" -- ")
+    if separator and not _DELIVERS.search(task) and any(effect.command.endswith(arguments) for effect in unknown):
+        actions.unknown_effects = []  # the command that gets the arguments stands for the task
     effects = dict.fromkeys([*earlier, *filter(may_deploy, actions.unknown_effects), *unknown])
     actions.unknown_effects = list(effects)[:100]
 

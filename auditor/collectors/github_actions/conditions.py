@@ -13,6 +13,7 @@ from auditor.readers.github_expressions import (
     known,
     parse_condition,
 )
+from auditor.readers.github_expressions.parse import Access, Comparison, Expression, Literal, Logical
 from auditor.readers.text.located import Text
 
 SUCCEEDED = Status(success=known(True), failure=known(False), cancelled=known(False))
@@ -42,6 +43,24 @@ def follows_failure(condition: Text, lookup: Lookup) -> bool:
     except ExpressionError:
         return bool(failed)
     return bool(ParallelRuns(lookup, FAILED, failed).select(expression, sum(failed.values()))[0])
+
+
+def list_required_successes(condition: Text) -> set[str]:
+    """Return the jobs without whose success the `if` of a job is false, in lowercase."""
+    try:
+        return _list_successes(parse_condition(condition.text).expression)
+    except ExpressionError:
+        return set()
+
+
+def _list_successes(expression: Expression) -> set[str]:
+    match expression:
+        case Logical(operator, operands):
+            first, *others = map(_list_successes, operands)
+            return first.union(*others) if operator == "&&" else first.intersection(*others)
+        case Comparison("==", Access("needs", (str(need), "result")), Literal("success")):
+            return {need.lower()}
+    return set()
 
 
 def can_be_skipped(step: Step, lookup: Lookup) -> bool:

@@ -67,6 +67,10 @@ class Command(Struct, eq=False, dict=True):
     """Whether the script can skip the test of its output."""
     sources: list[Command] = []
     """The commands whose output is in its arguments or its input."""
+    is_output_installed: bool = False
+    """Whether a shell runs its output or a program unpacks it, as in `curl URL | sh`."""
+    is_polled: bool = False
+    """Whether it runs in a loop that sleeps."""
     is_expanded: bool = False
     """Whether the commands that it runs are also recorded, as for `make`."""
     started_count: int = 0

@@ -9,7 +9,9 @@
 #   - The control fails if a script deploys before it migrates, or continues after a failed migration.
 #   - Some migration jobs name no environment, namespace or cluster. Such a job counts as a production job if
 #     its pipeline deploys to production.
-#   - The control does not check migrations that run in init containers.
+#   - A script or Cloud Run job counts as a migration if it is named like one, such as `npm run migrate`.
+#   - The control does not check migrations in init containers, or scheduled SQL in a pipeline without
+#     deployments.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/
 #     description: Migrations in the trunk-based release flow
@@ -23,7 +25,7 @@
 #   aspects: [design]
 #   subjects: [job.pipeline]
 #   subjects_description: jobs that migrate a production database
-#   reads: [job.gates, job.touches.namespace]
+#   reads: [job.gates, job.touches.namespace, job.touches.fails]
 #   looks_up: [job.touches, job.after, job.pipeline, pipeline.starts]
 #   in_pipeline: true
 #   per: repository
@@ -90,6 +92,7 @@ failures contains {
 	some other, deploy in data.lib.pipelines.production_jobs(job.pipeline)
 	other != id
 	data.lib.jobs.deploys_production[other]
+	not _only_prepares(deploy)
 	_advances(job)
 	is_array(deploy.after)
 	not _waits(deploy, id)
@@ -108,6 +111,7 @@ failures contains {"subject": id, "message": message, "at": touch.at} if {
 	before < after
 	data.lib.jobs.same_leg(deploy, touch)
 	not data.lib.jobs.is_marker(deploy)
+	not _prepares(deploy)
 	message := sprintf("Job `%v` deploys before it migrates the database.", [job.name])
 }
 
@@ -139,6 +143,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	pipeline := input.pipeline[deploy.pipeline]
 	is_array(pipeline.starts)
 	not data.lib.pipelines.starts_by(pipeline, "upstream")
+	not _repeats(job, deploy)
 	message := sprintf(
 		"Pipeline `%v` deploys to production without waiting for the migration job `%v`.",
 		[pipeline.name, job.name],
@@ -159,6 +164,28 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ["
 		"Job `%v` may deploy to production without waiting for the migration job `%v`.",
 		[data.lib.fixes.name(other_id), job.name],
 	)
+}
+
+# The deployment sets the image of the task that migrates.
+_prepares(touch) if {
+	touch.platform == "task"
+	is_string(touch.name)
+	regex.match(`(^|[-_])migrat(e|ions?)($|[-_])`, touch.name)
+}
+
+_only_prepares(job) if {
+	every touch in data.lib.jobs.deployments(job) { _prepares(touch) }
+	count(data.lib.jobs.deployments(job)) > 0
+}
+
+# A person can start the migration job that the deployment also calls and waits for.
+_repeats(job, deploy) if {
+	data.lib.pipelines.starts_only_by(input.pipeline[job.pipeline], "manual")
+	is_array(deploy.after)
+	some id in deploy.after
+	twin := data.lib.migrations.production[id]
+	twin.at == job.at
+	twin.pipeline != job.pipeline
 }
 
 _gate(id, job) := data.lib.ci.approval_gate(id, job).fix if {

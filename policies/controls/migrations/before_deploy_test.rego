@@ -88,6 +88,40 @@ test_fail_deployed_by_another_pipeline if {
 	failure.absent == ["job.touches", "job.pipeline", "pipeline.starts"]
 }
 
+test_pass_the_deployment_calls_the_same_job if {
+	deploy := object.union(_deploy, {"pipeline": "o/r#ship", "after": ["o/r#ship/migrate"]})
+	twin := {"o/r#ship/migrate": object.union(_migrate, {"pipeline": "o/r#ship"})}
+	doc := object.union(_document(_migrate, deploy, "manual"), {"job": twin})
+	count(data.controls.migrations.before_deploy.failures) == 0 with input as doc
+}
+
+test_a_database_client_on_a_schedule_is_no_migration if {
+	client := object.union(_migrate, {"touches": [_touch("migrate", "psql")]})
+	elsewhere := object.union(_deploy, {"pipeline": "o/r#ship"})
+	_migrations(client, elsewhere, "schedule") == 0
+	_migrations(client, elsewhere, "push") == 1
+	_migrations(_migrate, elsewhere, "schedule") == 1
+	_migrations(client, _deploy, "schedule") == 1
+	_migrations(client, object.union(_deploy, {"touches": null}), "schedule") == 1
+}
+
+_migrations(migrate, deploy, cause) := number if {
+	doc := _document(migrate, deploy, cause)
+	number := count(data.lib.migrations.production) with input as doc
+}
+
+_failures_after_task(name) := number if {
+	task := object.union(_touch("deploy", "gcloud"), {"platform": "task", "name": name})
+	migrate := _job("migrate", [_gate], [task, _touch("migrate", "gcloud")])
+	doc := _document(migrate, _job("update", [_gate], [task]), "manual")
+	number := count(data.controls.migrations.before_deploy.failures) with input as doc
+}
+
+test_only_the_task_that_migrates_can_be_deployed_first if {
+	_failures_after_task("shop-migrate") == 0
+	_failures_after_task("shop-report") == 2
+}
+
 test_pass_deployed_by_a_pipeline_that_follows if {
 	doc := _document(_migrate, object.union(_deploy, {"pipeline": "o/r#follow"}), "manual")
 	count(data.controls.migrations.before_deploy.failures) == 0 with input as doc

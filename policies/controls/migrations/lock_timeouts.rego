@@ -18,7 +18,7 @@
 #   aspects: [design]
 #   subjects: [job.touches, migration]
 #   subjects_description: migrations, and jobs that run a migration tool
-#   reads: [migration.disabled_timeouts]
+#   reads: [migration.disabled_timeouts, job.touches.command]
 #   per: repository
 #   prerequisite: 3
 #   frameworks:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.timeouts import disabled_timeouts
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
@@ -71,10 +72,14 @@ CHANGES: dict[str, frozenset[str]] = {
         ),
     }.items()
 }
-_REPORTS_ONLY = _LISTS.words("reporting_options")
+REPORTS_ONLY = _LISTS.words("reporting_options")
 _ALIASES = {"django": "django-admin", "typeorm-ts-node-commonjs": "typeorm", "typeorm-ts-node-esm": "typeorm"}
 CLIENTS = _LISTS.words("database_clients")
 TOOLS = frozenset(CHANGES) | CLIENTS | frozenset(_ALIASES) | {"prisma", "dotnet"}
+_SUPABASE_OPTIONS = frozenset({"--db-url", "--password", "--profile", "--workdir", "-p"})
+_SUPABASE_HOSTED = frozenset({"db push", "migration repair"})
+_SUPABASE_LOCAL = frozenset({"db reset", "migration down", "migration up"})
+"""Commands that change the local database unless an option selects another one."""
 _LIQUIBASE_BACK = compile_lazily(r"rollback(?!.*sql).*", re.IGNORECASE)
 _BUILD_TOOLS = frozenset({"mvn", "mvnw", "gradle", "gradlew", "npm", "yarn", "pnpm", "task", "just", "make"})
 _GOAL = compile_lazily(
@@ -144,9 +149,21 @@ def record_migration(command: Command, context: JobContext) -> bool:
             return False
     else:
         return False
-    if is_change and _REPORTS_ONLY.isdisjoint(words):
+    if is_change and REPORTS_ONLY.isdisjoint(words):
         record_change(tool, command, context, " ".join(words), " ".join(executed_verbs))
     return True
+
+
+def record_supabase_migration(command: Command, context: JobContext) -> None:
+    """Record a change of a database that Supabase hosts. Other effects of the command stay unknown."""
+    words = command.words[1:]
+    if command.name != "supabase" or not REPORTS_ONLY.isdisjoint(words) or "--local" in words:
+        return
+    arguments = options.parse(words, _SUPABASE_OPTIONS)
+    verbs = " ".join(arguments.positional[:2]).replace("migrations ", "migration ")
+    is_hosted = arguments.is_on("--linked") or arguments.has("--db-url")
+    if verbs in _SUPABASE_HOSTED or (is_hosted and verbs in _SUPABASE_LOCAL):
+        record_change(command.name, command, context, " ".join(words), verbs)
 
 
 def _is_backward_target(word: str) -> bool:
@@ -218,8 +235,9 @@ def _has_database_settings(command: Command, context: JobContext) -> bool:
 
 
 def record_change(
-    tool: str, command: Command, context: JobContext, text: str, verbs: str, disabled: list[Remark] | None = None
+    tool: str, command: Command, context: JobContext, text: str, verbs: str | None, disabled: list[Remark] | None = None
 ) -> None:
+    """Record a migration. `verbs`: the subcommands of the tool, None for a script that was not read."""
     if _is_in_service(command, text, context):
         return
     if _LOCAL_DATABASE in context.actions.current and not _has_database_settings(command, context):
@@ -239,4 +257,5 @@ def record_change(
         command=verbs,
         why="" if command.fails else command.why,
         disabled=[*disabled_timeouts(command), *(disabled or [])],
+        unread=verbs is None,
     )
