@@ -129,8 +129,14 @@ KEYS = {
     "role and a migration": (
         [login(), run('migrate -path db -database "$DATABASE_URL" up', DATABASE_URL="DB"), run(HELM)],
         OIDC,
-        "",
-        "",
+        "DB",
+        "Log in to the database",
+    ),
+    "role and the settings of a database": (
+        [login(), run("python manage.py migrate", POSTGRES_DB="A", POSTGRES_PASSWORD="B", STRIPE_KEY="C")],
+        OIDC,
+        "B",
+        "Log in to the database",
     ),
 }
 
@@ -298,3 +304,25 @@ def test_an_address_in_an_argument_is_no_leak(tmp_path, secret, is_reported):
     test_production_jobs.write(tmp_path, {"go": test_production_jobs.job({"run": f"zork ${{{{ secrets.{secret} }}}}"})})
     (fact,) = auditing.collect(tmp_path).job.values()
     assert bool(fact.disclosures) == is_reported
+
+
+def test_the_build_for_another_environment_must_not_have_the_production_key(tmp_path):
+    def pipeline(branch, stage):
+        build = job(run("docker push r.example.com/shop:1", AWS_SECRET_ACCESS_KEY="SHIP"))
+        deploy = job(run(f"serverless deploy --stage {stage}", AWS_SECRET_ACCESS_KEY="SHIP"), needs="build")
+        return workflow({"push": {"branches": [branch]}}, build=build, deploy=deploy)
+
+    report = audit(tmp_path, cd=pipeline("main", "prod"), qa=pipeline("staging", "staging"))
+
+    assert not_passed(report, "credentials.scoped") == {"qa.yml/build#SHIP": "fail", "qa.yml/deploy#SHIP": "fail"}
+
+
+@pytest.mark.parametrize(("name", "status"), [("MAPS_KEY", "unknown"), ("DB_PASSWORD", "fail")])
+def test_a_secret_of_the_application_does_not_prove_a_path(tmp_path, name, status):
+    apply = job(login(), run("terraform apply -auto-approve", TF_VAR_value=name), **PRODUCTION, **OIDC)
+    plan = job(run("terraform plan", TF_VAR_value=name))
+
+    report = audit(tmp_path, cd=workflow(PUSH, apply=apply), ci=workflow("pull_request", plan=plan))
+
+    assert not_passed(report, "credentials.scoped") == {f"ci.yml/plan#{name}": "fail"}
+    assert list(not_passed(report, "duties.two_people_at_least").values()) == [status]

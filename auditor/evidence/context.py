@@ -64,11 +64,13 @@ class ChartDeployment(Struct, frozen=True):
 
 
 class DeployedMerges(Struct, frozen=True):
-    """The branches for which a job deploys each push to production."""
+    """The branches or tags for which a job deploys each push to production."""
 
     patterns: list[str]
     excluded: list[str]
     """Branches that match a pattern, but for which the job is skipped."""
+    tags: list[str] = []
+    """The filter for tags, as in `Start.tags`."""
 
 
 class ChartInstallation(Struct, frozen=True):
@@ -257,6 +259,10 @@ class CollectContext(Struct, frozen=True):
             branch not in merges.excluded and any(fnmatchcase(branch, pattern) for pattern in merges.patterns)
             for merges in self.deployed_merges.get(repository, ())
         )
+
+    def list_tag_filters(self, repository: str) -> list[list[str]]:
+        """Return the filters for the Git tags that deploy the application to production."""
+        return [merges.tags for merges in self.deployed_merges.get(repository, ()) if merges.tags]
 
     def uri(self, path: Path) -> str:
         """Return `path` as reports show it: relative to the configuration's folder, with `/`."""

@@ -28,6 +28,24 @@ MAIN, DEPLOY = "{push: {branches: [main]}}", "kubectl -n prod set image deployme
     ],
 )
 def test_each_merge_is_deployed(tmp_path, workflows, expected):
+    assert read_context(tmp_path, workflows).deploys_each_merge("my-org/shop", "main") == expected
+
+
+@pytest.mark.parametrize(
+    ("trigger", "script", "expected"),
+    [
+        ("release", DEPLOY, [["**"]]),
+        ("{push: {tags: [api-*]}}", DEPLOY, [["api-*"]]),
+        ("{push: {tags-ignore: [sdk-*]}}", DEPLOY, [["**", "!sdk-*"]]),
+        ("release", DEPLOY.replace("prod", "staging"), []),
+        ("release", DEPLOY + "', if: 'github.ref_name != vars.SKIPPED", []),
+    ],
+)
+def test_tags_that_are_deployed(tmp_path, trigger, script, expected):
+    assert read_context(tmp_path, [(trigger, script)]).list_tag_filters("my-org/shop") == expected
+
+
+def read_context(tmp_path, workflows):
     folder = tmp_path / ".github/workflows"
     folder.mkdir(parents=True)
     for number, (trigger, script) in enumerate(workflows):
@@ -38,7 +56,7 @@ def test_each_merge_is_deployed(tmp_path, workflows, expected):
     gathered, collector = EvidenceBuilder(), collectors.load("github_actions")
     gathered.run(Task(collector, collector.Config()), context)
     merges = find_deployed_merges(gathered.facts["pipeline"], gathered.facts["job"], scope)
-    assert replace(context, deployed_merges=merges).deploys_each_merge(place.name, "main") == expected
+    return replace(context, deployed_merges=merges)
 
 
 def test_a_file_keeps_its_collector_in_the_second_round():

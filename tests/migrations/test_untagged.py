@@ -129,3 +129,31 @@ def test_commits_that_are_merged_together_are_one_release(tmp_path):
     releases = Releases(tmp_path, "", frozenset(), now, now - 28 * DAY, is_deployed=lambda branch: branch == "main")
     files = [next(iter(releases.diff_trees("", release.tree)))[1] for release in releases.tags]
     assert [releases.content(file) for file in files] == [b"SELECT 0;", b"SELECT 2;", b"SELECT 3;"]
+
+
+@pytest.mark.parametrize(
+    ("patterns", "expected"),
+    [
+        (["**"], ["v9000001", "ship_9", "sdk/1", "ship_2"]),
+        (["*"], ["v9000001", "ship_9", "ship_2"]),
+        (["ship_[0-9]+", "!ship_9"], ["ship_2"]),
+        (["other-*"], ["v9000001"]),
+    ],
+)
+def test_deployed_tags_are_the_releases_in_the_order_of_their_commits(tmp_path, patterns, expected):
+    names = ["v9000001", "ship_9", "sdk/1", "ship_2", "ship_3-rc.1", "staging-4", "3fa9c1d"]
+    history(tmp_path, [DAY] * len(names), names=names)
+    assert [release.tag for release in Releases(tmp_path, "", frozenset(), tag_filters=[patterns]).tags] == expected
+
+
+def test_a_deployed_tag_beside_the_default_branch_is_a_release(tmp_path):
+    history(tmp_path, [DAY, 2 * DAY], names=["ship_9", "ship_2"])
+    with Repo(str(tmp_path)) as repo:
+        repo.refs[b"refs/heads/main"] = repo.refs[b"refs/tags/ship_9"]
+    assert Releases(tmp_path, "", frozenset(), tag_filters=[["**"]]).tags[-1].tag == "ship_2"
+
+
+@pytest.mark.parametrize(("days", "filters", "expected"), [(200, [], True), (20, [], False), (200, [["v*"]], False)])
+def test_a_version_far_behind_the_default_branch_is_an_assumption(tmp_path, days, filters, expected):
+    history(tmp_path, [DAY, days * DAY], names=["v1.0.0"])
+    assert (Releases(tmp_path, "", frozenset(), tag_filters=filters).find_outdated_tag() is not None) == expected

@@ -6,9 +6,11 @@ import json
 import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator
+from datetime import UTC, datetime
 from itertools import groupby
 
 from auditor.analysis.migrations.finding import goes_back
+from auditor.analysis.migrations.releases import Release
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.evidence import Assumed
 from auditor.model.facts.migrations import SchemaChange
@@ -35,6 +37,15 @@ def assume_branch_released(place: RepositoryRoot, branch: str) -> Assumed:
         what=f"released version of {place.name}, which has no release tags",
         value=branch,
         line="git tag v1.0.0 COMMIT",
+    )
+
+
+def assume_tag_running(place: RepositoryRoot, tag: Release) -> Assumed:
+    """Return the assumption that production runs a tag that is far behind the default branch."""
+    return Assumed(
+        what=f"released version of {place.name}, whose default branch is months ahead",
+        value=f"{tag.tag} of {datetime.fromtimestamp(tag.time, UTC).date()}",
+        line="git tag VERSION COMMIT",
     )
 
 

@@ -48,6 +48,11 @@ def find_other_tags(tags: Collection[str], components: Collection[str]) -> dict[
     return other_tags
 
 
+def names_test_environment(tag: str) -> bool:
+    """Return whether a tag contains a word such as `staging`."""
+    return not _TESTS.isdisjoint(_WORD.findall(tag.lower()))
+
+
 def _names_component(prefix: str, components: Collection[str]) -> bool:
     """Return whether the prefix of a tag contains only names of components and words for deployments."""
     for component in components:

@@ -88,6 +88,8 @@ def folder_facts(
     if releases.deployed_branch:
         yield assumptions.assume_merges_released(place, releases.deployed_branch)
     yield from _code(locations, reader, other_mentions, 0 if context.older else since)
+    if any(not isinstance(past, Unreadable) for past in pasts.read()) and (tag := releases.find_outdated_tag()):
+        yield assumptions.assume_tag_running(place, tag)
     releases.close()
     return {step.file for folder in schema_dumps for step in folder.steps}
 
@@ -177,7 +179,10 @@ def _releases(
         name.lower() for name in (*place.name.split("/"), *(inner.split("/") if inner != "." else ())) if name
     )
     prefix, older = "" if inner in {"", "."} else inner + "/", MAX_OLDER_MERGES if context.older else OLDER
-    return Releases(root, prefix, names, context.time(), since, is_deployed=is_deployed, older=older)
+    filters = context.list_tag_filters(place.name)
+    return Releases(
+        root, prefix, names, context.time(), since, is_deployed=is_deployed, tag_filters=filters, older=older
+    )
 
 
 def _folders(

@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+import heapq
 import mmap
 import re
 import zlib
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cached_property
+from operator import attrgetter
 from pathlib import Path, PurePosixPath
 from typing import Any, BinaryIO
 
-from auditor.analysis.migrations.deployment_tags import find_other_tags
+from auditor.analysis.migrations.deployment_tags import find_other_tags, names_test_environment
 from auditor.analysis.migrations.dumps import MAX_DUMP
 from auditor.readers import inputs
+from auditor.readers.filter_patterns import selects_tag
 from auditor.readers.git.checkout import find_default_branch
 from auditor.readers.git.tags import list_tags
 from auditor.readers.text.files import Unreadable
@@ -39,11 +42,15 @@ _FINAL = compile_lazily(r"(?:[._-]?(?:final|ga|release|stable|lts))?(?:\+[\w.-]+
 _EARLY = compile_lazily(
     r"[._-]?(?:m|milestone|alpha|beta|a|b|rc|cr|pre|preview|ea)[._-]?\d*(?:[._-]\d+)*(?:\+[\w.-]+)?", re.IGNORECASE
 )
+_SUFFIX = compile_lazily(r"(?i)\d[._-]?(?:alpha|beta|canary|dev|next|nightly|pre|preview|rc|snapshot)(?![a-z])")
+_TIME = attrgetter("time")
 _HEAD = compile_lazily(rb"tree (?P<tree>[0-9a-f]{40})(?:\nparent (?P<parent>[0-9a-f]{40}))?")
 MAX_COMMITS = 20_000
 """Commits of a branch that are searched for deployments."""
 OLDER = 20
 """Commits of a branch that have to be older than the period, one behind the other."""
+MAX_TAG_LAG = 90 * 86_400
+"""Seconds that the default branch can be ahead of the last version before the report states this as an assumption."""
 _SAME_MERGE = 2
 """Seconds between commits that are merged together by a rebase. Only the last one is deployed."""
 MIN_PRERELEASE_AGE = 183 * 86_400
@@ -74,6 +81,11 @@ def is_release(tag: str, components: frozenset[str], kind: re.Pattern[str] = _FI
     return (
         True if component in _PLAIN or component.rpartition("/")[2] in components or component in components else None
     )
+
+
+def _is_prerelease(tag: str) -> bool:
+    """Return whether a version has a suffix such as `-rc.1` or `-nightly`."""
+    return _SUFFIX.search(tag) is not None or is_release(tag, frozenset(), _EARLY) is not False
 
 
 class TooLarge(Unreadable):
@@ -154,6 +166,7 @@ class Releases:
     seconds since 1970. `untagged` is set if no tag names a release. The default branch before the audit period then
     counts as a release. `is_deployed` returns whether each merge to a branch is deployed. If so, its commits are the
     releases instead of the tags, and `deployed_branch` is its name. `older` commits before the audit period are included.
+    `tag_filters` select the tags that are deployed. These are the releases, whatever their names are.
     """
 
     def __init__(
@@ -165,11 +178,13 @@ class Releases:
         since: int = 0,
         *,
         is_deployed: Callable[[str], bool] = lambda _: False,
+        tag_filters: Sequence[Sequence[str]] = (),
         older: int = OLDER,
     ) -> None:
         self._is_deployed, self._older, self.deployed_branch = is_deployed, older, ""
         self.root, self.prefix, self.names, self.now, self.since = root, prefix, names, now, since
         self.untagged = False
+        self._tag_filters, self._is_tag_deployed = tag_filters, False
         self._trees: dict[str, dict[str, tuple[str, bool]]] = {}
         self._entries = 0
         self._folders: dict[tuple[str, str], str] = {}
@@ -179,8 +194,7 @@ class Releases:
 
     @cached_property
     def tags(self) -> list[Release]:
-        """Return the releases in the order of their versions. Raises Unreadable if the content of releases is
-        unknown."""
+        """Return the releases, oldest first. Raises Unreadable if the content of releases is unknown."""
         if self.root is None:
             raise Unreadable("there is no git repository, so the content of releases is unknown")
         try:
@@ -189,6 +203,10 @@ class Releases:
             if merges := self._list_merges(self.root, identities.values()):
                 return merges
             other_tags = find_other_tags(identities, self.names)
+            commits = {tag for tag, other_tag in other_tags.items() if other_tag.commit}
+            if deployed := self._list_deployed_tags(self.root, identities, commits):
+                self._is_tag_deployed = True
+                return deployed
             accepted = {tag: is_release(tag, self.names) for tag in identities}
             accepted |= {
                 tag: False for tag, other_tag in other_tags.items() if other_tag.commit or accepted[tag] is None
@@ -223,6 +241,37 @@ class Releases:
             older = older + 1 if time < self.since else 0
             identity, next_time = parent, time
         return merges[::-1]
+
+    def _list_deployed_tags(self, root: Path, tags: dict[str, str], commits: Collection[str]) -> list[Release]:
+        """Return the tags that start a deployment to production, in the order of their commits.
+
+        Pre-releases, tags for tests and the tags in `commits`, which name a commit, do not count. They often have no
+        release on GitHub, or a condition skips them.
+        """
+        by_commit = {
+            self._target(tags[tag]): tag
+            for tag in sorted(tags, key=_number)
+            if any(selects_tag(patterns, tag) for patterns in self._tag_filters)
+            and not (tag in commits or names_test_environment(tag) or _is_prerelease(tag))
+        }
+        try:
+            on_branch = self._list_deployments(root, {tag: tags[tag] for tag in by_commit.values()})
+        except Unreadable:  # a checkout of a tag has no default branch
+            on_branch = []
+        listed = {release.tag for release in on_branch}
+        others = [Release(tag, *self._root(tags[tag])) for tag in by_commit.values() if tag not in listed]
+        return list(heapq.merge(on_branch, sorted(others, key=_TIME), key=_TIME))
+
+    def find_outdated_tag(self) -> Release | None:
+        """Return the last release if no pipeline is known to deploy it, and the default branch is far ahead of it."""
+        try:
+            last = self.tags[-1]
+            if self.root is None or self.untagged or self.deployed_branch or self._is_tag_deployed:
+                return None
+            time = self._commit(find_default_branch(self.root)[1])[1]
+        except Unreadable:
+            return None
+        return last if 0 < last.time < time - MAX_TAG_LAG else None
 
     def _list_deployments(self, root: Path, tags: dict[str, str]) -> list[Release]:
         """Return deployments in the order of their commits on the default branch, or by time if that branch has none."""

@@ -18,6 +18,10 @@ OTHER = "other"
 """The platform of deployment keys for which there is no specific fix."""
 _CACHED_NAMES = 4096
 """Each change of a job looks up the names of all secrets that reach it."""
+_DATABASE_LOGIN = compile_lazily(
+    r"(?:^|_)(?:DB|DATABASE|MARIADB|MONGO(?:DB)?|MSSQL|MYSQL|PG|POSTGRES(?:QL)?|SQL)_?(?:[A-Z]+_){0,3}"
+    r"(?:CONNECTION|DSN|PASS(?:WORD)?|PWD|UR[IL])(?:_|$)"
+)
 _BOUNDARY = compile_lazily(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+")
 
 
@@ -57,6 +61,11 @@ def _has_word(patterns: list[str], name: str) -> bool:
 def names_key(name: str) -> bool:
     """Return whether a name indicates a token, password or key."""
     return _has_word(_table().keys, name) and not _names_setting(name)
+
+
+def names_database_login(name: str) -> bool:
+    """Return whether a name indicates the password of a database, or a URL that contains it."""
+    return _DATABASE_LOGIN.search(_normalize(name)) is not None
 
 
 def _names_setting(name: str) -> bool:

@@ -1,4 +1,4 @@
-"""Find the repositories whose pipelines deploy each merge to production. Their commits are their releases."""
+"""Find the repositories whose pipelines deploy each merge or Git tag to production. These are their releases."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ _VERBS = ("deploy", "migrate")
 def find_deployed_merges(
     pipelines: Mapping[str, Pipeline], jobs: Mapping[str, Job], scope: Scope
 ) -> dict[str, list[DeployedMerges]]:
-    """Return the pushes that deploy the application to production, for each repository in which no Git tag does."""
+    """Return the pushes that deploy the application to production, for each repository. If a Git tag does, only tags count."""
     by_repository: dict[str, list[str]] = {}
     for identity in pipelines:
         by_repository.setdefault(identity.partition("#")[0], []).append(identity)
     merges: dict[str, list[DeployedMerges]] = {}
-    by_tag: set[str] = set()
+    by_tag: dict[str, list[DeployedMerges]] = {}
     for _, job in candidates(jobs, "verb", *_VERBS):
         deployments = [
             touch
@@ -34,8 +34,9 @@ def find_deployed_merges(
             continue
         repository = job.pipeline.partition("#")[0]
         starts = _list_starts(pipelines[job.pipeline], by_repository[repository], pipelines)
-        if any(start.cause == "tag" for start in starts):
-            by_tag.add(repository)
+        for start in starts:
+            if start.cause == "tag":
+                by_tag.setdefault(repository, []).append(DeployedMerges([], [], start.tags or []))
         if job.product == "gocdnext" and job.gates != []:  # an approval selects the commits that are deployed
             continue
         # With a filter for paths, the job must show that it deploys more than a part such as the documentation.
@@ -43,7 +44,7 @@ def find_deployed_merges(
         for start in starts:
             if start.cause == "push" and (is_application or not start.paths):
                 merges.setdefault(repository, []).append(DeployedMerges(start.branches or ["*"], job.excluded_branches))
-    return {repository: found for repository, found in merges.items() if repository not in by_tag}
+    return merges | {name: found if all(push.tags for push in found) else [] for name, found in by_tag.items()}
 
 
 def _list_starts(pipeline: Pipeline, neighbors: list[str], pipelines: Mapping[str, Pipeline]) -> list[Start]:

@@ -97,6 +97,7 @@ class Outcomes:
             "field": lambda name, _: self._field(name),
             "deployed": lambda chart, _: folder.encode(context.deployed(chart)),
             "merges": context.deploys_each_merge,
+            "tags": lambda name, _: context.list_tag_filters(name),
             "time": self._compare_time,
             "program": lambda name, _: _hash_program(shutil.which(name)),
         }

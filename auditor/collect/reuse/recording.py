@@ -167,6 +167,11 @@ class _ObservedContext(CollectContext, frozen=True):
         with inputs.unrecorded():
             return super().deploys_each_merge(repository, branch)
 
+    def list_tag_filters(self, repository: str) -> list[list[str]]:
+        inputs.depend_on("tags", repository)
+        with inputs.unrecorded():
+            return super().list_tag_filters(repository)
+
     def time(self) -> inputs.Moment:
         with inputs.unrecorded():
             return super().time()

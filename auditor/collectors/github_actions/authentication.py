@@ -26,6 +26,8 @@ _CLOUDS = frozenset({"aws", "azure", "gcp", secret_names.OTHER})
 """Platforms whose keys also give access to their clusters."""
 _WITHOUT_VARIABLES = frozenset({"aws", "az", "flyctl", "fly", "gcloud", "helm", "kubectl", "rsync", "scp", "ssh"})
 """Tools that read no variables other than their own."""
+_DATABASE = "database"
+"""The platform of the password of a migration. It does not show how the job logs in to a cloud or cluster."""
 _GENERAL_WORDS = frozenset({"api", "app", "key", "prod", "production", "secret", "the", "token"})
 
 
@@ -85,6 +87,13 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     uses_identity = runner.has_identity and any(login.method == "identity" for login in logins)
     if not keys and touch.verb != "migrate" and not (uses_identity and platform in {"", "kubernetes", *_CLOUDS}):
         keys = _guess_keys(secrets, touch, reach, runner)
+    if touch.verb == "migrate":
+        keys += [
+            Credential(kind="key", name=secret.name, platform=_DATABASE, at=secret.at)
+            for secret in secrets
+            if any(map(secret_names.names_database_login, (secret.variable, secret.name)))
+            and not names_other_environment(secret.name)
+        ]
     ignores_variables = bool(keys or roles) and touch.tool in _WITHOUT_VARIABLES
     others = [
         Credential(kind="secret", name=secret.name, at=secret.at)
@@ -164,7 +173,8 @@ def find_authentication(
     changes = [touch for touch in touches if touch.verb != "observe"]
     if not changes:
         return "none", ("", "")
-    if any(credential.kind == "key" for touch in changes for credential in touch.access or ()):
+    keys = (credential for touch in changes for credential in touch.access or () if credential.kind == "key")
+    if any(key.platform != _DATABASE for key in keys):
         return "secret", ("", "")
     if runner.has_identity and any(
         login.method == "identity" and login.target != "registry" for login in actions.logins

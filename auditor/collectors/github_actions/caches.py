@@ -8,10 +8,10 @@ from contextlib import suppress
 from auditor.analysis.steps.inputs.sources import list_layer_caches
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
-from auditor.collectors.github_actions.filter_patterns import is_selected
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.model.facts.inputs import Input
+from auditor.readers.filter_patterns import is_selected
 from auditor.readers.github_expressions import Prefix
 from auditor.readers.text.files import Unreadable
 

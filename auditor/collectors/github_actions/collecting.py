@@ -24,6 +24,7 @@ from auditor.collectors.github_actions.parsing.actions import read_action
 from auditor.collectors.github_actions.parsing.check_calls import check_other_calls
 from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles, read_workflows, repository_folder
 from auditor.collectors.github_actions.pipelines import Pipeline, divide
+from auditor.collectors.github_actions.tag_filters import list_tag_patterns
 from auditor.collectors.github_actions.workflow import Action, Workflow, WorkflowFile, local_path, split_reference
 from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap
@@ -259,7 +260,7 @@ def _remarks(diagnostics: list[Diagnostic]) -> list[Remark]:
 def _pipeline_fact(pipeline: Pipeline, jobs: list[AnalyzedJob], workflow: Workflow, repository: str) -> facts.Pipeline:
     notifications = [notification for job in jobs for notification in job.reader.notifications]
     starts: list[facts.Start] = []
-    for start in (start for event in pipeline.events for start in _starts(event)):
+    for start in (start for event in pipeline.events for start in _starts(event, workflow)):
         if start not in starts:
             starts.append(start)
     return facts.Pipeline(
@@ -274,7 +275,7 @@ def _pipeline_fact(pipeline: Pipeline, jobs: list[AnalyzedJob], workflow: Workfl
     )
 
 
-def _starts(event: Event) -> Iterator[facts.Start]:
+def _starts(event: Event, workflow: Workflow) -> Iterator[facts.Start]:
     """Yield how an event starts the pipeline. A workflow that runs after one for pull requests is also started by them."""
     trigger = event.trigger
     start = facts.Start(
@@ -282,6 +283,7 @@ def _starts(event: Event) -> Iterator[facts.Start]:
         event=event.name,
         branches=list(trigger.branches) if event.cause in {"push", "pull_request"} else [],
         paths=list(trigger.paths),
+        tags=list_tag_patterns(event, workflow),
         source=", ".join(trigger.workflows),
         types=list(trigger.types or ["*"]) if event.name == "repository_dispatch" else [],
         at=trigger.at,

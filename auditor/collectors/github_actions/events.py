@@ -13,9 +13,9 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.collectors.github_actions.event_types import BRANCH, TAG, find_event_type
-from auditor.collectors.github_actions.filter_patterns import is_selected, list_filter_values
 from auditor.collectors.github_actions.workflow import Trigger, Workflow
 from auditor.model.facts.pipelines import Cause
+from auditor.readers.filter_patterns import is_selected, list_filter_values
 from auditor.readers.github_expressions import ANY_TEXT, Values, known
 
 _MAX_CHAIN = 3

@@ -82,6 +82,8 @@ class Start(Record, frozen=True, kw_only=True):
     """Branches. Empty for the default branch, or if the event does not depend on a branch."""
     paths: list[str] = []
     """Files or folders whose changes start the pipeline. Empty for all."""
+    tags: list[str] | UnsetType = UNSET
+    """For `tag` in GitHub Actions: patterns of the tags. `!` excludes tags. Missing if a condition may select among them."""
     source: str = ""
     """For `upstream`: name of the other pipeline."""
     types: list[str] = []

@@ -218,6 +218,13 @@ _does_not_need(held) if {
 	not data.lib.jobs.is_commit(touch)
 }
 
+# The other jobs of a pipeline for another environment, such as its build, also work for that environment.
+_does_not_need(held) if {
+	held.credential.authenticates == true
+	not data.lib.scope.production_environment(held.job.environment)
+	held.job.pipeline in _other_deployments
+}
+
 # A plan needs only read access, and other changes need their own key. In the pipeline or environment of
 # production, they prepare the deployment.
 _does_not_need(held) if {
@@ -226,6 +233,21 @@ _does_not_need(held) if {
 	_plans_or_changes(touch)
 	not data.lib.scope.production_environment(held.job.environment)
 	held.job.pipeline != input.job[held.credential.used_by].pipeline
+}
+
+# Pipelines that deploy, but not to production.
+_other_deployments contains job.pipeline if {
+	some job in input.job
+	some touch in job.touches
+	touch.verb == "deploy"
+	not data.lib.jobs.is_commit(touch)
+	not _concerns(touch)
+	not job.pipeline in _reaching_production
+}
+
+_reaching_production contains job.pipeline if {
+	some id, job in input.job
+	_may_change_production(id)
 }
 
 _plans_or_changes(touch) if touch.tool in {"pulumi", "terraform"}

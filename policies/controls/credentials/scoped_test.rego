@@ -191,3 +191,14 @@ test_fail_pull_request_passes_all_secrets if {
 	some failure in _request({"through": "inherit"})
 	contains(failure.message, "passes all secrets to another workflow")
 }
+
+test_fail_build_in_the_pipeline_of_another_environment if {
+	sample := data.lib.github_sample_test.with_job("deploy.yml", "image", [], object.union(
+		{"uploads": [], "pipeline": "o/r#dev.yml"},
+		_credential({"authenticates": true}),
+	))
+	count(_failures(sample)) == 0
+	staging := data.lib.sample_test.deploy("stage", data.lib.sample_test.built)
+	other := {"pipeline": "o/r#dev.yml", "touches": [staging], "secrets": []}
+	count(_failures(object.union(sample, {"job": {"o/r#dev.yml/deploy": other}}))) == 1
+}

@@ -11,7 +11,8 @@
 #     names, user names, and the secrets of chat and error tracking services.
 #   - A job that only sets `cluster` has an unknown result, because only the gocdnext server knows whether the
 #     cluster uses a kubeconfig.
-#   - Jobs that only commit to a deployment repository are not evaluated, because they access no cluster.
+#   - The stored database password of a migration fails too, and so does a stored token that pushes to a
+#     deployment repository. Jobs that only open a pull request there are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/id-tokens/
 #     description: Identity tokens
@@ -81,10 +82,21 @@ subjects contains id if some id, _ in data.lib.jobs.deploys_directly
 subjects contains id if {
 	some id, job in data.lib.jobs.production
 	some touch in job.touches
-	touch.verb == "change"
+	touch.verb in {"change", "migrate"}
 	data.lib.jobs.on_production(touch)
 	some credential in _access(touch)
 	credential.kind != "secret"
+}
+
+subjects contains id if some id, _ in _pushes
+
+failures contains {"subject": id, "message": message, "at": touch.at, "fix": fix} if {
+	some id, touches in _pushes
+	some touch in touches
+	message := sprintf("Job `%v` pushes to the deployment repository with the long-lived secret `%v`.", [
+		data.lib.fixes.name(id), touch.credential,
+	])
+	fix := "Push with a short-lived token of a GitHub App, or open a pull request that needs a review."
 }
 
 failures contains {
@@ -103,6 +115,7 @@ failures contains {"subject": id, "message": message, "at": touch.at} if {
 	count(_keys(job)) == 0
 	some touch in job.touches
 	touch.verb != "observe"
+	not touch in object.get(_pushes, id, set())
 	is_string(touch.credential)
 	touch.credential != ""
 	message := sprintf(
@@ -119,6 +132,19 @@ failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} 
 		"Register cluster `%v` in gocdnext again, with its own token instead of a kubeconfig.",
 		[job.cluster],
 	)
+}
+
+# The commits to production that a job pushes to another repository with a stored token.
+_pushes[id] contains touch if {
+	some id, job in data.lib.jobs.production
+	some touch in job.touches
+	some commit in touch.commits
+	commit.way == "push"
+	commit.repository != ""
+	not commit.new_branch
+	data.lib.jobs.on_production(touch)
+	is_string(touch.credential)
+	not touch.credential in {"", "GITHUB_TOKEN"}
 }
 
 _access(touch) := access if {

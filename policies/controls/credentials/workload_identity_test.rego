@@ -68,3 +68,18 @@ test_fail_several_possible_keys_once if {
 	[failure] := _with_keys("deploy", [_key("A", ""), _key("B", "")])
 	endswith(failure.message, "at least one of the long-lived secrets `A` and `B`.")
 }
+
+test_fail_password_of_a_migration if {
+	[failure] := _with_keys("migrate", [_key("DB", "database")])
+	contains(failure.fix, "Log in to the database")
+}
+
+_committing(way) := _said(_deploying({"authentication": "secret", "touches": [touch]})) if {
+	commit := {"repository": "o/gitops", "branch": "", "way": way, "new_branch": false}
+	touch := object.union(_touch("PAT"), {"commits": [commit]})
+}
+
+test_fail_token_that_pushes_to_a_deployment_repository if {
+	_committing("push") == {"Job `deploy-prod` pushes to the deployment repository with the long-lived secret `PAT`."}
+	_committing("pull request") == set()
+}

@@ -156,7 +156,7 @@ _does := {
 
 _had(change) := "" if change.before == ""
 
-_had(change) := sprintf(", which exists in %v", [change.before]) if {
+_had(change) := sprintf(", %v exists in %v", [_existing(change), change.before]) if {
 	change.before != ""
 	change.used_by == ""
 }
@@ -165,6 +165,11 @@ _had(change) := sprintf(", which `%v` uses in %v", [change.used_by, change.befor
 	change.before != ""
 	change.used_by != ""
 }
+
+# A required column can be new.
+_existing(change) := "whose table" if {
+	change.change == "not null"
+} else := "which"
 
 _unsure(change) := "" if change.unsure == ""
 

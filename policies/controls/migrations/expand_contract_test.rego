@@ -97,3 +97,9 @@ test_not_applicable_nothing_taken_away if {
 	doc := {"scope": {"production": {"repositories": []}}, "schema_change": {}}
 	count(data.controls.migrations.expand_contract.subjects) == 0 with input as doc
 }
+
+test_fail_required_column_may_be_new if {
+	doc := _document({"change": "not null", "expand": "", "declared": ""})
+	some failure in data.controls.migrations.expand_contract.failures with input as doc
+	contains(failure.message, "`users.mail`, whose table exists in v1.4.0")
+}

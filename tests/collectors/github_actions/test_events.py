@@ -5,8 +5,8 @@ import pytest
 from auditor.collectors.github_actions.event_context import github_context
 from auditor.collectors.github_actions.event_types import EVENT_TYPES
 from auditor.collectors.github_actions.events import list_events
-from auditor.collectors.github_actions.filter_patterns import is_selected
 from auditor.collectors.github_actions.parsing.schema import load_schema
+from auditor.readers.filter_patterns import is_selected
 from auditor.readers.github_expressions import Prefix
 from tests.collectors.github_actions.workflows import decode_text
 

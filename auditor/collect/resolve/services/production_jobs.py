@@ -11,6 +11,7 @@ from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.analysis.steps.secret_names import names_database_login
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.settings import is_shared_secret
@@ -144,6 +145,8 @@ def _select_holder(
     may_be_empty = may_be_empty and not _is_shared(identity, secret, audit)
     if may_be_empty and not matches_any(audit.scope.production.secrets, secret.name):  # it may be in the environment
         unread = _doubt_secret(identity, job, secret, audit)
+    if not credential.authenticates and not names_database_login(secret.name):  # it may only configure the application
+        unread = unread or _doubt_secret(identity, job, secret, audit)
     return SelectedJob(identity, job, secret=secret, unread=unread)
 
 

@@ -1,4 +1,4 @@
-"""Evaluate the patterns in the filters of events, such as `branches` and `workflows`.
+"""Evaluate the patterns in the filters of GitHub Actions, such as `branches` and `workflows`.
 
 `*` matches any text, `?` makes the character before it optional, `+` repeats it, and `[0-9]` matches one of several
 characters. A backslash escapes these characters. A pattern that starts with `!` excludes what earlier patterns match.
@@ -42,6 +42,14 @@ def is_selected(patterns: Sequence[str], name: str) -> bool:
     """Return whether a filter selects the name of a workflow. The last pattern that matches decides."""
     matching = [pattern for pattern in patterns if _matches(pattern.removeprefix("!").lower(), name.lower())]
     return name in patterns or (bool(matching) and not matching[-1].startswith("!"))
+
+
+def selects_tag(patterns: Sequence[str], tag: str) -> bool:
+    """Return whether a filter selects a Git tag. Case matters, and only `**` matches a slash."""
+    for pattern in reversed(patterns):
+        if _matches(pattern.removeprefix("!"), tag) and ("**" in pattern or pattern.count("/") == tag.count("/")):
+            return not pattern.startswith("!")
+    return False
 
 
 @lru_cache(maxsize=4096)
