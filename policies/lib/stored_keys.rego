@@ -21,7 +21,7 @@ _logins := {
 # How to limit the keys of other platforms.
 _limits := {
 	"cloudflare": "Use a Cloudflare API token that expires and has only the permissions to deploy.",
-	"database": "Log in to the database with a short-lived token of your cloud, or migrate from inside production.",
+	"database": "Log in to the database with a short-lived cloud token, or migrate from inside production.",
 	"fly": "Use a token that expires and can deploy only this app: `fly tokens create deploy --expiry 720h`.",
 	"heroku": "Use a token that expires: `heroku authorizations:create --expires-in 2592000`.",
 	"netlify": "Use a Netlify token with an expiration date, of a user who can access only this site.",

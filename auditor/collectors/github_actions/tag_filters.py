@@ -18,7 +18,8 @@ def list_tag_patterns(event: Event, workflow: Workflow) -> list[str] | UnsetType
     """Return the filter for the tags of an event. UNSET for other events, and if a condition may select among the tags."""
     if event.cause != "tag":
         return UNSET
-    conditions = (part.condition for job in workflow.jobs.values() for part in (job, *job.steps))
+    conditions = [job.condition for job in workflow.jobs.values()]
+    conditions += [step.condition for job in workflow.jobs.values() for step in job.steps]
     if any(condition and _TAG_NAME.search(_ANY_TAG.sub("", condition.text)) for condition in conditions):
         return UNSET
     return list(event.trigger.tags) or ["**", *(f"!{pattern}" for pattern in event.trigger.tags_ignore)]

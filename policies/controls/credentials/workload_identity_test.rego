@@ -80,6 +80,8 @@ _committing(way) := _said(_deploying({"authentication": "secret", "touches": [to
 }
 
 test_fail_token_that_pushes_to_a_deployment_repository if {
-	_committing("push") == {"Job `deploy-prod` pushes to the deployment repository with the long-lived secret `PAT`."}
+	_committing("push") == {
+		"Job `deploy-prod` pushes to the deployment repository with the long-lived secret `PAT`.",
+	}
 	_committing("pull request") == set()
 }
