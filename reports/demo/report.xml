@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: Failed: 98 failed, 34 unknown, 1 waived, 492 passed, 9 not applicable. 99 of 110 controls evaluated." tests="646" failures="98" errors="34">
+<testsuites name="auditor my-org: Failed: 98 failed, 34 unknown, 1 waived, 491 passed, 9 not applicable. 99 of 110 controls evaluated." tests="645" failures="98" errors="34">
   <testsuite name="Image signatures" tests="58" failures="8" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`.
@@ -323,7 +323,7 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="digests.workloads_by_digest" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
     <testcase classname="digests.versions_fixed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
-  <testsuite name="Database migrations" tests="35" failures="7" errors="1" skipped="1" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Database migrations" tests="34" failures="7" errors="1" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="migrations.before_deploy" name="my-org/shop#prod/migrate-prod (design)"><failure message="Migrations can run too early or too late, or fail unnoticed. Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`. Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` hides the failure." type="high">Migrations can run too early or too late, or fail unnoticed
 my-org/shop/.gocdnext/prod.yaml:60: Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`.
 my-org/shop/Makefile:3: Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` hides the failure.
@@ -393,7 +393,6 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="migrations.forward_only" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="migrations.destructive_gate" name="my-org/orders#release.yml (design)"/>
     <testcase classname="migrations.destructive_gate" name="my-org/pay#prod (design)"/>
-    <testcase classname="migrations.destructive_gate" name="my-org/shop#main (design)"/>
     <testcase classname="migrations.environment_declared" name="my-org/orders#release.yml/migrate (design)"/>
     <testcase classname="migrations.environment_declared" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="migrations.contract_documented" name="my-org/orders (design)"/>
