@@ -42,6 +42,11 @@ def over_ssh(script: str) -> dict:
         (step("nix develop -c wrangler deploy"), "pass"),
         (step('curl -X POST "$DEPLOY_HOOK"', "DEPLOY_HOOK"), "fail"),
         (step("railway up"), "fail"),
+        (
+            step("aws autoscaling start-instance-refresh --auto-scaling-group-name shop", "AWS_SECRET_ACCESS_KEY"),
+            "fail",
+        ),
+        (step("aws lightsail create-container-service-deployment", "AWS_SECRET_ACCESS_KEY"), "fail"),
         (step("someone/action-netlify-cli@v1"), "pass"),
         (step("dokku/github-action@v1"), "pass"),
         (step("someone/beanstalk-deploy@v1"), "pass"),
@@ -435,3 +440,22 @@ def test_an_unknown_image_of_a_pull_request_is_no_release(tmp_path, event, expec
     write(tmp_path, {"build": {"uses": "other/ci/.github/workflows/build-push.yml@v1"}}, on=event)
     assert results(tmp_path, "attestations.sbom_attested") == expected
     assert event == "push" or results(tmp_path, "pipelines.pr_never_publishes") == {"build": "unknown"}
+
+
+def test_beta_is_production_only_without_another_production(tmp_path):
+    write(tmp_path, {"early": job(step("flyctl deploy", "OTHER_TOKEN"), environment="Beta")})
+    assert statuses(tmp_path) == {"early": "assumed"}
+    write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")}, file="release")
+    assert statuses(tmp_path) == {"early": "no", "go": "scope"}
+
+
+def test_functions_that_call_functions_are_read(tmp_path):
+    functions = "".join(f"f{level}() {{ X=$(f{level + 1}); }}\n" for level in range(6))
+    write(tmp_path, {"go": job(step(functions + "f6() { flyctl deploy; }\nf0"))})
+    assert statuses(tmp_path) == {"go": "assumed"}
+
+
+def test_the_first_screen_shows_an_automatic_start_before_a_manual_one(tmp_path):
+    events = {"workflow_dispatch": None, "release": {"types": ["released"]}}
+    write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")}, on=events)
+    assert "on a tag, approval not verified" in text.render(auditing.audit(tmp_path))

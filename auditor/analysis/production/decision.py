@@ -47,6 +47,8 @@ from auditor.readers.text.word_lists import WordLists
 _GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools") | {TYPED_COMMAND}
 _DEPLOYING_COMMANDS = WordLists(__file__, "decision.yaml").words("deploying_commands")
 _EACH_PUSH = frozenset({"push", "upstream"})
+_EARLY_STAGES = frozenset({"alpha", "beta"})
+"""Environments that are production only if no other one is."""
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
 _PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
@@ -149,12 +151,13 @@ def _describe_repository(changes: list[_Change], *, is_complete: bool) -> _Repos
 
 
 def _is_beside_production(touch: Touch, job: JobSigns, others: _Repository) -> bool:
-    """Return whether a job publishes documentation, deploys each push to an environment of its own while production
-    gets only releases, or has no production credential in a workflow that nothing in its repository calls."""
+    """Return whether a job publishes documentation, deploys to an early stage, deploys each push to an environment of its
+    own while production gets only releases, or has no production credential in a workflow that nothing calls."""
     is_stage = bool(job.context.environment) and touch.tool in others.gated_tools and others.has_only_releases
     is_unused = set(job.causes) == {"call"} and others.credentials.isdisjoint(_list_credentials(touch, job))
     is_documentation = touch.tool in _PAGES_TOOLS and job.follows_documentation
-    return is_documentation or is_unused or (is_stage and not _EACH_PUSH.isdisjoint(job.causes))
+    is_early = job.context.environment.lower() in _EARLY_STAGES
+    return is_documentation or is_unused or is_early or (is_stage and not _EACH_PUSH.isdisjoint(job.causes))
 
 
 def _is_other_component(touch: Touch, job: JobSigns, others: _Repository) -> bool:

@@ -100,7 +100,7 @@ def run_nested(tree: tuple[Item, ...], state: State, context: Context) -> str:
     """Evaluate a part of a script, or another script, and return its output. Raises ShellError if scripts are nested
     too deeply."""
     if state.level >= MAX_LEVEL:
-        raise ShellError(f"more than {MAX_LEVEL} levels of scripts that call scripts", 0)
+        raise ShellError(f"more than {MAX_LEVEL} levels of scripts and functions", 0)
     state.level += 1
     try:
         return _run_items(tree, context, state)

@@ -19,7 +19,8 @@ from auditor.readers.shell.tree import Item, Word
 MAX_VALUE = 4096
 MAX_VALUES = 8
 MAX_COMMANDS = 4000
-MAX_LEVEL = 10
+MAX_LEVEL = 20
+"""Levels of scripts, functions and command substitutions."""
 SOMETIMES = "it does not always run"
 
 Options = tuple[str, ...]

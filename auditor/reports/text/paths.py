@@ -150,10 +150,10 @@ def _deployments(report: Report, width: int) -> Part:
         step = Text(f"To settle the rest, {hint[:1].lower()}{hint[1:]}", "bold")
         end = [Line(limit, 2), Line(step, 2, 2, keeps_code=True)]
     part = [(Need.ALWAYS, [Line(limit, 2)]), (Need.ANSWER if height(end, width) <= 4 else Need.DETAIL, end)]
-    triggers = {
+    triggers = {  # an automatic start replaces a manual one
         f"{name}#{path.name}": path.trigger
         for name in {job.container for job in jobs[:MOST_ROWS]} & report.services.keys()
-        for path in reversed(report.services[name].paths)
+        for path in sorted(report.services[name].paths[::-1], key=lambda path: path.trigger != "manually")
         if path.type == "job"
     }
     for number in _counts(jobs):

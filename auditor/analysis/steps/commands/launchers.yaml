@@ -95,6 +95,7 @@ package_programs:
   - mocha
   - netlify
   - newman
+  - next
   - nx
   - ovsx
   - playwright
@@ -111,6 +112,7 @@ package_programs:
   - tsc
   - turbo
   - vercel
+  - vite
   - vitest
   - vsce
   - wrangler

@@ -11,6 +11,7 @@ aws amplify start-deployment: {platform: source, waits: never, deploys: "true"}
 aws apigateway: {platform: source, waits: always}
 aws apprunner: {platform: other, waits: never}
 aws apprunner start-deployment: {platform: other, waits: never, deploys: "true"}
+aws autoscaling start-instance-refresh: {platform: other, waits: never, deploys: "true"}
 aws cloudformation create-stack: {platform: other, waits: never, deploys: "true"}
 aws cloudformation deploy: {platform: other, waits: always}
 aws cloudformation execute-change-set: {platform: other, waits: never, deploys: "true"}
@@ -20,6 +21,7 @@ aws ecs: {platform: containers, waits: never}
 aws ecs deploy: {platform: containers, waits: always}
 aws elasticbeanstalk update-environment: {platform: other, waits: never, deploys: "true"}
 aws lambda: {platform: source, waits: never}
+aws lightsail create-container-service-deployment: {platform: containers, waits: never, deploys: "true"}
 az container: {platform: containers, waits: unless --no-wait}
 az containerapp: {platform: containers, waits: unless --no-wait}
 az containerapp job: {platform: task}
