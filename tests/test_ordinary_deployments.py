@@ -42,6 +42,7 @@ def over_ssh(script: str) -> dict:
         (step("nix develop -c wrangler deploy"), "pass"),
         (step('curl -X POST "$DEPLOY_HOOK"', "DEPLOY_HOOK"), "fail"),
         (step("railway up"), "fail"),
+        (over_ssh("docker run -d movie-db:latest"), "fail"),
         (
             step("aws autoscaling start-instance-refresh --auto-scaling-group-name shop", "AWS_SECRET_ACCESS_KEY"),
             "fail",

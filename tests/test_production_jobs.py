@@ -100,6 +100,7 @@ SINGLE_JOBS = [
     ("deploy", job(step("zork up", ""), environment="production", **SERVER), "unknown"),
     ("deploy", job(step("zork up", ""), environment="staging", **SERVER), "no"),
     ("go", job(step("zork up", "AZURE_OPENAI_KEY")), "no"),
+    ("go", job(step("zork up", "MISTRAL_DB_PASSWORD")), "unknown"),
     ("publish", job(step("aws s3 sync public s3://shop", "AWS_SECRET_ACCESS_KEY")), "assumed"),
     ("go", job(step("ssh dev@shop.example /home/dev/up.sh", "SSH_KEY")), "assumed"),
     ("go", job(step("helm upgrade shop repo/shop --set preview.enabled=false", "KUBECONFIG")), "assumed"),

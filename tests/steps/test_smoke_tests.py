@@ -11,6 +11,7 @@ FAIL_LAST = 'if [ "$i" = "$N" ]; then exit 1; fi'
     "script",
     [
         CODE + '; if [ "$S" != 200 ]; then exit 1; fi',
+        CODE + '; if [ "$S" != 200 ] && [ "$S" != 301 ]; then exit 1; fi',
         CODE + '; if [ "$S" -lt 200 ] || [ "$S" -ge 400 ]; then exit 1; fi',
         CODE + '; case "$S" in 200|301) echo ok;; *) exit 1;; esac',
         CODE + '; if [ "$S" != 200 ]; then BAD=1; fi; if [ "$BAD" = 1 ]; then exit 1; fi',
@@ -41,6 +42,13 @@ def test_a_checked_response_can_fail_the_job(actions, script):
         f'trap "exit 0" EXIT; {CODE}; [ "$S" = 200 ]',
         f'for i in 1 2; do {CODE}; if [ "$S" = 200 ]; then break; fi; done',
         f'while true; do {CODE}; if [ "$S" = 200 ]; then break; fi; if [ $i = 5 ]; then break; fi; done',
+        CODE + '; if [ "$S" != 200 ] && [ "$STRICT" = true ]; then exit 1; fi',
+        CODE + '; [[ "$S" = 200 || "$S" = 000 ]]',
+        CODE + '; case "$S" in 200) ;; 000|5*) echo warn;; *) exit 1;; esac',
+        f'trap "exit 0" EXIT; {CODE}; case "$S" in 200|301) ;; *) exit 1;; esac',
+        f'if [ -n "$URL" ]; then {CODE}; else S=200; fi; [ "$S" = 200 ]',
+        'S=$(curl -sf https://shop.example || echo ok); [ "$S" = ok ]',
+        "while true; do if curl -sf https://shop.example; then break; fi; if [ $i = 5 ]; then exit; fi; done",
         BODY + '; if echo "$B" | grep -q error; then exit 1; fi',
     ],
 )

@@ -69,6 +69,7 @@ MAX_ACTION_STEPS = 1000
 _VERSION = re.compile(r"v?(\d+)(?:\.|$)")
 # The repository of the run, or a fork of it.
 _RUN_REPOSITORY = compile_lazily(r"\$\{\{.*\bgithub\.(?:repository\b|event\.(?!inputs|client_payload))")
+_CHANGES_COMMIT = compile_lazily(r"\bgit (?:checkout|cherry-pick|merge|pull|rebase|reset|switch)\b")
 _POWERSHELL = frozenset({"powershell", "pwsh"})
 _SHELLS = {"": (True, False), "bash": (True, True), "sh": (True, False)}
 """`shell` -> whether the script runs with `errexit` and `pipefail`."""
@@ -106,6 +107,8 @@ class StepReader(Struct, kw_only=True):
     _probes: dict[str, range] = {}
     """ID of such a step -> the positions of its requests in `Actions.probes`."""
     _is_tested: bool = False
+    _has_other_code: bool = False
+    """Whether the job checks out another repository, to which its tests can belong."""
     """Whether an earlier step always runs tests that can fail the job."""
     _in_optional_action: bool = False
     """Whether the current step belongs to a composite action that can be skipped."""
@@ -194,6 +197,10 @@ class StepReader(Struct, kw_only=True):
     def _note_tests(self, step: Step, lookup: Lookup, counts: Mapping[str, int]) -> None:
         """Mark the tags and images of a step that runs only if the tests of an earlier step have passed."""
         actions = self.context.actions
+        is_checkout = step.uses is not None and step.uses.text.lower().startswith("actions/checkout@")
+        self._has_other_code |= is_checkout and "repository" in step.inputs
+        if is_checkout or (step.run is not None and _CHANGES_COMMIT.search(step.run.text)):
+            self._is_tested = False
         if self._is_tested and (step.condition is None or not is_possible(step.condition, lookup, FAILED)):
             tags, images = counts["tag_creations"], counts["publishes"]
             actions.tag_creations[tags:] = [replace(tag, tested=True) for tag in actions.tag_creations[tags:]]
@@ -201,7 +208,7 @@ class StepReader(Struct, kw_only=True):
         if step.run is not None and any(
             each.of == "tests" and each.blocks for each in actions.checks[counts["checks"] :]
         ):
-            self._is_tested |= not can_be_skipped(step, lookup)
+            self._is_tested |= not (self._has_other_code or can_be_skipped(step, lookup))
 
     def _weakness(self, step: Step, lookup: Lookup) -> str:
         """Return why a failure of the step does not fail the job."""

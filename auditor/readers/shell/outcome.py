@@ -132,7 +132,7 @@ def count_exits(items: tuple[Item, ...]) -> int:
     for node in (part.node for item in items for pipe in item.pipes for part in pipe.parts):
         if isinstance(node, SimpleCommand):
             words = [word.raw for word in node.words[:2]]
-            count += words[:1] == ["break"] or words in (["exit", "0"], ["return", "0"])
+            count += words[:1] == ["break"] or words in (["exit"], ["exit", "0"], ["return"], ["return", "0"])
         else:
             count += sum(map(count_exits, _find_bodies(node)))
     return count

@@ -55,7 +55,7 @@ def run(text: str, state: State) -> None:
     for command in state.commands if installed else []:
         command.is_output_installed = bool(command.output) and command.output in installed
     for command in state.commands if state.hides_failures else []:
-        command.fails = command.stops = False
+        command.fails = command.stops = command.is_output_tested = False
         command.why = command.why or "a trap always ends the script successfully"
     tested_output.mark_tested_outputs(state)
 
@@ -387,7 +387,7 @@ def _run_case(node: Case, context: Context, state: State) -> str:
     ]
     failing = [patterns for patterns in node.patterns if patterns not in passing]
     is_test = any(word.raw == "*" for patterns in failing for word in patterns)
-    if is_test:
+    if is_test and not tested_output.accepts_errors(word for patterns in passing for word in patterns):
         sources = tested_output.list_sources([node.word], first, state)
         tested_output.mark_sources(sources, is_conditional=context.conditional or state.may_end)
     if is_test and len(passing) == 1 and len(passing[0]) == 1 and passing[0][0].raw != "*":
@@ -458,6 +458,8 @@ def _run_branch(
         before = dict(state.certain)
         for pipe in item.pipes:
             _run_pipe(pipe, condition_context, state)
+        if ("&&" if condition_context.stops else "||") in item.operators:
+            tested_output.ignore_partial_tests(state.commands[first:])
         if index or len(item.pipes) > 1:  # these commands may not run
             state.certain, state.ended = constants.merge([before, state.certain]), ""
     middle, assigned = len(state.commands), len(state.assigned_variables)

@@ -6,6 +6,7 @@ The exit code of such a command does not matter: `CODE=$(curl URL || echo 000); 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from fnmatch import fnmatchcase
 from itertools import pairwise
 
 from auditor.readers.shell.outcome import TESTS, find_variables
@@ -34,9 +35,23 @@ def record_sources(name: str, sources: list[Command], state: State, *, maybe: bo
 def mark_tested_outputs(state: State) -> None:
     """Mark the commands whose output must have an expected content for the script to succeed."""
     flagged = {tested for test in state.commands if test.fails or test.stops for tested in test.tested_commands}
-    for test in state.commands:
-        if test.sources and _requires_content(test, has_flag=test in flagged):
+    readers = [command for command in state.commands if command.sources]
+    preset = {test.at for test in readers if test.words[0] in TESTS and _holds_without_output(test)}
+    for test in readers:
+        if test.at not in preset and _requires_content(test, has_flag=test in flagged):
             mark_sources(test.sources, is_conditional=test.conditional)
+
+
+def ignore_partial_tests(tests: list[Command]) -> None:
+    """Ignore the tests of a compound condition if another of its parts can keep the script from failing."""
+    if any(test.words[0] in TESTS and not test.sources for test in tests):
+        for test in tests:
+            test.sources = []
+
+
+def accepts_errors(patterns: Iterable[Word]) -> bool:
+    """Return whether a pattern of a `case` matches the status code of a failed request."""
+    return any(fnmatchcase(code, word.raw.strip("\"'")) for word in patterns for code in ("000", "500"))
 
 
 def mark_sources(sources: list[Command], *, is_conditional: bool) -> None:
@@ -47,6 +62,15 @@ def mark_sources(sources: list[Command], *, is_conditional: bool) -> None:
         if not command.is_output_tested or (command.is_test_conditional and not is_conditional):
             command.is_output_tested, command.is_test_conditional = True, is_conditional
             pending += command.sources
+
+
+def _holds_without_output(test: Command) -> bool:
+    """Return whether a comparison also accepts an error, a preset value or a fallback, as after `|| echo OK`."""
+    fallbacks = {"".join(source.words[1:]) for source in test.sources if source.name == "echo" and not source.sources}
+    words = test.words
+    compared = [words[index - 1 : index + 2] for index in range(1, len(words) - 1) if words[index] in _EQUAL | _UNEQUAL]
+    has_alternatives = len(compared) > 1 and any(_ERROR_VALUE.fullmatch(value) for _, _, value in compared)
+    return has_alternatives or any(value == left or value in fallbacks for left, _, value in compared)
 
 
 def _requires_content(test: Command, *, has_flag: bool) -> bool:

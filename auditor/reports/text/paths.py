@@ -153,7 +153,7 @@ def _deployments(report: Report, width: int) -> Part:
     triggers = {  # an automatic start replaces a manual one
         f"{name}#{path.name}": path.trigger
         for name in {job.container for job in jobs[:MOST_ROWS]} & report.services.keys()
-        for path in sorted(report.services[name].paths[::-1], key=lambda path: path.trigger != "manually")
+        for path in sorted(report.services[name].paths, key=lambda path: path.trigger == "manually")[::-1]
         if path.type == "job"
     }
     for number in _counts(jobs):

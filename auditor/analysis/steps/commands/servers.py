@@ -153,13 +153,12 @@ def _starts_application(command: Command) -> bool:
     if command.name not in _CONTAINER_TOOLS:
         return False
     if words[:1] == ["run"] and command.name != "docker-compose":
-        names = [image.partition(":")[0] for image in skip_options(words[1:])[:1]]
-        starts = not {"-d", "--detach"}.isdisjoint(words)
-    else:
-        operands = options.parse(words, _COMPOSE_OPTIONS).positional
-        verb, *names = (operands[1:] if operands[:1] == ["compose"] else operands) or [""]
-        starts = verb in {"restart", "up"}
-    return starts and not (names and all(map(_BACKING_SERVICE.fullmatch, names)))
+        image = "".join(skip_options(words[1:])[:1]).partition(":")[0]
+        is_official = image.isalpha() and _BACKING_SERVICE.fullmatch(image) is not None
+        return not (is_official or {"-d", "--detach"}.isdisjoint(words))
+    operands = options.parse(words, _COMPOSE_OPTIONS).positional
+    verb, *names = (operands[1:] if operands[:1] == ["compose"] else operands) or [""]
+    return verb in {"restart", "up"} and not (names and all(map(_BACKING_SERVICE.fullmatch, names)))
 
 
 def _describe(images: list[ImageSetting], waits: str) -> dict[str, Any]:
