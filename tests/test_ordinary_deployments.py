@@ -460,3 +460,24 @@ def test_the_first_screen_shows_an_automatic_start_before_a_manual_one(tmp_path)
     events = {"workflow_dispatch": None, "release": {"types": ["released"]}}
     write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")}, on=events)
     assert "on a tag, approval not verified" in text.render(auditing.audit(tmp_path))
+
+
+@pytest.mark.parametrize(
+    ("file", "on", "steps", "expected"),
+    [
+        ("to-dev", "push", [step("azure/functions-action@v1", **{"with": {"app-name": "shop-dev-api"}})], "no"),
+        ("portal", "push", [step("azure/functions-action@v1", **{"with": {"app-name": "dev-portal"}})], "scope"),
+        ("early", {"push": {"branches": ["beta"]}}, [step("flyctl deploy")], "no"),
+        (
+            "build",
+            "push",
+            [step("oc login\noc start-build shop -n tools"), step("oc tag -n tools shop:latest shop:dev")],
+            "no",
+        ),
+        ("build", "push", [step("oc delete pod x -n web"), step("oc tag -n tools shop:latest shop:dev")], "assumed"),
+    ],
+)
+def test_a_job_for_another_stage_is_not_production_despite_a_shared_key(tmp_path, file, on, steps, expected):
+    write(tmp_path, {"deploy-prod": job(step("flyctl deploy"))}, file="release")
+    write(tmp_path, {"go": job(*steps)}, on=on, file=file)
+    assert statuses(tmp_path)["go"] == expected

@@ -42,13 +42,14 @@ from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
 from auditor.model.configuration import Production, Scope
 from auditor.model.evidence import PRODUCTION_JOB, Assumed
 from auditor.model.facts.actions import Touch
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools") | {TYPED_COMMAND}
 _DEPLOYING_COMMANDS = WordLists(__file__, "decision.yaml").words("deploying_commands")
 _EACH_PUSH = frozenset({"push", "upstream"})
-_EARLY_STAGES = frozenset({"alpha", "beta"})
-"""Environments that are production only if no other one is."""
+_EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?:alpha|beta)$")
+"""Environments, branches and pipelines that are production only if no other one is."""
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
 _PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
@@ -156,7 +157,8 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: _Repository) -> b
     is_stage = bool(job.context.environment) and touch.tool in others.gated_tools and others.has_only_releases
     is_unused = set(job.causes) == {"call"} and others.credentials.isdisjoint(_list_credentials(touch, job))
     is_documentation = touch.tool in _PAGES_TOOLS and job.follows_documentation
-    is_early = job.context.environment.lower() in _EARLY_STAGES
+    names = [job.context.environment] if job.context.environment else [*job.branches, *job.pipeline_names]
+    is_early = any(map(_EARLY_STAGE.search, names))
     return is_documentation or is_unused or is_early or (is_stage and not _EACH_PUSH.isdisjoint(job.causes))
 
 
@@ -177,8 +179,8 @@ def _is_declared(scope: Scope) -> bool:
 
 
 def _classify_job(job: JobSigns, scope: Scope) -> Iterator[_Change]:
-    """Yield the changes of a job. A change without a target has that of the other deployments in its job. In a job that
-    is named after production, one of its deployments goes there."""
+    """Yield the changes of a job. A change without a target, or in their namespace, has the stage of the deployments in
+    its job. In a job that is named after production, one of its deployments goes there."""
     touches = job.context.actions.touches
     statuses = {number: _classify(touch, job, scope) for number, touch in enumerate(touches)}
     stages = {statuses[number] for number, touch in enumerate(touches) if _deploys(touch, job) and not touch.commits}
@@ -186,6 +188,12 @@ def _classify_job(job: JobSigns, scope: Scope) -> Iterator[_Change]:
         for number, touch in enumerate(touches):
             if statuses[number] == "unnamed" and not (list_targets(touch) or touch.commits):
                 statuses[number] = "named"
+    deployed = {number: touch for number, touch in enumerate(touches) if touch.verb == "deploy" and not touch.commits}
+    if deployed and all(statuses[number] == "other" for number in deployed):
+        namespaces = {touch.namespace for touch in deployed.values()} - {"", None}
+        for number, touch in enumerate(touches):
+            if statuses[number] == "unnamed" and touch.namespace in namespaces and not touch.commits:
+                statuses[number] = "other"
     if set(statuses.values()) == {"other"} and any(stages_of_title(name) == {"production"} for name in job.names):
         for number, touch in enumerate(touches):
             if not list_targets(touch) and _deploys(touch, job) and not job.declaration(scope):

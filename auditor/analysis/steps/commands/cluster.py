@@ -37,7 +37,9 @@ _KUBECTL_READS = _LISTS.words("kubectl_reads")
 _WITHOUT_PODS = _LISTS.words("resources_without_pods")
 _TASKS = frozenset({"cj", "cronjob", "cronjobs", "job", "jobs"})
 _MATCHED_TEXT = compile_lazily(r"\\\d")  # in the replacement of `sed`
-_KUBECTL_LOCAL = frozenset({"config", "version", "kustomize", "completion", "plugin", "options", "help", "krew"})
+_KUBECTL_LOCAL = frozenset(
+    {"login", "logout", "whoami", "config", "version", "kustomize", "completion", "plugin", "options", "help", "krew"}
+)
 _ROLLOUT_VERBS = {"undo": "rollback", "restart": "change", "pause": "change", "resume": "change"}
 _ARGO_VERBS = _LISTS.mapping("argo_rollouts_effects")
 _ARGOCD_VERBS = _LISTS.mapping("argocd_effects")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.analysis.production.names import ends_with_other_environment
+from auditor.analysis.production.names import ends_with_other_environment, names_other_environment
 from auditor.analysis.production.purposes import stages_of_arguments, stages_of_name, stages_of_title
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import interpret
@@ -17,12 +17,13 @@ from auditor.readers.text.references import split_words
 
 
 def _production_of(step: ActionStep, *names: str) -> str:
-    """Return the environment of the main site of a project. That of `shop-staging` is not production. If the files do not
-    contain the name of the project, and the workflow is for another environment, return "": the nearest name decides."""
+    """Return the environment of the main site of a project. That of `shop-staging` is not production. If the workflow is
+    for another environment, and the name of the project is unknown or agrees, return "": the nearest name decides."""
     known = [name for name in names if name and "$" not in name]
     own = [part.partition(" (")[0].split(".")[0] for part in step.context.identity.partition("#")[2].split("/")]
-    is_unnamed = not known and "production" not in stages_of_arguments(names)
-    if is_unnamed and {stage for name in own for stage in stages_of_title(name)} == {"other"}:
+    is_unnamed = all(map(names_other_environment, known)) and "production" not in stages_of_arguments(names)
+    is_elsewhere = is_unnamed and {stage for name in own for stage in stages_of_title(name)} == {"other"}
+    if is_elsewhere and not any(map(ends_with_other_environment, known)):
         return ""
     return next(filter(ends_with_other_environment, known), "production")
 
