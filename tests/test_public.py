@@ -47,6 +47,7 @@ PUBLIC_FIELDS = {
     *("deployment.version", "server_gate.groups", "server_gate.name", "server_pipeline.name"),
     *("server_pipeline.starts.branches", "server_pipeline.starts.cause", "server_pipeline.starts.event"),
     *("server_pipeline.starts.paths", "server_pipeline.starts.sender", "server_pipeline.starts.sender_cause"),
+    "server_pipeline.starts.tags",
     *("server_pipeline.starts.source", "server_pipeline.starts.types", "server_project.name"),
     *("server_gate.groups_with_authors", "server_project.earlier_uses.message"),
     *("server_group.name", "server_secret.name", "server_secret.written"),
