@@ -394,7 +394,7 @@ def test_compose_does_not_build_a_pulled_image(tmp_path):
 
 @pytest.mark.parametrize(
     ("command", "expected"),
-    [("autoscaling start-instance-refresh", "unknown"), ("cloudfront create-invalidation", "pass")],
+    [("autoscaling start-instance-refresh", "fail"), ("cloudfront create-invalidation", "pass")],
 )
 def test_a_later_command_can_start_the_copied_files(tmp_path, command, expected):
     steps = [step(f"aws {text}", "AWS_SECRET_ACCESS_KEY") for text in ("s3 sync dist s3://shop", command)]
