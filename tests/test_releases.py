@@ -23,6 +23,8 @@ CORRECTED = {
     for control in ("attestations.provenance_attested", "attestations.sbom_attested", "signatures.release_signs_digest")
 }
 """Results that the release lacked: the pipeline deploys an image to production without a signature or attestation."""
+UNGATED = ("migrations.destructive_gate", "design", "my-org/shop#main")
+"""A result that the release passed, although the pipeline has no approval gate."""
 UNCONFIGURED = {(control, "design", "*"): "not_applicable" for control in ("access.leavers_removed", "access.reviewed")}
 """Results of later controls that apply only if they are configured."""
 
@@ -52,7 +54,9 @@ def test_stored_evidence_gives_the_statuses_of_its_report(auditor):
     stored = unpack("report.json")
     outcome = auditor("evaluate", "evidence.json", "--format", "json")
     assert outcome.code == stored["exit_code"], outcome.err
-    assert statuses(json.loads(outcome.out)) == statuses(stored) | CORRECTED | UNCONFIGURED
+    expected = statuses(stored) | CORRECTED | UNCONFIGURED
+    del expected[UNGATED]
+    assert statuses(json.loads(outcome.out)) == expected
 
 
 def test_a_stored_report_is_rendered(auditor):
