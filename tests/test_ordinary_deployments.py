@@ -467,6 +467,7 @@ def test_the_first_screen_shows_an_automatic_start_before_a_manual_one(tmp_path)
     [
         ("to-dev", "push", [step("azure/functions-action@v1", **{"with": {"app-name": "shop-dev-api"}})], "no"),
         ("portal", "push", [step("azure/functions-action@v1", **{"with": {"app-name": "dev-portal"}})], "scope"),
+        ("promote-from-beta", "push", [step("flyctl deploy")], "assumed"),
         ("early", {"push": {"branches": ["beta"]}}, [step("flyctl deploy")], "no"),
         (
             "build",
@@ -481,3 +482,11 @@ def test_a_job_for_another_stage_is_not_production_despite_a_shared_key(tmp_path
     write(tmp_path, {"deploy-prod": job(step("flyctl deploy"))}, file="release")
     write(tmp_path, {"go": job(*steps)}, on=on, file=file)
     assert statuses(tmp_path)["go"] == expected
+
+
+@pytest.mark.parametrize(("check", "waits"), [("{}", True), ('if [ -n "$STRICT" ]; then {}; fi', False)])
+def test_a_check_on_the_server_that_can_be_skipped_does_not_wait(tmp_path, check, waits):
+    request = "S=$(curl -s http://localhost/health || echo down)"
+    script = f"set -e\ndocker compose up -d\n{request}\n" + check.format('[ "$S" = ok ]')
+    write(tmp_path, {"deploy": job(over_ssh(script))})
+    assert (results(tmp_path, WATCHED) == {"deploy": "pass"}) == waits

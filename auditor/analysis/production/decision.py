@@ -48,7 +48,7 @@ from auditor.readers.text.word_lists import WordLists
 _GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools") | {TYPED_COMMAND}
 _DEPLOYING_COMMANDS = WordLists(__file__, "decision.yaml").words("deploying_commands")
 _EACH_PUSH = frozenset({"push", "upstream"})
-_EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?:alpha|beta)$")
+_EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta)$")
 """Environments, branches and pipelines that are production only if no other one is."""
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
 _PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})

@@ -107,9 +107,9 @@ class StepReader(Struct, kw_only=True):
     _probes: dict[str, range] = {}
     """ID of such a step -> the positions of its requests in `Actions.probes`."""
     _is_tested: bool = False
+    """Whether an earlier step always runs tests that can fail the job."""
     _has_other_code: bool = False
     """Whether the job checks out another repository, to which its tests can belong."""
-    """Whether an earlier step always runs tests that can fail the job."""
     _in_optional_action: bool = False
     """Whether the current step belongs to a composite action that can be skipped."""
 

@@ -53,7 +53,7 @@ def proves_health(request: Command) -> bool:
     """Return whether the job fails unless the server itself responds without an error."""
     is_own = smoke_targets.is_own_host(smoke_targets.requested_host(request.words))
     fails = request.is_output_tested or (request.fails and not smoke_tests.ignores_errors(request.words))
-    return is_own and fails and not request.conditional
+    return is_own and fails and not (request.conditional or request.is_test_conditional)
 
 
 def record_requests(commands: list[Command], end: int, context: JobContext) -> None:
