@@ -124,7 +124,7 @@ class Login(Struct, frozen=True):
     """`identity`: with an OIDC token; `secret`: with a stored secret; `job`: with the token that the CI system creates for
     the job."""
     secret: str
-    """The name of the secret, "" for other methods."""
+    """The name of the secret, "" for other methods and for a key that an earlier step has fetched."""
     at: At
     cloud: CloudLogin | None = None
     """The cloud role that the job requests with its OIDC token."""

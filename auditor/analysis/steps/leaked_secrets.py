@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 
 from auditor.analysis.steps.context import JobContext, remove_marks
+from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.model.facts.actions import Disclosure
 from auditor.model.place import At
@@ -23,7 +24,9 @@ BUILTINS = _LISTS.words("shell_builtins")
 _TEXT_FILTERS = _LISTS.words("text_filters")
 _PLAIN = compile_lazily(
     r"(?:^|_)(?:USER|USERNAME|USER_NAME|LOGIN|EMAILS?|HOST|HOSTNAME|PORT|REGION|ZONE|REGISTRY|REGISTRY_UR[IL]|NAMESPACE"
-    r"|ENDPOINT|BUCKET|ORG|ORGANI[SZ]ATION|OWNER|CHANNEL|DOMAIN|DATABASE|POOL|SERVICENAME)$|_NAME$",
+    r"|ENDPOINT|BUCKET|ORG|ORGANI[SZ]ATION|OWNER|CHANNEL|DOMAIN|DATABASE|POOL|SERVICENAME)$|_NAME$"
+    r"|(?:^|_)(?:DB|FTP|MYSQL|PG|REDIS|SFTP|SMTP|SQL|SSH)(?:DATABASE|HOST|NAME|PORT|USER)$"
+    r"|(?:^|_)(?:(?:AWS|STORAGE)_ACCOUNT|(?:MIX|NODE|RACK|RAILS)_ENV)$",
     re.IGNORECASE,
 )
 _IDENTIFIER = compile_lazily(
@@ -32,7 +35,7 @@ _IDENTIFIER = compile_lazily(
 )
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
-    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|SERVICE_ACCOUNT|REPOSITORY|SECURITY_GROUPS?"
+    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|ACCOUNT|REPOSITORY|SECURITY_GROUPS?|SPACE|TABLE"
     r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|(?:SITE|BASE|APP)_URL"
     r"|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
     r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:IMAGE|LOCATION|PACKAGE|PREFIX|REPO|TAG|(?<=_)ENVIRONMENT|API_URL|(?<=_)ID_[A-Z]+)$",
@@ -47,9 +50,11 @@ _KEY = compile_lazily(
     r"KEY|PASS|PWD|SECRET|TOKEN|CRED|CERT|CONFIG|CONN|JSON|HOOK|SIGN|PRIVATE|BASE64|AUTH(?!_?UR)"
     r"|(?<![A-Z])(?:B64|CODE|DSN|ENV|JWT|PAT|PEM|PW|SAS?|SSH)(?![A-Z])|(?:DB|DATABASE|MONGO|MQ|POSTGRES|REDIS|SQL).*UR[IL]"
 )
-_NAME_OPTION = compile_lazily(
-    r"--(?:[\w-]+-(?:id|name)|app|bucket|cluster|name|namespace|project|region|services?|tag)"
-)
+# `ENV` is either the name of an environment or a file with all its keys. Only the use shows which.
+_ENVIRONMENT = compile_lazily(r"(?<![A-Z])ENV(?![A-Z])")
+_EXPRESSION = compile_lazily(r"\$\{\{(?:[^{}]|\{\d\})*\}\}")
+_COMPUTED = compile_lazily(r"\$\{\{\s*(secrets\[(?:[^{}]|\{\d\}){1,200}\])\s*\}\}")
+_NAME_IN_INDEX = compile_lazily(r"'([^']*)'|(\w+)\s*\]$")
 _OPTIONS = compile_lazily(r"(?i)(?:ARGS|FLAGS|HEADERS?|OPTIONS|OPTS)$")
 _CAMEL_CASE = compile_lazily(r"(?<=[a-z])(?=[A-Z])")
 _EXTRACTS_SETTING = compile_lazily(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
@@ -72,19 +77,30 @@ def is_confidential(name: str) -> bool:
     return not (is_public_name(name) or _RESOURCE.search(name) or (_SETTING.search(words) and not _KEY.search(words)))
 
 
+def is_chat_webhook(name: str) -> bool:
+    """Return whether a secret is the address for messages to a chat."""
+    return _CHAT_HOOK.search(name) is not None
+
+
+def may_be_identifier(name: str) -> bool:
+    """Return whether the name of a secret leaves it to its use to show that it is an identifier."""
+    return _KEY.search(_ENVIRONMENT.sub("", name.upper())) is None
+
+
 def record_disclosures(state: State, context: JobContext) -> None:
     """Record the secrets in the arguments of all commands of a script."""
     for name in context.identity_tokens:
         if any(name in text for command in state.commands for text in (*command.words, command.stdin)):
             context.actions.used_tokens.add(name)
-    if not context.secrets and not any("(secrets)" in word for command in state.commands for word in command.words):
+    all_words = (word for command in state.commands for word in command.words)
+    if not context.secrets and not any("(secrets)" in word or "secrets[" in word for word in all_words):
         return
     for command in state.commands:
         if command.words and not ("/" not in command.words[0] and command.words[0] in BUILTINS):
             for index, word in enumerate(command.words):
                 if "--build-arg" in word or "--build-arg" in command.words[index - 1]:
                     _check_build_argument(command.words, index, command.locate_argument(word), context)
-                if "$" in getattr(word, "dynamic", word):
+                if "$" in word or "$" in getattr(word, "dynamic", ""):
                     _check_word(word, command.words, index, command.locate_argument(word), context)
     for words, at in state.started_programs:
         record_arguments(words, at, context)
@@ -99,13 +115,23 @@ def record_arguments(words: list[str], at: At, context: JobContext) -> None:
 
 def _check_word(word: str, words: list[str], index: int, at: At, context: JobContext) -> None:
     text = str(getattr(word, "dynamic", word))  # in single quotes, `$NAME` is literal text
-    if "$" in text:
-        option = text.partition("=")[0] if text.startswith("--") else words[index - 1] if index else ""
-        is_name = _NAME_OPTION.fullmatch(option) is not None
-        for secret in secrets_in_word(text, context):
-            if is_name and not _KEY.search(secret.upper()):
-                continue
+    if context.resolves_in_scripts:  # the CI system inserts expressions before the shell reads the quotes
+        text = " ".join([text, *(found for found in _EXPRESSION.findall(word[:MAX_WORD]) if found not in text)])
+    for secret in secrets_in_word(text, context) if "$" in text else ():
+        before = words[index - 1 : index]
+        if not (may_be_identifier(secret) and is_only_identifier([*before, *_mark(word, secret, context).split()])):
             record_disclosure(secret, exposure_type(word, words, index, secret), " ".join(words), at, context)
+
+
+def _mark(word: str, secret: str, context: JobContext) -> str:
+    """Return a word with marks instead of its references."""
+    parts, end = list[str](), 0
+    for reference in context.references(word):
+        if reference.start >= end:
+            is_secret = secret in context.names_in(reference.text)
+            parts += [word[end : reference.start], VALUE if is_secret else OTHER_VALUE]
+            end = reference.start + len(reference.text)
+    return "".join([*parts, word[end:]])
 
 
 def _check_build_argument(words: list[str], index: int, at: At, context: JobContext) -> None:
@@ -135,7 +161,14 @@ def secrets_in_word(word: str, context: JobContext) -> list[str]:
             secrets += context.secrets_in(inner)
         text = text[:start] + " " + text[end + 1 :]
     secrets += context.secrets_in(text) + ([ALL_SECRETS] if _ALL_SECRETS.search(text) else [])
-    return list(filter(is_confidential, dict.fromkeys(secrets)))
+    computed = [name for name in _COMPUTED.findall(text) if is_confidential(_shown_name(name))]
+    return list(dict.fromkeys([*filter(is_confidential, secrets), *computed]))
+
+
+def _shown_name(expression: str) -> str:
+    """Return what `secrets[...]` shows of the name of the secret: its last text, or the name of its variable."""
+    parts = [text or variable for text, variable in _NAME_IN_INDEX.findall(expression)]
+    return re.sub(r"_?\{\d\}", "", parts[-1]) if parts else ""
 
 
 def _find_closing_bracket(text: str, pos: int) -> int:

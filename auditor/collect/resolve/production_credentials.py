@@ -150,6 +150,13 @@ def _is_same_secret(job: Job, use: _Use, stored: Mapping[str, StoredNames]) -> b
     return True if True in shared and all(has is False for has in own) else None
 
 
+def _is_outside_of_environment(job: Job, use: _Use, *, must_be_renamed: bool = False) -> bool:
+    """Return whether a job gets a credential from the repository or organization. A calling job has no environment."""
+    name = _normalize(use.name, job).removeprefix("${{SECRETS.").removesuffix("}}")
+    is_renamed = any(secret.renamed is True and secret.name.upper() == name for secret in job.secrets)
+    return is_renamed or not (must_be_renamed or job.environment or job.unknown_environment)
+
+
 def _is_same(
     job: Job,
     use: _Use,
@@ -168,6 +175,8 @@ def _is_same(
         return False
     environment = use.job.environment.lower()
     if job.environment.lower() == environment:
+        return True
+    if _is_outside_of_environment(job, use) and _is_outside_of_environment(use.job, use, must_be_renamed=True):
         return True
     if received.through in {"context", "inherit"}:  # nothing shows that the repository has this secret
         return not environment

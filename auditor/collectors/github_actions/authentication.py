@@ -27,8 +27,11 @@ _LARGE_CLOUDS = frozenset({"aws", "azure", "gcp"})
 """Platforms whose keys applications use too."""
 _CLOUDS = _LARGE_CLOUDS | {secret_names.OTHER}
 """Platforms whose keys also give access to their clusters."""
+_WITHOUT_IDENTITY = frozenset({"cloudflare", "fly", "heroku", "netlify", "vercel"})
+"""Platforms that do not accept the role of a cloud."""
 _WITHOUT_VARIABLES = frozenset({"aws", "az", "flyctl", "fly", "gcloud", "helm", "kubectl", "rsync", "scp", "ssh"})
 """Tools that read no variables other than their own."""
+_WITHOUT_KEY = "Check whether the step logs in with a stored key. If it does, replace the key with an OIDC role."
 _GENERAL_WORDS = frozenset({"api", "app", "key", "prod", "production", "secret", "the", "token"})
 
 
@@ -102,8 +105,10 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     keys += [
         Credential(kind="key", name=login.secret, platform=_platform_of(login), at=login.at)
         for login in logins
-        if login.method == "secret"
+        if login.secret
     ]
+    if any(map(_has_fetched_key, logins)):
+        keys += _list_fetching_keys(secrets)
     clouds = [login.cloud for login in logins if login.cloud is not None and runner.has_identity]
     roles = [Credential(kind="role", name=cloud.role, at=cloud.at) for cloud in clouds if cloud.role]
     uses_identity = runner.has_identity and any(login.method == "identity" for login in logins)
@@ -123,8 +128,20 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         Credential(kind="secret", name=secret.name, at=secret.at)
         for secret in secrets
         if not (ignores_variables and secret.origin == "workflow") and not names_other_environment(secret.name)
+        if not secret.is_identifier()
     ]
     return [*keys, *roles, *others]
+
+
+def _has_fetched_key(login: Login) -> bool:
+    """Return whether a login uses a key that is not a secret of the workflow."""
+    return login.method == "secret" and not login.secret
+
+
+def _list_fetching_keys(secrets: list[Received]) -> list[Credential]:
+    """Return the keys with which earlier steps can have read a secret manager."""
+    earlier = [item for item in secrets if item.origin == "earlier"]
+    return [_as_key(item) for item in earlier if any(map(secret_names.names_key, (item.name, item.variable)))]
 
 
 def _list_database_keys(secrets: list[Received], touch: Touch) -> list[Credential]:
@@ -143,6 +160,8 @@ def _is_passed_as_key(secret: Received, touch: Touch) -> bool:
     if secret.origin != "step":
         return False
     if secret.is_input and secret_names.names_key(secret.variable):
+        return True
+    if touch.tool == "curl" and "curl" in secret.usage and secret_names.names_key(secret.name):
         return True
     is_for_deployment = secret_names.platform_of_name(f"{secret.variable}_{secret.name}") not in {"", *_LARGE_CLOUDS}
     return bool(touch.unread) and is_for_deployment and secret_names.names_key(secret.name)
@@ -209,6 +228,19 @@ def _guess_keys(secrets: list[Received], touch: Touch, reach: Reach, runner: Run
     return [_as_key(secret, platform) for rating, secret in rated if best and rating == best]
 
 
+def _find_other_key(actions: Actions, changes: list[Touch]) -> str:
+    """Return why a job with an OIDC login may still change a system with a stored key, "" if nothing indicates it."""
+    if any(map(_has_fetched_key, actions.logins)):
+        return "The job also logs in with a key from an earlier step, and it is unknown whether this key expires."
+    for touch in changes:
+        if secret_names.platform_of_tool(touch.tool) in _WITHOUT_IDENTITY:
+            return f"`{touch.tool}` cannot use the OIDC role of the job, and the workflow does not show its key."
+        keys = (item.name for item in touch.access or () if item.kind == "secret" and secret_names.names_key(item.name))
+        if touch.unread and (name := next(keys, "")):
+            return f"It is unknown whether `{touch.tool}` logs in with the OIDC role of the job or with `{name}`."
+    return ""
+
+
 def find_authentication(
     actions: Actions, touches: list[Touch] | None, runner: Runner
 ) -> tuple[Authentication | None, tuple[str, str]]:
@@ -224,7 +256,8 @@ def find_authentication(
     if runner.has_identity and any(
         login.method == "identity" and login.target != "registry" for login in actions.logins
     ):
-        return "identity", ("", "")
+        doubt = _find_other_key(actions, changes)
+        return (None, (doubt, _WITHOUT_KEY)) if doubt else ("identity", ("", ""))
     known = [touch.credential for touch in changes if not touch.unread]
     if any(name and not secret_names.gives_no_access(name) for name in known):
         return "secret", ("", "")

@@ -47,8 +47,15 @@ def list_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Action 
     for text, lookup in _texts_with_secrets(lookups, find_action):
         for name in find_secrets(text.text, lookup):
             if _NAME.fullmatch(name):
-                secrets.setdefault(name, Secret(name=name, at=text.at))
+                secrets.setdefault(name, Secret(name=name, renamed=_is_renamed(name, lookup) or UNSET, at=text.at))
     return list(secrets.values())
+
+
+def _is_renamed(name: str, lookup: Lookup) -> bool:
+    """Return whether the caller passes a secret only under another name."""
+    passed = lookup.node.caller.job.secrets if lookup.node.caller is not None else {}
+    keys = {key.upper() for key, text in passed.items() if name in secret_names(text.text)}
+    return bool(keys) and name.upper() not in keys
 
 
 def find_all_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Action | None]) -> Secret | UnsetType:
@@ -148,6 +155,7 @@ def mark_unused_secrets(
     if not secrets or not inherited or actions.touches or actions.tag_creations or actions.dispatches:
         return secrets
     texts = [text.text for text in _own_texts(lookup.node.job, find_action)]
+    texts += [step.condition.text for step in lookup.node.job.steps if step.condition is not None]
     words = {word.upper() for text in texts for word in re.findall(r"\w+", text)}
     if actions.publishes or actions.uploads or any(build.pushes for build in actions.builds):
         steps = (step for job in lookup.node.workflow.jobs.values() for step in job.steps)

@@ -11,6 +11,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.steps.context import Actions, Login
+from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
+from auditor.analysis.steps.leaked_secrets import may_be_identifier
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.secrets import find_secrets
 from auditor.collectors.github_actions.workflow import Step
@@ -27,6 +29,7 @@ _STORING_ACTION = compile_lazily(
 )
 _PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|registry|oras|crane|npm) login|\.npmrc")
 _REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
+_VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
 
 
@@ -43,6 +46,16 @@ class Received(Struct, frozen=True):
     at: At
     is_input: bool = False
     """Whether `variable` is an input of an action."""
+
+    def is_identifier(self) -> bool:
+        """Return whether the script of the step uses the secret only in names and addresses."""
+        if not (may_be_identifier(self.name) and may_be_identifier(self.variable)):
+            return False
+        names = {self.name, self.variable}
+        marked = _VARIABLE.sub(
+            lambda found: OTHER_VALUE if names.isdisjoint(re.findall(r"\w+", found[0])) else VALUE, self.usage
+        )
+        return is_only_identifier(marked.split())
 
 
 class Reach(Struct, frozen=True):
@@ -61,13 +74,15 @@ class StepCredentials(Struct):
     accounts: list[AccountUse] = []
     """The credentials for GitHub, with their uses."""
     _stored: list[Received] = []
+    _planned: list[Received] = []
+    """The variables that a saved Terraform plan contains."""
     _first_login: int = 0
     _by_touch: list[tuple[Touch, Reach]] = []
     _by_command: dict[At, Reach] = {}
 
     def start_variant(self, actions: Actions) -> None:
         """Forget what the steps of the previous variant have stored."""
-        self._stored, self._first_login = [], len(actions.logins)
+        self._stored, self._planned, self._first_login = [], [], len(actions.logins)
 
     def add(self, step: Step, lookup: Lookup, actions: Actions, before: tuple[int, int, int]) -> None:
         """Record an evaluated step. `before`: the result of `count_effects` before the step."""
@@ -78,7 +93,11 @@ class StepCredentials(Struct):
             return
         own = list(_list_received(step, lookup, text))
         logins = tuple(login for login in actions.logins[self._first_login :] if login.target != "registry")
-        reach = Reach((*own, *self._stored), logins, text)
+        verbs = {touch.verb for touch in touches if touch.tool == "terraform"}
+        reach = Reach((*own, *self._stored, *(self._planned if verbs else ())), logins, text)
+        if verbs == {"observe"}:
+            variables = (secret for secret in own if secret.variable.startswith("TF_VAR_") or "-var" in secret.usage)
+            self._planned = [secret for secret in variables if secret.origin == "step"] or self._planned
         known = {id(touch) for touch, _ in self._by_touch}  # the steps of a composite action were added before it
         self._by_touch += [(touch, reach) for touch in touches if id(touch) not in known]
         for effect in unknown:

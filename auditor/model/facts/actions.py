@@ -53,6 +53,8 @@ class Secret(Record, frozen=True, kw_only=True):
     """Name of the secret."""
     named: bool = True
     """Whether the job uses the secret: a command, an input or a variable refers to it."""
+    renamed: bool | UnsetType = UNSET
+    """`true` if the calling job passes the secret under another name, so that it is not the secret of an environment."""
     at: At
 
 

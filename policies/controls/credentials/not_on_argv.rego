@@ -8,7 +8,8 @@
 #     `--secret` is allowed.
 #   - The control accepts standard input, here-documents, files, environment variables, `env://` and shell
 #     built-ins such as `echo`, `printf` and `test`.
-#   - User names, addresses and identifiers that are stored as secrets may appear in arguments.
+#   - User names, addresses and identifiers that are stored as secrets may appear in arguments. A part of
+#     a host, image name, ARN, path or application name is an identifier, unless it is named like a key.
 #   - Webhook URLs such as `curl "$SLACK_WEBHOOK"` are allowed, because they can only send messages. To report
 #     them too, set the parameter `webhooks` to true.
 #   - Only shell scripts are checked.

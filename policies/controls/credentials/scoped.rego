@@ -6,7 +6,8 @@
 #   - A job can read the secrets of an environment only if it uses that environment, and only after the
 #     approval.
 #   - Other jobs in a production pipeline may also receive a production secret, but only if they use it.
-#   - The control passes for a job if `auditor` cannot determine what the job does.
+#   - Jobs of other pipelines must not get a key with which production logs in, unless they publish a
+#     release or use the production environment.
 #   - A secret or cloud role is a production credential if a step that changes production receives it. Host
 #     names and user names do not count. Secrets for coverage, scanning, chat and error tracking services do
 #     not count either.
@@ -89,7 +90,7 @@ failures contains {
 } if {
 	some id, held in _shared
 	not _declared_failure(id)
-	misuse := _misuse(held)
+	some misuse in _misuses(held)
 	absent := array.concat(misuse.absent, data.lib.credentials.undecided(held.credential))
 	message := sprintf("Job `%v` %v %v.%v", [
 		data.lib.fixes.name(held.job_id), misuse.text, data.lib.credentials.title(held.credential),
@@ -165,8 +166,12 @@ _declared_failure(id) if {
 	not _used(_held[id])
 }
 
-# Why a job must not have a credential, and what could disprove this.
-_misuse(held) := {
+# Why a job must not have a credential, and what could disprove this. An approval only disproves the first reason.
+_misuses(held) := [_in_request(held)] if {
+	_in_request(held).absent == []
+} else := array.concat([misuse | misuse := _in_request(held)], [misuse | misuse := _without_need(held)])
+
+_in_request(held) := {
 	"text": "runs for pull requests and passes all secrets to another workflow, including",
 	"absent": data.lib.pipelines.unreviewed_unless(held.job),
 } if {
@@ -177,7 +182,9 @@ _misuse(held) := {
 	"absent": data.lib.pipelines.unreviewed_unless(held.job),
 } if {
 	data.lib.pipelines.unreviewed[held.job_id]
-} else := {"text": text, "absent": []} if {
+}
+
+_without_need(held) := {"text": text, "absent": []} if {
 	_apart_from_production(held.job)
 	_does_not_need(held)
 	text := sprintf("does not change production%v, but can use", [_events(held.job)])
@@ -209,12 +216,23 @@ _does_not_need(held) if {
 	held.job.touches == []
 }
 
-# A job of another pipeline that has no effect, for example because it only logs in.
+# A job of another pipeline that publishes nothing, whatever else it does with the key.
 _does_not_need(held) if {
 	held.credential.authenticates == true
-	[held.job.touches, held.job.unread, held.job.publishes, held.job.uploads] == [[], [], [], []]
+	held.credential.through != "inherit"
+	[held.job.publishes, held.job.uploads] == [[], []]
 	not data.lib.scope.production_environment(held.job.environment)
 	not held.job.pipeline in _reaching_production
+}
+
+# A job for another environment, whose steps or called workflow were not read.
+_does_not_need(held) if {
+	held.credential.authenticates == true
+	held.credential.through == "job"
+	held.job.unread != []
+	not data.lib.scope.production_environment(held.job.environment)
+	regex.match(`(^|[^a-z])(dev|development|preview|qa|sandbox|staging|stg|uat)($|[^a-z])`, lower(held.job.name))
+	not contains(lower(held.job.name), "prod")
 }
 
 # Tests after a deployment, and those in its environment, can be smoke tests.
@@ -297,7 +315,9 @@ _production_secrets contains name if {
 	some name in _secret_names
 	data.lib.scope.production_secret(name)
 	not regex.match(`PUBLIC|(^|_)(CLIENT|TENANT|PROJECT|ACCOUNT|SUBSCRIPTION|APP|SITE|ORG)_?ID$`, upper(name))
-	not regex.match(`(^|_)(HOST|PORT|REGION|USER|BUCKET|DOMAIN|PROJECT|CLUSTER|ZONE|[A-Z]*NAME)$`, upper(name))
+	not regex.match(`(^|_)(REGION|BUCKET|DOMAIN|PROJECT|CLUSTER|ZONE|SPACE|TABLE|ARN|[A-Z]*NAME)$`, upper(name))
+	not regex.match(`(^|_)(DB|S?FTP|MYSQL|PG|REDIS|SMTP|SQL|SSH)?(HOST|PORT|USER)$|PGDATABASE$`, upper(name))
+	not regex.match(`(^|_)((AWS|STORAGE)_ACCOUNT|(MIX|NODE|RACK|RAILS)_ENV)$`, upper(name))
 }
 
 _secret_names := {secret.name |

@@ -194,7 +194,7 @@ test_fail_pull_request_passes_all_secrets if {
 
 test_fail_build_in_the_pipeline_of_another_environment if {
 	sample := data.lib.github_sample_test.with_job("deploy.yml", "image", [], object.union(
-		{"uploads": [], "unread": [{"text": "zork"}], "pipeline": "o/r#dev.yml"},
+		{"uploads": [{}], "unread": [{"text": "zork"}], "pipeline": "o/r#dev.yml"},
 		_credential({"authenticates": true}),
 	))
 	count(_failures(sample)) == 0
@@ -211,6 +211,11 @@ _with_key(job, credential) := data.lib.github_sample_test.with_job("deploy.yml",
 test_fail_key_of_the_workflow_in_a_job_with_unread_steps if {
 	count(_failures(_with_key({"unread": [{"text": "zork"}]}, {"through": "workflow"}))) == 1
 	count(_failures(_with_key({"unread": [{"text": "zork"}]}, {}))) == 0
+}
+
+test_fail_unread_job_for_another_environment if {
+	count(_failures(_with_key({"unread": [{"text": "zork"}], "name": "deploy_staging"}, {}))) == 1
+	count(_failures(_with_key({"unread": [{"text": "zork"}], "name": "staging-to-prod"}, {}))) == 0
 }
 
 test_fail_job_of_another_pipeline_without_an_effect if {

@@ -36,11 +36,19 @@ def _record_login(step: ActionStep, target: Target, *inputs: str, cloud: CloudLo
         method = "job"
     elif earlier is not None and target != "cloud":
         method, secret = earlier.method, earlier.secret
+    elif target == "cloud" and written.strip() and not _follows_login(step, earlier):
+        method = "secret"  # the key is from an earlier step, such as one that reads a secret manager
     at = next((step.input_location(name) for name in inputs if step.value(name)), step.at)
     platform = "kubernetes" if target == "cluster" else _CLOUDS.get(step.name.partition("/")[0], "")
     if earlier is not None and target != "cloud" and not stored:
         platform, at = earlier.platform, earlier.at
     step.context.actions.logins.append(Login(target, method, secret, at, None if written.strip() else cloud, platform))
+
+
+def _follows_login(step: ActionStep, earlier: Login | None) -> bool:
+    """Return whether an OIDC login at the same cloud has left temporary keys for this step."""
+    cloud = _CLOUDS.get(step.name.partition("/")[0])
+    return earlier is not None and earlier.method == "identity" and earlier.platform == cloud
 
 
 def _read_role(
