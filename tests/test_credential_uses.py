@@ -38,6 +38,8 @@ def log_in(**inputs: str) -> dict:
         ("tool %", "PROD_PGHOST", "pass"),
         ("tool %", "CI_AWS_ACCOUNT", "pass"),
         ("tool %", "RAILS_ENV", "pass"),
+        ("tool %", "MAX_UPLOADS", "pass"),
+        ("tool %", "LIVE_MODE_KEY", "fail"),
         ("tool %", "GHOST", "fail"),
         ("tool --data %", "PROD_ENV", "fail"),
         ("tool run shop-%", "API_KEY", "fail"),

@@ -44,6 +44,7 @@ _RESOURCE = compile_lazily(
 # Words for a setting, anywhere in a name, unless another word indicates a key or a URL with a password.
 _SETTING = compile_lazily(
     r"(?<![A-Z])(?:BUCKET|CLUSTER|DOMAIN|ENABLED|HOST(?:NAME)?|NAMESPACE|PORT|REGION|TAG|TIMEOUT|USERNAME|VERIFY|VERSION"
+    r"|BACKENDS|COUNT|INTERVAL|LEVEL|LIMIT|MAX|MODE|NAMES|SIZE|TTL"
     r"|(?:API|APP|AUTH|BACKEND|BASE|CALLBACK|CDN|FRONTEND|HEALTH|REDIRECT|SERVER|SITE|SUPABASE|TEST|WEB)_?UR[IL])(?![A-Z])"
 )
 _KEY = compile_lazily(

@@ -169,7 +169,7 @@ _declared_failure(id) if {
 # Why a job must not have a credential, and what could disprove this. An approval only disproves the first reason.
 _misuses(held) := [_in_request(held)] if {
 	_in_request(held).absent == []
-} else := array.concat([misuse | misuse := _in_request(held)], [misuse | misuse := _without_need(held)])
+} else := array.concat([one | one := _in_request(held)], [one | one := _without_need(held)])
 
 _in_request(held) := {
 	"text": "runs for pull requests and passes all secrets to another workflow, including",
@@ -187,8 +187,15 @@ _in_request(held) := {
 _without_need(held) := {"text": text, "absent": []} if {
 	_apart_from_production(held.job)
 	_does_not_need(held)
-	text := sprintf("does not change production%v, but can use", [_events(held.job)])
+	text := sprintf("%v change production%v, but can use", [_certainty(held), _events(held.job)])
 }
+
+_certainty(held) := "is not known to" if {
+	held.credential.through == "job"
+	held.job.unread != []
+	held.job.touches == []
+	not _only_checks(held.job)
+} else := "does not"
 
 # The event in `ci.yml (push)`, if the same job changes production for another event.
 _events(job) := sprintf(" when `%v` starts it", [found[0][1]]) if {
@@ -231,8 +238,9 @@ _does_not_need(held) if {
 	held.credential.through == "job"
 	held.job.unread != []
 	not data.lib.scope.production_environment(held.job.environment)
-	regex.match(`(^|[^a-z])(dev|development|preview|qa|sandbox|staging|stg|uat)($|[^a-z])`, lower(held.job.name))
-	not contains(lower(held.job.name), "prod")
+	name := lower(held.job.name)
+	regex.match(`(^|[^a-z])(dev|development|preview|qa|sandbox|staging|stg|uat)($|[^a-z])`, name)
+	not contains(name, "prod")
 }
 
 # Tests after a deployment, and those in its environment, can be smoke tests.

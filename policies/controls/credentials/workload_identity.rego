@@ -9,8 +9,8 @@
 #   - In GitHub Actions, the control evaluates every deployment tool. The finding names the secret that the
 #     tool reads. If `auditor` cannot tell which secret that is, it names the most likely one. It ignores host
 #     names, user names, and the secrets of chat and error tracking services.
-#   - A token that fetches the deployment key from a secret manager is a stored key. So are the provider keys in
-#     a saved Terraform plan. The result is unknown if an unread command gets both a role and a key.
+#   - A token that fetches the deployment key from a secret manager is a stored key. So are the provider keys
+#     in a saved Terraform plan. The result is unknown if an unread command gets both a role and a key.
 #   - A job that only sets `cluster` has an unknown result, because only the gocdnext server knows whether the
 #     cluster uses a kubeconfig.
 #   - The database password of a migration and the token or App key of a push are stored keys too. Jobs that
