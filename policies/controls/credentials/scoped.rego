@@ -166,7 +166,7 @@ _declared_failure(id) if {
 	not _used(_held[id])
 }
 
-# Why a job must not have a credential, and what could disprove this. An approval only disproves the first reason.
+# Why a job must not have a credential, and what could disprove this. An approval does not create a need.
 _misuses(held) := [_in_request(held)] if {
 	_in_request(held).absent == []
 } else := array.concat([one | one := _in_request(held)], [one | one := _without_need(held)])
