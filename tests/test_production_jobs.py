@@ -653,7 +653,7 @@ def test_a_job_that_only_reads_production(tmp_path, name, expected):
 def test_a_dispatch_to_an_unread_repository_is_a_question_whatever_its_name(tmp_path):
     write(tmp_path, {"web": job(step("flyctl deploy --app shop-prod"))}, file="web")
     write(tmp_path, {"notify": job(step("gh api repos/other/app/dispatches -f event_type=new", "GH_TOKEN"))})
-    assert "job.touches.namespace" in {gap.kind for gap in auditing.collect(tmp_path).gaps}
+    assert "job.touches.production" in {gap.kind for gap in auditing.collect(tmp_path).gaps}
 
 
 @pytest.mark.parametrize(

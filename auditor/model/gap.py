@@ -41,7 +41,14 @@ def gap_at(at: At, kind: str, path: str, reason: str, **fields: Any) -> Gap:
 
 
 _SEPARATE_FIELDS = frozenset(
-    {"job.touches.command", "job.touches.fails", "branch_rule.pushers", "code_owners.content", "code_owners.pipelines"}
+    {
+        "job.touches.command",
+        "job.touches.fails",
+        "job.touches.production",
+        "branch_rule.pushers",
+        "code_owners.content",
+        "code_owners.pipelines",
+    }
 )
 """Fields that their fact type does not include. They are unread more often than the others, and few controls use them."""
 

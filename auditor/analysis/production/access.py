@@ -10,6 +10,7 @@ _REPORTING = compile_lazily(
     r"|CYPRESS|BROWSERSTACK|SAUCE|LHCI|SONAR|SNYK|SEMGREP|FOSSA|GITGUARDIAN|GITLEAKS|NVD_|SCORECARD|LICENSE"
     r"|SLACK|TEAMS|DISCORD|TELEGRAM|MATTERMOST|ZULIP|SENTRY|BUGSNAG|ROLLBAR|HONEYBADGER|APPSIGNAL|DATADOG|^DD_|NEW_?RELIC"
     r"|ASANA|JIRA|TRELLO|LOG_ANALYTICS|TURBO_|NX_CLOUD|CACHIX|DEVELOCITY|GRADLE_E|BUILDBUDDY|CROWDIN|TRANSIFEX|LOKALISE|WEBLATE"
+    r"|(?:^|_)PHRASE(?:APP)?_|POEDITOR|TOLGEE|LOCIZE"
     r"|AXIOM|HONEYCOMB|LOGTAIL|AIRBRAKE|PAGERDUTY|OPSGENIE|DINGTALK|FEISHU|INFRACOST|FONT_?AWESOME|COMPOSER_AUTH|^BUNDLE_|^DEPOT_|^ARGOS_"
     r"|^(?!.*(?:DEPLOY|PORTAINER|COOLIFY|RENDER|DOKPLOY|EASYPANEL)).*WEBHOOK"
 )
@@ -21,6 +22,7 @@ _MODELS_AND_MAIL = compile_lazily(
     r"(?i)(?:ANTHROPIC|CLAUDE(?:_CODE)?|DEEPSEEK|GEMINI|GROQ|MISTRAL|OPEN_?AI|OPENROUTER|MAILGUN|POSTMARK|RESEND|SENDGRID)"
     r"_(?:API_KEY|KEY|OAUTH_TOKEN)$"
 )
+_READ_ONLY = compile_lazily(r"(?i)^(?!.*WRITE)(?:.*_)?READ(?:_?ONLY)?(?:_|$)")
 _GIT_HOST = compile_lazily(
     r"(?i)(?:^|_)(?:GH|GITHUB|GIT|PAT|BOT|RENOVATE)(?:_|$)|PERSONAL_ACCESS|(?:^|_)APP_PRIVATE_KEY$"
 )
@@ -57,7 +59,8 @@ def is_for_git_host(secret: str) -> bool:
 def may_deploy_with(secret: str) -> bool:
     """Return whether a secret may give access to a server, cluster or hosting platform."""
     is_for_other_use = bool(_PUBLISHING.search(secret) or _MODELS_AND_MAIL.search(secret)) or is_for_git_host(secret)
-    return not is_harmless(secret) and (not is_for_other_use or _SERVER.search(secret) is not None)
+    is_limited = is_harmless(secret) or _READ_ONLY.match(secret) is not None
+    return not is_limited and (not is_for_other_use or _SERVER.search(secret) is not None)
 
 
 def is_for_infrastructure(secret: str) -> bool:

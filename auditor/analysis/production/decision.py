@@ -27,7 +27,13 @@ from auditor.analysis.production.names import (
     resembles_production,
     undeclared_reason,
 )
-from auditor.analysis.production.other_stages import has_only_side_branches, is_side_job, remove_weak_signs
+from auditor.analysis.production.other_stages import (
+    has_only_side_branches,
+    is_preview,
+    is_side_job,
+    remove_shared_namespaces,
+    remove_weak_signs,
+)
 from auditor.analysis.production.purposes import (
     Stage,
     names_deployment,
@@ -42,11 +48,13 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.pushed_images import record_pushed_image
+from auditor.analysis.production.side_questions import ProductionJobs, ask_once, is_side_question, limit_unread_steps
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.model.configuration import Production, Scope
 from auditor.model.evidence import PRODUCTION_JOB, Assumed
 from auditor.model.facts.actions import Touch
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _GENERAL_TOOLS = WordLists(__file__, "decision.yaml").words("general_tools") | {TYPED_COMMAND}
@@ -54,10 +62,12 @@ _DEPLOYING_COMMANDS = WordLists(__file__, "decision.yaml").words("deploying_comm
 _EACH_PUSH = frozenset({"push", "upstream"})
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
 _PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
+_LOGIN_URL = compile_lazily(r"^https?://\S+/(?:tokens?|login|access_tokens?)/?$")
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
 
 _Status = Literal["declared", "named", "assumed", "unnamed", "unexplained", "question", "apart", "other"]
 """`apart`: it is assumed not to change production, because other jobs do."""
+_DOUBTFUL = frozenset({"unnamed", "question"})
 
 
 class _Change(NamedTuple):
@@ -94,6 +104,8 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     """Mark the changes of production, set the question of each job with an unknown target, and return the
     assumptions. `is_complete`: these are all jobs of the repository."""
     side_sites = remove_weak_signs([job for job in jobs if job.declaration(scope) != "production"])
+    if not _is_declared(scope):
+        remove_shared_namespaces([job for job in jobs if not job.declaration(scope)])
     changes = [
         change._replace(status="apart")
         if change.status != "declared" and (job.identity, change.touch.at) in side_sites
@@ -120,13 +132,18 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         if reason and not on_production(touch, scope):
             what = PRODUCTION_JOB + job.identity
             assumptions.setdefault(what, Assumed(what=what, value=reason, line=job.setting("excluded_jobs")))
-        job.context.actions.touches[change.number] = _apply("assumed" if reason else status, touch, job, scope)
+        status = "assumed" if reason else status
+        if status in _DOUBTFUL and _is_side_change(change, others, scope):
+            status = "other"
+            ask_once(job, job.ask(_describe_doubt(touch), touch.at))
+        job.context.actions.touches[change.number] = _apply(status, touch, job, scope)
         if touch.unread and on_production(change.touch, scope) and not job.declaration(scope):
             what = f"deployment in {job.identity}"
             value = f"`{touch.tool}` was not evaluated, and is assumed to deploy. {job.clues(touch.at).hint}".strip()
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("excluded_jobs")))
     if is_complete:
         _settle_pushed_branches(jobs, changes, scope)
+        _limit_doubts(jobs, changes, scope)
         mark_stage_images(jobs, {job.pipeline for job in jobs if _may_change_production(job, scope)})
     return list(assumptions.values())
 
@@ -139,6 +156,27 @@ def _compare(change: _Change, others: _Repository) -> _Status:
         return "apart" if others.has_named and has_other_key else "question"
     is_apart = change.status == "unnamed" and others.has_named and _is_beside_production(touch, job, others)
     return "apart" if is_apart else change.status
+
+
+def _is_side_change(change: _Change, others: _Repository, scope: Scope) -> bool:
+    """Return whether a change with an unknown target is only a side question. A known deployment is one only for a
+    pull request."""
+    touch, job = change.touch, change.job
+    if not others.has_named or touch.commits or on_production(touch, scope) or _is_declared(scope):
+        return False
+    is_weak = job.is_for_requests or not _deploys(touch, job)
+    return is_weak and is_side_question(job, [touch.at], ProductionJobs(others.credentials, set()))
+
+
+def _limit_doubts(jobs: Sequence[JobSigns], changes: list[_Change], scope: Scope) -> None:
+    """Limit the doubt about unknown commands, if a job is known or assumed to deploy to production."""
+    production = [change for change in changes if change.touch.verb != "observe" and on_production(change.touch, scope)]
+    if any(change.touch.verb == "deploy" for change in production):
+        credentials = {name for change in production for name in _list_credentials(change.touch, change.job)}
+        pipelines = {change.job.pipeline for change in production}
+        for job in jobs:
+            if not job.context.production_secrets & job.context.secrets:
+                limit_unread_steps(job, ProductionJobs(credentials, pipelines))
 
 
 def _may_change_production(job: JobSigns, scope: Scope) -> bool:
@@ -296,6 +334,8 @@ def _classify(touch: Touch, job: JobSigns, scope: Scope) -> _Status:
     if matches_any(scope.stage.environments, touch.environment) and not names_production(touch.namespace or ""):
         return "other"
     targets = list_targets(touch)
+    if not is_declared and is_preview(touch, job):
+        return "other"
     is_possible = job.clues(touch.at).is_possible
     may_be_production = is_possible and bool(job.context.actions.possible_targets or not job.is_elsewhere(touch.at))
     if touch.namespace is None and (is_declared or touch.commits or may_be_production):
@@ -309,7 +349,7 @@ def _classify(touch: Touch, job: JobSigns, scope: Scope) -> _Status:
 
 def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
     stage, arguments = _find_target_stage(touch), job.clues(touch.at).arguments
-    if stage is None and touch.tool == "wrangler" and "pages" in arguments and set(job.causes) == {"pull_request"}:
+    if stage is None and touch.tool == "wrangler" and "pages" in arguments and job.is_for_requests:
         return "other"  # the default branch of the deployment is that of the pull request
     if stage is None and touch.commits:  # the manifests show the target, in `collect/resolve/commit_targets.py`
         return "other" if list_targets(touch) and not job.has_gate else "unnamed"
@@ -322,6 +362,8 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
         if stage != "other" and not has_target and not _has_access(touch, job):
             is_possible = touch.verb != "migrate" and (stage == "production" or _deploys(touch, job))
             return "question" if is_possible else "other"
+    if touch.tool == "curl" and touch.verb == "change" and any(map(_LOGIN_URL.search, arguments)):
+        return "other"
     if stage == "production" and touch.tool == "curl" and not _requests_deployment(touch, job):
         return "other" if _is_other_work(touch, job) else "question"  # a request can also report an event
     if stage is not None:
@@ -397,7 +439,7 @@ def _find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: _Reposit
     if job.context.environment and touch.tool in others.gated_tools:  # usually another stage, with its own secrets
         return ""
     has_own_gate = job.has_gate and touch.tool not in _PAGES_TOOLS  # GitHub creates the environment of Pages
-    if has_own_gate and touch.verb == "deploy" and list_targets(touch) and set(job.causes) != {"pull_request"}:
+    if has_own_gate and touch.verb == "deploy" and list_targets(touch) and not job.is_for_requests:
         return "it deploys behind an environment or approval gate that names no other stage"
     if not job.is_releasing:
         return ""

@@ -6,8 +6,16 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_other_environment
-from auditor.analysis.production.purposes import names_documentation_site, stages_of_arguments, stages_of_title
+from auditor.analysis.production.access import is_for_infrastructure
+from auditor.analysis.production.declared import list_targets
+from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.purposes import (
+    names_documentation_site,
+    names_pull_request,
+    stages_of_arguments,
+    stages_of_name,
+    stages_of_title,
+)
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.model.facts.actions import Touch
@@ -16,6 +24,8 @@ from auditor.readers.text.regex import compile_lazily
 
 _EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta)$")
 _LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|publish|hotfix|^[v*\d]")
+_REQUEST_TARGET = compile_lazily(r"(?i)(?<![a-z])pr(?![a-z])")
+_TARGET_OPTION = compile_lazily(r"(?is).*\b(?:zone|namespace|name|app|stage|env|environment|alias|workspace)=\S*\$")
 _MAIN_SITE = "production"
 """The environment of a deployment to the main site of a project, as with `vercel --prod`."""
 
@@ -29,6 +39,17 @@ def is_side_job(job: JobSigns) -> bool:
         or _is_for_documentation(job)
         or (not job.context.environment and names_other_environment(job.default_branch))
     )
+
+
+def is_preview(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a job for pull requests changes a target of their own, such as `pr` or one with their number."""
+    targets, arguments = list_targets(touch), job.clues(touch.at).arguments
+    if "pull_request" not in job.causes or any(map(names_production, targets)):
+        return False
+    if job.find_stage(touch.at) == "production":
+        return False
+    values = [word for word in arguments if job.is_for_requests and _TARGET_OPTION.match(word)]
+    return any(map(_REQUEST_TARGET.search, targets)) or any(map(names_pull_request, values))
 
 
 def has_only_side_branches(job: JobSigns) -> bool:
@@ -62,6 +83,25 @@ def remove_weak_signs(jobs: Sequence[JobSigns]) -> set[tuple[str, At]]:
                 touches[index] = replace(touches[index], environment="")
                 side_sites.add((job.identity, touch.at))
     return side_sites
+
+
+def remove_shared_namespaces(jobs: Sequence[JobSigns]) -> None:
+    """Remove a namespace from the changes for another stage, if production has a namespace of the same name and other
+    keys. The stages then have their own clusters."""
+    changes = [
+        (job, index, touch)
+        for job in jobs
+        for index, touch in enumerate(job.context.actions.touches)
+        if touch.namespace and not stages_of_name(touch.namespace)
+    ]
+    keys: dict[str | None, set[str]] = {}
+    for job, _, touch in changes:
+        if not job.is_elsewhere(touch.at, touch.environment):
+            keys.setdefault(touch.namespace, set()).update(filter(is_for_infrastructure, job.context.secrets))
+    for job, index, touch in changes:
+        own, shared = set(filter(is_for_infrastructure, job.context.secrets)), keys.get(touch.namespace)
+        if own and shared and own.isdisjoint(shared) and job.is_elsewhere(touch.at, touch.environment):
+            job.context.actions.touches[index] = replace(touch, namespace="")
 
 
 def _is_main_site(touch: Touch, job: JobSigns) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from functools import partial
+from itertools import takewhile
 from typing import Literal
 
 from auditor.analysis.production.names import (
@@ -28,6 +29,8 @@ _MAINTENANCE = _LISTS.words("maintenance")
 _PUBLICATION = _LISTS.words("publication")
 _DOCUMENTATION = _LISTS.words("documentation")
 _DOCUMENTATION_SITES = frozenset({"apidocs", "docs", "documentation", "javadoc", "storybook", "styleguide", "typedoc"})
+_SECRET_READING = _LISTS.words("secret_reading")
+_SECRET_WRITING = _LISTS.words("secret_writing")
 _LAUNCHERS = _LISTS.words("launchers")
 _AROUND_TOOLS = _LISTS.words("around_tools")
 
@@ -37,12 +40,14 @@ _SOURCE_SLOT = frozenset({"--slot", "-s", "-SourceSlotName"})
 _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
+_PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
+"""The subcommand with which tools such as Chalice build for a stage."""
 _CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
 _ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
 """Words that name an environment or an activity."""
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""
-_CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:and|or|then|after|with|without|smoke)(?![a-z])|[,&+/|]")
+_CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:(?:and|or|then|after|with|without)(?![a-z])|(?=smoke))|[,&+/|]")
 _PRODUCTS = compile_lazily(r"(?i)^azure-dev$|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])")
 """Names of products that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
 _NO_TARGET = compile_lazily(
@@ -82,13 +87,21 @@ def names_start_of_deployment(title: str) -> bool:
 def names_other_work(text: str) -> bool:
     """Return whether a command or title names only other work: "Build", "Verify deployment", but not "Build and
     deploy"."""
-    if "--dry-run" in text:
+    if "--dry-run" in text or _PACKAGING.match(text):
         return True
     text = _FOR_DEPLOYMENT.sub("", text)
     parts = [_words(part) for part in _CONJUNCTION.split(re.sub(r"(?<!\S)-\S+", "", text))]
     parts = [[word for word in part if word not in _PREPARATIONS or "deploy" not in part] for part in parts]
     first = [next((word for word in part if word in _OTHER_WORK or _is_deployment_word(word)), "") for part in parts]
     return any(first) and not any(map(_is_deployment_word, first))
+
+
+def names_secret_reading(command: str) -> bool:
+    """Return whether a command or action only reads from a secret manager, as `doppler secrets` does."""
+    words = _words(" ".join(takewhile(lambda word: not word.startswith("-"), command.partition("@")[0].split())))
+    is_reading = (words[-1:] == ["secrets"] and " " in command) or not _SECRET_READING.isdisjoint(words)
+    is_writing = not _SECRET_WRITING.isdisjoint(_words(command)) or names_deployment(command)
+    return not {"secret", "secrets"}.isdisjoint(words) and is_reading and not is_writing
 
 
 def names_test(title: str) -> bool:
@@ -133,6 +146,11 @@ def names_manual(text: str) -> bool:
     return not (_DOCUMENTATION - _OTHER_WORK).isdisjoint(_words(text))
 
 
+def names_pull_request(value: str) -> bool:
+    """Return whether a value always contains the number or branch of a pull request."""
+    return _PULL_REQUEST.search(value) is not None and "||" not in value
+
+
 def find_action_tool(action: str) -> str:
     """Return the name of an action without its owner and general words: `netlify` for `someone/netlify-deploy-action`.
     If nothing remains, the owner is the tool."""
@@ -174,7 +192,7 @@ def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
     """Return what the flags, files and hosts in a command indicate."""
     stages: set[Stage] = set()
     for value in _list_values(arguments):
-        if _PULL_REQUEST.search(value) and "||" not in value:
+        if names_pull_request(value):
             stages.add("other")
         for name in re.split(r"[\s:=,'\"]+", value):
             stages |= _stages_of_path(name)

@@ -31,6 +31,10 @@ documentation: [
   sphinx, storybook, swagger, typedoc, unlighthouse, vitepress,
 ]
 
+# Words beside `secret` in a command or action that reads from a secret manager, and in one that changes it.
+secret_reading: [download, export, fetch, get, load, pull, read, retrieve]
+secret_writing: [add, apply, create, delete, import, push, put, rotate, set, sync, update, upload, write]
+
 # Programs that start the program or script that follows them.
 launchers: [bash, bun, bundle, bunx, dlx, exec, node, npx, pipx, poetry, python, python3, ruby, run, sh, uv, uvx]
 

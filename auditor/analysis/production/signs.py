@@ -12,6 +12,7 @@ from auditor.analysis.production.purposes import (
     Stage,
     names_documentation,
     names_manual,
+    names_other_work,
     stages_of_arguments,
     stages_of_name,
     stages_of_secret,
@@ -44,6 +45,8 @@ class JobSigns(Struct, kw_only=True):
     context: JobContext
     names: list[str]
     """The ID and title of the job, and those of the jobs that call it."""
+    own_names: Collection[str] = ()
+    """The ID and title of the job, if another job calls it."""
     pipeline_names: list[str]
     causes: Collection[str]
     """What starts the job: `Start.cause`, or `release`."""
@@ -67,6 +70,8 @@ class JobSigns(Struct, kw_only=True):
     """Whether the job calls a workflow that was not read, and is declared or named as a deployment."""
     pushed_branch: str = ""
     """A branch that the job pushes, if the only question about the job is who deploys this branch."""
+    doubted: list[At] = []
+    """The unknown commands and calls that may deploy, if none is assumed to do so."""
     question: Question | None = None
     """Set by `decide` if the target of a change is unknown."""
 
@@ -79,6 +84,17 @@ class JobSigns(Struct, kw_only=True):
     def is_releasing(self) -> bool:
         """Whether a push, a tag, a release or a person starts the job."""
         return not _RELEASING.isdisjoint(self.causes)
+
+    @property
+    def is_for_requests(self) -> bool:
+        """Whether only pull requests start the job."""
+        return set(self.causes) == {"pull_request"}
+
+    @property
+    def purpose_names(self) -> list[str]:
+        """The names that can show a deployment. A job such as `smoke` does other work, whatever its caller is named."""
+        own = [name for name in self.telling_names if name in self.own_names]
+        return list(self.own_names) if any(map(names_other_work, own)) else self.names
 
     @property
     def telling_names(self) -> list[str]:

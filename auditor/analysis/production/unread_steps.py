@@ -21,6 +21,7 @@ from auditor.analysis.production.purposes import (
     names_maintenance,
     names_other_work,
     names_publication,
+    names_secret_reading,
     stages_of_arguments,
     stages_of_name,
     stages_of_title,
@@ -52,6 +53,8 @@ _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _IMAGES = compile_lazily(r"(?i)docker|container|image")
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
+_WORKFLOWS = "/.github/workflows/"
+"""What precedes this in a call is the name of a repository, such as `ci-cd`, which shows no purpose."""
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
 
@@ -128,6 +131,8 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
                 limit_question(context.actions, names, may_deploy=may_deploy)
             if len(steps) == 1 and effect.command.startswith(BRANCH_PUSH) and not context.actions.unknown_lists:
                 job.pushed_branch = effect.command.removeprefix(BRANCH_PUSH)
+            if all(step.effect.runs != "deployment" for step in steps) and not effect.command.startswith(BRANCH_PUSH):
+                job.doubted = [step.effect.at for step in steps]
             reason = f"{effect.message}, and the job receives {credentials[0] or _IDENTITY}"
             return job.ask(reason, effect.at, job.clues(effect.at).hint)
         is_change = _is_maintenance(effect, job) or _is_typed(effect) or _is_task(effect, credentials, job)
@@ -175,7 +180,7 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
 
 def _list_names(effect: UnknownCommand, job: JobSigns) -> list[str]:
     """Return a command and the names around it, the nearest first."""
-    return [effect.command, *job.clues(effect.at).titles, *job.names]
+    return [effect.command.rpartition(_WORKFLOWS)[2], *job.clues(effect.at).titles, *job.names]
 
 
 def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
@@ -236,7 +241,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     credentials = declared or context.login_credentials() or list(filter(is_for_infrastructure, secrets)) or secrets
     may_log_in = job.has_identity and bool(context.environment) and _ACTION.fullmatch(effect.command) is not None
     credentials = credentials or ([""] if context.identity_tokens or may_log_in else [])
-    if effect.runs == "push":  # it only publishes an image
+    if effect.runs == "push" or names_secret_reading(effect.command):  # neither changes what runs
         return None
     is_named = _is_named_deployment(effect, job)
     names_production = "production" in stages_of_arguments(clues.arguments)
@@ -278,7 +283,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if job.is_elsewhere(effect.at):
         return None
     if is_other_work:
-        is_deployment = any(names_deployment(name) and not names_other_work(name) for name in job.names)
+        is_deployment = any(names_deployment(name) and not names_other_work(name) for name in job.purpose_names)
         is_build = job.has_deploying_neighbor and names_other_work(job.names[0])
         is_possible = is_named or (is_deployment and not (context.actions.uploads or is_build))
     elif credentials == [""] or any(map(is_for_infrastructure, credentials)) or effect.runs == "hidden":
@@ -311,7 +316,7 @@ def _builds_for_neighbor(job: JobSigns) -> bool:
 
 def _is_deployment_job(job: JobSigns) -> bool:
     """Return whether a job has an environment, or it or its pipeline is named like a deployment."""
-    if any(names_deployment(name) and not names_other_work(name) for name in job.names):
+    if any(names_deployment(name) and not names_other_work(name) for name in job.purpose_names):
         return True
     if any(map(names_other_work, job.telling_names)):
         return False
@@ -323,7 +328,7 @@ def _is_deployment_job(job: JobSigns) -> bool:
 def _is_production_deployment(job: JobSigns) -> bool:
     """Return whether a job runs for releases and is named like a deployment, and this name or its environment indicates
     production."""
-    names = (name for name in job.names if names_deployment(name) and not names_other_work(name))
+    names = (name for name in job.purpose_names if names_deployment(name) and not names_other_work(name))
     environment = stages_of_name(job.context.environment)
     return job.is_releasing and any((stages_of_title(name) or environment) == {"production"} for name in names)
 

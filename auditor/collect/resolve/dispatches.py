@@ -15,6 +15,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.purposes import names_deployment
+from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
 from auditor.collect.resolve.environment_gates import PULL_REQUEST
@@ -45,10 +47,20 @@ def resolve_dispatches(
     if not senders:
         return
     workflows = _Workflows(facts, gaps, repositories)
+    deploying = {
+        identity.partition("#")[0]
+        for identity, job in facts["job"].items()
+        if any(touch.verb == "deploy" and on_production(touch, repositories.scope) for touch in job.touches or ())
+    }
     for identity in senders:
         job = facts["job"][identity]
         unknown = [problem for dispatch in job.dispatches if (problem := workflows.follow(identity, job, dispatch))]
-        if unknown and job.touches is not None and not any(touch.tool.endswith("_dispatch") for touch in job.touches):
+        if not unknown or job.touches is None or any(touch.tool.endswith("_dispatch") for touch in job.touches):
+            continue
+        dispatch, reason, hint = unknown[0]
+        if identity.partition("#")[0] in deploying and not any(_suggests_deployment(job, each[0]) for each in unknown):
+            yield build_gap("job.touches.production", identity, dispatch.at, reason, hint)
+        else:
             yield from _mark_unknown(identity, job, *unknown[0])
     for receiver, links in workflows.links.items():
         yield from workflows.add_starts(receiver)
@@ -212,6 +224,13 @@ def receives(pipeline: Pipeline, dispatch: Dispatch) -> bool | None:
         return True
     is_other = "$" not in dispatch.name and not dispatch.name.isdigit()
     return False if is_other and (pipeline.title or dispatch.name.endswith((".yml", ".yaml"))) else None
+
+
+def _suggests_deployment(job: Job, dispatch: Dispatch) -> bool:
+    """Return whether a dispatch passes a value or an environment, or a name around it suggests a deployment."""
+    names = (dispatch.name, dispatch.repository, job.name, job.pipeline.partition("#")[2])
+    has_payload = bool(dispatch.values or dispatch.environment or job.environment) or "$" in dispatch.name
+    return has_payload or any(suggests_deployment(name) or names_deployment(name) for name in names)
 
 
 def _mark_unknown(

@@ -18,11 +18,14 @@ from auditor.collectors.github_actions.secrets import find_secrets, list_git_tok
 from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target, uses_input
 from auditor.collectors.github_actions.workflow import Step
 from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
 
 _TEXT_INPUTS = frozenset(
     {"body", "message", "text", "title", "description", "exclude", "payload", "user", "username", "remote_user"}
 )
 """Inputs of actions whose text does not name a target."""
+_TARGET_SUFFIX = compile_lazily(r"(?i)^(?!node|rails|rack|mix|build)(?:.*[_-])?(?:environment|env|stage)(?:[_-]name)?$")
+"""Other inputs of called workflows that contain the target, such as `github_environment_name`."""
 
 
 def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> JobSigns:
@@ -37,6 +40,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         identity=context.identity,
         context=context,
         names=[name for names in titles for name in names],
+        own_names=titles[0] if titles[1:] else (),
         pipeline_names=[
             PurePosixPath(workflow.path).stem,
             *([workflow.name] if workflow.name != workflow.path else []),
@@ -75,7 +79,8 @@ def _list_choices(lookup: Lookup) -> list[str]:
     """Return the values of the input with which a person selects the target of a job that has no environment. For
     a call that was not read, return the target that it passes."""
     job = lookup.node.job
-    if passed := [text for name, text in job.inputs.items() if name.lower() in TARGET_INPUTS]:
+    passed = [text for name, text in job.inputs.items() if name.lower() in TARGET_INPUTS]
+    if passed := passed or [text for name, text in job.inputs.items() if _TARGET_SUFFIX.search(name)]:
         return list(lookup.value_of(passed[0]).texts or ())
     names = [name for event in lookup.run.events for name in event.trigger.inputs if name.lower() in TARGET_INPUTS]
     return [

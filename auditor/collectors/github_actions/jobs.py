@@ -306,7 +306,7 @@ def _build_job(
         reason = "GitHub does not record the deployments of this job, because it has `deployment: false`."
         hint = "Remove `deployment: false` from its `environment`."
         yield gap_at(node.job.environment.name.at, "deployment", job.id, reason, hint=hint, origin="history")
-    if node.problem and any(touch.verb == "deploy" for touch in lists["touches"] or ()):
+    if node.problem and any(touch.verb != "observe" for touch in lists["touches"] or ()):
         environments.append(None)  # a declaration does not show the environments in the called workflow
         yield job_gap(job.id, "gates", f"{node.problem}. Its environments are unknown", node.hint, at)
     elif None in environments:

@@ -19,7 +19,7 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import UnreadStep, limit_question
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.implied_images import NAMES_IMAGE_PUSH
-from auditor.analysis.steps.leaked_secrets import is_confidential
+from auditor.analysis.steps.leaked_secrets import is_chat_webhook, is_confidential
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collectors.github_actions import DeclaredAction, known_actions
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
@@ -55,15 +55,22 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     context.add_unknown_effect(node.problem, at, node.job.uses.text[:200])
     file_name = name.rpartition("/")[2]
-    is_for_deployment = any(names_deployment(name) and not names_other_work(name) for name in job.names)
+    purposes = [*job.purpose_names, *([file_name] if job.find_stage(at) == "production" else [])]
+    is_for_deployment = any(names_deployment(name) and not names_other_work(name) for name in purposes)
     is_for_deployment |= "environment" in node.job.inputs and any(map(is_for_infrastructure, context.secrets))
-    if _HARMLESS_CALL.search(file_name) and not (is_for_deployment or suggests_deployment(file_name)):
+    only_reports = names_other_work(file_name) and not node.job.inherits_secrets
+    only_reports = only_reports and all(map(is_harmless, context.secrets))
+    if (
+        _HARMLESS_CALL.search(file_name)
+        and not is_for_deployment
+        and (only_reports or not suggests_deployment(file_name))
+    ):
         return
-    has_secrets = any(map(is_confidential, context.secrets))
+    has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
     context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
     if NAMES_IMAGE_PUSH.search(file_name):  # the token of the job can be enough
         context.mark_unknown(("publishes",), node.problem, at, node.hint)
-    is_named = any(map(names_deployment, [file_name, *job.names]))
+    is_named = any(map(names_deployment, [file_name, *job.purpose_names]))
     secrets = [name for name in context.secrets.difference(job.git_tokens) if may_deploy_with(name)]
     secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
     may_log_in = is_named or job.is_releasing or "schedule" in job.causes or suggests_deployment(file_name)
@@ -97,6 +104,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
                 is_call=True,
                 has_all_secrets=node.job.inherits_secrets,
             )
+        job.doubted = [at]
         context.mark_unknown(("touches",), f"{node.problem}. It receives credentials", at, hint)
 
 

@@ -228,7 +228,8 @@ class Touch(Record, frozen=True, kw_only=True):
     production: Literal["declared", "named", "assumed"] | UnsetType = UNSET
     """Why the action changes production, although the scope lists neither its target nor its credential. `declared`:
     `scope.production.jobs` lists the job; `named`: a name in or around the command indicates production; `assumed`: the
-    events and credentials of the job do. Missing in all other cases."""
+    events and credentials of the job do. Missing in all other cases. A gap for this field asks whether a job changes
+    production, although nothing suggests this and other jobs deploy there."""
     folder: str | UnsetType = UNSET
     """Folder that Terraform applies, relative to the repository. It ends with `*` if the folders below it are included.
     Missing for other actions."""

@@ -104,7 +104,7 @@ def _count_people(report: Report, rows: list[services.Row]) -> Answer:
     if least < required:
         who = "one person" if least <= 1 else services.describe_people(least)
         where = _where([row for row in rows if row.service.least == least], rows)
-        detail = f"You require {services.describe_people(required)}."
+        detail = f"A change needs {max(least, 1)} or more people. {requirement}"
         return Answer("unknown", f"It is unknown whether {who} can change production{where}", "unknown", detail)
     number = f"at least {services.describe_people(least)}"
     if any(r.control == PEOPLE_CONTROL and r.status in ("unknown", "error") for r in report.results):

@@ -112,6 +112,12 @@ _request(id) := "The merge queue" if {
 _runs_on_pushes_or_releases(id) if data.lib.pipelines.main[id]
 
 _runs_on_pushes_or_releases(id) if {
+	is_array(input.pipeline[id].starts)
+	some start in input.pipeline[id].starts
+	start.cause == "tag"
+}
+
+_runs_on_pushes_or_releases(id) if {
 	some start in data.lib.pipelines.release[id].starts
 	start.cause != "manual"
 }

@@ -27,7 +27,7 @@
 #   severity: critical
 #   step: 1
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.touches, job.touches.production]
 #   subjects_description: production jobs
 #   reads: [job.gates]
 #   looks_up: [absent pipeline.starts]

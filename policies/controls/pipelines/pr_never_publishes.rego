@@ -48,6 +48,7 @@
 #     - job.uploads
 #     - job.tag_creations.what
 #     - job.touches
+#     - job.touches.production
 #     - job.secrets
 #     - job.environment
 #     - job.inputs.outsiders

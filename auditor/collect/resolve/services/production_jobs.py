@@ -99,7 +99,7 @@ def _find_unknown_target(identity: str, job: Job, audit: Audit) -> Unread:
         touch.namespace is None and touch.verb != "observe" and not names_other_environment(touch.environment)
         for touch in job.touches
     )
-    return audit.gaps_around(identity, "job.touches.namespace") if is_unknown else ()
+    return audit.gaps_around(identity, "job.touches.namespace" if is_unknown else "job.touches.production")
 
 
 def is_deployment(item: SelectedJob) -> bool:

@@ -1,0 +1,128 @@
+"""Jobs beside a production job: those that only read or report, previews, and those that remain one question."""
+
+import pytest
+
+from tests import auditing
+from tests.test_production_jobs import MAIN, job, statuses, step, write
+
+PRODUCTION = job(step("flyctl deploy --app shop-prod", "FLY_API_TOKEN"))
+WORKLOAD = """apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec: {template: {spec: {containers: [{name: web, image: "registry.example/shop:1"}]}}}
+"""
+REQUEST = {"pull_request": {}}
+
+
+def call(file, *secrets, **inputs):
+    passed = {name: f"${{{{ secrets.{name} }}}}" for name in secrets} or "inherit"
+    return {"uses": f"acme/ci-cd/.github/workflows/{file}.yml@v1", "secrets": passed, "with": inputs}
+
+
+def unknown_controls(root, name):
+    results = auditing.audit(root).results
+    return {result.control for result in results if result.status == "unknown" and name in result.subject}
+
+
+@pytest.mark.parametrize(
+    ("other", "is_one_question"),
+    [
+        (job(step("zork frob", "AWS_SECRET_ACCESS_KEY")), True),
+        (call("prepare"), True),
+        (job(step("gh api repos/acme/app/dispatches -f event_type=schema-changed", "GH_PAT")), True),
+        (job(step("gh api repos/acme/app/dispatches -f event_type=deploy", "GH_PAT")), False),
+        (call("prepare", "FLY_API_TOKEN"), False),
+        (call("prepare", "PROD_KEY"), False),
+        (call("deploy"), False),
+        (call("prepare", environment="production"), False),
+    ],
+)
+def test_a_job_without_a_sign_of_deployment_is_one_question(tmp_path, other, is_one_question):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {"other": other}, file="extra")
+    unknown = unknown_controls(tmp_path, "extra.yml/other")
+    assert "duties.production_gated" in unknown
+    assert ("rollouts.watched" not in unknown) == is_one_question
+
+
+def test_the_only_possible_deployment_is_unknown_for_each_control(tmp_path):
+    write(tmp_path, {"other": job(step("zork frob", "AWS_SECRET_ACCESS_KEY"))})
+    assert {"duties.production_gated", "rollouts.watched"} <= unknown_controls(tmp_path, "other")
+
+
+def test_a_pull_request_with_a_side_question_does_not_pass(tmp_path):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {"other": job(step("zork frob", "AWS_SECRET_ACCESS_KEY"))}, REQUEST, "extra")
+    assert "pipelines.pr_never_publishes" in unknown_controls(tmp_path, "extra.yml")
+
+
+@pytest.mark.parametrize(
+    ("other", "expected"),
+    [
+        (job(step("doppler secrets --config prd --json", "DOPPLER_TOKEN")), "no"),
+        (job(step("doppler secrets set A=1 --config prd", "DOPPLER_TOKEN")), "named"),
+        (job(step("acme/load-secrets-action@v1", "VAULT_TOKEN"), environment="production"), "no"),
+        (job(step("zork package --stage prod out/", "AWS_SECRET_ACCESS_KEY")), "no"),
+        (job(step("zork --stage prod", "HEROKU_TOKEN_READ_ONLY")), "no"),
+        (job(step("zork --stage prod", "HEROKU_READ_WRITE_TOKEN")), "named"),
+        (job(step('curl -d "$KEY" https://prod.shop.example/v1/tokens', "KEY"), environment="production"), "scope"),
+        (job(step('curl -d "$KEY" https://prod.shop.example/v1/tokens', "KEY")), "no"),
+        (call("notify-slack-deployment-failed", "SLACK_BOT_TOKEN"), "no"),
+        (call("notify-and-deploy", "SLACK_BOT_TOKEN", "KUBECONFIG"), "unknown"),
+        (call("deploy", hosting_environment="prod"), "named"),
+        (call("deploy", hosting_environment="staging"), "no"),
+    ],
+)
+def test_reading_and_reporting_are_no_deployments(tmp_path, other, expected):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {"other": other}, file="extra")
+    assert statuses(tmp_path)["other"] == expected
+
+
+@pytest.mark.parametrize(("name", "expected"), [("smoke", "no"), ("run", "unknown")])
+def test_the_name_of_a_called_job_outweighs_that_of_its_caller(tmp_path, name, expected):
+    write(tmp_path, {name: job(step("node go.js", ""))}, {"workflow_call": {}}, "steps")
+    write(tmp_path, {"deploy-prod": {"uses": "./.github/workflows/steps.yml"}})
+    assert statuses(tmp_path)[f"deploy-prod/{name}"] == expected
+
+
+@pytest.mark.parametrize(
+    ("command", "on", "expected"),
+    [
+        ("helm upgrade shop . -n pr", REQUEST, "no"),
+        ("helm upgrade shop . -n pr", MAIN, "unknown"),
+        ("helm upgrade shop . -n ${{ vars.NS }} --set zone=${{ github.event.number }}", REQUEST, "no"),
+        ("helm upgrade shop . -n ${{ vars.NS }} --set tag=${{ github.event.number }}", REQUEST, "unknown"),
+        ("helm upgrade shop . -n prod --set zone=${{ github.event.number }}", REQUEST, "named"),
+    ],
+)
+def test_a_target_of_a_pull_request_is_a_preview(tmp_path, command, on, expected):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {"other": job(step(command, "KUBECONFIG"))}, on, "extra")
+    assert statuses(tmp_path)["other"].replace("scope", "named") == expected
+
+
+@pytest.mark.parametrize(("key", "is_production"), [("TEST_KUBECONFIG", False), ("KUBECONFIG", True)])
+def test_a_namespace_on_the_cluster_of_another_stage_is_not_production(tmp_path, key, is_production):
+    command = "helm upgrade shop . -n shop"
+    overlay = tmp_path / "k8s/overlays/prod"
+    overlay.mkdir(parents=True)
+    (overlay / "kustomization.yaml").write_text("namespace: shop\nresources: [web.yaml]\n")
+    (overlay / "web.yaml").write_text(WORKLOAD)
+    write(tmp_path, {"deploy": job(step(command, "KUBECONFIG"))}, file="deploy-prod")
+    write(tmp_path, {"deploy": job(step(command, key))}, file="deploy-test")
+    gated = [
+        result.subject for result in auditing.audit(tmp_path).results if result.control == "duties.production_gated"
+    ]
+    assert any("deploy-test.yml" in subject for subject in gated) == is_production
+
+
+def test_an_unread_migration_has_unknown_gates_and_no_rollout(tmp_path):
+    write(tmp_path, {"migrate-production": call("db-migration", "KUBECONFIG"), "deploy": PRODUCTION}, file="deploy")
+    unknown = unknown_controls(tmp_path, "migrate-production")
+    assert "duties.production_gated" in unknown
+
+
+def test_a_workflow_for_tags_must_not_test_and_deploy_without_an_approval(tmp_path):
+    write(tmp_path, {"test": job(step("pytest", "")), "ship": PRODUCTION}, {"push": {"tags": ["v*"]}})
+    assert "duties.only_production_pipeline_deploys" in auditing.controls_with(auditing.audit(tmp_path), "fail")
