@@ -60,6 +60,7 @@ def test_a_pull_request_with_a_side_question_does_not_pass(tmp_path):
     ("other", "expected"),
     [
         (job(step("doppler secrets --config prd --json", "DOPPLER_TOKEN")), "no"),
+        (job(step("doppler secrets --config prd | bash", "DOPPLER_TOKEN")), "no"),
         (job(step("doppler secrets set A=1 --config prd", "DOPPLER_TOKEN")), "named"),
         (job(step("acme/load-secrets-action@v1", "VAULT_TOKEN"), environment="production"), "no"),
         (job(step("zork package --stage prod out/", "AWS_SECRET_ACCESS_KEY")), "no"),
@@ -126,3 +127,26 @@ def test_an_unread_migration_has_unknown_gates_and_no_rollout(tmp_path):
 def test_a_workflow_for_tags_must_not_test_and_deploy_without_an_approval(tmp_path):
     write(tmp_path, {"test": job(step("pytest", "")), "ship": PRODUCTION}, {"push": {"tags": ["v*"]}})
     assert "duties.only_production_pipeline_deploys" in auditing.controls_with(auditing.audit(tmp_path), "fail")
+
+
+@pytest.mark.parametrize(("title", "expected"), [("Shrink deployment package", "no"), ("Deployment to AWS", "assumed")])
+def test_a_noun_after_deployment_names_something_else(tmp_path, title, expected):
+    write(tmp_path, {"check": job(step("zork", "AWS_SECRET_ACCESS_KEY", name=title))})
+    assert statuses(tmp_path)["check"] == expected
+
+
+def test_another_choice_than_production_is_another_stage(tmp_path):
+    on = {"workflow_dispatch": {"inputs": {"environment": {"type": "choice", "options": ["blue", "prd"]}}}}
+    write(
+        tmp_path,
+        {"go": job(step("flyctl deploy -c ${{ inputs.environment }}.toml"), environment="${{ inputs.environment }}")},
+        on,
+    )
+    assert statuses(tmp_path) == {"go (blue)": "no", "go (prd)": "named"}
+
+
+@pytest.mark.parametrize(("name", "is_production"), [("pre-prod", False), ("europe", True)])
+def test_the_main_site_of_another_environment(tmp_path, name, is_production):
+    deploy = step("vercel deploy --prod", "VERCEL_TOKEN")
+    write(tmp_path, {"prod": job(deploy, environment="prod"), name: job(deploy, environment="blue")})
+    assert (statuses(tmp_path)[name] != "no") == is_production

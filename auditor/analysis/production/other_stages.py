@@ -31,11 +31,12 @@ _MAIN_SITE = "production"
 
 
 def is_side_job(job: JobSigns) -> bool:
-    """Return whether a job publishes documentation, or runs for an early stage or only for branches of developers. Such
-    a job is production only if no other one is."""
+    """Return whether a job publishes documentation, or runs for an early stage, for a choice beside production or only for
+    branches of developers. Such a job is production only if no other one is."""
     names = [job.context.environment] if job.context.environment else [*job.branches, *job.pipeline_names]
     return (
         any(map(_EARLY_STAGE.search, names))
+        or (job.context.environment in job.choices and any(map(names_production, job.choices)))
         or _is_for_documentation(job)
         or (not job.context.environment and names_other_environment(job.default_branch))
     )
@@ -82,6 +83,8 @@ def remove_weak_signs(jobs: Sequence[JobSigns]) -> set[tuple[str, At]]:
             if _is_main_site(touch, job) and sites and _describe_site(touch, job) not in sites:
                 touches[index] = replace(touches[index], environment="")
                 side_sites.add((job.identity, touch.at))
+            elif sites and _has_own_project(touch, job):
+                side_sites.add((job.identity, touch.at))
     return side_sites
 
 
@@ -106,14 +109,23 @@ def remove_shared_namespaces(jobs: Sequence[JobSigns]) -> None:
 
 def _is_main_site(touch: Touch, job: JobSigns) -> bool:
     """Return whether only the tool calls the target of a deployment production."""
+    is_named = job.context.environment or job.choices or _names_production(touch, job)
+    return touch.environment == _MAIN_SITE and not is_named
+
+
+def _has_own_project(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a job deploys with the secrets of an environment that names no stage, and only the flag `--prod`
+    suggests production."""
+    environment = job.context.environment
+    has_flag = any(word.startswith("--prod") for word in job.clues(touch.at).arguments)
+    return has_flag and bool(environment) and not stages_of_name(environment) and not _names_production(touch, job)
+
+
+def _names_production(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a command or its step names production, other than by the flag for the main site."""
     clues = job.clues(touch.at)
     names = [word for word in (*clues.arguments, *clues.settings) if not word.startswith("--prod")]
-    is_named = job.context.environment or job.choices or "production" in stages_of_arguments(names)
-    return (
-        touch.environment == _MAIN_SITE
-        and not is_named
-        and all(stages_of_title(title) != {"production"} for title in clues.titles)
-    )
+    return "production" in stages_of_arguments(names) or {"production"} in map(stages_of_title, clues.titles)
 
 
 def _describe_site(touch: Touch, job: JobSigns) -> tuple[str, frozenset[str]]:

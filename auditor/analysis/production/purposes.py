@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from functools import partial
-from itertools import takewhile
+from itertools import takewhile, zip_longest
 from typing import Literal
 
 from auditor.analysis.production.names import (
@@ -24,6 +24,7 @@ Stage = Literal["production", "other"]
 
 _LISTS = WordLists(__file__, "purposes.yaml")
 _DEPLOYMENT = _LISTS.words("deployment")
+_AROUND_DEPLOYMENTS = _LISTS.words("around_deployments")
 _OTHER_WORK = _LISTS.words("other_work")
 _MAINTENANCE = _LISTS.words("maintenance")
 _PUBLICATION = _LISTS.words("publication")
@@ -64,7 +65,10 @@ _PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request\.(?:number|head\.r
 
 @partial(cache_short_texts, entries=4096, length=200)
 def _words(text: str) -> list[str]:
-    return [word.lower() for word in _WORD.findall(_CHANGELOG.sub("changelog", text))]
+    """Return the words of a text, without `deployment` where it only describes another noun: "deployment status"."""
+    words = [word.lower() for word in _WORD.findall(_CHANGELOG.sub("changelog", text))]
+    pairs = zip_longest(words, words[1:])
+    return [word for word, following in pairs if word != "deployment" or following not in _AROUND_DEPLOYMENTS]
 
 
 def _is_deployment_word(word: str) -> bool:

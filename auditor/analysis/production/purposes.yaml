@@ -3,6 +3,12 @@
 # Words that name a deployment. Every word that starts with `deploy` does so too.
 deployment: [autodeploy, cd, deliver, delivery, promote, redeploy, rollback, rollout, ship]
 
+# Nouns after `deployment` that name something else, as in "Update the deployment status".
+around_deployments: [
+  comment, details, id, info, log, logs, marker, message, metadata, metrics, notification, package, record, report, size,
+  status, summary, url,
+]
+
 # Words that name other work. An unknown command with such a word and no word for a deployment does not deploy.
 other_work: [
   analysis, analyze, announce, assemble, assign, audit, bench, benchmark, build, bump, cache, changelog, check, checks,

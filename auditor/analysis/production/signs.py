@@ -168,15 +168,16 @@ class JobSigns(Struct, kw_only=True):
         clues = self.clues(at)
         credentials = [stages_of_secret(name) for name in clues.credentials]
         doubtful: set[Stage] = {"other"} if has_unknown_value else set()
+        choices = () if self.context.environment in self.choices else self.choices  # the choice was made
         levels = [
             stages_of_arguments(_IMAGE_TAG.sub("", word) for word in clues.arguments) - doubtful,
             _unite(map(stages_of_title, clues.titles)),
-            _unite(map(stages_of_name, self.choices)) & {"production"},
+            _unite(map(stages_of_name, choices)) & {"production"},
             _unite(map(stages_of_title, self.names)),
             stages_of_arguments(clues.settings) - doubtful,
             _unite(map(stages_of_title, self.pipeline_names)),
             stages_of_arguments(clues.arguments) - doubtful,
-            _agree(list(map(stages_of_name, self.choices))),
+            _agree(list(map(stages_of_name, choices))),
             _agree(list(map(stages_of_name, self.branches))),
             set() if len(_unite(credentials)) > 1 else _agree(credentials),
         ]

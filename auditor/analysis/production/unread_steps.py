@@ -74,7 +74,7 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     actions, declaration = job.context.actions, job.declaration(scope)
     changes = [touch for touch in actions.touches if touch.verb != "observe"]
     effects = [effect for effect in actions.unknown_effects if not job.clues(effect.at).handles_failure]
-    steps = [step for effect in effects if (step := _rate(effect, job)) is not None]
+    steps = [step for effect in _skip_secret_reading(effects) if (step := _rate(effect, job)) is not None]
     if (
         (declaration == "production" or job.is_unread_deployment)
         and not changes
@@ -93,6 +93,16 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
         steps = [step for step in steps if not known or _adds_to(known, step, job, scope)]
     deploying = _select_deployments([step for step in steps if step.deploys], job)
     return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))
+
+
+def _skip_secret_reading(effects: list[UnknownCommand]) -> list[UnknownCommand]:
+    """Return the commands that neither read from a secret manager nor are the shell that exports its output."""
+    readers = {effect for effect in effects if names_secret_reading(effect.command)}
+    scripts = {(effect.at.source, effect.at.pointer) for effect in readers}
+    shells = {
+        each for each in effects if each.command in {"bash", "sh"} and (each.at.source, each.at.pointer) in scripts
+    }
+    return [effect for effect in effects if effect not in readers and effect not in shells]
 
 
 def _restarts(clues: Clues) -> bool:
@@ -241,7 +251,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     credentials = declared or context.login_credentials() or list(filter(is_for_infrastructure, secrets)) or secrets
     may_log_in = job.has_identity and bool(context.environment) and _ACTION.fullmatch(effect.command) is not None
     credentials = credentials or ([""] if context.identity_tokens or may_log_in else [])
-    if effect.runs == "push" or names_secret_reading(effect.command):  # neither changes what runs
+    if effect.runs == "push":  # it only publishes an image
         return None
     is_named = _is_named_deployment(effect, job)
     names_production = "production" in stages_of_arguments(clues.arguments)
