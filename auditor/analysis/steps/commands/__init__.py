@@ -38,6 +38,7 @@ from auditor.analysis.steps.inputs.verifications import record_image_verificatio
 from auditor.analysis.steps.manifest_edits import record_image_edit, record_manifest_command
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.run_checks import record_run_check
+from auditor.readers.shell.simple import SHELLS
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -155,14 +156,18 @@ def interpret(command: Command, context: JobContext) -> None:
         _run_other_program(command, context)
 
 
-def _run_image_tool(command: Command, image_name: str, arguments: list[str], context: JobContext) -> bool:
-    """Record the effects of the tool that a container runs. Return False if the tool is unknown."""
-    if (image_name in TOOLS or image_name in migrations.CHANGES) and arguments[:1] != [image_name]:
-        interpret(replace(command, words=[image_name, *arguments]), context)
-    elif arguments and (arguments[0] in TOOLS or arguments[0] in migrations.TOOLS):
-        interpret(replace(command, words=arguments), context)
-    else:
+def _run_image_tool(command: Command, image_name: str, context: JobContext) -> bool:
+    """Record the effects of the tool that a container runs, as `containers.RunTool` describes."""
+    inner = _started_tool(command) or command
+    is_tool_image = image_name in TOOLS or image_name in migrations.CHANGES
+    if inner.name in SHELLS:
         return False
+    if is_tool_image and inner.name != image_name:
+        interpret(replace(command, words=[image_name, *command.words]), context)
+    elif inner.name in TOOLS or inner.name in migrations.TOOLS:
+        interpret(inner, context)
+    else:
+        return not image_name and inner.name in HARMLESS - _INTERPRETERS - _AUDITING - {"bundle", "go", "uv"}
     return True
 
 
@@ -194,7 +199,7 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
 def _run_other_program(command: Command, context: JobContext) -> None:
     """Record a request, a smoke test, or a program whose effect is unknown."""
     name, text = command.name, clip(" ".join(command.words))
-    if command.is_expanded or (name == "docker-compose" and compose.record_images(command, context)):
+    if command.is_expanded or (name == "docker-compose" and _run_compose(command, context)):
         return
     if (
         name not in HARMLESS
@@ -224,6 +229,12 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         context.add_unknown_command(text, command.at)
         servers.note_recipe(name, command.at, context)
         smoke_tests.record_unread_test(command, context)
+
+
+def _run_compose(command: Command, context: JobContext) -> bool:
+    """Record the images and containers of `docker-compose`. Return False for its other commands."""
+    words = nested.skip_options(command.words[1:])
+    return compose.record_images(command, context) or images.run_service(command, words, context, _run_image_tool)
 
 
 def _record_request(command: Command, context: JobContext) -> None:

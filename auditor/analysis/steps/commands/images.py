@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import compose
+from auditor.analysis.steps.commands.containers import RunTool, parse_start, record_container
 from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
@@ -24,9 +23,6 @@ _BUILD = _LISTS.words("build_options")
 _COPY = _LISTS.words("copy_options")
 _GLOBAL = frozenset({"--config", "-H", "--host", "--context", "-c", "--log-level"})
 
-RunTool = Callable[[Command, str, list[str], JobContext], bool]
-"""Records the effects of a container from the name of its image and its arguments. Returns False for an unknown tool."""
-
 
 def docker(command: Command, context: JobContext, run_tool: RunTool | None = None) -> None:
     """Record the effects of docker, podman, nerdctl and buildah. Without `run_tool`, the effect of `run` is unknown."""
@@ -35,7 +31,8 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
     while words and words[0].startswith("-"):
         words = words[2:] if words[0] in _GLOBAL else words[1:]
     verb, operands = (words[0], words[1:]) if words else ("", [])
-    if verb in {"image", "builder", "manifest"} and operands:
+    operands = skip_options(operands) if verb == "compose" else operands
+    if verb in {"container", "image", "builder", "manifest"} and operands:
         verb, operands = ("manifest " + operands[0] if verb == "manifest" else operands[0]), operands[1:]
     if host.startswith("ssh:") and {"run", "up", "deploy", "update", "create", "restart", "start", "stop", "rm"} & {
         verb,
@@ -74,8 +71,10 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
     elif verb == "manifest push":
         arguments = options.parse(operands, frozenset())
         record_push(command, arguments.positional[-1] if arguments.positional else "", context)
-    elif verb == "run":
-        _run_container(command, operands, context, run_tool)
+    elif verb in {"exec", "run"}:
+        _run_container(command, verb, operands, context, run_tool)
+    elif verb == "compose" and operands[:1] in (["exec"], ["run"]):
+        run_service(command, operands, context, run_tool)
     elif verb == "compose" and "build" in operands and {"run", "exec", "push", "--push"}.isdisjoint(operands):
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
         context.actions.current[UNNAMED_BUILD] = verb
@@ -135,18 +134,23 @@ def _push(command: Command, words: list[str], context: JobContext) -> None:
             record_push(command, name, context)
 
 
-def _run_container(command: Command, words: list[str], context: JobContext, run_tool: RunTool | None) -> None:
-    """Record the effects of a tool that runs from its image, such as `docker run aquasec/trivy image X`."""
-    operands = skip_options(words)
-    if not operands:
+def _run_container(
+    command: Command, verb: str, words: list[str], context: JobContext, run_tool: RunTool | None
+) -> None:
+    """Record `run` or `exec`, and the image that the command pulls."""
+    if (start := parse_start(verb, words)) is None:
         return
-    image, *inner = operands
-    if image not in context.actions.local_images and f"{image}:latest" not in context.actions.local_images:
-        context.actions.fetched.containers.append((image, command.at))
-    name = split(image)[0].rsplit("/", 1)[-1]
-    is_shell = bool(inner) and inner[0].rsplit("/", 1)[-1] in {"sh", "bash"}
-    if is_shell or run_tool is None or not run_tool(command, name, inner, context):
-        context.add_unknown_effect(f"the effect of the container {image} is unknown", command.at, image)
+    if verb == "run" and context.actions.local_images.keys().isdisjoint({start.target, f"{start.target}:latest"}):
+        context.actions.fetched.containers.append((start.target, command.at))
+    record_container(command, start, context, run_tool)
+
+
+def run_service(command: Command, words: list[str], context: JobContext, run_tool: RunTool | None) -> bool:
+    """Record `run` or `exec` of Compose. `words` start with the subcommand. Return whether it is one of these."""
+    start = parse_start(words[0], words[1:]) if words[:1] in (["exec"], ["run"]) else None
+    if start is not None:
+        record_container(command, start, context, run_tool)
+    return start is not None
 
 
 def kaniko(command: Command, context: JobContext) -> None:

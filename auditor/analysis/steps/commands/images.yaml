@@ -73,6 +73,7 @@ kaniko_options:
 # Options of `docker run` without a value. If one is missing here, auditor skips the word after it.
 run_flags:
   - --build
+  - --compatibility
   - --detach
   - --init
   - --interactive
@@ -86,6 +87,7 @@ run_flags:
   - --service-ports
   - --tty
   - --use-aliases
+  - --verbose
   - -T
   - -d
   - -i

@@ -1,0 +1,51 @@
+"""Record what a container runs: a known tool, or else a command whose effect is unknown."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from msgspec.structs import replace
+
+from auditor.analysis.production.purposes import names_deployment
+from auditor.analysis.steps.commands.nested import skip_options
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.shell.simple import unwrap
+from auditor.readers.shell.state import Command
+from auditor.readers.text.images import split
+from auditor.words import clip
+
+RunTool = Callable[[Command, str, JobContext], bool]
+"""Records a command in a container, given the name of the image or service whose entrypoint receives it. The name is ""
+if no entrypoint does. Returns False for an unknown tool."""
+
+
+class Start(NamedTuple):
+    """The arguments of `run` or `exec`."""
+
+    target: str
+    """The image, service or container."""
+    words: list[str]
+    has_entrypoint: bool
+    """Whether the entrypoint of the image receives the words."""
+
+
+def parse_start(verb: str, words: list[str]) -> Start | None:
+    """Parse the words after `run` or `exec`. Return None if they name no container."""
+    operands = skip_options(words)
+    if not operands:
+        return None
+    flags = [part for word in words[: -len(operands)] for part in word.split("=", 1)]
+    if "--entrypoint" in flags[:-1]:
+        return Start(operands[0], [*flags[flags.index("--entrypoint") + 1].split(), *operands[1:]], False)
+    return Start(operands[0], operands[1:], verb == "run")
+
+
+def record_container(command: Command, start: Start, context: JobContext, run_tool: RunTool | None) -> None:
+    """Record the effects of a container, such as `docker compose run terraform apply`."""
+    name = split(start.target)[0].rsplit("/", 1)[-1] if start.has_entrypoint else ""
+    inner = replace(command, words=unwrap(start.words, {})[0] or start.words)
+    if run_tool is None or not run_tool(inner, name, context):
+        text = " ".join(start.words)
+        text = clip(text if names_deployment(text) and " " in text else f"{start.target} {text}".strip())
+        context.add_unknown_effect(f"the effect of the container {start.target} is unknown", command.at, text)
