@@ -30,3 +30,69 @@ KEY = "AWS_SECRET_ACCESS_KEY"
 def test_a_container_with_a_credential_is_never_harmless(tmp_path, name, command, status):
     write(tmp_path, {name: job(step(command, KEY))})
     assert statuses(tmp_path) == {name: status}
+
+
+def add_files(root, files: dict[str, str]) -> None:
+    for name, text in files.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+
+
+@pytest.mark.parametrize(
+    ("command", "status"),
+    [
+        ("zork run --env prod -- alembic upgrade head", "named"),
+        ("zork run --env staging -- flyctl deploy", "no"),
+        ("zork exec prod -- ./go.sh", "named"),
+        ("zork -e staging -- ./go.sh", "no"),
+        ("doppler run --config prd -- ./go.sh", "named"),
+        ("doppler run --config staging -- ./go.sh", "no"),
+        ("uv run --group dev ./go.sh", "assumed"),
+        ("zork run deploy -- ./check.sh", "assumed"),
+        ("git checkout -- ./go.sh", "no"),
+        ("rm -f -- ./go.sh", "no"),
+    ],
+)
+def test_a_launcher_runs_its_command_and_can_name_the_stage(tmp_path, command, status):
+    add_files(tmp_path, {"go.sh": "flyctl deploy\n", "check.sh": "ls\n"})
+    write(tmp_path, {"go": job(step(command, "DATABASE_URL"))})
+    assert statuses(tmp_path) == {"go": status}
+
+
+IDENTITY = {"permissions": {"id-token": "write"}}
+
+
+@pytest.mark.parametrize(
+    ("migration", "status"),
+    [
+        (job(step("doppler run --config prd -- prisma migrate deploy", ""), **IDENTITY), "named"),
+        (job(step("prisma migrate deploy", "", name="Migrate production"), **IDENTITY), "named"),
+        (job(step("prisma migrate deploy", ""), name="Production checks", **IDENTITY), "unknown"),
+        (job(step("prisma migrate deploy", "", name="Migrate production")), "no"),
+        (job(step('yarn knex "migrate:$NAME"', "DB_PASSWORD"), environment="production"), "scope"),
+        (job(step('alembic "$TASK"', "DB_PASSWORD"), environment="production"), "scope"),
+        (job(step('goose postgres "$DB_PASSWORD" status', "DB_PASSWORD"), environment="production"), "no"),
+    ],
+)
+def test_migrations_with_access_to_production(tmp_path, migration, status):
+    write(tmp_path, {"go": migration})
+    assert statuses(tmp_path) == {"go": status}
+
+
+HOOK = "https://hooks.shop.example/${{ secrets.WEBHOOK_SECRET }}/shop"
+
+
+@pytest.mark.parametrize(
+    ("request_step", "status"),
+    [
+        (step("someone/webrequest-action@v1", "", name="Deploy", **{"with": {"url": HOOK}}), "assumed"),
+        (step("someone/webrequest-action@v1", "", name="Announce deployment", **{"with": {"url": HOOK}}), "no"),
+        (step(f'curl "{HOOK}"', "", name="Deploy"), "assumed"),
+        (step('curl "https://shop.example/update?key=${{ secrets.SHOP_KEY }}"', "", name="Deploy"), "assumed"),
+        (step('curl -f "${{ secrets.SITE }}/health"', "", name="Deploy"), "no"),
+        (step('curl -f "${{ secrets.SITE }}"', "", name="Verify deployment"), "no"),
+    ],
+)
+def test_a_request_to_a_secret_url_deploys(tmp_path, request_step, status):
+    write(tmp_path, {"go": job(request_step)})
+    assert statuses(tmp_path) == {"go": status}

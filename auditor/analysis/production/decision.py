@@ -19,6 +19,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.production.declared import list_targets, matches_any, on_production
+from auditor.analysis.production.migration_jobs import migrates_with_identity
 from auditor.analysis.production.names import (
     PRODUCTION_WORDS,
     is_platform_namespace,
@@ -319,7 +320,7 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
     if stage is None:
         stage = job.find_stage(touch.at, has_unknown_value=touch.namespace is None)
         has_target = touch.verb == "deploy" and bool(list_targets(touch))
-        if stage != "other" and not has_target and not _has_access(touch, job):
+        if stage != "other" and not (has_target or _has_access(touch, job) or migrates_with_identity(touch, job)):
             is_possible = touch.verb != "migrate" and (stage == "production" or _deploys(touch, job))
             return "question" if is_possible else "other"
     if stage == "production" and touch.tool == "curl" and not _requests_deployment(touch, job):

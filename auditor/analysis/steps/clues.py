@@ -36,6 +36,7 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
             clues.arguments += map(remove_marks, _skip_nix(command.words)[:MAX_ARGUMENTS])
             prefix = {name: (value,) for name, value in command.prefix.items()}
             clues.settings += list_settings(context.variables | prefix)
+            clues.settings += map(remove_marks, command.launcher_arguments)
 
 
 def _skip_nix(words: list[str]) -> list[str]:

@@ -10,7 +10,7 @@ import msgspec
 
 from auditor.analysis.steps import origins, possible_effects, sboms, tasks, written_files
 from auditor.analysis.steps.clues import note_arguments
-from auditor.analysis.steps.commands import launchers
+from auditor.analysis.steps.commands import list_launched_words
 from auditor.analysis.steps.context import UNRESOLVED, JobContext
 from auditor.analysis.steps.digest_origin import ANY_OUTPUT, NOTHING, UNKNOWN, file_origin, locate_file, output_origin
 from auditor.analysis.steps.inputs.downloads import record_downloads
@@ -94,7 +94,7 @@ def describe_repository(workspace: Workspace, find_own_path: Callable[[str], str
         path = find_own_path(name)
         return None if path is None else workspace.list_folders(path)
 
-    return Repository(read_file, list_folders, launchers.list_started_words, workspace.memo)
+    return Repository(read_file, list_folders, list_launched_words, workspace.memo)
 
 
 def _interpret_commands(state: State, context: JobContext) -> None:

@@ -29,6 +29,9 @@ SHELLS = frozenset({"sh", "bash", "dash", "ash", "zsh", "ksh"})
 _BUILD_WRAPPERS = frozenset({"gradlew", "mvnw"})
 """Generated scripts that download a build tool and pass their arguments to it. They count as this tool."""
 _WRAPPER = compile_lazily(r"(?i)(?:gradle|maven)[ -]?wrapper")
+_DEVELOPMENT_TOOLS = frozenset({"flox", "hatch", "npm", "npx", "pdm", "pixi", "pnpm", "poetry", "uv", "uvx", "yarn"})
+"""Launchers whose arguments select packages, so that `dev` or `test` names no target."""
+MAX_LAUNCHER_ARGUMENTS = 20
 MAX_FILES = 5
 MAX_STARTED = 1000
 DECLARING = frozenset({"export", "local", "declare", "typeset", "readonly"})
@@ -82,7 +85,7 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
         if (tasks := _find_tasks(name, words, call, state)) is not None:
             return _run_tasks(tasks, words, call, context, state)
         if (launched := state.repository.find_launched(words)) and _starts_commands(launched, call, state):
-            return run_command(launched, call, context, state)
+            return _run_launched(words, launched, call, context, state)
     if name in DECLARING:
         declare(name, words[1:], context, state)
     elif name == "set":
@@ -126,6 +129,15 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     else:
         return _record_command(words, call, at, context, state)
     return ""
+
+
+def _run_launched(words: list[str], launched: list[str], call: Invocation, context: Context, state: State) -> str:
+    """Evaluate the script or task that a launcher starts, and keep the arguments with which it selects secrets."""
+    first, own = len(state.commands), words[1 : -len(launched)]
+    printed = run_command(launched, call, context, state)
+    for command in state.commands[first:] if own[-1:] == ["--"] and words[0] not in _DEVELOPMENT_TOOLS else ():
+        command.launcher_arguments += tuple(own[:-1][:MAX_LAUNCHER_ARGUMENTS])
+    return printed
 
 
 def _note_changes(name: str, words: list[str], state: State) -> None:

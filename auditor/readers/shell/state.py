@@ -83,6 +83,8 @@ class Command(Struct, eq=False, dict=True):
     """The number of these commands. They follow this one."""
     shell: TaskShell | None = None
     """The innermost shell of a task runner that contains the command."""
+    launcher_arguments: tuple[str, ...] = ()
+    """The arguments before `--` of the launchers that have started its script or task."""
     on_failure: set[Command] = set()
     """The commands that run if this command fails."""
     tested_commands: list[Command] = []

@@ -38,7 +38,8 @@ from auditor.analysis.steps.inputs.verifications import record_image_verificatio
 from auditor.analysis.steps.manifest_edits import record_image_edit, record_manifest_command
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.run_checks import record_run_check
-from auditor.readers.shell.simple import SHELLS
+from auditor.readers.shell.runners import RUNNERS
+from auditor.readers.shell.simple import SHELLS, WRAPPERS
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -97,6 +98,7 @@ TOOLS: dict[str, Handler] = {
 HARMLESS = _LISTS.words("harmless")
 _INTERPRETERS = _LISTS.words("interpreters")
 _AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
+_RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
 _TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
 _TEST_SCRIPT = compile_lazily(
     rf"(?:^|/)(?:(?:run|check|verify)[-_]?)?(?i:test(?![-_]?data)|{_TESTS.pattern})[^/]*\.\w+$"
@@ -167,19 +169,40 @@ def _run_image_tool(command: Command, image_name: str, context: JobContext) -> b
     elif inner.name in TOOLS or inner.name in migrations.TOOLS:
         interpret(inner, context)
     else:
-        return not image_name and inner.name in HARMLESS - _INTERPRETERS - _AUDITING - {"bundle", "go", "uv"}
+        return not image_name and inner.name in HARMLESS and inner.name not in _RUNS_CODE
     return True
 
 
 def _started_tool(command: Command) -> Command | None:
     """Return the tool that a launcher starts. `go run` can also start a program of the repository."""
     started = launchers.started_program(command)
+    if started is None and not command.is_expanded and (words := _list_passed_words(command.words)):
+        return replace(command, words=words)
     if started is not None and command.name == "corepack":
         return started if started.name in {"npm", "npx", "pnpm", "yarn"} else None
     if started is not None and command.name == "go":
         is_known = started.name in TOOLS or started.name in migrations.CHANGES or started.name in checks.LINTERS
         return started if is_known else None
     return started
+
+
+def list_launched_words(words: list[str]) -> list[str]:
+    """Return the command that a known or unknown launcher starts, [] for other commands."""
+    return launchers.list_started_words(words) or _list_passed_words(words)
+
+
+def _list_passed_words(words: list[str]) -> list[str]:
+    """Return the known program or script that an unknown program starts, as in `TOOL run --env prod -- COMMAND`."""
+    passed = launchers.list_passed_words(words)
+    if not passed or _is_known(words[0]) or "/" in words[0] or "$" in words[0]:
+        return []
+    is_program = _is_known(passed[0]) and (passed[0] not in HARMLESS or passed[0] in _RUNS_CODE)
+    return passed if is_program or passed[0].startswith("./") or passed[0].endswith(".sh") else []
+
+
+def _is_known(program: str) -> bool:
+    tables = (TOOLS, HARMLESS, _RUNS_CODE, SHELLS, WRAPPERS, RUNNERS, migrations.TOOLS, checks.PROGRAMS)
+    return any(program in table for table in tables) or _VERSION.sub("", program) in TOOLS
 
 
 def _run_dependency_audit(command: Command, context: JobContext) -> bool:
@@ -240,7 +263,7 @@ def _run_compose(command: Command, context: JobContext) -> bool:
 def _record_request(command: Command, context: JobContext) -> None:
     """Record an HTTP request: a smoke test if it only reads, a change if it sends data. Messages to chats are
     ignored."""
-    if triggers.record_hook(command, context):
+    if triggers.record_hook(command, context) or triggers.record_secret_url(command, context):
         return
     words = command.words[1:]
     text = " ".join(words).lower()

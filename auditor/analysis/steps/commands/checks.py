@@ -23,6 +23,7 @@ _HARMLESS_BUILDS = _LISTS.words("harmless_build_tools")
 LINTERS = _LISTS.words("linters")
 TESTERS = _LISTS.words("test_runners")
 _RUNNERS = _LISTS.words("build_tools")
+PROGRAMS = LINTERS | TESTERS | _RUNNERS
 _FRAMEWORKS = _LISTS.words("frameworks")
 _COMMANDS = {
     "lint": _LISTS.words("lint_commands"),

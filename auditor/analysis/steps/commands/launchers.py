@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.purposes import names_deployment
 from auditor.readers.shell.state import Command
 from auditor.readers.text.word_lists import WordLists
 
@@ -15,6 +16,7 @@ _PROGRAM_OF_PACKAGE = _LISTS.mapping("program_of_package")
 _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
 _INTERPRETERS = frozenset({"php", "python", "python3", "ruby"})
 _WRAPPERS = {program: markers.split() for program, markers in _LISTS.mapping("wrappers").items()}
+_LAUNCHING_VERBS = _LISTS.words("launching_verbs")
 _PROGRAMS = frozenset({*_INTERPRETERS, *_WRAPPERS, *(launcher[0] for launcher in _LAUNCHERS)})
 
 
@@ -33,6 +35,15 @@ def list_started_words(words: list[str]) -> list[str]:
         return _wrapped_words(words, _WRAPPERS[name])
     arguments = [word for word in words[1:] if word != "--"]
     return _interpreted_words(arguments) if name in _INTERPRETERS else _launched_words(name, arguments)
+
+
+def list_passed_words(words: list[str]) -> list[str]:
+    """Return the words after `--` if the words before it have the form of a launcher, otherwise []."""
+    if "--" not in words[1:]:
+        return []
+    own = words[: words.index("--", 1)]
+    is_launcher = len(own) == 1 or own[1].startswith("-") or not _LAUNCHING_VERBS.isdisjoint(own[1:3])
+    return words[len(own) + 1 :] if is_launcher and not names_deployment(" ".join(own)) else []
 
 
 def own_arguments(command: Command) -> list[str]:

@@ -51,6 +51,9 @@ wrappers:
   nix-shell: --run --command
   op: --
 
+# Subcommands with which any program starts the command after `--`. Add a word that cannot mean a change.
+launching_verbs: [env, exec, exec-env, run, shell, with]
+
 # Options of launchers and package managers with a value. If an option is missing here, auditor reads its value as the
 # program or the command.
 launcher_options:
@@ -88,14 +91,21 @@ package_programs:
   - cdk
   - changeset
   - cypress
+  - db-migrate
+  - dotenv
+  - dotenvx
+  - drizzle-kit
   - eslint
   - firebase
   - jest
+  - knex
   - lerna
+  - mikro-orm
   - mocha
   - netlify
   - newman
   - next
+  - node-pg-migrate
   - nx
   - ovsx
   - playwright
@@ -105,12 +115,15 @@ package_programs:
   - run-p
   - run-s
   - semantic-release
+  - sequelize
+  - sequelize-cli
   - serverless
   - sls
   - sst
   - stylelint
   - tsc
   - turbo
+  - typeorm
   - vercel
   - vite
   - vitest

@@ -72,6 +72,8 @@ CHANGES: dict[str, frozenset[str]] = {
         ),
     }.items()
 }
+_FRAMEWORKS = frozenset({"artisan", "console", "django-admin", "flask", "manage.py", "mix", "rails", "rake"})
+"""Tools whose subcommands mostly do other work."""
 REPORTS_ONLY = _LISTS.words("reporting_options")
 _ALIASES = {"django": "django-admin", "typeorm-ts-node-commonjs": "typeorm", "typeorm-ts-node-esm": "typeorm"}
 CLIENTS = _LISTS.words("database_clients")
@@ -145,6 +147,9 @@ def record_migration(command: Command, context: JobContext) -> bool:
             executed_verbs.append("down")
         if tool == "tern" and any(_is_backward_target(word) for word in words):
             executed_verbs.append("down")
+        if not executed_verbs and _has_variable_verb(tool, words) and REPORTS_ONLY.isdisjoint(words):
+            record_change(tool, command, context, " ".join(words), None)
+            return True
         if tool in {"flask", "mix", "console", "rake"} and not is_change:
             return False
     else:
@@ -152,6 +157,15 @@ def record_migration(command: Command, context: JobContext) -> bool:
     if is_change and REPORTS_ONLY.isdisjoint(words):
         record_change(tool, command, context, " ".join(words), " ".join(executed_verbs))
     return True
+
+
+def _has_variable_verb(tool: str, words: list[str]) -> bool:
+    """Return whether a variable can select a subcommand that migrates, as in `knex migrate:$NAME`."""
+    operands = [word for word in words if not word.startswith("-")]
+    starts = [word.partition("$")[0] for word in operands if "$" in word]
+    if any(verb.startswith(start) for start in starts if start.endswith(":") for verb in CHANGES[tool]):
+        return True
+    return tool not in _FRAMEWORKS and starts == [""] * len(operands) != []
 
 
 def record_supabase_migration(command: Command, context: JobContext) -> None:

@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
-from auditor.analysis.production.purposes import names_deployment, names_other_work
+from itertools import pairwise
+
+from auditor.analysis.production.purposes import names_deployment, names_other_work, names_start_of_deployment
+from auditor.analysis.steps import messages, smoke_targets
+from auditor.analysis.steps.commands import smoke_tests
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.readers.shell.state import Command
+from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
 _PLATFORM = compile_lazily(r"(?i)heroku|dokku|scalingo|clever-?cloud|wpengine|azurewebsites|platform\.sh|pantheon|piku")
+_VALUE_OPTIONS = frozenset({"--data", "--header", "--json", "--user", "-F", "-H", "-d", "-u"})
 _WAITING = frozenset({"dokku", "heroku"})
 """Platforms that build and release the application before the push returns."""
 _HOOK = compile_lazily(
@@ -20,6 +26,7 @@ _HOOK_URL = compile_lazily(
     r"/v1/webhooks/native$|/api/stacks/webhooks/|//api\.(?:render\.com/deploy|netlify\.com/build_hooks)/"
     r"|//api\.vercel\.com/v1/integrations/deploy/"
 )
+_NO_HOOK = compile_lazily(r"(?i)health|/(?:ping|ready|status|version)\b|github|gitlab|/api/v[34]/|bitbucket")
 _CHAT = compile_lazily(r"(?i)SLACK|DISCORD|TEAMS|NOTIF")
 
 
@@ -44,6 +51,33 @@ def record_hook(command: Command, context: JobContext) -> bool:
     if hooks:
         record_touch(context, command.at, "deploy", command.name, credentials=hooks, unread=True, platform="other")
     return bool(hooks)
+
+
+def find_url_secrets(url: str, context: JobContext) -> list[str]:
+    """Return the secrets in a URL that a step calls to start a deployment, according to the name of the step."""
+    title = context.actions.current.get(smoke_tests.STEP_NAME, "")
+    is_other = _NO_HOOK.search(mask_references(url)) or _CHAT.search(url) or "HEALTH" in url
+    if not names_start_of_deployment(title) or names_other_work(title) or is_other:
+        return []
+    has_changed = any(touch.verb != "observe" and touch.tool != "curl" for touch in context.actions.touches)
+    may_be_site = url.startswith("$") or "$" in "".join(url.split("/")[2:3])  # the secret can be its address
+    is_later = has_changed or (may_be_site and bool(context.actions.unknown_effects))
+    return [] if is_later or smoke_targets.is_third_party(["curl", url]) else context.secrets_in(url)
+
+
+def record_secret_url(command: Command, context: JobContext) -> bool:
+    """Record such a request as a change, which is the deployment if the job makes no other. Return whether it is one."""
+    if command.nested or command.output_use or smoke_tests.is_download(command) or messages.is_message(command.words):
+        return False
+    urls = [
+        word
+        for previous, word in pairwise(command.words)
+        if word.startswith(("http://", "https://")) or (word.startswith("$") and previous not in _VALUE_OPTIONS)
+    ]
+    secrets = [name for url in urls for name in find_url_secrets(url, context)]
+    if secrets:
+        record_touch(context, command.at, "change", "curl", credentials=secrets)
+    return bool(secrets)
 
 
 def _is_hook(secret: str, command: Command, context: JobContext) -> bool:

@@ -6,16 +6,20 @@ import re
 from collections.abc import Callable
 
 from auditor.analysis.production.purposes import find_action_tool
-from auditor.analysis.steps.commands import TOOLS, interpret, remote
+from auditor.analysis.steps.commands import TOOLS, interpret, remote, triggers
+from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.leaked_secrets import record_arguments
 from auditor.analysis.steps.scripts import run_script
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.place import At
 from auditor.readers.text.references import split_words
+from auditor.readers.text.regex import compile_lazily
 
 _COMMAND_INPUTS = ("run", "command", "commands")
 _NAMES = re.compile(r"[\w-]+(?:\s*[,\n]\s*[\w-]+)+")
 """A list of names, such as the commands of a chat bot."""
+_REQUEST = compile_lazily(r"curl|fetch|hook|http|request")
+_URL_INPUT = compile_lazily(r"(?:\w+[-_])?ur[il]|endpoint|webhook")
 _PLACEHOLDER = re.compile(r"([^{]*)\{([\w-]+)(?::([^}]*))?\}")
 
 
@@ -82,6 +86,15 @@ def run_named_client(step: ActionStep) -> bool:
         remote.cloud(step.command([program, *split_words(text)]), step.context)
     touches[count:] = [touch for touch in touches[count:] if touch.verb == "deploy"]
     return len(touches) > count
+
+
+def call_deploy_hook(step: ActionStep) -> bool:
+    """Record an unknown action that is named after a request, if it calls a secret URL to start a deployment."""
+    urls = [step.value(name) for name in step.inputs if _URL_INPUT.fullmatch(name) and _REQUEST.search(step.tool)]
+    secrets = [name for url in urls for name in triggers.find_url_secrets(url, step.context)]
+    if secrets:
+        record_touch(step.context, step.at, "deploy", "curl", credentials=secrets, unread=True, platform="other")
+    return bool(secrets)
 
 
 def run_possible_commands(step: ActionStep) -> None:
