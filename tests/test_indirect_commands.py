@@ -96,3 +96,39 @@ HOOK = "https://hooks.shop.example/${{ secrets.WEBHOOK_SECRET }}/shop"
 def test_a_request_to_a_secret_url_deploys(tmp_path, request_step, status):
     write(tmp_path, {"go": job(request_step)})
     assert statuses(tmp_path) == {"go": status}
+
+
+STATE = "docker inspect --format '{{.State.Health.Status}}' shop"
+POLL = f'for i in 1 2 3; do\n  [ "$({STATE})" = healthy ] && exit 0\n  sleep 5\ndone\nexit 1'
+FLAG = (
+    f'ok=0\nfor i in $(seq 9); do\n  s=$({STATE})\n  if [ "$s" = healthy ]; then ok=1; break; fi\n  sleep 5\ndone\n'
+    "if [ $ok -ne 1 ]; then exit 1; fi\ndocker image prune -f"
+)
+
+
+@pytest.mark.parametrize(
+    ("script", "waits"),
+    [
+        (POLL, "pass"),
+        (FLAG, "pass"),
+        (f'[ "$({STATE})" = healthy ]', "pass"),
+        (f'[ "$({STATE})" != unhealthy ]', "unknown"),
+        (f"{STATE} | grep healthy", "unknown"),
+        ("systemctl is-active shop", "unknown"),
+        (STATE, "fail"),
+        ("docker ps\ndocker compose logs --tail 5", "fail"),
+    ],
+)
+def test_a_later_job_can_wait_over_ssh_and_does_not_deploy(tmp_path, script, waits):
+    deployment = job(over_ssh("docker compose up -d"))
+    write(tmp_path, {"deploy": deployment, "after": job(over_ssh(script), needs="deploy")})
+    assert (statuses(tmp_path)["after"], results(tmp_path, WATCHED)) == ("no", {"deploy": waits})
+
+
+@pytest.mark.parametrize(
+    "script",
+    ["docker ps\ncat new > /srv/shop/version", "docker ps\ncurl -X POST localhost/up", "docker ps\n./go.sh", "true"],
+)
+def test_a_script_that_may_change_the_server_is_no_inspection(tmp_path, script):
+    write(tmp_path, {"go": job(over_ssh(script))})
+    assert statuses(tmp_path) == {"go": "assumed"}

@@ -75,8 +75,8 @@ def ssh(command: Command, context: JobContext) -> None:
     key = arguments.last("-i")
     secrets = context.secrets_in(key + command.files.get(key, ""))
 
-    def record(**details: Any) -> None:
-        verb, credentials = "deploy" if details else "change", secrets or context.secrets_like(_SSH)
+    def record(verb: str = "", **details: Any) -> None:
+        verb, credentials = verb or ("deploy" if details else "change"), secrets or context.secrets_like(_SSH)
         record_touch(context, command.at, verb, command.name, credentials=credentials, **details)
 
     if command.name in {"scp", "rsync"}:
@@ -243,7 +243,7 @@ def _record_ssm_deployment(command: Command, words: list[str], context: JobConte
     deployments = []
 
     def record(**details: Any) -> None:
-        if details:  # only a later command can receive the result
+        if details and "verb" not in details:  # only a later command can receive the result
             details["waits"] = details["waits"] and "unknown"
             deployments.append(details)
             credentials = cloud_credentials(command, context)

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any, Literal
 
 from auditor.analysis.steps import manifests, options
-from auditor.analysis.steps.commands import compose, server_checks
+from auditor.analysis.steps.commands import compose, inspections, server_checks
 from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
 from auditor.analysis.steps.commands.nested import DETACHED, UNREAD, skip_options
 from auditor.analysis.steps.context import Clues, JobContext
@@ -58,11 +58,14 @@ _PROXY = compile_lazily(r"(?:caddy|haproxy|nginx|traefik)(?:\.service)?")
 
 def record_commands(commands: list[Command], at: At, context: JobContext, record: Callable[..., None]) -> None:
     """Record the commands on a server. `at`: the location of the command or action that runs them. `record` receives the
-    arguments of `record_touch` if they start a new version, and none otherwise."""
+    arguments of `record_touch` if they start a new version or only inspect the server, and none otherwise."""
     context.actions.clues.setdefault(at, Clues()).server_commands += commands
     for command in commands:
         if command.name not in BUILTINS:
             record_arguments(command.words, command.at, context)
+    if inspections.only_inspects(commands):
+        _record_inspection(commands, context, record)
+        return
     details, end = _find_deployment(commands, context)
     if details and _proves_health(commands[end:]):
         details["waits"] = "deployment"
@@ -75,6 +78,15 @@ def record_commands(commands: list[Command], at: At, context: JobContext, record
     record(**details)
     record_server_migrations(commands[before:], context)
     server_checks.record_requests(commands, end, context)
+
+
+def _record_inspection(commands: list[Command], context: JobContext, record: Callable[..., None]) -> None:
+    """Record a script that changes nothing. It can wait for an earlier deployment."""
+    waits = inspections.requires_health(commands)
+    record(verb="observe", waits="deployment" if waits else "")
+    if not waits:
+        inspections.record_possible_wait(commands, context)
+    server_checks.record_requests(commands, 0, context)
 
 
 def _has_copied(context: JobContext) -> bool:
@@ -105,7 +117,10 @@ def _proves_health(commands: list[Command]) -> bool:
     requests = server_checks.list_requests(commands)
     handlers = {handler for request in requests for handler in request.on_failure}
     changes = [number for number, each in enumerate(commands, 1) if each not in handlers and _may_start(each)]
-    return any(map(server_checks.proves_health, server_checks.list_requests(commands[max(changes, default=0) :])))
+    later = commands[max(changes, default=0) :]
+    return any(map(server_checks.proves_health, server_checks.list_requests(later))) or inspections.requires_health(
+        later
+    )
 
 
 def _may_start(command: Command) -> bool:

@@ -181,7 +181,9 @@ def run_over_ssh(step: ActionStep) -> None:
     def record(why: str = "", **details: Any) -> None:
         tool, cluster = "ssh" if script else _COPYING_TOOLS.get(step.tool, "ssh"), host if "$" not in host else ""
         own = replace(step, why=step.why or why)
-        record_change(own, tool, *keys, verb="deploy" if details else verb, cluster=cluster, **details)
+        if "verb" in details and step.tool in _COPYING_TOOLS:  # it copies the files before it inspects the server
+            record_change(own, _COPYING_TOOLS[step.tool], *keys, verb=verb, cluster=cluster)
+        record_change(own, tool, *keys, cluster=cluster, **{"verb": "deploy" if details else verb, **details})
 
     servers.record_commands(commands, step.at, step.context, record)
 

@@ -1,0 +1,62 @@
+"""Recognize scripts that only read the state of a server, and determine whether they require a healthy service."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from auditor.analysis.production.purposes import names_deployment
+from auditor.analysis.steps.commands import server_checks, smoke_tests
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
+
+_READS_STATE = compile_lazily(
+    r"(?:df|du|free|journalctl(?!.* --(?:rotate|vacuum))|netstat|pgrep|ps|ss|tail|uptime|nc -\w*z\w*"
+    r"|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}(?: container| image| service| stack)?"
+    r" (?:images|inspect|logs|ls|ps|services|stats|top)"
+    r"|(?:pm2|supervisorctl|systemctl)(?: --\S+){0,3} (?:describe|is-active|is-failed|jlist|list|logs|ls|show|status)"
+    r"|service \S+ status)(?: |$)"
+)
+_HELPERS = compile_lazily(
+    r"(?:\[\[?|\(\(|:|break|cat|cd|continue|cut|date|echo|expr|false|grep|head|hostname|jq|let|ls|printf|pwd|seq|sleep"
+    r"|test|tr|true|wc|whoami)(?: |$)"
+)
+_PRUNES_IMAGES = compile_lazily(r"(?:docker|podman) image prune(?: |$)")
+_HEALTH = compile_lazily(r"\.Health\b")
+_IS_HEALTHY = compile_lazily(r"""(?:= |-\w*[wx]\w* |\^)["']*healthy\b""")
+
+
+def only_inspects(commands: list[Command]) -> bool:
+    """Return whether commands read the state of a server and change nothing that it runs."""
+    has_read = False
+    for command in commands:
+        text = " ".join(command.words[:16])
+        is_request = bool(server_checks.list_requests([command])) and not names_deployment(text)
+        is_reading = is_request or _READS_STATE.match(text) is not None
+        has_read |= is_reading
+        is_harmless = is_reading or _HELPERS.match(text) or _PRUNES_IMAGES.match(text)
+        if not is_harmless or any(not path.startswith("/dev/") for path in command.writes):
+            return False
+    return has_read
+
+
+def requires_health(commands: list[Command]) -> bool:
+    """Return whether a script fails unless the health check of a container has succeeded."""
+    return any(
+        _HEALTH.search(" ".join(command.words))
+        and command.is_output_tested
+        and _IS_HEALTHY.search(command.expected_output)
+        and (command.is_polled or not command.is_test_conditional)
+        for command in commands
+        if _READS_STATE.match(" ".join(command.words[:16]))
+    )
+
+
+def record_possible_wait(commands: list[Command], context: JobContext) -> None:
+    """Record a command whose result can fail the script as a possible test of the deployment."""
+    for command in commands:
+        is_decisive = command.output_use == "decisive" or (command.fails and "is-active" in command.words)
+        if is_decisive and _READS_STATE.match(" ".join(command.words[:16])):
+            decisive = replace(command, fails=True, conditional=False)
+            smoke_tests.record_probe(decisive, context, command.name, calls_service=True, is_possible=True)
+            return
