@@ -132,3 +132,40 @@ def test_a_later_job_can_wait_over_ssh_and_does_not_deploy(tmp_path, script, wai
 def test_a_script_that_may_change_the_server_is_no_inspection(tmp_path, script):
     write(tmp_path, {"go": job(over_ssh(script))})
     assert statuses(tmp_path) == {"go": "assumed"}
+
+
+UP = "flyctl deploy"
+
+
+@pytest.mark.parametrize(
+    ("command", "file", "text", "status"),
+    [
+        ("pixi run -e ci sync", "pixi.toml", f'[tasks]\nsync = "{UP}"', "assumed"),
+        (
+            "pixi run a",
+            "pyproject.toml",
+            f'[tool.pixi.feature.x.tasks]\na.depends-on = ["b"]\nb.cmd = "{UP}"',
+            "assumed",
+        ),
+        ("pixi run a", "pixi.toml", '[tasks]\na.cmd = ["flyctl", "deploy"]', "assumed"),
+        ("pixi run a", "pixi.toml", '[tasks]\na = "ls"\n[target.linux-64.tasks]\na = "zork"', "unknown"),
+        ("pixi run sync", "pixi.toml", "[tasks", "unknown"),
+        ("pixi run flyctl deploy", "pixi.toml", "[tasks]", "assumed"),
+        ("poetry run poe a", "pyproject.toml", f'[tool.poe.tasks]\na = ["b"]\nb.shell = "{UP}"', "assumed"),
+        ("poe a", "pyproject.toml", f'[tool.poe.tasks]\na.sequence = [{{cmd = "{UP}"}}]', "assumed"),
+        ("poe a", "pyproject.toml", '[tool.poe.tasks]\na.script = "shop:main"', "unknown"),
+        ("poe a", "pyproject.toml", '[tool.poe.tasks]\na = "ls"', "no"),
+        ("pdm run a", "pyproject.toml", f'[tool.pdm.scripts]\na = "ls"\npost_a.composite = ["{UP}"]', "assumed"),
+        ("hatch run x:a", "pyproject.toml", f'[tool.hatch.envs.x.scripts]\na = ["b"]\nb = "{UP} {{args}}"', "assumed"),
+        ("hatch run a", "hatch.toml", f'[envs.default.scripts]\na = "{UP}"', "assumed"),
+        ("mise run a", "mise.toml", f'[tasks.a]\ndepends = ["b"]\nrun = "ls"\n[tasks.b]\nrun = ["{UP}"]', "assumed"),
+        ("mise run a", "mise.toml", '[tasks.a]\ndepends = ["a"]', "unknown"),
+        ("pipenv run a", "Pipfile", f'[scripts]\na = "{UP}"', "assumed"),
+        ("deno task a", "deno.json", f'{{"tasks": {{"a": {{"dependencies": ["b"]}}, "b": "{UP}"}}}}', "assumed"),
+        ("composer a", "composer.json", f'{{"scripts": {{"a": ["@b"], "b": "{UP}"}}}}', "assumed"),
+    ],
+)
+def test_tasks_are_followed(tmp_path, command, file, text, status):
+    add_files(tmp_path, {file: text})
+    write(tmp_path, {"go": job(step(command, KEY))})
+    assert statuses(tmp_path) == {"go": status}

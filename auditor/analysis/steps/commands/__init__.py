@@ -99,6 +99,7 @@ HARMLESS = _LISTS.words("harmless")
 _INTERPRETERS = _LISTS.words("interpreters")
 _AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
 _RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
+_TASKS_OR_PROGRAMS = frozenset({"hatch", "pdm", "pipenv", "pixi", "rye"})
 _TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
 _TEST_SCRIPT = compile_lazily(
     rf"(?:^|/)(?:(?:run|check|verify)[-_]?)?(?i:test(?![-_]?data)|{_TESTS.pattern})[^/]*\.\w+$"
@@ -178,6 +179,8 @@ def _started_tool(command: Command) -> Command | None:
     started = launchers.started_program(command)
     if started is None and not command.is_expanded and (words := _list_passed_words(command.words)):
         return replace(command, words=words)
+    if started is not None and command.name in _TASKS_OR_PROGRAMS and started.words == [started.name]:
+        return None if started.name in HARMLESS else started  # `pixi run test` names a task that was not read
     if started is not None and command.name == "corepack":
         return started if started.name in {"npm", "npx", "pnpm", "yarn"} else None
     if started is not None and command.name == "go":

@@ -13,6 +13,8 @@ _LAUNCHERS = sorted(launcher.split() for launcher in _LISTS.words("launchers"))
 _OPTIONS = _LISTS.words("launcher_options")
 _PACKAGE_PROGRAMS = _LISTS.words("package_programs")
 _PROGRAM_OF_PACKAGE = _LISTS.mapping("program_of_package")
+_OWN_OPTIONS = frozenset({("npm", "-w"), ("pixi", "--environment"), ("pixi", "-e"), ("yarn", "workspace")})
+"""Options that have a value only for one program."""
 _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
 _INTERPRETERS = frozenset({"php", "python", "python3", "ruby"})
 _WRAPPERS = {program: markers.split() for program, markers in _LISTS.mapping("wrappers").items()}
@@ -90,7 +92,7 @@ def _skip_options(name: str, words: list[str]) -> list[str]:
     index = 0
     while index < len(words):
         word = words[index]
-        if word in _OPTIONS or (name, word) in {("npm", "-w"), ("yarn", "workspace")}:
+        if word in _OPTIONS or (name, word) in _OWN_OPTIONS:
             index += 2
         elif word.startswith("-"):
             index += 1

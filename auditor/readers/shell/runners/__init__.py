@@ -13,7 +13,7 @@ RUNNERS = {
     **dict.fromkeys(("make", "gmake"), "makefile"),
     **dict.fromkeys(("npm", "pnpm", "yarn", "bun", "node", "turbo", "lerna"), "package_json"),
     **dict.fromkeys(("npm-run-all", "run-s", "run-p", "concurrently"), "package_json"),
-    **dict.fromkeys(("composer", "deno"), "script_tables"),
+    **dict.fromkeys(("composer", "deno", "hatch", "mise", "pdm", "pipenv", "pixi", "poe", "rye"), "script_tables"),
     "just": "justfile",
     **dict.fromkeys(("task", "go-task"), "taskfile"),
 }

@@ -26,28 +26,27 @@ class Package(Struct, frozen=True):
     folder: str
     file: Script
     settings: dict[str, Any]
-    key: str = "scripts"
 
     @property
     def scripts(self) -> dict[str, Any]:
-        scripts = self.settings.get(self.key)
+        scripts = self.settings.get("scripts")
         return scripts if isinstance(scripts, dict) else {}
 
     def locate(self, name: str, text: str) -> Script:
         """Return commands with the location of a script's name."""
-        start = max(self.file.text.find(f'"{self.key}"'), 0)
+        start = max(self.file.text.find('"scripts"'), 0)
         match = re.compile(rf'"{re.escape(name)}"\s*:').search(self.file.text, start)
         line = self.file.text.count("\n", 0, match.start() if match is not None else start)
         return Script(text, lambda _: self.file.locate(line))
 
 
-def parse_package(folder: str, file: Script, key: str = "scripts") -> Package | None:
+def parse_package(folder: str, file: Script) -> Package | None:
     """Return a package, None if its file is invalid."""
     try:
         settings = json.loads(file.text.removeprefix("\ufeff"))
     except (ValueError, RecursionError):
         return None
-    return Package(folder, file, settings, key) if isinstance(settings, dict) else None
+    return Package(folder, file, settings) if isinstance(settings, dict) else None
 
 
 def find_package(call: Call, folder: str) -> Package | None:

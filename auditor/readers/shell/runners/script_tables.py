@@ -1,36 +1,181 @@
-"""Find the scripts of `composer.json` and the tasks of `deno.json`."""
+"""Find the tasks of the runners in `script_tables.yaml`, such as pixi, mise and Composer."""
 
 from __future__ import annotations
 
-from auditor.readers.shell.runners.packages import parse_package
-from auditor.readers.shell.runners.task import Call, Task, join, quote, split_options, values_of
+import functools
+import json
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, Literal
 
-_FOLDER_OPTIONS = ("--cwd", "--working-dir", "-d")
-_COMPOSER_COMMANDS = frozenset({"audit", "exec", "install", "outdated", "require", "update", "validate"})
+import msgspec
+
+from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, join, quote, split_options, values_of
+from auditor.readers.shell.state import Script
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import load_table
+
+_FOLDER_OPTIONS = ("--cd", "--cwd", "--directory", "--project", "--root", "--working-dir", "-C", "-d", "-p")
+_OPTIONS = (*_FOLDER_OPTIONS, "--env", "--environment", "--jobs", "-E", "-e", "-j")
+_OTHER_TASKS = frozenset({"--config", "--dry-run", "--filter", "--manifest-path", "--recursive", "--skip-deps", "-n"})
+"""Options with which a runner reads other files, or does not run all commands."""
+_NEEDS = ("dependencies", "depends", "depends-on", "depends_on", "deps", "sequence", "ref")
+_COMMANDS = ("chain", "cmd", "command", "composite", "run", "shell")
+_SETTINGS = frozenset({"cwd", "dir", "env", "ignore_fail", "working_dir"})
+_WITHOUT_EFFECT = frozenset(
+    {"alias", "args", "default-environment", "description", "env-file", "env_file", "envfile", "help", "hide", "inputs"}
+    | {"keep_going", "outputs", "quiet", "silent", "site_packages", "sources", "tools", "usage"}
+)
+_KEYS = frozenset({*_NEEDS, *_COMMANDS, *_SETTINGS, *_WITHOUT_EFFECT})
+_ARGUMENTS = compile_lazily(r"\{args(?::([^{}]*))?\}")
+_TEMPLATE = compile_lazily(r"(?<!\$)\{\{(?! ?(?:\.|json ))[^{}]*\}\}")
+_COMMENT = compile_lazily(r"(?m)^[ \t]*//.*")
+
+
+class _Runner(msgspec.Struct, frozen=True):
+    """A row of `script_tables.yaml`."""
+
+    verbs: tuple[str, ...]
+    tables: dict[str, tuple[str, ...]]
+    builtins: tuple[str, ...] = ()
+    items: Literal["commands", "tasks", "words"] = msgspec.field(default="commands", name="list")
+    nests: bool = False
+    hooks: tuple[str, ...] = ()
+    errexit: bool = False
+
+
+class _Table(msgspec.Struct, frozen=True):
+    """The tasks that a call can start."""
+
+    runner: _Runner
+    start: str
+    """The command that starts the task whose name follows it."""
+    folder: str
+    tasks: dict[str, tuple[Script, Any]]
+    """Name -> its file and definition. The definition is None if there are several."""
+
+
+@functools.cache
+def _runners() -> dict[str, _Runner]:
+    return msgspec.convert(load_table(Path(__file__).with_suffix(".yaml")), dict[str, _Runner], strict=False)
 
 
 def read_tasks(call: Call) -> list[Task] | None:
-    """Return the commands of a script, None if the command starts none or they are unknown."""
-    is_deno = call.program == "deno"
-    options, words = split_options(call.arguments, _FOLDER_OPTIONS)
-    if words[:1] in ([["task"]] if is_deno else [["run"], ["run-script"]]):
-        more, words = split_options(words[1:], _FOLDER_OPTIONS)
+    """Return the commands of a task, None if the command starts none or they are unknown."""
+    runner = _runners()[call.program]
+    options, words = split_options(call.arguments, _OPTIONS)
+    if words and words[0] in runner.verbs:
+        more, words = split_options(words[1:], _OPTIONS)
         options |= more
-    elif is_deno or _COMPOSER_COMMANDS.intersection(words[:1]):
+    elif "" not in runner.verbs or "".join(words[:1]) in runner.builtins:
         return None
+    if not words or ":::" in words or not _OTHER_TASKS.isdisjoint(options):
+        return None
+    environment, colon, name = words[0].rpartition(":") if call.program == "hatch" else ("", "", words[0])
     folder = join(call.folder, "".join(values_of(options, *_FOLDER_OPTIONS)[-1:]))
-    file = call.read(folder, [f"{call.program}.json"])
-    package = parse_package(folder, file, "tasks" if is_deno else "scripts") if file is not None else None
-    if package is None or not words:
+    environment = environment or "".join(values_of(options, "--env", "-e")[-1:]) or "default"
+    start = f"{call.program} {runner.verbs[0]} {environment + colon if colon else ''}"
+    table = _Table(runner, start, folder, _read_definitions(call, runner, folder, environment))
+    if name not in table.tasks:
         return None
-    script = package.scripts.get(words[0])
-    if isinstance(script, dict) and isinstance(needs := script.get("dependencies", []), list):
-        script = [*(f"deno task {name}" for name in needs), script.get("command", "")]
-    lines = script if isinstance(script, list) else [script]
-    if not all(isinstance(line, str) for line in lines):
+    before, after = (prefix + name for prefix in runner.hooks) if runner.hooks else ("", "")
+    tasks = []
+    for key in filter(table.tasks.__contains__, (before, name, after)):
+        arguments = quote(word for word in words[1:] if word != "--") if key == name else ""
+        if (found := _list_tasks(table, key, arguments)) is None:
+            return None
+        tasks += found
+    return tasks if len(tasks) <= MAX_TASKS else None
+
+
+def _read_definitions(call: Call, runner: _Runner, folder: str, environment: str) -> dict[str, tuple[Script, Any]]:
+    tasks: dict[str, tuple[Script, Any]] = {}
+    for name, paths in runner.tables.items():
+        if (file := call.read(folder, [name])) is None:
+            continue
+        settings = _parse(name, file.text)
+        for path in paths:
+            for table in _select(settings, [environment if key == "ENV" else key for key in path.split(".")]):
+                tasks |= {key: (file, None if key in tasks else task) for key, task in table.items()}
+    return tasks
+
+
+@functools.lru_cache(maxsize=4)
+def _parse(name: str, text: str) -> object:
+    """Return the content of a file, None if it is invalid."""
+    try:
+        if ".json" in name:
+            return json.loads(_COMMENT.sub("", text.removeprefix("\ufeff")))
+        import tomllib
+
+        return tomllib.loads(text)
+    except (ValueError, RecursionError):
         return None
-    arguments = quote(word for word in words[1:] if word != "--")
-    return [Task(package.locate(words[0], f"{_as_command(line)} {arguments}"), folder) for line in lines if line]
+
+
+def _select(value: object, path: list[str]) -> Iterator[dict[str, Any]]:
+    """Yield the tables at a path."""
+    if isinstance(value, dict) and not path:
+        yield value
+    elif isinstance(value, dict):
+        for inner in value.values() if path[0] == "*" else [value.get(path[0])]:
+            yield from _select(inner, path[1:])
+
+
+def _list_tasks(table: _Table, name: str, arguments: str) -> list[Task] | None:
+    """Return the commands of one task, each with the location of its name."""
+    file, definition = table.tasks[name]
+    lines = _list_lines(table, definition, table.runner.items)
+    settings = definition if isinstance(definition, dict) else {}
+    variables = settings.get("env", {})
+    if lines is None or not isinstance(variables, dict):
+        return None
+    key = re.search(rf"""(?:^|[\s."']){re.escape(name)}["']?[ \t]*(?:[=\].]|(?<=["']):)""", file.text, re.MULTILINE)
+    number = file.text.count("\n", 0, key.end() if key is not None else 0)
+    folder = join(
+        table.folder, str(next((settings[key] for key in ("cwd", "dir", "working_dir") if key in settings), ""))
+    )
+    needed = set(lines[:-1]) if not settings.keys().isdisjoint(_NEEDS) else set()  # they receive no arguments
+    return [
+        Task(
+            Script(_fill(line.removeprefix("- "), "" if line in needed else arguments), lambda _: file.locate(number)),
+            table.folder if line.startswith(table.start) or "{" in folder else folder,
+            {key: _TEMPLATE.sub("${argument}", value) for key, value in variables.items() if isinstance(value, str)},
+            errexit=table.runner.errexit,
+            ignores_failure=line.startswith("- ") or settings.get("ignore_fail") in (True, "return_zero"),
+        )
+        for line in lines
+        if line
+    ]
+
+
+def _list_lines(table: _Table, definition: object, items: str, depth: int = 0) -> list[str] | None:
+    """Return the shell commands of a definition, None if it has another form. `items`: what a list contains."""
+    if isinstance(definition, str):
+        is_task = (items == "tasks" and depth > 0) or (items == "any" and definition.partition(" ")[0] in table.tasks)
+        is_nested = table.runner.nests and definition.partition(" ")[0] in table.tasks and depth > 0
+        return [table.start + definition if is_task or is_nested else _as_command(definition)]
+    if isinstance(definition, list) and items == "words":
+        return [" ".join(definition)] if all(isinstance(word, str) for word in definition) else None
+    if isinstance(definition, list):
+        parts = [(each, items) for each in definition]
+    elif isinstance(definition, dict) and isinstance(definition.get("task"), str):
+        return [table.start + definition["task"]]
+    elif isinstance(definition, dict) and _KEYS.issuperset(definition):
+        kinds = dict.fromkeys(_NEEDS, "tasks") | {"cmd": "words", "chain": "any", "composite": "any"}
+        parts = [(definition[key], kinds.get(key, "commands")) for key in (*_NEEDS, *_COMMANDS) if key in definition]
+    else:
+        return None
+    lines = [_list_lines(table, part, kind, depth + 1) if depth < 6 else None for part, kind in parts]
+    return None if None in lines else [line for each in lines for line in each or ()]
+
+
+def _fill(line: str, arguments: str) -> str:
+    """Return a command with the arguments of the call. Other placeholders become an unknown value."""
+    line = _TEMPLATE.sub("${argument}", line)
+    filled, count = _ARGUMENTS.subn(lambda match: arguments or match[1] or "", line)
+    return filled if count else f"{line.rstrip()} {arguments}".rstrip()
 
 
 def _as_command(line: str) -> str:
