@@ -4,6 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from auditor import config
+from auditor.collect import defaults
+from auditor.model.configuration import Scope
+from auditor.model.facts.pipelines import Job
 from tests.test_ordinary_deployments import WATCHED, messages, over_ssh, results
 from tests.test_production_jobs import job, statuses, step, write
 
@@ -169,3 +173,88 @@ def test_tasks_are_followed(tmp_path, command, file, text, status):
     add_files(tmp_path, {file: text})
     write(tmp_path, {"go": job(step(command, KEY))})
     assert statuses(tmp_path) == {"go": status}
+
+
+def blocking_checks(root, *steps: dict) -> set[str]:
+    write(root, {"check": job(*steps)}, on="pull_request")
+    sources = config.from_sources(root, {"github_actions": {"path": ".github/workflows"}}, Scope())
+    facts = [item[1] for item in defaults._pipeline_facts(sources, None) if isinstance(item, tuple)]
+    return {check.of for fact in facts if isinstance(fact, Job) for check in fact.checks or () if check.blocks}
+
+
+CONTAINER = "docker compose run --rm app --cov"
+
+
+@pytest.mark.parametrize(
+    ("check", "kind", "counts"),
+    [
+        (step("./scripts/test", ""), "tests", True),
+        (step("./scripts/go", "", name="Test with pytest"), "tests", True),
+        (step("./scripts/go", ""), "tests", False),
+        (step(f"{CONTAINER} || true\ndocker compose down", "", name="Run tests"), "tests", False),
+        (step("zork prepare\ngo generate", "", name="Run tests"), "tests", False),
+        (step("pixi run test", ""), "tests", True),
+        (step("zork package", ""), "build", True),
+        (step("docker compose run app sh -c 'cd src && flake8 .'", ""), "lint", True),
+        (step("docker compose run app sh -c 'flake8 .; true'", ""), "lint", False),
+        (step("someone/preview@v1", "", **{"with": {"build": "yarn\nyarn build"}}), "build", True),
+        (step("someone/preview@v1", "", **{"with": {"build": "true"}}), "build", False),
+        (step("set +e\nflake8 && ls\nif [ $? -ne 0 ]; then exit 1; fi", ""), "lint", True),
+        (step("set +e\nflake8 || ls\nif [ $? -ne 0 ]; then exit 1; fi", ""), "lint", False),
+        (step("flake8 | tee log\ncode=${PIPESTATUS[0]}\nls\nexit $code", ""), "lint", True),
+        (step("flake8 | tee log\ncode=${PIPESTATUS[1]}\nls\nexit $code", ""), "lint", False),
+    ],
+)
+def test_checks_by_names_and_exit_codes(tmp_path, check, kind, counts):
+    script = f"#!/bin/bash\n{CONTAINER}\ncode=$?\ndocker compose down\nexit $code\n"
+    add_files(tmp_path, {"scripts/test": script, "scripts/go": script})
+    assert (kind in blocking_checks(tmp_path, check)) is counts
+
+
+OUTCOME = '"${{ steps.one.outcome }}"'
+
+
+@pytest.mark.parametrize(
+    ("summary", "counts"),
+    [
+        (step(f'if [ {OUTCOME} = failure ] || [ -n "$B" ]; then\n  exit 1\nfi', "", **{"if": "always()"}), True),
+        (step('[ "$ONE" = success ] || exit 1', "", env={"ONE": "${{ steps.one.outcome }}"}), True),
+        (step(f"[ {OUTCOME} = failure ] && echo failed\nexit 0", ""), False),
+        (step(f'if [ {OUTCOME} = failure ] && [ -n "$B" ]; then exit 1; fi', ""), False),
+        (step(f'[ -n "$B" ] && exit 0\nif [ {OUTCOME} = failure ]; then exit 1; fi', ""), False),
+        (step(f"if [ {OUTCOME} = failure ]; then exit 1; fi", "", **{"if": "failure()"}), False),
+    ],
+)
+def test_a_script_can_raise_the_outcome_of_a_step(tmp_path, summary, counts):
+    linter = step("flake8", "", id="one", **{"continue-on-error": True})
+    assert ("lint" in blocking_checks(tmp_path, linter, summary)) is counts
+
+
+LOCAL = "export LIQUIBASE_COMMAND_URL=jdbc:postgresql://localhost/shop\nexport LIQUIBASE_COMMAND_PASSWORD="
+
+
+@pytest.mark.parametrize(
+    ("start", "password", "keys", "is_production"),
+    [
+        ("docker compose up -d postgres", "postgres", {}, False),
+        ("sudo systemctl start postgresql", "postgres", {}, False),
+        ("docker compose up -d postgres", "${{ secrets.DB_PASSWORD }}", {}, True),
+        ("docker compose up -d postgres", "postgres", {"runs-on": "self-hosted"}, True),
+        ("docker compose up -d postgres\nssh -fNL 5432:db:5432 shop.example", "postgres", {}, True),
+        ("docker run -d example/sql-proxy db", "postgres", {}, True),
+        ("ls", "postgres", {}, True),
+    ],
+)
+def test_a_database_that_the_job_starts_is_not_production(tmp_path, start, password, keys, is_production):
+    steps = step(start, ""), step(f"{LOCAL}{password}\nliquibase update", ""), step("flyctl deploy")
+    write(tmp_path, {"deploy": job(*steps, environment="production", **keys)})
+    assert ("deploy" in results(tmp_path, "migrations.before_deploy")) is is_production
+
+
+def test_changes_of_one_target_have_one_stage(tmp_path):
+    login = {"cf_password": "${{ secrets.CF_PASSWORD }}", "cf_space": "shop"}
+    push = step("cloud-gov/cg-cli-tools@v1", "", name="Deploy to the sandbox", **{"with": login})
+    task = {**login, "cf_command": "run-task shop --command 'python manage.py migrate'"}
+    write(tmp_path, {"deploy": job(push, step("cloud-gov/cg-cli-tools@v1", "", **{"with": task}))})
+    assert results(tmp_path, WATCHED) == {"deploy": "pass"}
+    assert "deploys before it migrates" in messages(tmp_path, "migrations.before_deploy")

@@ -247,6 +247,11 @@ def _classify_job(job: JobSigns, scope: Scope) -> Iterator[_Change]:
     its job. In a job that is named after production, one of its deployments goes there."""
     touches = job.context.actions.touches
     statuses = {number: _classify(touch, job, scope) for number, touch in enumerate(touches)}
+    places = [(touch.tool, touch.environment, touch.namespace, touch.cluster, touch.credential) for touch in touches]
+    possible = {places[number]: status for number, status in statuses.items() if status in {"named", "unnamed"}}
+    for number, touch in enumerate(touches):  # the title of a step cannot separate changes of one space
+        if statuses[number] == "other" and touch.verb == "deploy" and touch.environment != job.context.environment:
+            statuses[number] = possible.get(places[number], "other")
     stages = {statuses[number] for number, touch in enumerate(touches) if _deploys(touch, job) and not touch.commits}
     if stages & {"declared", "named"} and "other" not in stages:  # the job has only one target
         for number, touch in enumerate(touches):

@@ -141,6 +141,9 @@ def _analyze(
     files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)
     context.find_script, context.find_own_path = files.find_script, files.find_own_path
     context.actions.has_services = any(role == "service" for role, _ in node.job.images)
+    context.actions.has_temporary_machine = all(
+        text.text.startswith(("macos-", "ubuntu-", "windows-")) for text in node.job.runs_on
+    )
     reader = StepReader(
         context=context,
         values=StepValues(context),

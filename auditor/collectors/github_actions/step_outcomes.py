@@ -1,4 +1,4 @@
-"""Evaluate conditions with the `outcome` of earlier steps, which stays `failure` despite `continue-on-error`."""
+"""Evaluate conditions and scripts with the `outcome` of earlier steps, which stays `failure` despite `continue-on-error`."""
 
 from __future__ import annotations
 
@@ -8,10 +8,16 @@ from auditor.collectors.github_actions.conditions import SUCCEEDED, is_possible
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Step
 from auditor.readers.github_expressions import ExpressionError, evaluate_condition, parse_condition
+from auditor.readers.shell.run import run
+from auditor.readers.shell.state import Constants, State
+from auditor.readers.shell.tree import ShellError
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 _OUTCOME = compile_lazily(r"\bsteps\.([\w-]+)\.outcome\b")
+_OUTCOME_VALUE = compile_lazily(r"\$\{\{ *steps\.([\w-]+)\.outcome *\}\}")
+_MAY_SUCCEED = compile_lazily(r"\bexit(?: \"?\$|\s*(?:[\n;]|\Z))")
 _FAILS = compile_lazily(r"(?:\A|[\n;])\s*exit [1-9]\d?\s*\Z")
 _SUCCEEDS = compile_lazily(r"\bexit(?: 0\b| \$|\s*(?:[\n;]|\Z))")
 
@@ -27,16 +33,38 @@ def list_handled_steps(step: Step, lookup: Lookup) -> list[str]:
 
 def is_failure_raised(step: Step, later_steps: Iterable[Step], lookup: Lookup) -> bool:
     """Return whether a later step always fails the job if this step has failed."""
-    return any(
-        later.run is not None
-        and later.condition is not None
-        and later.continue_on_error is None
-        and step.id in _OUTCOME.findall(later.condition.text)
-        and _FAILS.search(later.run.text) is not None
-        and _SUCCEEDS.search(later.run.text) is None
-        and _is_certain(_assume_failure(later.condition, step.id), lookup)
-        for later in later_steps
-    )
+    return any(_raises_failure(later, step.id, lookup) for later in later_steps if later.continue_on_error is None)
+
+
+def _raises_failure(step: Step, failed: str, lookup: Lookup) -> bool:
+    """Return whether a step fails because of the outcome of another one, in its condition or its script."""
+    if step.run is None:
+        return False
+    condition, script = step.condition, step.run.text
+    in_condition = condition is not None and failed in _OUTCOME.findall(condition.text)
+    in_script = any(failed in _OUTCOME.findall(text) for text in (script, *(each.text for each in step.env.values())))
+    if not (in_condition or in_script):
+        return False
+    if condition is not None and not _is_certain(_assume_failure(condition, failed), lookup):
+        return False
+    if in_condition and _FAILS.search(script) and not _SUCCEEDS.search(script):
+        return True
+    return in_script and _always_exits(step, step.run.text, failed)
+
+
+def _always_exits(step: Step, script: str, failed: str) -> bool:
+    """Return whether a script ends with an error if one step has failed, and all others have succeeded."""
+
+    def fill(text: str) -> str:
+        return _OUTCOME_VALUE.sub(lambda match: "failure" if match[1] == failed else "success", text)
+
+    values = {name: (value,) for name, text in step.env.items() if "$" not in (value := fill(text.text))}
+    state = State(lambda _: step.at, lambda _: None, str, variables=values, constants=Constants(environment=values))
+    try:
+        run(fill(script), state)
+    except (ShellError, Unreadable):
+        return False
+    return state.has_failed and not (state.may_end or state.hides_failures or _MAY_SUCCEED.search(script))
 
 
 def _assume_failure(condition: Text, failed: str) -> Text:

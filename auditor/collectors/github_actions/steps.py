@@ -12,8 +12,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
-from auditor.analysis.steps.commands import HARMLESS
-from auditor.analysis.steps.commands.checks import record_named_checks
+from auditor.analysis.steps.commands.checks import record_named_checks, record_script_checks
 from auditor.analysis.steps.commands.platforms import note_waiting_inputs
 from auditor.analysis.steps.commands.servers import note_recipe
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME, record_named_step, record_unread_test
@@ -269,9 +268,7 @@ class StepReader(Struct, kw_only=True):
         )
         lookup.run.budget.spend(len(state.commands) // 2)
         unknown = {effect.at for effect in actions.unknown_effects[unknown_count:]}
-        last = next((command for command in reversed(state.commands) if command.name not in {"echo", "printf"}), None)
-        if step.name and last is not None and last.at in unknown and last.name not in HARMLESS:
-            record_named_checks(step.name, last, self.context, since=check_count)
+        record_script_checks(step.name, state, unknown, self.context, since=check_count)
         if actions.unreadable_reason:  # the effects of other steps are still known
             at, command = actions.unreadable_at or script.at, actions.unreadable_script or "run"
             self.context.add_unknown_effect(actions.unreadable_reason, at, command)

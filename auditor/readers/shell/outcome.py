@@ -30,6 +30,9 @@ def find_tested_commands(words: list[str], state: State) -> list[Command]:
     for word in words:
         name = word.strip("${}")
         tested += state.saved_statuses.get(name, []) if name != "?" else state.last_commands
+    tested += [
+        command for word in state.written_words for command in state.pipe_statuses.get(word.raw.strip('"${}'), ())
+    ]
     text, variables = "\0".join(words), find_variables(word.raw for word in state.written_words)
     for output in filter(text.__contains__, state.captured):
         tested += state.captured[output]

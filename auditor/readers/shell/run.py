@@ -129,6 +129,7 @@ def _run_item(item: Item, context: Context, state: State) -> str:
         return _run_in_background(item, context, state)
     printed = ""
     ranges: list[list[Command]] = []
+    results: list[Command] = []
     for index, pipe in enumerate(item.pipes):
         first, assigned = len(state.commands), len(state.assigned_variables)
         pipe_context = _chain_context(item, index, context, state) if len(item.pipes) > 1 else context
@@ -147,6 +148,9 @@ def _run_item(item: Item, context: Context, state: State) -> str:
         if ranges:
             state.add_flags(state.assigned_variables[assigned:], ranges[-1])
         ranges.append(state.commands[first:])
+        results += state.last_commands if ranges[-1] else []
+    if set(item.operators) == {"&&"}:  # `$?` is the exit code of the first command that fails
+        state.last_commands = results
     if len(ranges) > 1:
         outcome.mark_chain(item, ranges)
     return printed
@@ -235,7 +239,7 @@ def _is_failure_status(node: SimpleCommand, state: State, *, failed: bool) -> bo
 
 
 def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
-    printed, start = "", len(state.commands)
+    printed, start, statuses = "", len(state.commands), {}
     for index, part in enumerate(pipe.parts):
         part_context = context
         if index < len(pipe.parts) - 1 and not state.pipefail:
@@ -252,6 +256,12 @@ def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
         with branches.separate_shell(state) if len(pipe.parts) > 1 else nullcontext():
             printed = _run_part(part, part_context, state, printed)
         state.ended = state.ended if len(pipe.parts) == 1 else ""
+        if len(pipe.parts) > 1:
+            statuses[f"PIPESTATUS[{index}]"] = state.last_commands
+    if statuses or len(state.commands) > start:
+        state.pipe_statuses = statuses
+    if statuses and state.pipefail:
+        state.last_commands = [command for commands in statuses.values() for command in commands]
     if len(pipe.parts) > 1 and len(state.commands) > start:
         state.commands[-1].sources += state.commands[start:-1]
     return printed
@@ -514,8 +524,9 @@ def _run_simple(
     if not node.words:
         state.assigned_variables += [name for name, _ in node.assigns]
         for name, word in node.assigns:
-            if word.raw.strip('"') in {"$?", "${?}"}:
-                state.saved_statuses[name] = list(state.last_commands)
+            status = word.raw.strip('"${}')
+            if word.raw.strip('"') in {"$?", "${?}"} or status in state.pipe_statuses:
+                state.saved_statuses[name] = list(state.pipe_statuses.get(status, state.last_commands))
                 state.set(name, (f"${{{name}}}",), maybe=False)
                 continue
             first = len(state.commands)

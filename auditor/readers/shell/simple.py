@@ -309,7 +309,8 @@ def _record_exit(words: list[str], context: Context, state: State) -> None:
     failed_commands = (
         state.last_commands if status in {"$?", "${?}"} else state.saved_statuses.get(status.strip("${}"), [])
     )
-    for command in failed_commands:
+    written = "".join(word.raw for word in state.written_words[1:2]).strip('"${}')
+    for command in state.pipe_statuses.get(written, failed_commands):
         command.fails, command.why = True, ""
     state.ended = words[0]
     if context.conditional and status == "0":

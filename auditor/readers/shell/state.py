@@ -252,6 +252,8 @@ class State(Struct):
     aliases: dict[str, str] = {}
     saved_statuses: dict[str, list[Command]] = {}
     """Variable that contains an exit code -> the commands that it is from."""
+    pipe_statuses: dict[str, list[Command]] = {}
+    """`PIPESTATUS[N]` -> the commands that it is from, directly after a pipe."""
     captured: dict[str, list[Command]] = {}
     """The output of commands in substitutions -> these commands."""
     sources: dict[str, list[Command]] = {}

@@ -95,6 +95,18 @@ test_pass_the_deployment_calls_the_same_job if {
 	count(data.controls.migrations.before_deploy.failures) == 0 with input as doc
 }
 
+_failures_beside_own(cause, command) := number if {
+	own := _job("ship", [_gate], [object.union(_touch("migrate", "flyway"), {"command": command}), _touch("deploy", "helm")])
+	doc := _document(_migrate, object.union(own, {"pipeline": "o/r#ship"}), cause)
+	number := count(data.controls.migrations.before_deploy.failures) with input as doc
+}
+
+test_a_pipeline_with_its_own_migration_need_not_wait_for_a_manual_one if {
+	_failures_beside_own("manual", "migrate") == 0
+	_failures_beside_own("push", "migrate") == 1
+	_failures_beside_own("manual", "undo") == 1
+}
+
 test_a_database_client_on_a_schedule_is_no_migration if {
 	client := object.union(_migrate, {"touches": [_touch("migrate", "psql")]})
 	elsewhere := object.union(_deploy, {"pipeline": "o/r#ship"})

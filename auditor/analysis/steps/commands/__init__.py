@@ -19,6 +19,7 @@ from auditor.analysis.steps.commands import (
     indirect_migrations,
     kube_contexts,
     launchers,
+    local_databases,
     migrations,
     nested,
     remote,
@@ -117,6 +118,7 @@ def interpret(command: Command, context: JobContext) -> None:
     record_github_write(command, context)
     record_image_verification(command, context)
     context.actions.has_tunnel |= smoke_targets.opens_tunnel(command.words)
+    local_databases.note_start(command, context)
     checks.record_format_comparison(command, context)
     if record_manifest_command(command, context):
         return
@@ -138,8 +140,8 @@ def interpret(command: Command, context: JobContext) -> None:
         if name in {"fly", "flyctl", "heroku", "kamal"} and nested_command.name in HTTP_CLIENTS:
             smoke_tests.record_remote_request(nested_command, command, context)
     contained = nested.container_command(command)
-    if contained is not None:
-        checks.record_container_check(_started_tool(contained) or contained, context)
+    for inner in nested.unwrap_command(contained, contained.words, context) if contained is not None else ():
+        checks.record_container_check(_started_tool(inner) or inner, context)
     started = _started_tool(command)
     if started is not None:
         interpret(started, context)

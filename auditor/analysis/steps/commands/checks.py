@@ -11,13 +11,16 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images import record_builds
 from auditor.analysis.steps.named_checks import Kind, find_named_checks
 from auditor.model.facts.actions import Check
-from auditor.readers.shell.state import Command
+from auditor.model.place import At
+from auditor.readers.shell.simple import SHELLS
+from auditor.readers.shell.state import Command, State
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _LISTS = WordLists(__file__, "checks.yaml")
+_HARMLESS = WordLists(__file__, "programs.yaml").words("harmless")
 _HARMLESS_BUILDS = _LISTS.words("harmless_build_tools")
 
 LINTERS = _LISTS.words("linters")
@@ -32,6 +35,7 @@ _COMMANDS = {
 }
 _PHRASES = [(kind, text.split()) for kind, texts in _COMMANDS.items() for text in sorted(texts)]
 _KIND_OF_COMMAND = {"lint": "lint", "spec": "tests", "test": "tests", "build": "build"}
+_OTHER_BUILDS = frozenset({"compile", "package"})
 _MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
 _TASK_OPTIONS = frozenset(
     {"-C", "-F", "-f", "-p", "--base", "--directory", "--exclude", "--file", "--filter", "--projects"}
@@ -77,6 +81,9 @@ _LINTER_PLUGIN = compile_lazily(
 )
 _LINTER_OFF = compile_lazily(r"[iI]gnoreFailures\W{1,9}(?:set\()?true|[eE]nforceCheck\W{1,9}false")
 _LISTED_CHANGES = compile_lazily(r"\$\((?:gofmt |go fmt |git [^|)]{0,80}\b(?:diff|ls-files|status)\b)")
+_CLEANS_UP = compile_lazily(
+    r"(?:cd|echo|kill|popd|printf|rm|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4} (?:down|logs|rm|stop))(?: |$)"
+)
 _COMPARING = frozenset({"[", "[[", "awk", "cmp", "diff", "false", "test"})
 """Programs that can fail depending on their input."""
 _FILLERS = frozenset({"run", "exec", "-m", "-s", "--silent", "ci", "--", "x", "dlx", "tool"})
@@ -169,9 +176,10 @@ def record_check_command(command: Command, context: JobContext) -> None:
 
 
 def record_unknown_check(command: Command, context: JobContext) -> None:
-    """Record the check that the command of an unknown program names, such as `ng test` or `vite build`."""
+    """Record the check that the command of an unknown program names, such as `ng test` or `mise run build`."""
     is_format_check = "--check" in command.words and not {"fmt", "format"}.isdisjoint(command.words[1:3])
-    kind = "lint" if is_format_check else _KIND_OF_COMMAND.get("".join(command.words[1:2]))
+    verb = "".join(command.words[2:3] if command.words[1:2] == ["run"] else command.words[1:2])
+    kind = "lint" if is_format_check else "build" if verb in _OTHER_BUILDS else _KIND_OF_COMMAND.get(verb)
     if kind is not None and not names_documentation(command.name):
         _add_check(kind, command, context)
 
@@ -191,6 +199,19 @@ def record_named_checks(name: str, command: Command, context: JobContext, *, sin
     kinds = [kind for kind in find_named_checks(name) if all(check.of != kind for check in checks[since:])]
     if kinds and not exit_codes.idle_argument(command):
         checks += [Check(of=kind, blocks=not why, why=why, at=command.at) for kind in kinds]
+
+
+def record_script_checks(title: str, state: State, unknown: set[At], context: JobContext, *, since: int) -> None:
+    """Record the checks in the names of a step and of its last script file, if only cleanup follows its last unknown
+    command. `unknown`: the locations of such commands."""
+    last = next((each for each in reversed(state.commands) if not _CLEANS_UP.match(" ".join(each.words[:12]))), None)
+    if last is None or last.at not in unknown or last.name in _HARMLESS:
+        return
+    record_named_checks(title, last, context, since=since)
+    for words, at in state.started_programs[-1:]:
+        if at.source != last.at.source and last.shell is None:  # the command is in the script that this one starts
+            path = "".join(words[1:2]) if words[0] in SHELLS else words[0]
+            record_named_checks(path.rpartition("/")[2], last, context, since=since)
 
 
 def record_container_check(command: Command, context: JobContext) -> None:

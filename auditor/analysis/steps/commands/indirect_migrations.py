@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
-from auditor.analysis.steps.commands import launchers, migrations, nested
+from auditor.analysis.steps.commands import launchers, local_databases, migrations, nested
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
@@ -72,6 +72,7 @@ def record_server_migrations(commands: Iterable[Command], context: JobContext) -
     """Record the migrations among commands on a server, including those in its containers."""
     for outer in commands:
         migrations.forget_local_database(context)
+        local_databases.note_server(context)
         recorded: list[str] = []
         for inner in (outer, *nested.nested_commands(outer, context)):
             if len(inner.words) < len(recorded) and recorded[-len(inner.words) :] == inner.words:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from auditor.analysis.steps import options
+from auditor.analysis.steps.commands import local_databases
 from auditor.analysis.steps.commands.timeouts import disabled_timeouts
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
@@ -97,7 +98,6 @@ _BACK_FILE = compile_lazily(
     r"(?:.*[/._-])?(?:down|undo|rollback|revert)\.sql|(?:.*/)?U\d[\d._]*__.*\.sql|(?:.*/)?(?:down|rollback|revert|undo)/.*\.sql",
     re.IGNORECASE,
 )
-_LOCAL_HOST = compile_lazily(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
 _LOCAL_DATABASE = "local database"
 """Key in `Actions.current` after the job has created a database on its own machine."""
 _STAGE = compile_lazily(r"(?:^|_)(?:ENV|ENVIRONMENT|STAGE|CONFIG|SETTINGS)(?:_|$)")
@@ -222,16 +222,6 @@ def _record_client(tool: str, command: Command, context: JobContext) -> bool:
     return True
 
 
-def _is_in_service(command: Command, text: str, context: JobContext) -> bool:
-    """Return whether the database is in a container that runs only beside the job."""
-    settings = [text, *(command.variable(name) for name in ("PGHOST", "MYSQL_HOST", "DB_HOST", "DATABASE_URL"))]
-    return (
-        context.actions.has_services
-        and not context.actions.has_tunnel
-        and any(_LOCAL_HOST.search(setting) for setting in settings)
-    )
-
-
 def forget_local_database(context: JobContext) -> None:
     """Record that commands run in containers or on servers, which have their own database settings."""
     context.actions.current.pop(_LOCAL_DATABASE, None)
@@ -252,7 +242,7 @@ def record_change(
     tool: str, command: Command, context: JobContext, text: str, verbs: str | None, disabled: list[Remark] | None = None
 ) -> None:
     """Record a migration. `verbs`: the subcommands of the tool, None for a script that was not read."""
-    if _is_in_service(command, text, context):
+    if local_databases.is_temporary(command, text, context):
         return
     if _LOCAL_DATABASE in context.actions.current and not _has_database_settings(command, context):
         return

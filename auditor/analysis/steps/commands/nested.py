@@ -37,6 +37,7 @@ MAX_TEXT = 16 * 1024
 UNREAD = "$(script)"
 """The program of a command that stands for code that cannot be evaluated."""
 DETACHED = "`ssh -f` does not wait for the script"
+STARTED_CF_TASK = "without `--wait`, `cf run-task` does not wait for the task"
 STARTED_TASK = "`aws ecs run-task` does not wait for the task"
 
 FindScript = Callable[[str, list[Command]], Script | None]
@@ -51,26 +52,30 @@ def nested_commands(command: Command, context: JobContext) -> Iterator[Command]:
         if "--" in words:
             arguments = words[words.index("--") + 1 :]
             image = next((word.partition("=")[2] for word in words if word.startswith("--image=")), "")
-            yield from _unwrap_command(command, arguments, context)
+            yield from unwrap_command(command, arguments, context)
             if image and "--command" not in words:
                 yield replace(command, words=[split(image)[0].rsplit("/", 1)[-1], *arguments])
         elif command.name == "docker-compose" or "exec" in words[1:4] or "compose" in words[1:3]:
             for index in range(3, min(len(words), 12)):
-                yield from _unwrap_command(command, words[index:], context)
+                yield from unwrap_command(command, words[index:], context)
     elif command.name == "ssh":
         yield from ssh_commands(command, context)
     elif command.name == "aws" and "run-task" in words:
         overrides = _TASK_COMMAND.search(" ".join(words)[:MAX_TEXT])
         arguments = [quoted or plain for quoted, plain in _LIST_ITEM.findall(overrides[1] if overrides else "")]
-        yield from _unwrap_command(replace(command, fails=False, why=STARTED_TASK), arguments, context)
+        yield from unwrap_command(replace(command, fails=False, why=STARTED_TASK), arguments, context)
     elif command.name in _PLATFORMS and {"exec", "run", "console", "execute-command"} & set(words[1:4]):
         for index in range(2, min(len(words), 16)):
             text = words[index].removeprefix("--command=")
             yield from (
                 evaluate_script(command, text, context)
                 if " " in text
-                else _unwrap_command(command, words[index:], context)
+                else unwrap_command(command, words[index:], context)
             )
+    elif command.name == "cf" and words[1:2] == ["run-task"]:
+        arguments = options.parse(words[2:], frozenset({"--command", "--name", "-c", "-k", "-m"}))
+        client = command if arguments.has("--wait", "-w") else replace(command, fails=False, why=STARTED_CF_TASK)
+        yield from evaluate_script(client, arguments.last("--command", "-c"), context)
     elif command.name in {"su", "runuser"} and "-c" in words[:-1]:
         yield from evaluate_script(command, words[words.index("-c") + 1], context)
 
@@ -97,7 +102,8 @@ def skip_options(words: list[str]) -> list[str]:
     return words[index:]
 
 
-def _unwrap_command(command: Command, words: list[str], context: JobContext) -> Iterator[Command]:
+def unwrap_command(command: Command, words: list[str], context: JobContext) -> Iterator[Command]:
+    """Yield the commands that a client runs for these words, also through `sh -c`."""
     words, _ = unwrap(words, {})
     if len(words) > 2 and words[0].rsplit("/", 1)[-1] in SHELLS and words[1].startswith("-") and "c" in words[1]:
         yield from evaluate_script(command, words[2], context)

@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment, resembles_production
 from auditor.analysis.steps import manifests, task_definitions, terraform_variables
 from auditor.analysis.steps.commands import cluster, nested, server_files, servers
+from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.deployments import (
     assigned_images,
@@ -238,6 +239,7 @@ def run_cloud_foundry(step: ActionStep) -> None:
     ):
         _record_shell_arguments(step, words, location)
         record_change(step, "cf", verb="change")
+        record_server_migrations(nested.evaluate_script(step.command([]), script, step.context), step.context)
     else:
         record_script(step, script, location)
     _complete_changes(step, count, "cf_password", step.value("cf_space"))

@@ -16,6 +16,9 @@ from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
 _COMMAND_INPUTS = ("run", "command", "commands")
+_CHECK_INPUT = compile_lazily(r"(?:build|lint|test)(?:[-_]?(?:cmd|commands?|script))?")
+_PROGRAM = compile_lazily(r"\./|[a-z][\w-]*\s+\S")
+"""The beginning of a command, unlike a switch or the name of a target."""
 _NAMES = re.compile(r"[\w-]+(?:\s*[,\n]\s*[\w-]+)+")
 """A list of names, such as the commands of a chat bot."""
 _REQUEST = compile_lazily(r"curl|fetch|hook|http|request")
@@ -99,8 +102,9 @@ def call_deploy_hook(step: ActionStep) -> bool:
 
 def run_possible_commands(step: ActionStep) -> None:
     """Record the shell commands in the inputs of an unknown action, such as the tests that it runs."""
-    at = step.input_location(*_COMMAND_INPUTS)
-    script = "\n".join(filter(None, map(step.value, _COMMAND_INPUTS)))
+    names = [name for name in step.inputs if _CHECK_INPUT.fullmatch(name) and _PROGRAM.match(step.value(name))]
+    at = step.input_location(*_COMMAND_INPUTS, *names)
+    script = "\n".join(filter(None, map(step.value, [*names, *_COMMAND_INPUTS])))
     if script and not _NAMES.fullmatch(script.strip()):
         run_script(script, lambda _: at, step.context)
     step.context.actions.unreadable_reason, step.context.actions.unreadable_at = "", None  # the input is no script
