@@ -58,7 +58,9 @@ def _always_exits(step: Step, script: str, failed: str) -> bool:
     def fill(text: str) -> str:
         return _OUTCOME_VALUE.sub(lambda match: "failure" if match[1] == failed else "success", text)
 
-    values = {name: (value,) for name, text in step.env.items() if "$" not in (value := fill(text.text))}
+    values: dict[str, tuple[str, ...]] = {
+        name: (value,) for name, text in step.env.items() if "$" not in (value := fill(text.text))
+    }
     state = State(lambda _: step.at, lambda _: None, str, variables=values, constants=Constants(environment=values))
     try:
         run(fill(script), state)

@@ -6,7 +6,7 @@
 #     instead. Otherwise, both jobs start at the same time. The control also fails if the migration job runs
 #     after the deployment.
 #   - If another pipeline deploys to production, it must start after the migration pipeline has finished.
-#     If it waits for a migration of its own, it need not wait for one that only a person starts.
+#     If it has a migration of its own, it need not wait for one that only a person starts.
 #   - The control fails if a script deploys before it migrates, or continues after a failed migration.
 #   - Some migration jobs name no environment, namespace or cluster. Such a job counts as a production job if
 #     its pipeline deploys to production.
@@ -179,20 +179,14 @@ _only_prepares(job) if {
 	count(data.lib.jobs.deployments(job)) > 0
 }
 
-# A person starts the migration job, and the pipeline of the deployment waits for a migration of its own.
+# A person starts the migration job, and the pipeline of the deployment has a migration of its own.
+# The result for that migration shows whether the deployment waits.
 _repeats(job, deploy) if {
 	data.lib.pipelines.starts_only_by(input.pipeline[job.pipeline], "manual")
-	some id, own in data.lib.migrations.production
+	some own in data.lib.migrations.production
 	own.pipeline == deploy.pipeline
 	_advances(own)
-	some other_id, other in data.lib.jobs.deploys_production
-	other.pipeline == deploy.pipeline
-	_follows(other_id, other, id)
 }
-
-_follows(deploy_id, deploy, id) if {
-	deploy_id == id
-} else if id in deploy.after
 
 _gate(id, job) := data.lib.ci.approval_gate(id, job).fix if {
 	data.lib.ci.is_github(job)

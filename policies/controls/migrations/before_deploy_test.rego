@@ -96,7 +96,8 @@ test_pass_the_deployment_calls_the_same_job if {
 }
 
 _failures_beside_own(cause, command) := number if {
-	own := _job("ship", [_gate], [object.union(_touch("migrate", "flyway"), {"command": command}), _touch("deploy", "helm")])
+	migration := object.union(_touch("migrate", "flyway"), {"command": command})
+	own := _job("ship", [_gate], [migration, _touch("deploy", "helm")])
 	doc := _document(_migrate, object.union(own, {"pipeline": "o/r#ship"}), cause)
 	number := count(data.controls.migrations.before_deploy.failures) with input as doc
 }

@@ -73,9 +73,9 @@ def nested_commands(command: Command, context: JobContext) -> Iterator[Command]:
                 else unwrap_command(command, words[index:], context)
             )
     elif command.name == "cf" and words[1:2] == ["run-task"]:
-        arguments = options.parse(words[2:], frozenset({"--command", "--name", "-c", "-k", "-m"}))
-        client = command if arguments.has("--wait", "-w") else replace(command, fails=False, why=STARTED_CF_TASK)
-        yield from evaluate_script(client, arguments.last("--command", "-c"), context)
+        task = options.parse(words[2:], frozenset({"--command", "--name", "-c", "-k", "-m"}))
+        client = command if task.has("--wait", "-w") else replace(command, fails=False, why=STARTED_CF_TASK)
+        yield from evaluate_script(client, task.last("--command", "-c"), context)
     elif command.name in {"su", "runuser"} and "-c" in words[:-1]:
         yield from evaluate_script(command, words[words.index("-c") + 1], context)
 
