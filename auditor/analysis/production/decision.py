@@ -19,6 +19,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.production.declared import list_targets, matches_any, on_production
+from auditor.analysis.production.migration_jobs import migrates_with_identity
 from auditor.analysis.production.names import (
     PRODUCTION_WORDS,
     is_platform_namespace,
@@ -284,6 +285,11 @@ def _classify_job(job: JobSigns, scope: Scope) -> Iterator[_Change]:
     its job. In a job that is named after production, one of its deployments goes there."""
     touches = job.context.actions.touches
     statuses = {number: _classify(touch, job, scope) for number, touch in enumerate(touches)}
+    places = [(touch.tool, touch.environment, touch.namespace, touch.cluster, touch.credential) for touch in touches]
+    possible = {places[number]: status for number, status in statuses.items() if status in {"named", "unnamed"}}
+    for number, touch in enumerate(touches):  # the title of a step cannot separate changes of one space
+        if statuses[number] == "other" and touch.verb == "deploy" and touch.environment != job.context.environment:
+            statuses[number] = possible.get(places[number], "other")
     stages = {statuses[number] for number, touch in enumerate(touches) if _deploys(touch, job) and not touch.commits}
     if stages & {"declared", "named"} and "other" not in stages:  # the job has only one target
         for number, touch in enumerate(touches):
@@ -359,7 +365,7 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
     if stage is None:
         stage = job.find_stage(touch.at, has_unknown_value=touch.namespace is None)
         has_target = touch.verb == "deploy" and bool(list_targets(touch))
-        if stage != "other" and not has_target and not _has_access(touch, job):
+        if stage != "other" and not (has_target or _has_access(touch, job) or migrates_with_identity(touch, job)):
             is_possible = touch.verb != "migrate" and (stage == "production" or _deploys(touch, job))
             return "question" if is_possible else "other"
     if touch.tool == "curl" and touch.verb == "change" and any(map(_LOGIN_URL.search, arguments)):

@@ -19,6 +19,7 @@ from auditor.analysis.steps.commands import (
     indirect_migrations,
     kube_contexts,
     launchers,
+    local_databases,
     migrations,
     nested,
     remote,
@@ -38,6 +39,8 @@ from auditor.analysis.steps.inputs.verifications import record_image_verificatio
 from auditor.analysis.steps.manifest_edits import record_image_edit, record_manifest_command
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.run_checks import record_run_check
+from auditor.readers.shell.runners import RUNNERS
+from auditor.readers.shell.simple import SHELLS, WRAPPERS
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -96,6 +99,8 @@ TOOLS: dict[str, Handler] = {
 HARMLESS = _LISTS.words("harmless")
 _INTERPRETERS = _LISTS.words("interpreters")
 _AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
+_RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
+_TASKS_OR_PROGRAMS = frozenset({"hatch", "pdm", "pipenv", "pixi", "rye"})
 _TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
 _TEST_SCRIPT = compile_lazily(
     rf"(?:^|/)(?:(?:run|check|verify)[-_]?)?(?i:test(?![-_]?data)|{_TESTS.pattern})[^/]*\.\w+$"
@@ -113,6 +118,7 @@ def interpret(command: Command, context: JobContext) -> None:
     record_github_write(command, context)
     record_image_verification(command, context)
     context.actions.has_tunnel |= smoke_targets.opens_tunnel(command.words)
+    local_databases.note_start(command, context)
     checks.record_format_comparison(command, context)
     if record_manifest_command(command, context):
         return
@@ -134,8 +140,8 @@ def interpret(command: Command, context: JobContext) -> None:
         if name in {"fly", "flyctl", "heroku", "kamal"} and nested_command.name in HTTP_CLIENTS:
             smoke_tests.record_remote_request(nested_command, command, context)
     contained = nested.container_command(command)
-    if contained is not None:
-        checks.record_container_check(_started_tool(contained) or contained, context)
+    for inner in nested.unwrap_command(contained, contained.words, context) if contained is not None else ():
+        checks.record_container_check(_started_tool(inner) or inner, context)
     started = _started_tool(command)
     if started is not None:
         interpret(started, context)
@@ -155,26 +161,53 @@ def interpret(command: Command, context: JobContext) -> None:
         _run_other_program(command, context)
 
 
-def _run_image_tool(command: Command, image_name: str, arguments: list[str], context: JobContext) -> bool:
-    """Record the effects of the tool that a container runs. Return False if the tool is unknown."""
-    if (image_name in TOOLS or image_name in migrations.CHANGES) and arguments[:1] != [image_name]:
-        interpret(replace(command, words=[image_name, *arguments]), context)
-    elif arguments and (arguments[0] in TOOLS or arguments[0] in migrations.TOOLS):
-        interpret(replace(command, words=arguments), context)
-    else:
+def _run_image_tool(command: Command, image_name: str, context: JobContext) -> bool:
+    """Record the effects of the tool that a container runs, as `containers.RunTool` describes."""
+    inner = _started_tool(command) or command
+    is_tool_image = image_name in TOOLS or image_name in migrations.CHANGES
+    if inner.name in SHELLS:
         return False
+    if is_tool_image and inner.name != image_name:
+        interpret(replace(command, words=[image_name, *command.words]), context)
+    elif inner.name in TOOLS or inner.name in migrations.TOOLS:
+        interpret(inner, context)
+    else:
+        return not image_name and inner.name in HARMLESS and inner.name not in _RUNS_CODE
     return True
 
 
 def _started_tool(command: Command) -> Command | None:
     """Return the tool that a launcher starts. `go run` can also start a program of the repository."""
     started = launchers.started_program(command)
+    if started is None and not command.is_expanded and (words := _list_passed_words(command.words)):
+        return replace(command, words=words)
+    if started is not None and command.name in _TASKS_OR_PROGRAMS and started.words == [started.name]:
+        return None if started.name in HARMLESS else started  # `pixi run test` names a task that was not read
     if started is not None and command.name == "corepack":
         return started if started.name in {"npm", "npx", "pnpm", "yarn"} else None
     if started is not None and command.name == "go":
         is_known = started.name in TOOLS or started.name in migrations.CHANGES or started.name in checks.LINTERS
         return started if is_known else None
     return started
+
+
+def list_launched_words(words: list[str]) -> list[str]:
+    """Return the command that a known or unknown launcher starts, [] for other commands."""
+    return launchers.list_started_words(words) or _list_passed_words(words)
+
+
+def _list_passed_words(words: list[str]) -> list[str]:
+    """Return the known program or script that an unknown program starts, as in `TOOL run --env prod -- COMMAND`."""
+    passed = launchers.list_passed_words(words)
+    if not passed or _is_known(words[0]) or "/" in words[0] or "$" in words[0]:
+        return []
+    is_program = _is_known(passed[0]) and (passed[0] not in HARMLESS or passed[0] in _RUNS_CODE)
+    return passed if is_program or passed[0].startswith("./") or passed[0].endswith(".sh") else []
+
+
+def _is_known(program: str) -> bool:
+    tables = (TOOLS, HARMLESS, _RUNS_CODE, SHELLS, WRAPPERS, RUNNERS, migrations.TOOLS, checks.PROGRAMS)
+    return any(program in table for table in tables) or _VERSION.sub("", program) in TOOLS
 
 
 def _run_dependency_audit(command: Command, context: JobContext) -> bool:
@@ -194,7 +227,7 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
 def _run_other_program(command: Command, context: JobContext) -> None:
     """Record a request, a smoke test, or a program whose effect is unknown."""
     name, text = command.name, clip(" ".join(command.words))
-    if command.is_expanded or (name == "docker-compose" and compose.record_images(command, context)):
+    if command.is_expanded or (name == "docker-compose" and _run_compose(command, context)):
         return
     if (
         name not in HARMLESS
@@ -226,10 +259,16 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         smoke_tests.record_unread_test(command, context)
 
 
+def _run_compose(command: Command, context: JobContext) -> bool:
+    """Record the images and containers of `docker-compose`. Return False for its other commands."""
+    words = nested.skip_options(command.words[1:])
+    return compose.record_images(command, context) or images.run_service(command, words, context, _run_image_tool)
+
+
 def _record_request(command: Command, context: JobContext) -> None:
     """Record an HTTP request: a smoke test if it only reads, a change if it sends data. Messages to chats are
     ignored."""
-    if triggers.record_hook(command, context):
+    if triggers.record_hook(command, context) or triggers.record_secret_url(command, context):
         return
     words = command.words[1:]
     text = " ".join(words).lower()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.purposes import names_deployment
 from auditor.readers.shell.state import Command
 from auditor.readers.text.word_lists import WordLists
 
@@ -12,9 +13,12 @@ _LAUNCHERS = sorted(launcher.split() for launcher in _LISTS.words("launchers"))
 _OPTIONS = _LISTS.words("launcher_options")
 _PACKAGE_PROGRAMS = _LISTS.words("package_programs")
 _PROGRAM_OF_PACKAGE = _LISTS.mapping("program_of_package")
+_OWN_OPTIONS = frozenset({("npm", "-w"), ("pixi", "--environment"), ("pixi", "-e"), ("yarn", "workspace")})
+"""Options that have a value only for one program."""
 _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
 _INTERPRETERS = frozenset({"php", "python", "python3", "ruby"})
 _WRAPPERS = {program: markers.split() for program, markers in _LISTS.mapping("wrappers").items()}
+_LAUNCHING_VERBS = _LISTS.words("launching_verbs")
 _PROGRAMS = frozenset({*_INTERPRETERS, *_WRAPPERS, *(launcher[0] for launcher in _LAUNCHERS)})
 
 
@@ -33,6 +37,15 @@ def list_started_words(words: list[str]) -> list[str]:
         return _wrapped_words(words, _WRAPPERS[name])
     arguments = [word for word in words[1:] if word != "--"]
     return _interpreted_words(arguments) if name in _INTERPRETERS else _launched_words(name, arguments)
+
+
+def list_passed_words(words: list[str]) -> list[str]:
+    """Return the words after `--` if the words before it have the form of a launcher, otherwise []."""
+    if "--" not in words[1:]:
+        return []
+    own = words[: words.index("--", 1)]
+    is_launcher = len(own) == 1 or own[1].startswith("-") or not _LAUNCHING_VERBS.isdisjoint(own[1:3])
+    return words[len(own) + 1 :] if is_launcher and not names_deployment(" ".join(own)) else []
 
 
 def own_arguments(command: Command) -> list[str]:
@@ -79,7 +92,7 @@ def _skip_options(name: str, words: list[str]) -> list[str]:
     index = 0
     while index < len(words):
         word = words[index]
-        if word in _OPTIONS or (name, word) in {("npm", "-w"), ("yarn", "workspace")}:
+        if word in _OPTIONS or (name, word) in _OWN_OPTIONS:
             index += 2
         elif word.startswith("-"):
             index += 1

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from auditor.analysis.steps import options
+from auditor.analysis.steps.commands import local_databases
 from auditor.analysis.steps.commands.timeouts import disabled_timeouts
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
@@ -72,6 +73,8 @@ CHANGES: dict[str, frozenset[str]] = {
         ),
     }.items()
 }
+_FRAMEWORKS = frozenset({"artisan", "console", "django-admin", "flask", "manage.py", "mix", "rails", "rake"})
+"""Tools whose subcommands mostly do other work."""
 REPORTS_ONLY = _LISTS.words("reporting_options")
 _ALIASES = {"django": "django-admin", "typeorm-ts-node-commonjs": "typeorm", "typeorm-ts-node-esm": "typeorm"}
 CLIENTS = _LISTS.words("database_clients")
@@ -95,7 +98,6 @@ _BACK_FILE = compile_lazily(
     r"(?:.*[/._-])?(?:down|undo|rollback|revert)\.sql|(?:.*/)?U\d[\d._]*__.*\.sql|(?:.*/)?(?:down|rollback|revert|undo)/.*\.sql",
     re.IGNORECASE,
 )
-_LOCAL_HOST = compile_lazily(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
 _LOCAL_DATABASE = "local database"
 """Key in `Actions.current` after the job has created a database on its own machine."""
 _STAGE = compile_lazily(r"(?:^|_)(?:ENV|ENVIRONMENT|STAGE|CONFIG|SETTINGS)(?:_|$)")
@@ -145,6 +147,9 @@ def record_migration(command: Command, context: JobContext) -> bool:
             executed_verbs.append("down")
         if tool == "tern" and any(_is_backward_target(word) for word in words):
             executed_verbs.append("down")
+        if not executed_verbs and _has_variable_verb(tool, words) and REPORTS_ONLY.isdisjoint(words):
+            record_change(tool, command, context, " ".join(words), None)
+            return True
         if tool in {"flask", "mix", "console", "rake"} and not is_change:
             return False
     else:
@@ -152,6 +157,15 @@ def record_migration(command: Command, context: JobContext) -> bool:
     if is_change and REPORTS_ONLY.isdisjoint(words):
         record_change(tool, command, context, " ".join(words), " ".join(executed_verbs))
     return True
+
+
+def _has_variable_verb(tool: str, words: list[str]) -> bool:
+    """Return whether a variable can select a subcommand that migrates, as in `knex migrate:$NAME`."""
+    operands = [word for word in words if not word.startswith("-")]
+    starts = [word.partition("$")[0] for word in operands if "$" in word]
+    if any(verb.startswith(start) for start in starts if start.endswith(":") for verb in CHANGES[tool]):
+        return True
+    return tool not in _FRAMEWORKS and starts == [""] * len(operands) != []
 
 
 def record_supabase_migration(command: Command, context: JobContext) -> None:
@@ -208,16 +222,6 @@ def _record_client(tool: str, command: Command, context: JobContext) -> bool:
     return True
 
 
-def _is_in_service(command: Command, text: str, context: JobContext) -> bool:
-    """Return whether the database is in a container that runs only beside the job."""
-    settings = [text, *(command.variable(name) for name in ("PGHOST", "MYSQL_HOST", "DB_HOST", "DATABASE_URL"))]
-    return (
-        context.actions.has_services
-        and not context.actions.has_tunnel
-        and any(_LOCAL_HOST.search(setting) for setting in settings)
-    )
-
-
 def forget_local_database(context: JobContext) -> None:
     """Record that commands run in containers or on servers, which have their own database settings."""
     context.actions.current.pop(_LOCAL_DATABASE, None)
@@ -238,7 +242,7 @@ def record_change(
     tool: str, command: Command, context: JobContext, text: str, verbs: str | None, disabled: list[Remark] | None = None
 ) -> None:
     """Record a migration. `verbs`: the subcommands of the tool, None for a script that was not read."""
-    if _is_in_service(command, text, context):
+    if local_databases.is_temporary(command, text, context):
         return
     if _LOCAL_DATABASE in context.actions.current and not _has_database_settings(command, context):
         return

@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment, resembles_production
 from auditor.analysis.steps import manifests, task_definitions, terraform_variables
 from auditor.analysis.steps.commands import cluster, nested, server_files, servers
+from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.deployments import (
     assigned_images,
@@ -181,7 +182,9 @@ def run_over_ssh(step: ActionStep) -> None:
     def record(why: str = "", **details: Any) -> None:
         tool, cluster = "ssh" if script else _COPYING_TOOLS.get(step.tool, "ssh"), host if "$" not in host else ""
         own = replace(step, why=step.why or why)
-        record_change(own, tool, *keys, verb="deploy" if details else verb, cluster=cluster, **details)
+        if "verb" in details and step.tool in _COPYING_TOOLS:  # it copies the files before it inspects the server
+            record_change(own, _COPYING_TOOLS[step.tool], *keys, verb=verb, cluster=cluster)
+        record_change(own, tool, *keys, cluster=cluster, **{"verb": "deploy" if details else verb, **details})
 
     servers.record_commands(commands, step.at, step.context, record)
 
@@ -236,6 +239,7 @@ def run_cloud_foundry(step: ActionStep) -> None:
     ):
         _record_shell_arguments(step, words, location)
         record_change(step, "cf", verb="change")
+        record_server_migrations(nested.evaluate_script(step.command([]), script, step.context), step.context)
     else:
         record_script(step, script, location)
     _complete_changes(step, count, "cf_password", step.value("cf_space"))

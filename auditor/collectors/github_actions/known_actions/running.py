@@ -6,16 +6,23 @@ import re
 from collections.abc import Callable
 
 from auditor.analysis.production.purposes import find_action_tool
-from auditor.analysis.steps.commands import TOOLS, interpret, remote
+from auditor.analysis.steps.commands import TOOLS, interpret, remote, triggers
+from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.leaked_secrets import record_arguments
 from auditor.analysis.steps.scripts import run_script
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.place import At
 from auditor.readers.text.references import split_words
+from auditor.readers.text.regex import compile_lazily
 
 _COMMAND_INPUTS = ("run", "command", "commands")
+_CHECK_INPUT = compile_lazily(r"(?:build|lint|test)(?:[-_]?(?:cmd|commands?|script))?")
+_PROGRAM = compile_lazily(r"\./|[a-z][\w-]*\s+\S")
+"""The beginning of a command, unlike a switch or the name of a target."""
 _NAMES = re.compile(r"[\w-]+(?:\s*[,\n]\s*[\w-]+)+")
 """A list of names, such as the commands of a chat bot."""
+_REQUEST = compile_lazily(r"curl|fetch|hook|http|request")
+_URL_INPUT = compile_lazily(r"(?:\w+[-_])?ur[il]|endpoint|webhook")
 _PLACEHOLDER = re.compile(r"([^{]*)\{([\w-]+)(?::([^}]*))?\}")
 
 
@@ -84,10 +91,20 @@ def run_named_client(step: ActionStep) -> bool:
     return len(touches) > count
 
 
+def call_deploy_hook(step: ActionStep) -> bool:
+    """Record an unknown action that is named after a request, if it calls a secret URL to start a deployment."""
+    urls = [step.value(name) for name in step.inputs if _URL_INPUT.fullmatch(name) and _REQUEST.search(step.tool)]
+    secrets = [name for url in urls for name in triggers.find_url_secrets(url, step.context)]
+    if secrets:
+        record_touch(step.context, step.at, "deploy", "curl", credentials=secrets, unread=True, platform="other")
+    return bool(secrets)
+
+
 def run_possible_commands(step: ActionStep) -> None:
     """Record the shell commands in the inputs of an unknown action, such as the tests that it runs."""
-    at = step.input_location(*_COMMAND_INPUTS)
-    script = "\n".join(filter(None, map(step.value, _COMMAND_INPUTS)))
+    names = [name for name in step.inputs if _CHECK_INPUT.fullmatch(name) and _PROGRAM.match(step.value(name))]
+    at = step.input_location(*_COMMAND_INPUTS, *names)
+    script = "\n".join(filter(None, map(step.value, [*names, *_COMMAND_INPUTS])))
     if script and not _NAMES.fullmatch(script.strip()):
         run_script(script, lambda _: at, step.context)
     step.context.actions.unreadable_reason, step.context.actions.unreadable_at = "", None  # the input is no script
