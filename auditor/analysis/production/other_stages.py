@@ -125,7 +125,9 @@ def _names_production(touch: Touch, job: JobSigns) -> bool:
     """Return whether a command or its step names production, other than by the flag for the main site."""
     clues = job.clues(touch.at)
     names = [word for word in (*clues.arguments, *clues.settings) if not word.startswith("--prod")]
-    return "production" in stages_of_arguments(names) or {"production"} in map(stages_of_title, clues.titles)
+    return "production" in stages_of_arguments(names) or any(
+        stages_of_title(title) == {"production"} for title in clues.titles
+    )
 
 
 def _describe_site(touch: Touch, job: JobSigns) -> tuple[str, frozenset[str]]:

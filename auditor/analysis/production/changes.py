@@ -1,0 +1,87 @@
+"""Describe one change of a job: whether it deploys, and with which access."""
+
+from __future__ import annotations
+
+from typing import Literal, NamedTuple
+
+from auditor.analysis.production.access import may_deploy_with
+from auditor.analysis.production.purposes import (
+    names_deployment,
+    names_publication,
+    names_test,
+    stages_of_arguments,
+    stages_of_title,
+)
+from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
+from auditor.model.configuration import Scope
+from auditor.model.facts.actions import Touch
+from auditor.readers.text.word_lists import WordLists
+
+_GENERAL_TOOLS = WordLists(__file__, "changes.yaml").words("general_tools") | {TYPED_COMMAND}
+_DEPLOYING_COMMANDS = WordLists(__file__, "changes.yaml").words("deploying_commands")
+PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
+_TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
+Status = Literal["declared", "named", "assumed", "unnamed", "unexplained", "question", "apart", "other"]
+"""`apart`: it is assumed not to change production, because other jobs do."""
+
+
+class Change(NamedTuple):
+    job: JobSigns
+    number: int
+    """Its position in the `touches` of the job."""
+    status: Status
+
+    @property
+    def touch(self) -> Touch:
+        return self.job.context.actions.touches[self.number]
+
+
+def has_declared_targets(scope: Scope) -> bool:
+    """Return whether `auditor.yaml` lists the targets that are production."""
+    return any(setting in scope.places for setting in _TARGET_SETTINGS)
+
+
+def is_deployment(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a change counts as a deployment."""
+    if touch.verb == "observe":
+        return False
+    titles = [*job.clues(touch.at).titles, *job.names]
+    if touch.verb != "deploy" and any(map(names_test, job.names)) and not any(map(names_deployment, titles)):
+        return False
+    return (
+        touch.verb != "change"
+        or touch.tool in _GENERAL_TOOLS
+        or bool(touch.commits or touch.environment)
+        or any(map(names_deployment, [*titles, *job.pipeline_names]))
+        or not _DEPLOYING_COMMANDS.isdisjoint(job.clues(touch.at).arguments[:4])
+        or ("sync" in job.clues(touch.at).arguments and any(map(names_publication, titles)))
+    )
+
+
+def list_credentials(touch: Touch, job: JobSigns) -> set[str]:
+    """Return the secrets and cloud roles with which a change may be made."""
+    logins = [login for login in job.context.actions.logins if login.target != "registry"]
+    secrets = {touch.credential, *job.clues(touch.at).credentials, *(login.secret for login in logins)}
+    roles = {login.cloud.role for login in logins if login.cloud is not None}
+    return {*filter(may_deploy_with, secrets - job.git_credentials), *roles} - {""}
+
+
+def has_access(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a change can reach a system outside of the job. A migration needs a secret or login for this."""
+    context = job.context
+    if touch.tool == "git" or job.is_unread_deployment:  # the token of the job can push, and a call has credentials
+        return True
+    if touch.credential or list_credentials(touch, job) or context.login_credentials() or context.identity_tokens:
+        return not (touch.verb == "migrate" and context.actions.has_services and not context.environment)
+    has_secrets = any(map(may_deploy_with, context.secrets - job.git_credentials))
+    is_possible = job.has_own_runner or bool(context.environment) or has_secrets
+    return is_possible if touch.verb != "migrate" else _migrates_with_identity(touch, job)
+
+
+def _migrates_with_identity(touch: Touch, job: JobSigns) -> bool:
+    """Return whether the command or step of a migration names production, and the job can fetch the password with its
+    OIDC token or its own runner."""
+    clues = job.clues(touch.at)
+    stages = stages_of_arguments([*clues.arguments, *clues.settings]).union(*map(stages_of_title, clues.titles))
+    has_login = job.has_identity or job.has_own_runner
+    return has_login and stages == {"production"} and not job.context.actions.has_services

@@ -1,0 +1,124 @@
+"""Classify a deployment without a named target by comparing it with the production jobs of its repository."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from auditor.analysis.production.changes import (
+    PAGES_TOOLS,
+    Change,
+    Status,
+    is_deployment,
+    list_credentials,
+)
+from auditor.analysis.production.declared import list_targets, on_production
+from auditor.analysis.production.names import (
+    PRODUCTION_WORDS,
+)
+from auditor.analysis.production.other_stages import (
+    has_only_side_branches,
+    is_side_job,
+)
+from auditor.analysis.production.signs import JobSigns
+from auditor.model.configuration import Production, Scope
+from auditor.model.facts.actions import Touch
+
+_EACH_PUSH = frozenset({"push", "upstream"})
+
+
+class Repository(NamedTuple):
+    """What the jobs of a repository show about a deployment without a named target."""
+
+    has_named: bool
+    """Whether a deployment is known to go to production."""
+    credentials: set[str]
+    """The credentials of production jobs."""
+    tools: set[str]
+    """The tools of deployments that are named production."""
+    gated_tools: set[str]
+    """The tools of jobs with the environment `production`."""
+    has_only_releases: bool
+    """Whether no push starts a job that is named production."""
+    branches: set[str]
+    """The branches whose pushes start a job that is named production. "" stands for the default branch."""
+    staging_pipelines: set[str]
+    """The pipelines that deploy to another environment."""
+
+
+def describe_repository(changes: list[Change], *, is_complete: bool) -> Repository:
+    named = [change for change in changes if change.status in {"declared", "named"}]
+    deployments = [change for change in changes if is_deployment(change.touch, change.job) and not change.touch.commits]
+    return Repository(
+        has_named=not is_complete or any(is_deployment(change.touch, change.job) for change in named),
+        credentials={name for change in named for name in list_credentials(change.touch, change.job)},
+        tools={change.touch.tool for change in deployments if change.status == "named"},
+        gated_tools={
+            change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
+        },
+        has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
+        branches={name for change in named for name in _list_pushed_branches(change.job)},
+        staging_pipelines={change.job.pipeline for change in deployments if change.status in {"apart", "other"}},
+    )
+
+
+def compare_with_production(change: Change, others: Repository) -> Status:
+    """Return the status of a change after a comparison with the production jobs."""
+    touch, job = change.touch, change.job
+    if change.status == "unexplained":
+        has_other_key = bool(others.credentials) and others.credentials.isdisjoint(list_credentials(touch, job))
+        return "apart" if others.has_named and has_other_key else "question"
+    is_apart = change.status == "unnamed" and others.has_named and _is_beside_production(touch, job, others)
+    return "apart" if is_apart else change.status
+
+
+def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repository) -> str:
+    """Return why a deployment without a named target is assumed to change production, "" if it is not."""
+    if touch.commits and not touch.environment:
+        return ""
+    if job.context.environment and touch.tool in others.gated_tools:  # usually another stage, with its own secrets
+        return ""
+    has_own_gate = job.has_gate and touch.tool not in PAGES_TOOLS  # GitHub creates the environment of Pages
+    if has_own_gate and touch.verb == "deploy" and list_targets(touch) and not job.is_for_requests:
+        return "it deploys behind an environment or approval gate that names no other stage"
+    if not job.is_releasing:
+        return ""
+    if shared := sorted(others.credentials & list_credentials(touch, job)):
+        return f"it deploys with `{shared[0]}`, like a production job"
+    namespaces = scope.production.namespaces
+    has_namespaces = bool(touch.namespace and namespaces) and namespaces != Production().namespaces
+    if _is_other_component(touch, job, others):
+        return "it deploys another component than the production jobs, and its pipeline names no other stage"
+    if others.has_named or (has_namespaces and not on_production(touch, scope)):
+        return ""
+    return "it deploys, and no job of the repository names production"
+
+
+def _list_pushed_branches(job: JobSigns) -> set[str]:
+    return set() if _EACH_PUSH.isdisjoint(job.causes) else set(job.branches or [""])
+
+
+def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bool:
+    """Return whether a job has a side purpose, deploys each push to an environment of its own while production gets only
+    releases, or has its own credentials and deploys another branch. So does a workflow that nothing calls. If a job for
+    a side branch has a production credential, `credentials.scoped` reports it."""
+    is_stage = bool(job.context.environment) and touch.tool in others.gated_tools and others.has_only_releases
+    branches = _list_pushed_branches(job)
+    is_twin = touch.tool in others.tools and bool(branches and others.branches) and branches.isdisjoint(others.branches)
+    is_shared = not others.credentials.isdisjoint(list_credentials(touch, job))
+    return (
+        is_side_job(job)
+        or (touch.tool in PAGES_TOOLS and job.follows_documentation)
+        or (has_only_side_branches(job) and not job.has_gate if is_shared else is_twin or set(job.causes) == {"call"})
+        or (is_stage and not _EACH_PUSH.isdisjoint(job.causes))
+    )
+
+
+def _is_other_component(touch: Touch, job: JobSigns, others: Repository) -> bool:
+    """Return whether a job deploys beside a production job, with another tool, as for the backend of a website."""
+    is_plain = touch.verb == "deploy" and not (touch.commits or list_targets(touch) or touch.tool in PAGES_TOOLS)
+    return (
+        is_plain
+        and bool(others.tools)
+        and touch.tool not in others.tools
+        and job.pipeline not in others.staging_pipelines
+    )
