@@ -7,10 +7,12 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.model.facts.actions import Touch
+from auditor.readers.text.regex import compile_lazily
 
 TARGET_INPUTS = ("environment", "environment_name", "environment-name", "env", "deploy_env", "target", "stage")
 """Inputs of called workflows that usually contain the target, the most specific first. They do not make a job wait for
 an approval, as `environment` of the job does."""
+_MEMBER = compile_lazily(r"(event\.)?\b(inputs|secrets)(?:\.|\[')([\w-]+)")
 
 
 def name_target(touch: Touch, environment: str, lookup: Lookup) -> Touch:
@@ -46,9 +48,18 @@ def find_target(lookup: Lookup) -> str:
 
 
 def uses_input(lookup: Lookup, name: str) -> bool:
-    """Return whether the steps or variables of a job mention an input."""
-    steps = lookup.node.job.steps
+    """Return whether an input of `workflow_dispatch` reaches the steps or variables of a job. In a called workflow,
+    `inputs` and `secrets` contain only the values that the caller passes."""
+    node, steps = lookup.node, lookup.node.job.steps
     texts = [text.text for step in steps for text in (*step.inputs.values(), *step.env.values())]
     texts += [step.run.text for step in steps if step.run is not None]
     texts += [text.text for layer in lookup.env for text in layer.values()]
-    return any(f"inputs.{name.lower()}" in text.lower() for text in texts)
+    while True:
+        read = {match.groups("") for text in texts for match in _MEMBER.finditer(text.lower())}
+        if ("event.", "inputs", name.lower()) in read:
+            return True
+        if node.caller is None:
+            return ("", "inputs", name.lower()) in read
+        node = node.caller
+        passed = {"inputs": node.job.inputs, "secrets": node.job.secrets}
+        texts = [text.text for kind in passed for key, text in passed[kind].items() if ("", kind, key.lower()) in read]
