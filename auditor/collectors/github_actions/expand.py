@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor.collectors.github_actions.workflow import Job, Workflow, local_path
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import Text
 
 MAX_LEVELS = 10
 MAX_JOBS = 1000
@@ -41,6 +42,11 @@ class JobNode(Struct, frozen=True, kw_only=True):
     def is_call(self) -> bool:
         """Return whether the job calls a workflow."""
         return self.job.uses is not None
+
+    @property
+    def inherited_env(self) -> Mapping[str, Text]:
+        """The variables that the job receives from its workflow. A job that calls a workflow receives none."""
+        return {} if self.is_call else self.workflow.env
 
 
 def expand_jobs(workflow: Workflow, find_workflow: FindWorkflow) -> dict[str, JobNode]:

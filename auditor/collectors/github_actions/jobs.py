@@ -73,7 +73,7 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
     visits = list_visits(pipeline.graph)
     for name in _sort(pipeline):
         node = nodes[name]
-        lookup = Lookup(run=pipeline.graph.run, node=node, env=(node.job.env, node.workflow.env), traced=traced)
+        lookup = Lookup(run=pipeline.graph.run, node=node, env=(node.job.env, node.inherited_env), traced=traced)
         if node.is_call and not node.problem:
             keep_call_outputs(lookup, nodes)
             done[keys[name]] = call_outputs(node, nodes, identity, done, repository.workspace)

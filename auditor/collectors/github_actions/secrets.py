@@ -130,7 +130,7 @@ def _texts_with_secrets(
     """Yield the texts that mention `secrets`, for each variant of the job in which they are used."""
     node = lookups[0].node
     job = node.job
-    shared = [text for name, text in node.workflow.env.items() if name not in job.env]
+    shared = [text for name, text in node.inherited_env.items() if name not in job.env]
     parts: list[tuple[Step | None, Iterable[Text]]] = [
         (None, (*shared, *job.env.values(), *job.secrets.values(), *job.inputs.values())),
         *((step, _step_texts((step,), find_action, set(), 0)) for step in job.steps),
@@ -151,7 +151,7 @@ def mark_unused_secrets(
     A job that publishes or changes something may use them, because tools read variables such as `NPM_TOKEN`. A job
     that only publishes does not read the variables that the workflow passes as inputs of actions.
     """
-    inherited = lookup.node.workflow.env
+    inherited = lookup.node.inherited_env
     if not secrets or not inherited or actions.touches or actions.tag_creations or actions.dispatches:
         return secrets
     texts = [text.text for text in _own_texts(lookup.node.job, find_action)]
