@@ -27,6 +27,7 @@ from auditor.analysis.production.names import (
     resembles_production,
     undeclared_reason,
 )
+from auditor.analysis.production.options import is_for_other_option, mark_other_options
 from auditor.analysis.production.other_stages import has_only_side_branches, is_side_job, remove_weak_signs
 from auditor.analysis.production.purposes import (
     Stage,
@@ -107,8 +108,9 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         changes += [_Change(job, number, "unnamed") for job in jobs for number in record_pushed_image(job, scope)]
     if not _is_declared(scope):
         changes = _prefer_pipeline_names(changes, scope)
+    assumptions = {item.what: item for item in mark_other_options(changes, scope, _list_credentials)}
+    changes = list(map(_apply_selection, changes))
     others = _describe_repository(changes, is_complete=is_complete)
-    assumptions: dict[str, Assumed] = {}
     for change in changes:
         job, touch, status = change.job, change.touch, _compare(change, others)
         if status == "apart":
@@ -129,6 +131,16 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         _settle_pushed_branches(jobs, changes, scope)
         mark_stage_images(jobs, {job.pipeline for job in jobs if _may_change_production(job, scope)})
     return list(assumptions.values())
+
+
+def _apply_selection(change: _Change) -> _Change:
+    """Return a change with another status if only options for other environments cause it."""
+    selection = change.job.selection
+    if selection is None or change.status not in {"named", "unnamed"}:
+        return change
+    if selection.is_elsewhere:
+        return change._replace(status="apart") if change.status == "unnamed" else change
+    return change._replace(status="other") if is_for_other_option(change.touch, selection) else change
 
 
 def _compare(change: _Change, others: _Repository) -> _Status:
@@ -194,7 +206,7 @@ def _describe_repository(changes: list[_Change], *, is_complete: bool) -> _Repos
     deployments = [change for change in changes if _deploys(change.touch, change.job) and not change.touch.commits]
     return _Repository(
         has_named=not is_complete or any(_deploys(change.touch, change.job) for change in named),
-        credentials={name for change in named for name in _list_credentials(change.touch, change.job)},
+        credentials={name for change in named for name in _list_production_credentials(change)},
         tools={change.touch.tool for change in deployments if change.status == "named"},
         gated_tools={
             change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
@@ -203,6 +215,11 @@ def _describe_repository(changes: list[_Change], *, is_complete: bool) -> _Repos
         branches={name for change in named for name in _list_pushed_branches(change.job)},
         staging_pipelines={change.job.pipeline for change in deployments if change.status in {"apart", "other"}},
     )
+
+
+def _list_production_credentials(change: _Change) -> set[str]:
+    names, selection = _list_credentials(change.touch, change.job), change.job.selection
+    return (names - selection.other_secrets or names) if selection is not None else names
 
 
 def _list_pushed_branches(job: JobSigns) -> set[str]:

@@ -37,6 +37,29 @@ class Question(NamedTuple):
     at: At
 
 
+class Selection(Struct):
+    """A choice with which the person who starts a job selects its target."""
+
+    offered: tuple[str, ...]
+    secrets: dict[str, set[str]]
+    """Each option for which the job runs -> the secrets that it receives then."""
+    is_environment: bool
+    """Whether the name of the choice shows that its options are environments."""
+    others: frozenset[str] = frozenset()
+    """Set by `decide`: the options that are not production."""
+
+    @property
+    def is_elsewhere(self) -> bool:
+        """Whether the job runs only for other environments."""
+        return self.is_environment and self.others.issuperset(self.secrets)
+
+    @property
+    def other_secrets(self) -> set[str]:
+        """The secrets that the job receives only for other environments."""
+        kept = (names for option, names in self.secrets.items() if option not in self.others)
+        return set[str]().union(*self.secrets.values()).difference(*kept)
+
+
 class JobSigns(Struct, kw_only=True):
     """A job whose steps were evaluated."""
 
@@ -53,6 +76,7 @@ class JobSigns(Struct, kw_only=True):
     """The default branch, if it is the only branch whose pushes start the job."""
     choices: Collection[str] = ()
     """The targets from which the person who starts the job can choose."""
+    selection: Selection | None = None
     has_gate: bool = False
     """Whether the job has an environment of GitHub, or waits for an approval gate."""
     has_deploying_neighbor: bool = False

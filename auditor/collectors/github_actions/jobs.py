@@ -51,6 +51,7 @@ from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.runners import list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
+from auditor.collectors.github_actions.selections import describe_selection, remove_other_secrets
 from auditor.collectors.github_actions.step_values import StepValues
 from auditor.collectors.github_actions.steps import StepReader
 from auditor.collectors.github_actions.targets import find_target_input, name_target
@@ -153,6 +154,7 @@ def _analyze(
         windows=any("windows" in lookup.fill(text.text).lower() for text in node.job.runs_on),
     )
     signs = describe_job(legs.combine_inputs(), pipeline, context)
+    signs.selection = describe_selection(legs.lookups, repository.find_action)
     if node.problem:
         reader.accounts.add_call(lookup, context)
         record_unread_call(lookup, signs, repository.declared_actions, scope)
@@ -263,6 +265,7 @@ def _build_job(
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
     actions.touches = [add_access(touch, job.reader.credentials, runner) for touch in actions.touches]
+    actions.touches = [remove_other_secrets(touch, job.signs.selection) for touch in actions.touches]
     if repository.scope is not UNDECLARED:  # the scope is not assumed from inputs
         actions.inputs = list(list_job_inputs(job, by_node, pipeline, repository))
     releases = any(on_production(touch, repository.scope) for touch in actions.touches)

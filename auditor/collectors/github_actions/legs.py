@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from auditor.collectors.github_actions.conditions import is_possible
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup, unite
-from auditor.collectors.github_actions.targets import TARGET_INPUTS, uses_input
+from auditor.collectors.github_actions.targets import find_target_choice
 from auditor.collectors.github_actions.workflow import Job
 from auditor.readers.github_expressions import ANY_STATUS, Anything, Prefix, Values, known
 from auditor.readers.text.located import Text
@@ -131,8 +131,7 @@ def _choose_inputs(lookup: Lookup, name: Text) -> list[Lookup]:
 
 def _choose_targets(lookup: Lookup) -> list[Lookup]:
     """Return a variant for each value of the input that selects the target of a job without an environment."""
-    names = (key for event in lookup.run.events for key in event.trigger.inputs if key.lower() in TARGET_INPUTS)
-    key = next((name for name in names if lookup.node.caller is None and uses_input(lookup, name)), "")
+    key = find_target_choice(lookup)
     options = lookup.run.dispatch_input(key).texts if key else None
     variants = [replace(lookup, chosen={key: known(option)}) for option in options or ()]
     return list(filter(_can_run, variants)) or [lookup]

@@ -78,11 +78,14 @@ class StepCredentials(Struct):
     """The variables that a saved Terraform plan contains."""
     _first_login: int = 0
     _by_touch: list[tuple[Touch, Reach]] = []
-    _by_command: dict[At, Reach] = {}
+    _by_command: dict[At, dict[int, Reach]] = {}
+    """The location of an unknown command -> what reaches it in each variant."""
+    _variant: int = 0
 
     def start_variant(self, actions: Actions) -> None:
         """Forget what the steps of the previous variant have stored."""
         self._stored, self._planned, self._first_login = [], [], len(actions.logins)
+        self._variant += 1
 
     def add(self, step: Step, lookup: Lookup, actions: Actions, before: tuple[int, int, int]) -> None:
         """Record an evaluated step. `before`: the result of `count_effects` before the step."""
@@ -101,7 +104,7 @@ class StepCredentials(Struct):
         known = {id(touch) for touch, _ in self._by_touch}  # the steps of a composite action were added before it
         self._by_touch += [(touch, reach) for touch in touches if id(touch) not in known]
         for effect in unknown:
-            self._by_command.setdefault(effect.at, reach)
+            self._by_command.setdefault(effect.at, {}).setdefault(self._variant, reach)
         if may_store and len(actions.logins) == before[2]:  # of a known login, only its key remains
             self._stored += [replace(secret, origin="earlier") for secret in own if _is_stored(secret, step)]
         elif unknown and step.uses is not None:  # an unknown action can log in for later steps
@@ -118,7 +121,8 @@ class StepCredentials(Struct):
         same_target = [reach for other, reach in same_line if _target(other) == _target(touch)]
         if reaches := same_target or [reach for _, reach in same_line]:
             return reaches
-        return [self._by_command[touch.at]] if touch.at in self._by_command else list(self._by_command.values())
+        commands = [self._by_command[touch.at]] if touch.at in self._by_command else self._by_command.values()
+        return [reach for variants in commands for reach in variants.values()]
 
 
 def count_effects(actions: Actions) -> tuple[int, int, int]:

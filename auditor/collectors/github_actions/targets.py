@@ -12,6 +12,8 @@ from auditor.readers.text.regex import compile_lazily
 TARGET_INPUTS = ("environment", "environment_name", "environment-name", "env", "deploy_env", "target", "stage")
 """Inputs of called workflows that usually contain the target, the most specific first. They do not make a job wait for
 an approval, as `environment` of the job does."""
+_ENVIRONMENT_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:env|environment|stage|space|sandbox)(?:[_-]?name)?$")
+_OTHER_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:source|src|from|origin|build|node|rails|mix)[_-]")
 _MEMBER = compile_lazily(r"(event\.)?\b(inputs|secrets)(?:\.|\[')([\w-]+)")
 
 
@@ -45,6 +47,19 @@ def find_target(lookup: Lookup) -> str:
                 return next(filter(names_production, texts), texts[0]).strip()
         node = node.caller
     return ""
+
+
+def names_environment_input(name: str) -> bool:
+    """Return whether the name of an input shows that it contains an environment. `target` can also be a component."""
+    return _ENVIRONMENT_INPUT.search(name) is not None and _OTHER_INPUT.search(name) is None
+
+
+def find_target_choice(lookup: Lookup) -> str:
+    """Return the input of `workflow_dispatch` whose options select the target of a job, "" if there is none."""
+    inputs = {name: each.options for event in lookup.run.events for name, each in event.trigger.inputs.items()}
+    names = [name for name in inputs if name.lower() in TARGET_INPUTS or names_environment_input(name)]
+    names += [name for name, options in inputs.items() if any(map(names_production, options))]
+    return next((name for name in names if inputs[name] and uses_input(lookup, name)), "")
 
 
 def uses_input(lookup: Lookup, name: str) -> bool:

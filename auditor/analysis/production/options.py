@@ -1,0 +1,101 @@
+"""Decide which options of a choice select production, by comparing them with the targets of other jobs.
+
+An option is production if its name indicates this, or if a production job or a release deploys to it. The other options
+of its list are then other environments, also in the lists of other jobs.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from typing import Protocol
+
+from auditor.analysis.production.declared import list_targets, matches_any, on_production
+from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.signs import JobSigns, Selection
+from auditor.model.configuration import Scope
+from auditor.model.evidence import Assumed
+from auditor.model.facts.actions import Touch
+from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
+
+_MAY_BE_PRODUCTION = compile_lazily(
+    r"(?i)(?<![a-z])(?:all|both|every\w*|default|main|master|stable|release|public|blue|green|canary|primary|secondary|dr"
+    r"|eu|us|uk|ap|emea|apac|europe|asia|(?:north|south|east|west|central)+(?:eu|europe|us|asia)?)(?![a-z])|^$"
+)
+"""Options that can include production, or be one of its regions or copies."""
+
+
+class Change(Protocol):
+    """A change with the status that its own job indicates."""
+
+    @property
+    def job(self) -> JobSigns: ...
+
+    @property
+    def touch(self) -> Touch: ...
+
+    @property
+    def status(self) -> str: ...
+
+
+def mark_other_options(
+    changes: Sequence[Change], scope: Scope, list_credentials: Callable[[Touch, JobSigns], set[str]]
+) -> list[Assumed]:
+    """Set `Selection.others` for each job, and return the assumptions about jobs that also offer production."""
+    jobs = {change.job.identity: (change.job, change.job.selection) for change in changes if change.job.selection}
+    if not jobs:
+        return []
+    fixed = [change for change in changes if _is_fixed_production(change, scope)]
+    targets = {name.lower() for change in fixed for name in list_targets(change.touch)}
+    named = [change for change in fixed if change.status != "unnamed"]
+    keys = {name for change in named for name in list_credentials(change.touch, change.job)}
+    declared = [*scope.production.environments, *scope.production.namespaces, *scope.production.clusters]
+    parts = targets | {part for name in targets for part in re.split(r"[-_.]", name)}
+
+    def is_production(option: str) -> bool:
+        return names_production(option) or option.lower() in parts or matches_any(declared, option)
+
+    lists = [selection.offered for _, selection in jobs.values() if selection.is_environment]
+    siblings = {option for offered in lists if any(map(is_production, offered)) for option in offered}
+    assumptions = []
+    for job, selection in jobs.values():
+        is_apart = bool(keys) and selection.is_environment and keys.isdisjoint(job.context.secrets)
+        is_apart = is_apart and not job.has_identity and not job.has_gate
+        own = {name.lower() for touch in job.context.actions.touches for name in _list_changed(touch)}
+        is_production_job = job.named_stages == {"production"} or not own.isdisjoint(targets)
+        is_settled = job.declaration(scope) or (is_production_job and not any(map(is_production, selection.offered)))
+        selection.others = frozenset(
+            option
+            for option in selection.secrets
+            if not (is_production(option) or is_settled)
+            if names_other_environment(option)
+            or ((is_apart or option in siblings) and not _MAY_BE_PRODUCTION.search(option))
+        )
+        unnamed = sorted(option for option in selection.others if not names_other_environment(option))
+        if unnamed and not selection.is_elsewhere:
+            value = f"these options are assumed not to be production: {clip(', '.join(unnamed))}"
+            assumptions.append(Assumed(what=f"other options in {job.identity}", value=value, line=job.setting("jobs")))
+    return assumptions
+
+
+def _list_changed(touch: Touch) -> list[str]:
+    """Return the environment and namespace that an action changes. Several environments can share a cluster."""
+    return [name for name in (touch.environment, touch.namespace) if name and touch.verb != "observe"]
+
+
+def _is_fixed_production(change: Change, scope: Scope) -> bool:
+    """Return whether a change has a target that nobody chooses, and is named production or made only for releases."""
+    job, touch = change.job, change.touch
+    if job.selection is not None or touch.verb == "observe" or touch.commits or not list_targets(touch):
+        return False
+    is_release = not {"tag", "release"}.isdisjoint(job.causes) and {"tag", "release", "manual"}.issuperset(job.causes)
+    return change.status in {"declared", "named"} or (
+        change.status == "unnamed" and (is_release or on_production(touch, scope))
+    )
+
+
+def is_for_other_option(touch: Touch, selection: Selection) -> bool:
+    """Return whether the target of a change is an option that is not production."""
+    targets = list_targets(touch)
+    return not selection.others.isdisjoint(targets) and not any(map(names_production, targets))

@@ -1,0 +1,38 @@
+"""Describe the choice that selects the target of a job, and keep the secrets of its options apart."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from msgspec.structs import replace
+
+from auditor.analysis.production.signs import Selection
+from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.secrets import list_secrets
+from auditor.collectors.github_actions.targets import names_environment_input
+from auditor.collectors.github_actions.workflow import Action
+from auditor.model.facts.actions import Touch
+
+
+def describe_selection(variants: Sequence[Lookup], find_action: Callable[[str], Action | None]) -> Selection | None:
+    """Return the choice for whose options a job has variants, None if there is not exactly one."""
+    names = {name for variant in variants for name in variant.chosen}
+    if len(names) != 1 or not all(variant.chosen for variant in variants):
+        return None
+    (name,), secrets = names, dict[str, set[str]]()
+    if "#" in name:  # an output
+        return None
+    for variant in variants:
+        for option in variant.chosen[name].texts or ("",):
+            secrets.setdefault(option, set()).update(secret.name for secret in list_secrets([variant], find_action))
+    return Selection(variants[0].run.dispatch_input(name).texts or (), secrets, names_environment_input(name))
+
+
+def remove_other_secrets(touch: Touch, selection: Selection | None) -> Touch:
+    """Return a change without the secrets that only the options for other environments receive. A change keeps them if
+    no other secret remains."""
+    if selection is None or not isinstance(touch.access, list):
+        return touch
+    others = selection.other_secrets
+    kinds = {item.kind for item in touch.access if item.name not in others}
+    return replace(touch, access=[item for item in touch.access if item.name not in others or item.kind not in kinds])
