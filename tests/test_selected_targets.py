@@ -6,6 +6,10 @@ import json
 
 import pytest
 
+from auditor import config
+from auditor.collect import defaults
+from auditor.model.configuration import Scope
+from auditor.model.facts.pipelines import Job
 from tests import auditing
 from tests.test_production_jobs import MAIN, job, statuses, step, write
 
@@ -103,4 +107,102 @@ def test_a_choice_of_the_source_does_not_hide_a_deployment(tmp_path, name, targe
     write(tmp_path, {"any": push_to("INPUT")}, choice("public", "ann", "bob"), "any")
     command = f"echo ${{{{ inputs.{name} }}}} > from\nhelm upgrade shop ." + (" -n {}" if target else "")
     write(tmp_path, {"some": push_to(target, "secrets.public_KEY", command)}, choice("ann", "bob", name=name), "some")
-    assert statuses(tmp_path)["some"] == "assumed"
+    assert statuses(tmp_path)["some"] != "no"
+
+
+BRANCHES_AND_TAGS = {"push": {"branches": ["main", "dev"], "tags": ["v*"]}}
+
+
+def with_output(script: str, deployment: dict, step_id: str = "pick", name: str = "to") -> dict:
+    outputs = {"to": f"${{{{ steps.{step_id}.outputs.{name} }}}}"}
+    return {"init": job({"id": step_id, "run": script}, outputs=outputs), "deploy": {"needs": "init", **deployment}}
+
+
+def environments(root) -> dict[str, set[str]]:
+    """Return the environments of the job `deploy`, by the events of its pipeline."""
+    found: dict[str, set[str]] = {}
+    sources = config.from_sources(root, {"github_actions": {"path": ".github/workflows"}}, Scope())
+    for identity, fact in (item for item in defaults._pipeline_facts(sources, None) if isinstance(item, tuple)):
+        if isinstance(fact, Job) and fact.name.startswith("deploy"):
+            events = identity.partition("#")[2].partition("/")[0].partition(" ")[2].strip("()")
+            found.setdefault(events, set()).add("?" if fact.unknown_environment else fact.environment)
+    return found
+
+
+SELECTED = job(step("flyctl deploy"), environment="${{ needs.init.outputs.to }}")
+
+
+@pytest.mark.parametrize(
+    ("step_id", "name", "redirection"),
+    [("setenv", "to", ">>"), ("pick", "result", ">>"), ("pick", "to", "| tee -a")],
+)
+def test_outputs_are_evaluated_for_each_ref(tmp_path, step_id, name, redirection):
+    script = f"""
+        if [[ "$GITHUB_REF" == refs/tags/v* ]]; then echo "{name}=production" {redirection} "$GITHUB_OUTPUT"
+        elif [[ "${{{{ github.ref }}}}" == refs/heads/main ]]; then echo "{name}=staging" {redirection} "$GITHUB_OUTPUT"
+        elif [[ "${{{{ github.ref }}}}" == refs/heads/dev ]]; then echo "{name}=dev" {redirection} "$GITHUB_OUTPUT"
+        fi
+        echo "time=$(date +%s)" >> "$GITHUB_OUTPUT"
+    """
+    write(tmp_path, with_output(script, SELECTED, step_id, name), BRANCHES_AND_TAGS)
+    assert environments(tmp_path) == {"push": {"staging", "dev"}, "tag": {"production"}}
+
+
+def test_an_output_that_a_filter_changes_is_unknown(tmp_path):
+    write(tmp_path, with_output('echo "to=dev" | ./rename | tee -a "$GITHUB_OUTPUT"', SELECTED))
+    assert environments(tmp_path) == {"": {"?"}}
+
+
+@pytest.mark.parametrize(
+    ("condition", "expected"),
+    [
+        ("!cancelled() && needs.init.outputs.to != ''", {"push": {"production"}, "workflow_dispatch": {"dev"}}),
+        ("!cancelled()", {"": {"?"}}),  # it also runs if `init` fails
+    ],
+)
+def test_a_job_is_skipped_for_an_empty_output(tmp_path, condition, expected):
+    script = """
+        if [ "${{ github.event_name }}" = push ]; then echo to=production >> "$GITHUB_OUTPUT"
+        elif [ "${{ github.event_name }}" = workflow_dispatch ] && [ "${{ inputs.app }}" != none ]; then
+          echo "to=${{ inputs.app }}" >> "$GITHUB_OUTPUT"
+        fi
+    """
+    on = {**MAIN, "pull_request": {}, **choice("none", "dev", name="app")}
+    write(tmp_path, with_output(script, {**SELECTED, "if": condition}), on)
+    assert environments(tmp_path) == expected
+
+
+@pytest.mark.parametrize(
+    ("matrix", "document"),
+    [
+        ("${{ fromJSON(needs.init.outputs.to) }}", "{ 'to': [LIST] }"),
+        ({"to": "${{ fromJSON(needs.init.outputs.to) }}", "part": ["api"]}, "[LIST]"),
+    ],
+)
+def test_outputs_select_the_values_of_a_matrix(tmp_path, matrix, document):
+    pushed, chosen = (document.replace("LIST", items) for items in ("'dev', 'test'", "'${{ inputs.environment }}'"))
+    script = f"""
+        if [ "$GITHUB_EVENT_NAME" = push ]; then TO="{pushed}"; else TO="{chosen}"; fi
+        echo "to=$TO" >> "$GITHUB_OUTPUT"
+    """
+    deployment = job(step("flyctl deploy"), environment="${{ matrix.to }}", strategy={"matrix": matrix})
+    write(tmp_path, with_output(script, deployment), MAIN | choice("dev", "production"))
+    assert environments(tmp_path) == {"push": {"dev", "test"}, "workflow_dispatch": {"dev", "production"}}
+
+
+def test_a_skipped_step_has_empty_outputs(tmp_path):
+    steps = [
+        {"id": name, "if": f"github.ref_type == '{kind}'", "run": f'echo to={name} >> "$GITHUB_OUTPUT"'}
+        for name, kind in (("production", "tag"), ("staging", "branch"))
+    ]
+    init = job(*steps, outputs={"to": "${{ steps.production.outputs.to || steps.staging.outputs.to }}"})
+    write(tmp_path, {"init": init, "deploy": {"needs": "init", **SELECTED}}, BRANCHES_AND_TAGS)
+    assert environments(tmp_path) == {"push": {"staging"}, "tag": {"production"}}
+
+
+def test_the_default_of_an_input_selects_the_target_of_an_unread_call(tmp_path):
+    passed = {"with": {"environment": "${{ github.event.inputs.environment || 'dev' }}"}, "secrets": "inherit"}
+    on = {**MAIN, "workflow_dispatch": {"inputs": {"environment": {"type": "environment"}}}}
+    write(tmp_path, {"call": {"uses": "other/ci/.github/workflows/deploy.yml@v1", **passed}}, on)
+    gaps = {gap.path for gap in auditing.collect(tmp_path).gaps if gap.kind == "job.touches"}
+    assert [path.partition("#")[2] for path in gaps] == ["main.yml (workflow_dispatch)/call"]

@@ -97,6 +97,8 @@ def list_written(state: State, path: str) -> dict[str, Options]:
     the line."""
     names = [line.partition("=")[0].partition("<<")[0] for line in state.files.get(path, "").splitlines()]
     writers = [command for command in state.commands if path in command.writes]
+    pipes = [command.sources for command in writers if command.name == "tee"]
+    writers += [source for sources in pipes if all(each.name == "echo" for each in sources) for source in sources]
     values = {}
     for name in dict.fromkeys(names):
         lines = [

@@ -22,12 +22,15 @@ from auditor.collectors.github_actions.conditions import (
     list_required_successes,
     may_run,
 )
+from auditor.collectors.github_actions.event_cases import list_cases
 from auditor.collectors.github_actions.expand import JobNode, sort_jobs
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
-from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunContext, output_key
+from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunContext, output_key, unite
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
+from auditor.collectors.github_actions.targets import uses_input
 from auditor.collectors.github_actions.workflow import Script, Step, local_path
-from auditor.readers.github_expressions import Values, known
+from auditor.readers.github_expressions import ANY_STATUS, UNKNOWN, Values, known
+from auditor.readers.github_expressions.functions import from_json
 from auditor.readers.shell import constants
 from auditor.readers.shell.run import run_once
 from auditor.readers.shell.state import Command, Options, State
@@ -41,6 +44,8 @@ _TRACED = compile_lazily(r"(?i)digest|sha|image")
 """Outputs whose origin matters, not their text."""
 _PLAIN = compile_lazily(r"[\w./-]{0,100}")
 _STATUS = compile_lazily(r"(?i)\b(?:always|failure|cancelled|success)\s*\(")
+_JOB_STATE = compile_lazily(r"(?i)(?<!\.outputs)\.result\b|\[.result|(?<![\w.-])env[.\[]")
+"""Values that depend on the results of jobs, or that a step can replace."""
 _PART = compile_lazily(r"\$\{\{.*?\}\}|[\w$]+")
 
 
@@ -49,17 +54,42 @@ class EventScripts(Struct):
 
     files: JobFiles
     has_several_events: bool
+    undecided: list[Lookup] = []
+    """The jobs with an output that only some branches of a script set to a known value."""
+
+    def find_outputs(self, nodes: Mapping[str, JobNode], context: RunContext) -> dict[str, Values]:
+        """Return the known outputs for `Event.outputs`. Undecided ones are evaluated for each ref and option."""
+        self.undecided, event = [], context.events[0]
+        outputs = self.evaluate(nodes, context)[0]
+        names = {name for job in self.undecided for name in event.trigger.inputs if uses_input(job, name)}
+        cases = [
+            self.evaluate(nodes, replace(context, events=(case,)), only_jobs=True)[0]
+            for case in (list_cases(event, names) if self.undecided else ())
+        ]
+        readers = {name.lower(): node for name, node in nodes.items()} if cases else {}
+        for key in (key for case in cases[:1] for key in case if "#needs." in key and key not in outputs):
+            values = unite(case.get(key, UNKNOWN) for case in cases)
+            reader = Lookup(run=context, node=readers[key.partition("#")[0]])
+            if values.texts and (all(values.texts) or _is_skipped_without(key, reader)):
+                outputs[key] = values
+        return outputs
 
     def evaluate(
-        self, nodes: Mapping[str, JobNode], context: RunContext, summarized: Container[str] = ()
+        self,
+        nodes: Mapping[str, JobNode],
+        context: RunContext,
+        summarized: Container[str] = (),
+        *,
+        only_jobs: bool = False,
     ) -> tuple[dict[str, Values], dict[str, Summary]]:
-        """Return the known outputs of steps and jobs for `Event.outputs`, and a summary of the jobs in `summarized`."""
+        """Return the known outputs of steps and jobs for `Event.outputs`, and a summary of the jobs in `summarized`.
+        `only_jobs`: skip the steps of jobs without outputs."""
         outputs, summaries = dict[str, Values](), dict[str, Summary]()
         context = replace(context, events=(replace(context.events[0], outputs=outputs),))
         for node in sort_jobs(nodes):
             lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
             outputs.update(_list_needed_outputs(lookup, nodes))
-            steps = node.job.steps
+            steps = node.job.steps if node.job.outputs or not only_jobs else ()
             if self.has_several_events or any(step.id and step.run and "OUTPUT" in step.run.text for step in steps):
                 self.files.clear()
                 job = _Job(self, outputs, set() if node.id in summarized else None)
@@ -101,9 +131,12 @@ class _Job(Struct):
             self._count += 1
             written = self.values.written if self.values is not None else {}
             inner = replace(lookup, env=(step.env, *(_without(layer, written) for layer in lookup.env)))
-            if self._count > MAX_STEPS or not may_run(step, inner):
+            if self._count > MAX_STEPS:
                 continue
-            if step.run is not None:
+            if not may_run(step, inner):
+                if step.id and step.run and step.condition and not _JOB_STATE.search(step.condition.text):
+                    self._add_outputs(step, inner, dict.fromkeys(_list_mentioned_outputs(step.run.text), ("",)))
+            elif step.run is not None:
                 self._run_script(step, step.run, inner)
             elif step.uses is not None and level < MAX_LEVELS:
                 self._run_action(step, step.uses.text, inner, level)
@@ -155,6 +188,8 @@ class _Job(Struct):
             for name, values in texts.items():
                 if _is_selecting(name, values):
                     self.outputs[output_key(lookup.node, "steps", lookup.step_prefix + step.id, name)] = known(*values)
+                elif lookup.node.job.outputs and any(value and _is_selecting(name, (value,)) for value in values):
+                    self.scripts.undecided.append(lookup)
 
 
 def _count_writing_steps(steps: Sequence[Step]) -> int:
@@ -173,10 +208,22 @@ def _is_text(options: tuple[str, ...]) -> bool:
 
 
 def _is_selecting(name: str, values: tuple[str, ...]) -> bool:
-    """Return whether an output has only values such as `true` or `staging`. An output that is empty in some runs is left
-    to the analysis of the job."""
-    is_plain = all(map(_PLAIN.fullmatch, values)) and (all(values) or not any(values))
-    return is_plain and not _TRACED.search(name)
+    """Return whether an output has only values such as `true`, `staging` or a matrix. An output that is empty in some
+    runs is left to the analysis of the job."""
+    is_plain = all(_PLAIN.fullmatch(value) or _is_json(value) for value in values)
+    return is_plain and (all(values) or not any(values)) and not _TRACED.search(name)
+
+
+def _is_json(value: str) -> bool:
+    """Return whether a value is a known list or mapping, as for a matrix."""
+    return constants.is_known(value) and "$" not in value and isinstance(from_json(value), list | dict)
+
+
+def _is_skipped_without(key: str, lookup: Lookup) -> bool:
+    """Return whether the condition of a job is false if an output is empty."""
+    condition = lookup.node.job.condition
+    empty = replace(lookup, chosen={key: known("")}, find_result=lambda _: "")
+    return condition is not None and not is_possible(condition, empty, ANY_STATUS)
 
 
 def _list_mentioned_outputs(text: str) -> list[str]:
@@ -198,16 +245,19 @@ def _summarize(command: Command) -> Iterator[tuple[str, ...]]:
 
 
 def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterator[tuple[str, Values]]:
-    """Yield the known outputs of the jobs that a job needs. They are unknown if it can run without them."""
+    """Yield the known outputs of the jobs that a job needs. They are unknown if it can start without them."""
     node, condition = lookup.node, lookup.node.job.condition
     ignores_status = condition is not None and _STATUS.search(condition.text) is not None
     follows_failure = condition is not None and ignores_status and is_possible(condition, lookup, FAILED)
     required = list_required_successes(condition) if condition is not None and ignores_status else set()
     for need in (nodes[name] for name in node.needs):
         may_be_missing = follows_failure or (ignores_status and (need.needs or need.job.condition or need.is_call))
-        if not may_be_missing or need.job.id.lower() in required:
-            for name, texts in _list_job_outputs(need, lookup.run, nodes):
-                yield output_key(node, "needs", need.job.id, name), known(*texts)
+        for name, texts in _list_job_outputs(need, lookup.run, nodes):
+            key = output_key(node, "needs", need.job.id, name)
+            if not may_be_missing or need.job.id.lower() in required:
+                yield key, known(*texts)
+            elif _is_skipped_without(key, lookup):
+                yield key, known(*texts, "")
 
 
 def _list_job_outputs(
@@ -218,7 +268,7 @@ def _list_job_outputs(
         return
     lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
     for name, text in node.job.outputs.items():
-        texts = lookup.value_of(text).texts if "result" not in text.text and "env." not in text.text else None
+        texts = lookup.value_of(text).texts if not _JOB_STATE.search(text.text) else None
         if texts and _is_selecting(name, texts):
             yield name, texts
     for called in (nodes[name] for name in node.called if name in nodes):

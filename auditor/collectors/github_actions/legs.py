@@ -10,15 +10,15 @@ from collections.abc import Iterator
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.collectors.github_actions.computed_legs import MAX_LEGS, list_computed_legs
 from auditor.collectors.github_actions.conditions import is_possible
 from auditor.collectors.github_actions.expand import JobNode
-from auditor.collectors.github_actions.lookup import Lookup, unite
+from auditor.collectors.github_actions.lookup import Lookup, leg_key, unite
 from auditor.collectors.github_actions.targets import find_target_choice
 from auditor.collectors.github_actions.workflow import Job
 from auditor.readers.github_expressions import ANY_STATUS, Anything, Prefix, Values, known
 from auditor.readers.text.located import Text
 
-MAX_LEGS = 32
 _COMPLEX = (dict, list, Prefix, Anything)
 _INPUT = re.compile(r"\s*\$\{\{\s*(?:github\.event\.)?inputs\.([\w-]+)\s*\}\}\s*", re.IGNORECASE)
 
@@ -47,9 +47,8 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
         variants = [variant for leg in lookups for variant in _choose_targets(leg)]
         return [EnvironmentLegs("", tuple(variants if len(variants) <= MAX_LEGS else lookups))]
     name = job.environment.name
-    variants = [
-        variant for leg in lookups for call in _choose_calls(leg, name) for variant in _choose_inputs(call, name)
-    ]
+    calls = [call for leg in lookups for each in choose_computed_legs(leg, name) for call in _choose_calls(each, name)]
+    variants = [variant for call in calls for variant in _choose_inputs(call, name)]
     groups: dict[str, tuple[str | None, list[Lookup]]] = {}
     for variant in variants if len(variants) <= MAX_LEGS else lookups:
         for value in environment_names(variant.value_of(name)) or (None,):
@@ -85,6 +84,18 @@ def _uses_variables(job: Job) -> bool:
     texts = [text.text for step in job.steps for text in (*step.inputs.values(), *step.env.values())]
     texts += [step.run.text for step in job.steps if step.run is not None]
     return any("vars." in text for text in [*texts, *(text.text for text in job.env.values())])
+
+
+def choose_computed_legs(lookup: Lookup, name: Text) -> list[Lookup]:
+    """Return a variant for each job of the computed matrix of a job or its caller, if it selects the environment."""
+    node = lookup.node if "${{" in name.text else None
+    while node is not None:
+        legs = list_computed_legs(replace(lookup, node=node, leg={}, env=()))
+        variants = [replace(lookup, chosen={leg_key(node): known(leg)}) for leg in legs]
+        if any(variant.value_of(name) != lookup.value_of(name) for variant in variants):
+            return variants
+        node = node.caller
+    return [lookup]
 
 
 def _choose_calls(lookup: Lookup, name: Text) -> list[Lookup]:
@@ -123,7 +134,7 @@ def _choose_inputs(lookup: Lookup, name: Text) -> list[Lookup]:
     if math.prod(map(len, choices.values())) > MAX_LEGS:
         return [lookup]
     variants = [
-        replace(lookup, chosen=dict(zip(choices, map(known, values), strict=True)))
+        replace(lookup, chosen={**lookup.chosen, **dict(zip(choices, map(known, values), strict=True))})
         for values in itertools.product(*choices.values())
     ]
     return [variant for variant in variants if _can_run(variant)] or [lookup]
@@ -141,7 +152,8 @@ def _selects(key: str, lookup: Lookup, name: Text, values: Values | None = None)
     """Return whether the environment depends on an input or output whose values are known."""
     values, names = values or lookup.run.dispatch_input(key), lookup.value_of(name)
     return values.texts is not None and any(
-        replace(lookup, chosen={key: known(option)}).value_of(name) != names for option in values.options
+        replace(lookup, chosen={**lookup.chosen, key: known(option)}).value_of(name) != names
+        for option in values.options
     )
 
 

@@ -21,6 +21,7 @@ from auditor.readers.github_expressions import (
     ANY_TEXT,
     UNKNOWN,
     ExpressionError,
+    Value,
     Values,
     evaluate,
     fill,
@@ -89,6 +90,11 @@ def output_key(reader: JobNode, context: str, owner: str, name: str) -> str:
     return f"{reader.id}#{context}.{owner}.{name}".lower()
 
 
+def leg_key(node: JobNode) -> str:
+    """Return the key in `Lookup.chosen` for the values of one job of a computed matrix."""
+    return f"{node.id}#matrix".lower()
+
+
 def unite(several: Iterable[Values]) -> Values:
     """Return all values that any of several can have."""
     return known(*(option for values in several for option in values.options))
@@ -116,7 +122,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
     leg: Mapping[str, Text] = {}
     """The values of the matrix."""
     chosen: Mapping[str, Values] = {}
-    """Inputs of `workflow_dispatch`, and outputs by `output_key`, for which a single value is evaluated."""
+    """Inputs of `workflow_dispatch`, outputs by `output_key` and matrices by `leg_key`, for which a single value is evaluated."""
     find_result: Callable[[str], str] | None = None
     """Returns the result of a needed job by its ID, such as `failure`, or "" for any result. None if all jobs succeed."""
     env: tuple[Mapping[str, Text], ...] = ()
@@ -174,6 +180,11 @@ class Lookup(Struct, frozen=True, kw_only=True):
         if any(name in leg for leg in matrix.legs):  # it is null in the jobs that lack it
             legs = [self.leg] if self.leg else matrix.legs
             return unite(deeper.value_of(leg[name]) if name in leg else known(None) for leg in legs)
+        if (chosen := self.chosen.get(leg_key(self.node))) is not None:
+            members = chosen.options
+            for key in path:
+                members = tuple(_find_member(member, key) for member in members)
+            return known(*members)
         if path[0].lower() not in matrix.computed:
             return UNKNOWN
         lists = deeper.value_of(matrix.computed[path[0].lower()]).options
@@ -348,6 +359,12 @@ class Lookup(Struct, frozen=True, kw_only=True):
 def _find(items: Mapping[str, T], name: str) -> T | None:
     """Return an item by its name, without regard to upper and lower case."""
     return next((item for key, item in items.items() if key.lower() == name.lower()), None)
+
+
+def _find_member(value: Value, name: str) -> Value:
+    """Return a member of a JSON object. A missing one is unknown, because the matrix can also contain literal keys."""
+    member = _find(value, name) if isinstance(value, dict) else None
+    return UNKNOWN.options[0] if member is None or isinstance(member, Values) else member
 
 
 def _default_value(declared: Input, outer: Lookup) -> Values:

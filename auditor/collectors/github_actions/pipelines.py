@@ -20,10 +20,10 @@ from auditor.collectors.github_actions.event_scripts import EventScripts, Summar
 from auditor.collectors.github_actions.events import Event, Workflows, list_events, list_unusual_events
 from auditor.collectors.github_actions.expand import FindWorkflow, JobNode, expand_jobs
 from auditor.collectors.github_actions.job_files import JobFiles
-from auditor.collectors.github_actions.legs import count_legs
-from auditor.collectors.github_actions.lookup import Lookup, RunContext
+from auditor.collectors.github_actions.legs import choose_computed_legs, count_legs
+from auditor.collectors.github_actions.lookup import Lookup, RunContext, unite
 from auditor.collectors.github_actions.outcomes import JobGraph
-from auditor.collectors.github_actions.targets import find_target
+from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target
 from auditor.collectors.github_actions.workflow import Script, Step, Workflow
 from auditor.readers.github_expressions import known
 from auditor.readers.text.located import Text
@@ -138,7 +138,7 @@ def _list_runs(
 
     def evaluate(event: Event) -> _Run:
         if scripts is not None:
-            event = replace(event, outputs=scripts.evaluate(nodes, replace(context, events=(event,)))[0])
+            event = replace(event, outputs=scripts.find_outputs(nodes, replace(context, events=(event,))))
         single = replace(context, events=(event,))
         jobs = graph.running_jobs(single)
         return _Run(event, jobs, _signature(jobs, single))
@@ -174,10 +174,19 @@ def _signature(nodes: Mapping[str, JobNode], run: RunContext) -> tuple[_JobSigna
         steps = tuple(
             (number, _switches(step, lookup)) for number, step in enumerate(node.job.steps) if may_run(step, lookup)
         )
-        environment = node.job.environment
-        target = lookup.fill(environment.name.text) if environment is not None else find_target(lookup)
-        jobs.append((name, steps, target))
+        jobs.append((name, steps, _describe_target(lookup)))
     return tuple(jobs)
+
+
+def _describe_target(lookup: Lookup) -> str:
+    """Return the environments of a job, or the target that it receives or passes to a workflow that was not read."""
+    job = lookup.node.job
+    if job.environment is not None:
+        variants = choose_computed_legs(lookup, job.environment.name)
+        names = unite(variant.value_of(job.environment.name) for variant in variants).texts
+        return ", ".join(sorted(names)) if names else lookup.fill(job.environment.name.text)
+    passed = [text.text for name, text in job.inputs.items() if lookup.node.problem and name.lower() in TARGET_INPUTS]
+    return ", ".join(map(lookup.fill, passed)) or find_target(lookup)
 
 
 def _derives_image_tags(nodes: Mapping[str, JobNode]) -> bool:

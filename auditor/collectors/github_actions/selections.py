@@ -16,12 +16,10 @@ from auditor.model.facts.actions import Touch
 
 def describe_selection(variants: Sequence[Lookup], find_action: Callable[[str], Action | None]) -> Selection | None:
     """Return the choice for whose options a job has variants, None if there is not exactly one."""
-    names = {name for variant in variants for name in variant.chosen}
-    if len(names) != 1 or not all(variant.chosen for variant in variants):
+    names = {name for variant in variants for name in variant.chosen if "#" not in name}  # others are outputs
+    if len(names) != 1 or not all(names.issubset(variant.chosen) for variant in variants):
         return None
     (name,), secrets = names, dict[str, set[str]]()
-    if "#" in name:  # an output
-        return None
     for variant in variants:
         for option in variant.chosen[name].texts or ("",):
             secrets.setdefault(option, set()).update(secret.name for secret in list_secrets([variant], find_action))

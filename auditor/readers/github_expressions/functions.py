@@ -155,12 +155,12 @@ def _write_json(value: Member, line_break: str) -> str:
 
 
 def from_json(text: Value) -> Value:
-    """Parse JSON. Invalid JSON gives an unknown value, because the step fails."""
+    """Parse JSON, in which GitHub also accepts single quotes. Invalid JSON gives an unknown value, because the step fails."""
     source = to_text(text)
     if isinstance(source, Prefix):
         return ANYTHING
     try:
-        value: Value = json.loads(source, parse_int=float)
+        value: Value = json.loads(source if '"' in source else source.replace("'", '"'), parse_int=float)
     except (ValueError, RecursionError):
         return ANYTHING
     return value if _fits(value, MAX_JSON_DEPTH) else ANYTHING
