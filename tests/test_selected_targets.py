@@ -157,7 +157,7 @@ def test_an_output_that_a_filter_changes_is_unknown(tmp_path):
     ("condition", "expected"),
     [
         ("!cancelled() && needs.init.outputs.to != ''", {"push": {"production"}, "workflow_dispatch": {"dev"}}),
-        ("!cancelled()", {"": {"?"}}),  # it also runs if `init` fails
+        ("!cancelled()", {"push": {"?"}, "pull_request, workflow_dispatch": {"?"}}),  # it also runs if `init` fails
     ],
 )
 def test_a_job_is_skipped_for_an_empty_output(tmp_path, condition, expected):
@@ -206,3 +206,33 @@ def test_the_default_of_an_input_selects_the_target_of_an_unread_call(tmp_path):
     write(tmp_path, {"call": {"uses": "other/ci/.github/workflows/deploy.yml@v1", **passed}}, on)
     gaps = {gap.path for gap in auditing.collect(tmp_path).gaps if gap.kind == "job.touches"}
     assert [path.partition("#")[2] for path in gaps] == ["main.yml (workflow_dispatch)/call"]
+
+
+def setting(stage: str, site: str, script: str = 'echo HOST=a >> "$GITHUB_ENV"') -> dict:
+    return {"name": f"Set variables for {stage}", "if": f"matrix.site == '{site}'", "run": script}
+
+
+@pytest.mark.parametrize(
+    ("steps", "expected"),
+    [
+        ([setting("staging", "net"), setting("production", "org")], ("no", "named")),
+        ([setting("staging", "net")], ("assumed", "assumed")),  # nothing shows that the other site is production
+        ([setting("staging", "net", "./notify"), setting("production", "org", "./notify")], ("assumed", "assumed")),
+    ],
+)
+def test_conditional_settings_name_the_environment_of_a_run(tmp_path, steps, expected):
+    matrix = {"matrix": {"site": ["net", "org"]}}
+    write(tmp_path, {"go": job(*steps, step("flyctl deploy"), environment="${{ matrix.site }}", strategy=matrix)})
+    found = statuses(tmp_path)
+    assert (found["go (net)"], found["go (org)"]) == expected
+
+
+@pytest.mark.parametrize(
+    ("name", "target", "status"), [("go", "production", "named"), ("go", "qa", "no"), ("staging", "production", "no")]
+)
+def test_the_output_that_starts_a_job_names_its_environment(tmp_path, name, target, status):
+    outputs = {"environment": "${{ steps.pick.outputs.to }}"}
+    init = job({"id": "pick", "run": f'echo to={target} >> "$GITHUB_OUTPUT"'}, outputs=outputs)
+    later = job(step("flyctl deploy"), needs="init", **{"if": f"needs.init.outputs.environment == '{target}'"})
+    write(tmp_path, {"init": init, name: later})
+    assert statuses(tmp_path)[name] == status

@@ -325,7 +325,7 @@ def _classify(touch: Touch, job: JobSigns, scope: Scope) -> _Status:
 
 
 def _classify_by_names(touch: Touch, job: JobSigns) -> _Status:
-    stage, arguments = _find_target_stage(touch), job.clues(touch.at).arguments
+    stage, arguments = _find_target_stage(touch) or job.environment_stage, job.clues(touch.at).arguments
     if stage is None and touch.tool == "wrangler" and "pages" in arguments and set(job.causes) == {"pull_request"}:
         return "other"  # the default branch of the deployment is that of the pull request
     if stage is None and touch.commits:  # the manifests show the target, in `collect/resolve/commit_targets.py`

@@ -77,6 +77,8 @@ class JobSigns(Struct, kw_only=True):
     choices: Collection[str] = ()
     """The targets from which the person who starts the job can choose."""
     selection: Selection | None = None
+    environment_stage: Stage | None = None
+    """The kind of its environment, if the steps that set the variables for this environment name it."""
     has_gate: bool = False
     """Whether the job has an environment of GitHub, or waits for an approval gate."""
     has_deploying_neighbor: bool = False
@@ -160,7 +162,7 @@ class JobSigns(Struct, kw_only=True):
     def is_elsewhere(self, at: At, target: str = "") -> bool:
         """Return whether a command is for another environment. `target`: the name of its namespace or environment."""
         stages = stages_of_name(target or self.context.environment)
-        return stages == {"other"} if stages else self.find_stage(at) == "other"
+        return stages == {"other"} if stages else (self.environment_stage or self.find_stage(at)) == "other"
 
     @property
     def named_stages(self) -> set[Stage]:

@@ -5,12 +5,12 @@ from __future__ import annotations
 import itertools
 
 from auditor.collectors.github_actions.lookup import Lookup
-from auditor.readers.github_expressions import Value
+from auditor.readers.github_expressions.values import Member
 
 MAX_LEGS = 32
 
 
-def list_computed_legs(lookup: Lookup) -> list[dict[str, Value]]:
+def list_computed_legs(lookup: Lookup) -> list[dict[str, Member]]:
     """Return the computed values of each job of a matrix, [] if they are unknown or too many. `exclude` is ignored."""
     matrix = lookup.node.job.matrix
     computed = {key: text for key, text in matrix.computed.items() if ":" not in key} if matrix is not None else {}
@@ -27,7 +27,7 @@ def list_computed_legs(lookup: Lookup) -> list[dict[str, Value]]:
     return legs if all(expanded) and len(legs) <= MAX_LEGS else []
 
 
-def _expand(matrix: object) -> list[dict[str, Value]]:
+def _expand(matrix: object) -> list[dict[str, Member]]:
     """Return the jobs of a matrix that has either lists of values or `include`, [] for any other one."""
     if not isinstance(matrix, dict) or not all(isinstance(values, list) for values in matrix.values()):
         return []

@@ -51,6 +51,7 @@ from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.runners import list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
+from auditor.collectors.github_actions.selected_stages import note_selected_stage
 from auditor.collectors.github_actions.selections import describe_selection, remove_other_secrets
 from auditor.collectors.github_actions.step_values import StepValues
 from auditor.collectors.github_actions.steps import StepReader
@@ -155,6 +156,7 @@ def _analyze(
     )
     signs = describe_job(legs.combine_inputs(), pipeline, context)
     signs.selection = describe_selection(legs.lookups, repository.find_action)
+    note_selected_stage(signs, legs.lookups)
     if node.problem:
         reader.accounts.add_call(lookup, context)
         record_unread_call(lookup, signs, repository.declared_actions, scope)

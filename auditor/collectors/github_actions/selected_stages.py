@@ -1,0 +1,57 @@
+"""Find the environment that conditional steps, or the output of an earlier job, select for a run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from msgspec.structs import replace
+
+from auditor.analysis.production.purposes import Stage, stages_of_title
+from auditor.analysis.production.signs import JobSigns
+from auditor.collectors.github_actions.conditions import can_be_skipped, is_possible, may_run
+from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.lookup import Lookup, output_key
+from auditor.collectors.github_actions.targets import names_environment_input
+from auditor.readers.github_expressions import ANY_STATUS, known
+from auditor.readers.text.regex import compile_lazily
+
+_SETS_VALUES = compile_lazily(r"GITHUB_(?:ENV|OUTPUT)\b")
+_COMPARED_OUTPUT = compile_lazily(r"\bneeds\.([\w-]+)\.outputs\.([\w-]+)\s*==")
+
+
+def note_selected_stage(signs: JobSigns, variants: Sequence[Lookup]) -> None:
+    """Add the environment that all variants of a job select to its signs."""
+    stages, environment = set(map(_find_configured_stage, variants)), variants[0].node.job.environment
+    stage = stages.pop() if len(stages) == 1 else None
+    if stage is not None and environment is not None and "${{" in environment.name.text:
+        signs.environment_stage = stage
+    elif not (signs.choices or signs.named_stages):
+        names = {"production": ["production"], "other": ["staging"]}
+        signs.choices = names[stage] if stage is not None else list(_list_required_targets(variants[0]))
+
+
+def _find_configured_stage(lookup: Lookup) -> Stage | None:
+    """Return the kind of environment whose variables a job sets, if it skips the step that sets those of the other."""
+    possible, certain, skipped = set[Stage](), set[Stage](), set[Stage]()
+    for step in lookup.node.job.steps:
+        if step.condition is None or step.run is None or not _SETS_VALUES.search(step.run.text):
+            continue
+        stages, inner = stages_of_title(step.name or step.id), replace(lookup, env=(step.env, *lookup.env))
+        if stages:
+            (possible if may_run(step, inner) else skipped).update(stages)
+            certain.update(() if can_be_skipped(step, inner) else stages)
+    return min(certain) if len(certain) == 1 and possible == certain and skipped - certain else None
+
+
+def _list_required_targets(lookup: Lookup) -> Iterator[str]:
+    """Yield the values of an output with the environment for which a job and its callers run."""
+    node: JobNode | None = lookup.node
+    while node is not None:
+        condition, position = node.job.condition, replace(lookup, node=node, leg={}, env=())
+        for need, name in _COMPARED_OUTPUT.findall(condition.text) if condition is not None else ():
+            key = output_key(node, "needs", need, name)
+            for text in (lookup.run.output(key).texts or ()) if names_environment_input(name) else ():
+                chosen = replace(position, chosen={**lookup.chosen, key: known(text)})
+                if condition is not None and is_possible(condition, chosen, ANY_STATUS):
+                    yield text
+        node = node.caller
