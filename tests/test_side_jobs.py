@@ -136,13 +136,13 @@ def test_a_noun_after_deployment_names_something_else(tmp_path, title, expected)
 
 
 def test_another_choice_than_production_is_another_stage(tmp_path):
-    on = {"workflow_dispatch": {"inputs": {"environment": {"type": "choice", "options": ["blue", "prd"]}}}}
+    on = {"workflow_dispatch": {"inputs": {"environment": {"type": "choice", "options": ["inner", "prd"]}}}}
     write(
         tmp_path,
         {"go": job(step("flyctl deploy -c ${{ inputs.environment }}.toml"), environment="${{ inputs.environment }}")},
         on,
     )
-    assert statuses(tmp_path) == {"go (blue)": "no", "go (prd)": "named"}
+    assert statuses(tmp_path) == {"go (inner)": "no", "go (prd)": "named"}
 
 
 @pytest.mark.parametrize(("name", "is_production"), [("pre-prod", False), ("europe", True)])
@@ -150,3 +150,11 @@ def test_the_main_site_of_another_environment(tmp_path, name, is_production):
     deploy = step("vercel deploy --prod", "VERCEL_TOKEN")
     write(tmp_path, {"prod": job(deploy, environment="prod"), name: job(deploy, environment="blue")})
     assert (statuses(tmp_path)[name] != "no") == is_production
+
+
+@pytest.mark.parametrize(("own", "is_shared"), [("PROD_AWS_SECRET", False), ("PROD_MAIL_SECRET", True)])
+def test_a_key_for_staging_beside_its_twin_is_no_production_credential(tmp_path, own, is_shared):
+    keys = {name: f"${{{{ secrets.{name} }}}}" for name in (own, "QA_AWS_SECRET")}
+    write(tmp_path, {"ship": job({"run": "zork deploy --stage prod", "env": keys})})
+    write(tmp_path, {"qa": job(step("zork deploy --stage qa", "QA_AWS_SECRET"))}, file="qa")
+    assert ("credentials.scoped" in auditing.controls_with(auditing.audit(tmp_path), "fail")) == is_shared

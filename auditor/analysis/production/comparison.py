@@ -50,7 +50,7 @@ def describe_repository(changes: list[Change], *, is_complete: bool) -> Reposito
     deployments = [change for change in changes if is_deployment(change.touch, change.job) and not change.touch.commits]
     return Repository(
         has_named=not is_complete or any(is_deployment(change.touch, change.job) for change in named),
-        credentials={name for change in named for name in list_credentials(change.touch, change.job)},
+        credentials={name for change in named for name in _list_production_credentials(change)},
         tools={change.touch.tool for change in deployments if change.status == "named"},
         gated_tools={
             change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
@@ -91,6 +91,11 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     if others.has_named or (has_namespaces and not on_production(touch, scope)):
         return ""
     return "it deploys, and no job of the repository names production"
+
+
+def _list_production_credentials(change: Change) -> set[str]:
+    names, selection = list_credentials(change.touch, change.job), change.job.selection
+    return (names - selection.other_secrets or names) if selection is not None else names
 
 
 def _list_pushed_branches(job: JobSigns) -> set[str]:

@@ -39,6 +39,7 @@ from auditor.analysis.production.names import (
     resembles_production,
     undeclared_reason,
 )
+from auditor.analysis.production.options import apply_selection, mark_other_options
 from auditor.analysis.production.other_stages import (
     remove_shared_namespaces,
     remove_weak_signs,
@@ -79,8 +80,9 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         changes += [Change(job, number, "unnamed") for job in jobs for number in record_pushed_image(job, scope)]
     if not has_declared_targets(scope):
         changes = _prefer_pipeline_names(changes, scope)
+    assumptions = {item.what: item for item in mark_other_options(changes, scope)}
+    changes = list(map(apply_selection, changes))
     others = describe_repository(changes, is_complete=is_complete)
-    assumptions: dict[str, Assumed] = {}
     for change in changes:
         job, touch, status = change.job, change.touch, compare_with_production(change, others)
         if status == "apart":

@@ -31,12 +31,11 @@ _MAIN_SITE = "production"
 
 
 def is_side_job(job: JobSigns) -> bool:
-    """Return whether a job publishes documentation, or runs for an early stage, for a choice beside production or only for
-    branches of developers. Such a job is production only if no other one is."""
+    """Return whether a job publishes documentation, or runs for an early stage or only for branches of developers. Such
+    a job is production only if no other one is."""
     names = [job.context.environment] if job.context.environment else [*job.branches, *job.pipeline_names]
     return (
         any(map(_EARLY_STAGE.search, names))
-        or (job.context.environment in job.choices and any(map(names_production, job.choices)))
         or _is_for_documentation(job)
         or (not job.context.environment and names_other_environment(job.default_branch))
     )

@@ -15,7 +15,8 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any, on_production
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.collect.resolve.gaps import build_gap
 from auditor.evidence.compressed import with_entries
@@ -79,11 +80,12 @@ def _resolve_repository(
 def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
     """Yield the credentials that reach the steps with which a job changes production. Commits do not count, because the
     rules of their branch apply."""
+    twins = _list_other_stage_twins([secret.name for secret in job.secrets])
     for touch in job.touches or ():
         if touch.verb == "observe" or touch.commits or not on_production(touch, scope):
             continue
         if isinstance(touch.access, list):
-            for credential in touch.access:
+            for credential in (item for item in touch.access if item.name not in twins):
                 authenticates = credential.kind != "secret" or (
                     touch.verb == "migrate" and credential.name == touch.credential
                 )
@@ -92,6 +94,16 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
                 )
         elif touch.credential and not is_public_name(touch.credential):
             yield _Use("secret", touch.credential, identity, job)
+
+
+def _list_other_stage_twins(secrets: list[str]) -> set[str]:
+    """Return the secrets for other stages that a job receives beside their production twin: `QA_KEY` beside `PROD_KEY`."""
+
+    def stem(name: str) -> tuple[str, ...]:
+        return tuple(word for word in name.upper().split("_") if not stages_of_name(word))
+
+    production = {stem(name) for name in secrets if names_production(name)}
+    return {name for name in secrets if names_other_environment(name) and stem(name) in production}
 
 
 def _normalize(name: str, job: Job) -> str:

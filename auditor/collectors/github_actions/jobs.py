@@ -51,6 +51,8 @@ from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.runners import list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
+from auditor.collectors.github_actions.selected_stages import note_selected_stage
+from auditor.collectors.github_actions.selections import describe_selection, remove_other_secrets
 from auditor.collectors.github_actions.step_values import StepValues
 from auditor.collectors.github_actions.steps import StepReader
 from auditor.collectors.github_actions.targets import find_target_input, name_target
@@ -73,7 +75,7 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
     visits = list_visits(pipeline.graph)
     for name in _sort(pipeline):
         node = nodes[name]
-        lookup = Lookup(run=pipeline.graph.run, node=node, env=(node.job.env, node.workflow.env), traced=traced)
+        lookup = Lookup(run=pipeline.graph.run, node=node, env=(node.job.env, node.inherited_env), traced=traced)
         if node.is_call and not node.problem:
             keep_call_outputs(lookup, nodes)
             done[keys[name]] = call_outputs(node, nodes, identity, done, repository.workspace)
@@ -156,6 +158,8 @@ def _analyze(
         windows=any("windows" in lookup.fill(text.text).lower() for text in node.job.runs_on),
     )
     signs = describe_job(legs.combine_inputs(), pipeline, context)
+    signs.selection = describe_selection(legs.lookups, repository.find_action)
+    note_selected_stage(signs, legs.lookups)
     if node.problem:
         reader.accounts.add_call(lookup, context)
         record_unread_call(lookup, signs, repository.declared_actions, scope)
@@ -266,6 +270,7 @@ def _build_job(
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
     actions.touches = [add_access(touch, job.reader.credentials, runner) for touch in actions.touches]
+    actions.touches = [remove_other_secrets(touch, job.signs.selection) for touch in actions.touches]
     if repository.scope is not UNDECLARED:  # the scope is not assumed from inputs
         actions.inputs = list(list_job_inputs(job, by_node, pipeline, repository))
     releases = any(on_production(touch, repository.scope) for touch in actions.touches)

@@ -7,10 +7,14 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.model.facts.actions import Touch
+from auditor.readers.text.regex import compile_lazily
 
 TARGET_INPUTS = ("environment", "environment_name", "environment-name", "env", "deploy_env", "target", "stage")
 """Inputs of called workflows that usually contain the target, the most specific first. They do not make a job wait for
 an approval, as `environment` of the job does."""
+_ENVIRONMENT_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:env|environment|stage|space|sandbox)(?:[_-]?name)?$")
+_OTHER_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:source|src|from|origin|build|node|rails|mix)[_-]")
+_MEMBER = compile_lazily(r"(event\.)?\b(inputs|secrets)(?:\.|\[')([\w-]+)")
 
 
 def name_target(touch: Touch, environment: str, lookup: Lookup) -> Touch:
@@ -45,10 +49,32 @@ def find_target(lookup: Lookup) -> str:
     return ""
 
 
+def names_environment_input(name: str) -> bool:
+    """Return whether the name of an input shows that it contains an environment. `target` can also be a component."""
+    return _ENVIRONMENT_INPUT.search(name) is not None and _OTHER_INPUT.search(name) is None
+
+
+def find_target_choice(lookup: Lookup) -> str:
+    """Return the input of `workflow_dispatch` whose options select the target of a job, "" if there is none."""
+    inputs = {name: each.options for event in lookup.run.events for name, each in event.trigger.inputs.items()}
+    names = [name for name in inputs if name.lower() in TARGET_INPUTS or names_environment_input(name)]
+    names += [name for name, options in inputs.items() if any(map(names_production, options))]
+    return next((name for name in names if inputs[name] and uses_input(lookup, name)), "")
+
+
 def uses_input(lookup: Lookup, name: str) -> bool:
-    """Return whether the steps or variables of a job mention an input."""
-    steps = lookup.node.job.steps
+    """Return whether an input of `workflow_dispatch` reaches the steps or variables of a job. In a called workflow,
+    `inputs` and `secrets` contain only the values that the caller passes."""
+    node, steps = lookup.node, lookup.node.job.steps
     texts = [text.text for step in steps for text in (*step.inputs.values(), *step.env.values())]
     texts += [step.run.text for step in steps if step.run is not None]
     texts += [text.text for layer in lookup.env for text in layer.values()]
-    return any(f"inputs.{name.lower()}" in text.lower() for text in texts)
+    while True:
+        read = {match.groups("") for text in texts for match in _MEMBER.finditer(text.lower())}
+        if ("event.", "inputs", name.lower()) in read:
+            return True
+        if node.caller is None:
+            return ("", "inputs", name.lower()) in read
+        node = node.caller
+        passed = {"inputs": node.job.inputs, "secrets": node.job.secrets}
+        texts = [text.text for kind in passed for key, text in passed[kind].items() if ("", kind, key.lower()) in read]
