@@ -7,7 +7,7 @@ import future.keywords.not
 # Each image with the ID of the job that builds it.  `absent`: what leaves open whether it is deployed.
 images contains object.union(image, {"absent": []}) if some image in _deployed
 
-images contains object.union(image, {"absent": ["pipeline.name"]}) if some image in (_of_others - _deployed)
+images contains object.union(image, {"absent": _doubt(image)}) if some image in (_of_others - _deployed)
 
 images contains object.union(image, {"absent": ["job.touches"]}) if {
 	some id, job in input.job
@@ -44,6 +44,32 @@ _deployed contains image if {
 	some image in _preferred(pushed, {other | some other in pushed; not _is_for_staging(other, deployment)})
 }
 
+# Any other change of production can also start an image of the run, unless that image has another purpose.
+_deployed contains image if {
+	count(_pushing) > 0
+	some id, job in data.lib.jobs.production
+	not id in _deploying
+	some image in pushed_before(id)
+	not _is_for_staging(image, {"touch": {"images": []}})
+	not _runs_jobs(image, job.pipeline)
+}
+
+_deploying contains deployment.job if some deployment in _deployments
+
+_runs_jobs(image, pipeline) if {
+	some job in data.lib.pipelines.jobs(pipeline)
+	some used in job.images
+	used.role == "image"
+	used.name == image.image
+}
+
+# The images of pull requests can be previews, while another system builds those of production.
+_doubt(image) := ["unread origins"] if {
+	_is_of_request(image)
+} else := ["pipeline.name"]
+
+_is_of_request(image) if data.lib.pipelines.starts_only_by(input.pipeline[image.pipeline], "pull_request")
+
 _preferred(all, some_of_them) := some_of_them if {
 	count(some_of_them) > 0
 } else := all
@@ -67,7 +93,7 @@ _of_others contains image if {
 	names := {other.image | some other in candidates}
 	named := {other | some other in candidates; _has_name(deployment, other.image)}
 	some image in _preferred(candidates, named)
-	not data.lib.pipelines.starts_only_by(input.pipeline[image.pipeline], "pull_request")
+	image in _preferred(candidates, {other | some other in candidates; not _is_of_request(other)})
 	_is_meant(image, deployment, names)
 }
 
@@ -145,7 +171,7 @@ _pushed contains {"job": id, "pipeline": job.pipeline, "image": build.image, "at
 	build.pushes == true
 }
 
-# An earlier job builds the image and passes it as a file.
+# An earlier job builds the image and passes it as a file, or an unknown program builds it.
 _pushed contains {"job": id, "pipeline": job.pipeline, "image": publish.image, "at": publish.at} if {
 	some id, job in input.job
 	job.publishes != []
@@ -153,6 +179,11 @@ _pushed contains {"job": id, "pipeline": job.pipeline, "image": publish.image, "
 	is_array(job.publishes)
 	earlier := data.lib.jobs.before(job)
 	pushes := {build.pushes | some other in earlier; is_array(other.builds); some build in other.builds}
-	pushes == {false}
+	not true in pushes
 	some publish in job.publishes
+	_is_new(publish, pushes)
 }
+
+_is_new(publish, earlier_pushes) if {
+	earlier_pushes == {false}
+} else if publish.by == "build"

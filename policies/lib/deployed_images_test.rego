@@ -88,3 +88,28 @@ test_a_new_tag_for_the_own_build_is_no_further_image if {
 	_released("r/web:abc") == {"r/web"}
 	"r/web:1.0.0" in _released("r/web:old")
 }
+
+_change := object.union(_deploy("prod", "", ""), {"verb": "change", "tool": "terraform", "images": []})
+
+_changed(tag, images) := {"o/r#ship/job": _job("o/r#ship", {
+	"builds": [_build("r/web", tag)], "touches": [_change], "images": images,
+})}
+
+test_any_change_of_production_releases_the_images_of_its_run if {
+	_names(_changed("abc", [])) == {"r/web"}
+	_names(_changed("qa", [])) == set()
+	_names(_changed("abc", [{"role": "image", "name": "r/web"}])) == set()
+}
+
+test_a_pushed_image_of_an_unknown_builder_is_released if {
+	publish := {"at": _at, "image": "r/web", "tag": "abc", "by": "build"}
+	jobs := {"o/r#ship/job": _job("o/r#ship", {"publishes": [publish], "touches": [_change]})}
+	_names(jobs) == {"r/web"}
+}
+
+test_the_image_of_a_pull_request_may_be_released if {
+	starts := {"pipeline": {"o/r#build": {"starts": [{"cause": "pull_request"}]}}}
+	doc := object.union(_document(_promoted("web.tag")), starts)
+	found := data.lib.deployed_images.images with input as doc
+	{image.absent | some image in found} == {["unread origins"]}
+}

@@ -104,7 +104,8 @@ test_a_stack_can_run_the_image_of_its_run if {
 test_a_host_of_source_code_runs_no_image_and_waits if {
 	doc := _after_build([_touch("gocdnext", {}), _touch("wrangler", {})])
 	_by_digest(doc) == "not applicable"
-	_signed(doc) == "not applicable"
+	_signed(doc) == "fail"
+	_signed(_alone([_touch("wrangler", {})])) == "not applicable"
 	_watched(doc) == "pass"
 }
 

@@ -146,6 +146,12 @@ def referenced_images(command: Command, references: Iterable[str], context: JobC
     return [image for image in images if image is not None]
 
 
+def with_default_tag(reference: str) -> str:
+    """Return the reference that a platform pulls: with `latest` if it has no tag, digest or variable that can hold one."""
+    name, tag, digest = split(reference)
+    return reference if tag or digest or not name or "$" in name else f"{name}:latest"
+
+
 def digest_trace(value: str, context: JobContext, command: Command) -> Trace:
     """Return the origin of a digest, which can follow a repository name."""
     if UNRESOLVED in value:

@@ -301,6 +301,16 @@ def find_built_image(name: str, tag: str, context: JobContext) -> Trace | None:
     return None
 
 
+def exports_digest(actions: Actions) -> bool:
+    """Return whether a job can pass a digest to later jobs, as an output or in an artifact."""
+    if any(origin.kind in SOUND for origin in actions.outputs.values()):
+        return True
+    if actions.builds:
+        return any(build.digest_output or build.digest_artifact for build in actions.builds)
+    has_unknown_output = actions.has_unknown_outputs or any(each.kind == "unknown" for each in actions.outputs.values())
+    return bool(actions.possible_pushes) and (has_unknown_output or bool(actions.storage.artifacts))
+
+
 def locate_file(name: str, context: JobContext) -> str:
     """Return the full path of a file that a command names in the current folder."""
     actions = context.actions

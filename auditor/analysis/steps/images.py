@@ -16,6 +16,8 @@ from auditor.readers.text.regex import compile_lazily
 
 UNNAMED_BUILD = "unnamed build"
 """Key in `Actions.current` after a command has built images whose names it does not show, such as `docker compose build`."""
+TAG_SOURCE = "source of "
+"""Prefix of the keys in `Actions.current` for the source of `docker tag`."""
 UNNAMED_IMAGE = "${image}"
 """The name of a pushed image that the files do not contain."""
 _LOCAL_REGISTRY = compile_lazily(r"(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\])(?::[^/]*)?/")
@@ -143,8 +145,10 @@ def record_push(command: Command, reference: str, context: JobContext) -> None:
         record_publication(context, name, tag or "latest", command.at, by="promotion", defaulted=not tag, source=source)
         return
     image, builds = remove_marks(name), context.actions.builds
-    is_renamed = bool(origin) and len(builds) == 1 and builds[0].image != image  # by `docker tag`
+    local_name, local_tag, _ = split(remove_marks(context.actions.current.get(TAG_SOURCE + reference, "")))
     for index, build in enumerate(builds):
+        is_source = build.image == local_name and (local_tag or "latest") in build.tags
+        is_renamed = bool(origin) and (is_source or len(builds) == 1)
         if (build.image == image or is_renamed) and not build.pushes:
             builds[index] = msgspec.structs.replace(build, image=image, pushes=not _LOCAL_REGISTRY.match(image))
     context.actions.pushed_references.append(f"{name}:{tag or 'latest'}")

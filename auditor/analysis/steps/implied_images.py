@@ -21,7 +21,10 @@ _IMAGE_VALUE = compile_lazily(r"(?<![\w.])[\w.]{0,80}image\.(?:digest|tag)=(?:\$
 NAMES_IMAGE_PUSH = compile_lazily(
     r"(?i)build.*push|(?:build|push|publish).*(?:container|docker|\becr|image)"
     r"|(?:container|docker|\becr|image).*(?:build|push|publish)"
+    r"|^(?:docker-?hub|docker|ghcr)\.ya?ml$"
 )
+_NAMES_BUILD = compile_lazily(r"(?i)[^/]*/\S*/[^/]*(?:build|package)[^/]*@.*|[^/]*/[^/]*build[^/]*@.*")
+"""An action or called workflow whose own name indicates a build."""
 _REGISTRY_INPUT = compile_lazily(r"ecr|passw|push|registry|role|token")
 _MAY_SEND_DIGEST = compile_lazily(r"(?i)digest|sha256|outputs\.|@[\w./$-]+\.json|\$\((?:cat|jq) ")
 MAX_INPUT = 8192
@@ -59,6 +62,28 @@ def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext)
     return has_login or "push" in name or "publish" in name or any(map(_REGISTRY_INPUT.search, inputs))
 
 
+def note_unread_pushes(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
+    """Record the pushes that a deployment implies. An unknown command pushes the local image that it receives. If no job
+    pushes the image that a command deploys, an unread build may do so."""
+    deployments = [touch for touch in actions.touches if touch.verb == "deploy"]
+    jobs = (*earlier_jobs, actions)
+    if not deployments or any(job.publishes for job in jobs):
+        return
+    unread = [touch for touch in deployments if touch.unread and touch.platform != "source"]
+    values = {value for touch in unread for value in _list_values(actions.clues.get(touch.at, Clues()))}
+    for index, build in enumerate(actions.builds):
+        if build.image and not values.isdisjoint([build.image, *(f"{build.image}:{tag}" for tag in build.tags)]):
+            actions.builds[index] = replace(build, pushes=True)
+    if any(image.trace.kind != "unknown" for touch in deployments for image in touch.images):
+        for job in jobs:
+            job.possible_pushes += [each.at for each in job.unknown_effects if _NAMES_BUILD.fullmatch(each.command)]
+
+
+def _list_values(clues: Clues) -> set[str]:
+    """Return the arguments of a command, and the values of those in the form `KEY=VALUE`."""
+    return {part for word in clues.arguments for part in (word, word.partition("=")[2])}
+
+
 def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
     """Complete the changes that deploy an image of the run: a restart of Pods after the run has pushed a mutable tag, an
     unknown command with the pushed reference in its arguments, and a request or a script for a server without a digest."""
@@ -84,7 +109,7 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
                 image = ImageSetting(key=publishes[-1].image or "image", form="tag", trace=trace, at=touch.at)
                 actions.touches[index] = replace(touch, images=[image])
         elif touch.verb == "deploy" and touch.unread and not touch.images and touch.at in actions.clues:
-            values = {part for word in actions.clues[touch.at].arguments for part in (word, word.partition("=")[2])}
+            values = _list_values(actions.clues[touch.at])
             traces = [Trace(kind="tag", text=text[:300]) for text in sorted(references & values)]
             images = [ImageSetting(key="image", form="reference", trace=trace, at=touch.at) for trace in traces]
             actions.touches[index] = replace(touch, images=images)

@@ -91,6 +91,8 @@ def combine_variants(node: JobNode, identity: str, jobs: Sequence[tuple[Actions,
                 _drop_output(actions, name)
         combined.outputs[name] = origin
     combined.commits = {name for name in combined.outputs if all(name in variant.commits for variant in variants)}
+    for actions, _ in jobs:
+        combined.possible_pushes += [*actions.possible_pushes, *(publish.at for publish in actions.publishes)]
     files = combined.storage
     files.artifacts = [
         replace(item, leg=item.leg or variant.leg) for variant in variants for item in variant.files.artifacts

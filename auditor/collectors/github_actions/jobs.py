@@ -14,7 +14,7 @@ from auditor.analysis.production.unread_steps import find_unread_steps, record_u
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, JobContext
-from auditor.analysis.steps.implied_images import add_pushed_images
+from auditor.analysis.steps.implied_images import add_pushed_images, note_unread_pushes
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
@@ -227,6 +227,7 @@ def job_facts(
     }
     for job in jobs:
         earlier = [other.actions for other in preceding[job.node.id]]
+        note_unread_pushes(job.actions, earlier)
         add_pushed_images(job.actions, earlier)
         across_jobs.add_smoke_tests(job.actions, earlier, scope)
         across_jobs.resolve_release_tags(job.actions, earlier, by_tag="tag" in causes)

@@ -239,7 +239,7 @@ test_unknown_order_unread if {
 test_not_applicable_nothing_pushed if {
 	doc := object.union_n([
 		_with_job("release/build", {"builds": [], "publishes": []}),
-		{"job": {"o/r#release/promote": {"publishes": []}, "o/r#main/build": {"builds": []}}},
+		{"job": {"o/r#release/promote": {"publishes": []}, "o/r#main/build": {"builds": [], "publishes": []}}},
 	])
 	data.controls.signatures.release_signs_digest.subjects == set() with input as doc
 }

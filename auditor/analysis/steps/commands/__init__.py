@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.access import may_be_deploy_hook
 from auditor.analysis.steps import file_text, messages, sboms, smoke_targets, uploading
 from auditor.analysis.steps.commands import (
+    builders,
     checks,
     cluster,
     compose,
@@ -72,6 +73,8 @@ TOOLS: dict[str, Handler] = {
     **dict.fromkeys(("executor", "kaniko"), images.kaniko),
     **dict.fromkeys(("crane", "gcrane", "skopeo", "regctl", "oras"), images.crane),
     "ko": images.ko,
+    "pack": builders.pack,
+    **dict.fromkeys(("buildctl", "buildctl-daemonless.sh", "depot"), builders.build_like_docker),
     "cosign": signing.cosign,
     "notation": signing.notation,
     "syft": signing.syft,

@@ -9,7 +9,14 @@ from auditor.analysis.steps.commands import compose
 from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
-from auditor.analysis.steps.images import UNNAMED_BUILD, UNNAMED_IMAGE, record_builds, record_copy, record_push
+from auditor.analysis.steps.images import (
+    TAG_SOURCE,
+    UNNAMED_BUILD,
+    UNNAMED_IMAGE,
+    record_builds,
+    record_copy,
+    record_push,
+)
 from auditor.analysis.steps.inputs.sources import list_layer_caches
 from auditor.analysis.steps.uploading import record_cache_export
 from auditor.model.facts.actions import Check
@@ -55,6 +62,7 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         _push(command, operands, context)
     elif verb == "tag" and len(operands) > 1:
         context.actions.local_images[operands[1]] = context.actions.local_images.get(operands[0], operands[0])
+        context.actions.current[TAG_SOURCE + operands[1]] = operands[0]
     elif verb == "buildx imagetools" and operands[:1] == ["create"]:
         arguments = options.parse(
             operands[1:],

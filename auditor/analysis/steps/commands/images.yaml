@@ -70,6 +70,37 @@ kaniko_options:
   - -d
   - -f
 
+# Options of `pack build` with a value. If an option is missing here, auditor reads its value as an argument.
+pack_options:
+  - --builder
+  - --buildpack
+  - --cache
+  - --cache-image
+  - --creation-time
+  - --default-process
+  - --descriptor
+  - --env
+  - --env-file
+  - --extension
+  - --lifecycle-image
+  - --network
+  - --path
+  - --platform
+  - --previous-image
+  - --pull-policy
+  - --run-image
+  - --sbom-output-dir
+  - --tag
+  - --volume
+  - --workspace
+  - -B
+  - -D
+  - -b
+  - -d
+  - -e
+  - -p
+  - -t
+
 # Options of `docker run` without a value. If one is missing here, auditor skips the word after it.
 run_flags:
   - --build

@@ -98,8 +98,9 @@ def record_remote_build(command: Command, words: list[str], context: JobContext)
     """Record the image that Cloud Build or Azure Container Registry builds. Return whether the command names one."""
     if [command.name, *words[:2]] not in (["gcloud", "builds", "submit"], ["az", "acr", "build"]):
         return False
-    arguments = options.parse(command.words[1:], frozenset({"--image", "--registry", "--tag", "-r", "-t"}))
+    arguments = options.parse(command.words[1:], frozenset({"--image", "--pack", "--registry", "--tag", "-r", "-t"}))
     images = arguments.all("--image", "--tag", "-t")
+    images += [part[6:] for part in arguments.last("--pack").split(",") if part.startswith("image=")]
     if (registry := arguments.last("--registry", "-r")) and command.name == "az":
         host = registry if registry.endswith(".azurecr.io") else f"{registry}.azurecr.io"
         images = [image if ".azurecr.io/" in image else f"{host}/{image}" for image in images]

@@ -8,11 +8,11 @@ from typing import Any
 from msgspec import UNSET
 
 from auditor.analysis.production.purposes import names_deployment
-from auditor.analysis.steps import options, terraform_variables
+from auditor.analysis.steps import options, terraform_images, terraform_variables
 from auditor.analysis.steps.commands import indirect_migrations, platforms, server_files, servers
 from auditor.analysis.steps.commands.nested import SSH_OPTIONS, STARTED_TASK, ssh_commands, ssm_commands
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.deployments import record_touch, referenced_images
+from auditor.analysis.steps.deployments import record_touch, referenced_images, with_default_tag
 from auditor.analysis.steps.digest_origin import locate_file
 from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.steps.workspace import join_path
@@ -128,8 +128,15 @@ def terraform(command: Command, context: JobContext) -> None:
     if verb == "change" or words[:1] == ["plan"]:
         remote_manifests.record_modules(context.resolve_path(arguments.last("-chdir") or "."), command, context)
     images = terraform_variables.find_images(command, context)
-    deploys = bool(images) and verb == "change"
     folder = locate_file(arguments.last("-chdir") or ".", context) or "."
+    if (
+        not images
+        and verb == "change"
+        and words[0] == "apply"
+        and not arguments.has("-destroy", "-refresh-only", "-target")
+    ):
+        images = terraform_images.find_module_images(folder, command, context)
+    deploys = bool(images) and verb == "change"
     folder = f"{folder.removesuffix('.')}*" if command.name == "terragrunt" else folder
     if verb:
         record_touch(
@@ -203,6 +210,7 @@ def cloud(command: Command, context: JobContext) -> None:
     references = arguments.all(*sorted(_IMAGE_OPTIONS))
     if references and verb != "observe" and _service(command, words) in _IMAGE_SERVICES:
         verb = "deploy"
+        references = list(map(with_default_tag, references))
     if verb == "deploy" and command in context.actions.rollback_commands:
         verb = "rollback"
     if verb == "change" and _is_download(words):

@@ -16,7 +16,7 @@ from auditor.readers.github_expressions import find_expressions
 from auditor.readers.shell.state import Command
 from auditor.readers.text.located import Text
 
-_ITEM = re.compile(r"[^\s,]+")
+_ITEM = re.compile(r'[^\s,"]+')
 
 
 class Start(Struct, frozen=True):

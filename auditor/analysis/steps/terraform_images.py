@@ -1,0 +1,42 @@
+"""Find the image of a Terraform module whose variables the pipeline sets in a way that is not understood."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.digest_origin import exports_digest
+from auditor.analysis.steps.storage import full_path
+from auditor.analysis.steps.terraform_variables import MAX_MODULE_FILES
+from auditor.model.facts.actions import ImageSetting, Trace
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
+from auditor.readers.text.regex import compile_lazily
+
+_IMAGE = compile_lazily(
+    r'(?m)^[ \t]{0,80}"?((?:container_|docker_)?image(?:_uri)?)"?[ \t]{0,80}[=:][ \t]{0,80}"?([^"\n]{1,300})'
+)
+_SERVICE = compile_lazily(r"(?i)apprunner|cloud_?run|container|docker|\becs|_ecs_|kubernetes|lambda")
+_IGNORED = compile_lazily(r"ignore_changes\s{0,40}=\s{0,40}(?:all|\[[^=}]{0,500}(?:container|image|task_def|template))")
+
+
+def find_module_images(folder: str, command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the images that a module takes from variables, if the run has pushed an image or may have done so."""
+    jobs = [*context.earlier_jobs.values(), context.actions]
+    if not any(job.publishes or job.possible_pushes for job in jobs):
+        return []
+    try:
+        names = [name for name in context.workspace.files(folder) if name.endswith(".tf")][:MAX_MODULE_FILES]
+        texts = [context.workspace.text(full_path(folder, name), {}) or "" for name in names]
+    except Unreadable:
+        return []
+    if any(map(_IGNORED.search, texts)):  # another tool deploys the image
+        return []
+    # A variable after `:` can also contain a digest.
+    may_have_digest = any(map(exports_digest, jobs)) or bool(context.actions.publishes)
+    images = []
+    for key, value in dict.fromkeys(pair for text in texts if _SERVICE.search(text) for pair in _IMAGE.findall(text)):
+        _, tag, digest = split(value)
+        if "var." in (digest or tag or value):
+            trace = Trace(kind="tag" if tag and not (digest or may_have_digest) else "unknown", text=value)
+            images.append(ImageSetting(key=key, form="reference", trace=trace, at=command.at))
+    return images

@@ -1,0 +1,109 @@
+"""Which images count as released, and how a deployment references them."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests import auditing
+from tests.test_production_jobs import job, step, write
+
+SIGNED, DIGEST, WATCHED = "signatures.release_signs_digest", "digests.deploy_by_digest", "rollouts.watched"
+IMAGE = "registry.example/shop/web"
+TAGGED = f"{IMAGE}:${{{{ github.sha }}}}"
+PUSH = f"docker buildx build --push -t {TAGGED} ."
+
+
+def audit(root, *controls: str) -> list[dict[str, str]]:
+    """Return the status of each job for each control."""
+    found = [result for result in auditing.audit(root).results if result.subject != "*"]
+    return [
+        {result.subject.rpartition("/")[2]: result.status for result in found if result.control == control}
+        for control in controls
+    ]
+
+
+def build_and_deploy(root, build: str | dict, *steps: dict, **keys) -> None:
+    builder = job(step(build, "")) if isinstance(build, str) else build
+    write(root, {"build": builder, "deploy": job(*steps, needs="build", environment="production"), **keys})
+
+
+def add_file(root, name: str, text: str) -> None:
+    (root / name).parent.mkdir(parents=True, exist_ok=True)
+    (root / name).write_text(text)
+
+
+@pytest.mark.parametrize(
+    "build",
+    [
+        f"pack build {TAGGED} --builder some/builder --publish",
+        f"pack build --path . web\ndocker tag web {TAGGED}\ndocker push {TAGGED}",
+        f"depot build --project shop --push -t {TAGGED} .",
+        f"buildctl build --frontend dockerfile.v0 --output type=image,name={TAGGED},push=true",
+        f"gcloud builds submit --pack image={TAGGED}",
+        f"docker build -t tests .\ndocker build -t web .\ndocker tag web {TAGGED}\ndocker push {TAGGED}",
+        f"nix build .#image\ndocker load < result\ndocker push {TAGGED}",
+    ],
+)
+def test_the_image_of_any_builder_is_released(tmp_path, build):
+    build_and_deploy(tmp_path, build, step("shipit deploy"))
+    assert audit(tmp_path, SIGNED) == [{"build": "fail"}]
+
+
+@pytest.mark.parametrize("command", ["terraform apply", "ansible-playbook site.yml", "dokku/github-action@v1"])
+def test_the_image_is_released_whatever_tool_deploys_it(tmp_path, command):
+    build_and_deploy(tmp_path, PUSH, step(command, "DEPLOY_KEY"))
+    assert audit(tmp_path, SIGNED) == [{"build": "fail"}]
+
+
+def test_an_image_in_which_jobs_run_is_not_released(tmp_path):
+    tests = job(step("pytest", ""), needs="build", container=TAGGED)
+    build_and_deploy(tmp_path, PUSH, step("netlify deploy --prod"), test=tests)
+    assert audit(tmp_path, SIGNED) == [{}]
+
+
+def test_an_image_that_is_not_pushed_is_not_released(tmp_path):
+    build_and_deploy(tmp_path, f"pack build {TAGGED}", step("shipit deploy"))
+    assert audit(tmp_path, SIGNED) == [{}]
+
+
+@pytest.mark.parametrize(("name", "expected"), [("web", {"deploy": "fail"}), ("other", {})])
+def test_a_local_image_that_an_unread_deployment_receives_is_released(tmp_path, name, expected):
+    action = step("someone/upload-and-deploy@v1", **{"with": {"image": name}})
+    write(tmp_path, {"deploy": job(step("docker build -t web .", ""), action, environment="production")})
+    assert audit(tmp_path, SIGNED) == [expected]
+
+
+@pytest.mark.parametrize("name", ["dockerhub", "build"])
+def test_the_image_of_an_unread_workflow_is_unknown(tmp_path, name):
+    call = {"uses": f"other/ci/.github/workflows/{name}.yml@v1"}
+    build_and_deploy(tmp_path, call, step(f"gcloud run deploy web --image {TAGGED}"))
+    assert audit(tmp_path, SIGNED) == [{"build": "unknown"}]
+
+
+def test_an_image_without_a_tag_is_deployed_by_tag(tmp_path):
+    build_and_deploy(tmp_path, f"gcloud builds submit --tag {IMAGE}", step(f"gcloud run deploy web --image {IMAGE}"))
+    assert audit(tmp_path, SIGNED, DIGEST) == [{"build": "fail"}, {"deploy": "fail"}]
+
+
+@pytest.mark.parametrize(
+    ("setting", "expected"),
+    [
+        (f'image = "{IMAGE}:${{var.release}}"', {"deploy": "fail"}),
+        ("image = var.release", {"deploy": "unknown"}),
+        ("image = var.release\nlifecycle {\nignore_changes = [template[0].containers[0].image]\n}", {}),
+        ('image = "redis:7"', {}),
+    ],
+)
+def test_a_module_with_a_variable_image_deploys_the_image_of_the_run(tmp_path, setting, expected):
+    add_file(tmp_path, "main.tf", f'resource "google_cloud_run_v2_service" "web" {{\n{setting}\n}}\n')
+    build_and_deploy(tmp_path, PUSH, step("terraform apply", "DEPLOY_KEY"))
+    assert audit(tmp_path, DIGEST) == [expected]
+
+
+def test_quotation_marks_are_no_part_of_an_image_name(tmp_path):
+    action = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": f'"{IMAGE}:a"\n"{TAGGED}"'}})
+    build_and_deploy(tmp_path, job(action), step("shipit deploy"))
+    found = (result for result in auditing.audit(tmp_path).results if result.control == SIGNED)
+    assert [finding.message for result in found for finding in result.findings] == [
+        f"The pipeline pushes `{IMAGE}`, but no job signs it."
+    ]
