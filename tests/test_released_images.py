@@ -107,3 +107,30 @@ def test_quotation_marks_are_no_part_of_an_image_name(tmp_path):
     assert [finding.message for result in found for finding in result.findings] == [
         f"The pipeline pushes `{IMAGE}`, but no job signs it."
     ]
+
+
+def run_image(image: str) -> dict:
+    return step(f"gcloud run deploy web --image {image}")
+
+
+@pytest.mark.parametrize(
+    ("environment", "tag", "is_release"), [("dev", "latest", False), ("dev", "v1.2.3", True), ("prod", "latest", True)]
+)
+def test_an_image_that_only_another_environment_deploys_is_no_release(tmp_path, environment, tag, is_release):
+    build_and_deploy(tmp_path, PUSH, run_image(TAGGED))
+    image = f"{IMAGE}-team:{tag}"
+    jobs = {
+        "pack": job(step(f"docker buildx build --push -t {image} .", "")),
+        "go": job(run_image(image), needs="pack", environment=environment),
+    }
+    write(tmp_path, jobs, "workflow_dispatch", "team")
+    assert ("pack" in audit(tmp_path, SIGNED)[0]) == is_release
+
+
+@pytest.mark.parametrize("has_other_builder", [False, True])
+def test_production_may_deploy_the_image_of_staging_unless_it_can_have_another(tmp_path, has_other_builder):
+    write(tmp_path, {"try": job(step(PUSH, ""), run_image(TAGGED), environment="staging")}, "workflow_dispatch", "try")
+    write(tmp_path, {"go": job(step("helm upgrade web chart -n prod --set image.tag=$TAG"))}, "workflow_dispatch", "go")
+    if has_other_builder:
+        write(tmp_path, {"image": {"uses": "other/ci/.github/workflows/build-and-push.yml@v1"}})
+    assert audit(tmp_path, SIGNED) == [{"image": "unknown"} if has_other_builder else {"try": "fail"}]

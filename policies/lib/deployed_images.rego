@@ -130,8 +130,9 @@ _is_meant(image, deployment, _) if {
 	start.source in {builder.name, object.get(builder, "title", "")}
 }
 
-_is_meant(_, deployment, names) if {
+_is_meant(image, deployment, names) if {
 	count(names) == 1
+	not _has_alternative(image)
 	data.lib.platforms.runs_images(deployment.touch)
 	count([setting | some setting in deployment.touch.images; _names_image(setting)]) == 0
 }
@@ -145,6 +146,18 @@ _is_meant(image, deployment, _) if {
 	some setting in touch.images
 	setting.key in keys
 	image.job in data.lib.jobs.up_to(id)
+}
+
+# The run deploys the image itself, and an unread job can push another one for production.
+_has_alternative(image) if {
+	data.lib.scope.repository_of(image.job) in _with_unread_pushes
+	some job in data.lib.pipelines.jobs(image.pipeline)
+	data.lib.jobs.deployments(job) != []
+}
+
+_with_unread_pushes contains data.lib.scope.repository_of(id) if {
+	some id, job in input.job
+	job.publishes == null
 }
 
 _names_image(setting) if {

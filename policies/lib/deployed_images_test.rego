@@ -113,3 +113,9 @@ test_the_image_of_a_pull_request_may_be_released if {
 	found := data.lib.deployed_images.images with input as doc
 	{image.absent | some image in found} == {["unread origins"]}
 }
+
+test_the_only_known_image_is_not_meant_if_an_unread_job_can_push_another if {
+	jobs := object.union(_promoted("tag"), {"o/r#build/job": {"builds": [_build("r/web", "abc")]}})
+	_names(jobs) == {"r/web"}
+	_names(object.union(jobs, {"o/r#ship/unread": _job("o/r#ship", {"publishes": null})})) == set()
+}

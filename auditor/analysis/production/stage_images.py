@@ -9,11 +9,13 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_stage
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.production.signs import JobSigns
+from auditor.model.facts.actions import Touch
 
 
 def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> None:
-    """Mark the images of jobs for other environments, if each production pipeline that deploys an image publishes its
-    own. A promotion can copy the image of staging, and a job can overwrite a tag that production also publishes.
+    """Mark the images of jobs and pipelines that deploy only to other environments, if each production pipeline that
+    deploys an image publishes its own. A promotion can copy the image of staging, a job can overwrite a tag that
+    production also publishes, and a version is a release unless its job is named after another environment.
     `production`: the pipelines that change production or may do so."""
     own = [job for job in jobs if job.pipeline in production]
     publishing = {job.pipeline for job in own if job.context.actions.publishes}
@@ -22,12 +24,24 @@ def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> 
         return
     is_promoted = not any(job.context.actions.builds for job in own)
     shared = {(publish.image, publish.tag) for job in own for publish in job.context.actions.publishes}
+    targets: dict[str, list[tuple[JobSigns, Touch]]] = {}
+    for job in jobs:
+        for touch in job.context.actions.touches:
+            if touch.verb == "deploy":
+                targets.setdefault(job.pipeline, []).append((job, touch))
+    deploy_elsewhere = {
+        pipeline
+        for pipeline, deployments in targets.items()
+        if not is_promoted and all(job.is_elsewhere(touch.at, touch.namespace or "") for job, touch in deployments)
+    }
     for job in jobs:
         actions, environment = job.context.actions, job.context.environment
         is_elsewhere = (stages_of_name(environment) or job.named_stages) == {"other"}
         is_source = is_promoted and any(map(names_stage, [environment, *job.names, *job.pipeline_names]))
-        if is_elsewhere and not is_source and job.pipeline not in production:
+        if (is_elsewhere or job.pipeline in deploy_elsewhere) and not is_source and job.pipeline not in production:
             actions.publishes = [
-                publish if (publish.image, publish.tag) in shared else replace(publish, for_stage=True)
+                publish
+                if (publish.image, publish.tag) in shared or (publish.tag_kind == "release" and not is_elsewhere)
+                else replace(publish, for_stage=True)
                 for publish in actions.publishes
             ]
