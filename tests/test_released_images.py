@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from auditor.analysis.production.first_party import is_other_product
 from tests import auditing
 from tests.test_production_jobs import job, step, write
 
@@ -134,3 +135,107 @@ def test_production_may_deploy_the_image_of_staging_unless_it_can_have_another(t
     if has_other_builder:
         write(tmp_path, {"image": {"uses": "other/ci/.github/workflows/build-and-push.yml@v1"}})
     assert audit(tmp_path, SIGNED) == [{"image": "unknown"} if has_other_builder else {"try": "fail"}]
+
+
+def workload(*images: str) -> str:
+    return "kind: Deployment\nspec:\n  containers:\n" + "".join(f"  - image: {image}\n" for image in images)
+
+
+def apply(*commands: str) -> dict:
+    """Return a job that deploys the digest of its image after other commands."""
+    push = step("docker/build-push-action@v6", "", id="push", **{"with": {"push": True, "tags": TAGGED}})
+    deploy = f"kubectl set image deployment/web web={IMAGE}@${{{{ steps.push.outputs.digest }}}} -n prod"
+    return job(push, *(step(command, "KUBECONFIG") for command in (*commands, deploy)))
+
+
+@pytest.mark.parametrize(
+    ("manifest", "expected"),
+    [
+        ("kind: Node\n", "pass"),
+        (workload("redis:7", "quay.io/prometheus/exporter:v1.2"), "pass"),
+        (workload("searchy/searchy-server:2.1"), "pass"),
+        (workload("searchy/searchy-server:latest"), "fail"),
+        (workload("redis:7", f"{IMAGE}:1.0"), "fail"),
+        (workload("placeholder"), "fail"),
+    ],
+)
+def test_only_first_party_images_need_the_digest_of_the_build(tmp_path, manifest, expected):
+    add_file(tmp_path, "other.yaml", manifest)
+    write(tmp_path, {"go": apply("kubectl apply -n prod -f other.yaml")})
+    assert audit(tmp_path, DIGEST) == [{"go": expected}]
+
+
+@pytest.mark.parametrize(("release", "expected"), [("mesh", "pass"), ("worker", "fail")])
+def test_a_product_of_another_publisher_needs_no_digest(tmp_path, release, expected):
+    install = f"helm repo add m https://charts.mesh.example\nhelm upgrade {release} m/mesh --version 2.0.1 -n prod"
+    write(tmp_path, {"go": apply(install)})
+    assert audit(tmp_path, DIGEST) == [{"go": expected}]
+
+
+@pytest.mark.parametrize(("kind", "expected"), [("NetworkPolicy", "pass"), ("Application", "fail")])
+def test_a_platform_resource_without_pods_is_no_rollout(tmp_path, kind, expected):
+    add_file(tmp_path, "other.yml", f"kind: {kind}\nmetadata:\n  {{{{#each labels}}}}\n")
+    other = step("nais/deploy/actions/deploy@v2", "", env={"RESOURCE": "other.yml", "WAIT": "false"})
+    build_and_deploy(tmp_path, PUSH, other, step("nais/deploy/actions/deploy@v2", "", env={"IMAGE": TAGGED}))
+    assert audit(tmp_path, WATCHED) == [{"deploy": expected}]
+
+
+def test_an_upload_of_static_files_deploys_no_image(tmp_path):
+    build_and_deploy(tmp_path, PUSH, step("someone/deploy/actions/cdn-upload/v2@v1"))
+    assert audit(tmp_path, DIGEST, WATCHED) == [{}, {"deploy": "pass"}]
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("for f in k8s/*.tpl; do envsubst < $f > ${f%.*}.yml; done\nkubectl apply -f k8s", "fail"),
+        ("cat k8s/*.tpl | envsubst | kubectl apply -f -", "fail"),
+        ("sed -i s/a/b/ k8s/*.tpl\ncat k8s/*.tpl | envsubst | kubectl apply -f -", "unknown"),
+        ("cat other/*.tpl | envsubst | kubectl apply -f -", "unknown"),
+    ],
+)
+def test_templates_are_followed_through_patterns(tmp_path, script, expected):
+    add_file(tmp_path, "k8s/web.tpl", workload("${REGISTRY}:${GITHUB_SHA}"))
+    build_and_deploy(tmp_path, PUSH, step(script, "KUBECONFIG"))
+    assert audit(tmp_path, DIGEST) == [{"deploy": expected}]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "has_output", "expected"),
+    [
+        ("-c tag=prod-${{ vars.VERSION }}", False, "fail"),
+        ("--image-tag ${{ github.sha }}", True, "fail"),
+        ("-c release=${{ github.sha }}", False, "fail"),
+        (f"-c web={TAGGED}", True, "fail"),
+        ("-c release=${{ github.sha }}", True, "unknown"),
+        ("-c tag=${{ needs.build.outputs.id }}", True, "unknown"),
+        ("--tag team=shop", False, "unknown"),
+    ],
+)
+def test_a_tool_that_receives_only_a_tag_deploys_no_digest(tmp_path, arguments, has_output, expected):
+    push = step("docker/build-push-action@v6", "", id="push", **{"with": {"push": True, "tags": TAGGED}})
+    build = job(push, outputs={"id": "${{ steps.push.outputs.digest }}"} if has_output else {})
+    build_and_deploy(tmp_path, build, step(f"cdk deploy {arguments}", "AWS_SECRET_ACCESS_KEY"))
+    assert audit(tmp_path, DIGEST) == [{"deploy": expected}]
+
+
+def test_a_chart_that_was_not_read_affects_only_its_job(tmp_path):
+    add_file(tmp_path, "chart/Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n")
+    add_file(tmp_path, "chart/templates/web.yaml", "{{ if }}")
+    jobs = {"site": job(step("firebase deploy")), "api": job(step("helm upgrade web chart -n prod --wait"))}
+    write(tmp_path, {name: {**each, "environment": "production"} for name, each in jobs.items()})
+    assert audit(tmp_path, WATCHED) == [{"site": "pass", "api": "unknown"}]
+
+
+@pytest.mark.parametrize(
+    ("image", "built", "expected"),
+    [
+        ("searchy/searchy:2.1", [], True),
+        ("vendor/search:2.1", ["shop/web"], True),
+        ("vendor/search:2.1", [], False),
+        ("vendor/search:2.1", ["*/web"], False),
+        ("vendor/search:3f9a2c1", ["shop/web"], False),
+    ],
+)
+def test_a_release_of_another_publisher_is_third_party(image, built, expected):
+    assert is_other_product(image, built) == expected

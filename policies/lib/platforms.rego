@@ -23,8 +23,13 @@ program(touch) := object.get(touch, "program", touch.tool)
 # The step deploys with a program or action that is not understood.
 is_unread(touch) if object.get(touch, "unread", false) == true
 
-# The deployment sets an image, or its platform runs nothing else.
+# The deployment sets a first-party image, or its platform runs nothing but images.
 runs_images(touch) if {
+	not touch.third_party
+	_has_images(touch)
+}
+
+_has_images(touch) if {
 	of(touch) in {"kubernetes", "containers", "task"}
 } else if count(touch.images) > 0
 
@@ -32,6 +37,7 @@ runs_images(touch) if {
 may_run_images(touch) if {
 	of(touch) == "other"
 	touch.images == []
+	not touch.third_party
 }
 
 # The command returns when the new version is healthy.

@@ -16,6 +16,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _COMMIT_TAG = compile_lazily(r"(?:(?:sha|git|main|master)-)?(?=.*[a-f])(?=.*\d)[0-9a-f]{7,40}")
+_RELEASE_TAG = compile_lazily(r"v?\d{1,4}(?:\.\d{1,4}){0,3}(?:-[a-z][\w.-]{0,40})?|lts|stable")
 _OFFICIAL = ("docker.io/library/", "mirror.gcr.io/library/")
 _MOST_SUGGESTED = 3
 _MIN_COMMIT_IMAGES = 2
@@ -67,6 +68,17 @@ def publisher(reference: str) -> str:
         return ""
     inner = image.repository.partition("/")[2] or image.repository
     return f"{split(reference)[0].removesuffix(inner)}*"
+
+
+def is_other_product(reference: str, built: Sequence[str]) -> bool:
+    """Return whether an image that is not known to be first-party is a release of another publisher. Its account is named
+    after it, or the repository builds its images under another account. `built`: as in `derive_publishers`."""
+    image = _parse_unknown(reference)
+    if image is None or not _RELEASE_TAG.fullmatch(split(reference)[1]):
+        return False
+    account, _, name = image.repository.partition("/")
+    has_known_accounts = bool(built) and not any("*" in pattern for pattern in built)
+    return name == account or name.startswith(f"{account}-") or has_known_accounts
 
 
 def declares_images(scope: Scope) -> bool:

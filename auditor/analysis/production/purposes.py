@@ -137,7 +137,8 @@ def find_action_tool(action: str) -> str:
     """Return the name of an action without its owner and general words: `netlify` for `someone/netlify-deploy-action`.
     If nothing remains, the owner is the tool."""
     owner, _, name = action.lower().partition("@")[0].partition("/")
-    return "-".join(word for word in re.split(r"[/_-]", name) if word not in _AROUND_TOOLS) or owner
+    words = re.split(r"[/_-]", re.sub(r"/v\d+$", "", name))
+    return "-".join(word for word in words if word not in _AROUND_TOOLS) or owner
 
 
 def find_program(command: str) -> str:

@@ -13,6 +13,7 @@ from typing import Any
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.digest_origin import locate_file
+from auditor.analysis.steps.path_patterns import matches
 from auditor.analysis.steps.workspace import join_path
 from auditor.readers.shell.printed import BLANK
 from auditor.readers.shell.state import Command
@@ -23,6 +24,7 @@ from auditor.readers.text.yaml import TextError, parse
 
 MAX_TEXT = 256 * 1024
 MAX_EDITED = 4 * 1024 * 1024
+MAX_MATCHES = 40
 MAX_LINE = 500  # for regular expressions with `.*`
 _VARIABLE = compile_lazily(r"\$\{([A-Za-z_][A-Za-z0-9_]*)\}|\$([A-Za-z_][A-Za-z0-9_]*)")
 _ASSIGNMENT = compile_lazily(r"\s*(\.[A-Za-z0-9_.\[\]\"-]{1,200})\s*\|?=\s*(.{1,2000}?)\s*", re.DOTALL)
@@ -98,7 +100,8 @@ def _segment_output(
     """Return the output of one command of a pipe, None if it is unknown."""
     name = words[0].rsplit("/", 1)[-1] if words else ""
     if name == "cat" and first:
-        texts = [read_file(word, command, context, depth) for word in words[1:] if not word.startswith("-")]
+        names = [name for word in words[1:] if not word.startswith("-") for name in _expand(word, command, context)]
+        texts = [read_file(name, command, context, depth) for name in names]
         return "\n---\n".join(text for text in texts if text is not None) if texts and None not in texts else None
     if name == "envsubst" and stdin is not None:
         variables = set(re.findall(r"\$\{?([A-Za-z_][A-Za-z0-9_]*)", " ".join(words[1:])))
@@ -111,6 +114,20 @@ def _segment_output(
     if name in {"tee", "cat"}:
         return stdin
     return None
+
+
+def _expand(word: str, command: Command, context: JobContext) -> list[str]:
+    """Return the files of the repository that match a pattern such as `k8s/*.tpl`. Return the word itself if the job has
+    written files that can match. Raises Unreadable."""
+    folder, slash, pattern = word.rpartition("/")
+    if "*" not in pattern or "$" in word or "*" in folder:
+        return [word]
+    edited = [path for path in context.actions.edited_texts if "*" in path or "$" in path]
+    if any(matches(pattern, path.rpartition("/")[2]) for path in (*command.files, *edited)):
+        return [word]
+    files = context.workspace.files(candidate_paths(folder or ".", context)[0])
+    names = sorted(f"{folder}{slash}{name}" for name in files if "/" not in name and matches(pattern, name))
+    return names if 0 < len(names) <= MAX_MATCHES else [word]
 
 
 def _substitute_variable(match: re.Match[str], command: Command, variables: set[str]) -> str:

@@ -10,6 +10,7 @@ from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.deployments import assigned_images, image_setting
 from auditor.analysis.steps.origins import SOUND
+from auditor.analysis.steps.passed_tags import find_passed_tag
 from auditor.model.facts.actions import ImageSetting, Touch, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.located import Text
@@ -87,6 +88,7 @@ def _list_values(clues: Clues) -> set[str]:
 def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
     """Complete the changes that deploy an image of the run: a restart of Pods after the run has pushed a mutable tag, an
     unknown command with the pushed reference in its arguments, and a request or a script for a server without a digest."""
+    _add_passed_tags(actions, earlier_jobs)
     if not any(
         touch.unread or touch.tool in {"curl", "ssh"} or touch.at in actions.fetched.restarts
         for touch in actions.touches
@@ -113,6 +115,17 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
             traces = [Trace(kind="tag", text=text[:300]) for text in sorted(references & values)]
             images = [ImageSetting(key="image", form="reference", trace=trace, at=touch.at) for trace in traces]
             actions.touches[index] = replace(touch, images=images)
+
+
+def _add_passed_tags(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
+    """Add the tag that a template or an unknown tool receives in its arguments."""
+    for index, touch in enumerate(actions.touches):
+        is_opaque = touch.platform == "other" or (touch.unread and not touch.platform)
+        if touch.verb == "deploy" and is_opaque and not touch.images and touch.at in actions.clues:
+            passed = find_passed_tag(actions.clues[touch.at].arguments, actions, earlier_jobs)
+            if passed is not None:
+                image = ImageSetting(key=passed[0], form="tag", trace=Trace(kind="tag", text=passed[1]), at=touch.at)
+                actions.touches[index] = replace(touch, images=[image])
 
 
 def _pulls_unnamed_image(touch: Touch, *, has_mutable_tag: bool) -> bool:

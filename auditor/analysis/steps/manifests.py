@@ -42,6 +42,7 @@ _UNSUPPORTED_FEATURES = (
 _KUSTOMIZE_OPTIONS = frozenset({"-o", "--output", "--load-restrictor", "--helm-command", "--reorder"})
 _REFERENCE = compile_lazily(r"\$\{\{[^{}\n]{0,500}\}\}|\$\{[^{}\n]{0,500}\}|\$\([^()\n]{0,500}\)")
 _HIDDEN = compile_lazily("\ue004([0-9]{1,9})\ue004")
+_KIND = compile_lazily(r"""(?m)^kind:[ \t]*["']?([^\s"']*)""")
 _KINDS_WITHOUT_PODS = _LISTS.words("kinds_without_pods")
 
 TemplateImages = Callable[[list[str], Command, JobContext], list[ImageSetting]]
@@ -206,6 +207,15 @@ def runs_no_pods(name: str, command: Command, context: JobContext) -> bool:
     """Return whether a file can be read and none of its objects runs Pods."""
     text, applied = _manifest_text(name, command, context), AppliedManifests()
     return text is not None and _read_images(text, applied) and applied.has_no_pods
+
+
+def templates_run_no_pods(names: list[str], command: Command, context: JobContext) -> bool:
+    """Return whether templates, which need not be valid YAML, can be read and contain only kinds that run no Pods."""
+    try:
+        kinds = [_KIND.findall(_manifest_text(name, command, context) or "") for name in names]
+    except Unreadable:
+        return False
+    return bool(kinds) and all(found and _KINDS_WITHOUT_PODS.issuperset(found) for found in kinds)
 
 
 def _find_container_images(node: Node, depth: int) -> Iterator[str]:

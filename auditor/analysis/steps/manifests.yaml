@@ -3,17 +3,28 @@
 # Kinds of objects that start no Pods, and `TestRun` of k6. Applying only these is no deployment. Add a kind that runs no
 # containers.
 kinds_without_pods:
+  - APIService
+  - AlertmanagerConfig
   - AnalysisTemplate
+  - AuthorizationPolicy
+  - BackendConfig
   - Certificate
+  - CiliumNetworkPolicy
   - ClusterIssuer
+  - ClusterPolicy
   - ClusterRole
   - ClusterRoleBinding
   - ClusterSecretStore
   - ConfigMap
   - CustomResourceDefinition
   - DestinationRule
+  - EndpointSlice
+  - Endpoints
   - ExternalSecret
+  - FrontendConfig
+  - GRPCRoute
   - Gateway
+  - GatewayClass
   - HTTPRoute
   - HorizontalPodAutoscaler
   - ImageStream
@@ -22,25 +33,40 @@ kinds_without_pods:
   - IngressRoute
   - Issuer
   - LimitRange
+  - ManagedCertificate
   - Middleware
+  - MutatingWebhookConfiguration
   - Namespace
   - NetworkPolicy
+  - Node
+  - PeerAuthentication
   - PersistentVolume
   - PersistentVolumeClaim
   - PodDisruptionBudget
   - PodMonitor
   - PriorityClass
   - PrometheusRule
+  - ReferenceGrant
   - ResourceQuota
   - Role
   - RoleBinding
   - Route
+  - RuntimeClass
+  - ScaledObject
   - SealedSecret
   - Secret
+  - SecretProviderClass
   - SecretStore
   - Service
   - ServiceAccount
+  - ServiceEntry
   - ServiceMonitor
   - StorageClass
   - TestRun
+  - TriggerAuthentication
+  - ValidatingAdmissionPolicy
+  - ValidatingAdmissionPolicyBinding
+  - ValidatingWebhookConfiguration
+  - VerticalPodAutoscaler
   - VirtualService
+  - VolumeSnapshotClass

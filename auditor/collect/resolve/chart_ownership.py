@@ -10,6 +10,7 @@ from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.first_party import (
     declares_images,
     derive_publishers,
+    is_other_product,
     publisher,
     unknown_publishers_gap,
 )
@@ -54,6 +55,7 @@ def resolve_chart_ownership(
         if item.kind == "Deployment" and not item.rolled_out
         for container in chart.containers or ()
         if container.object == f"Deployment/{item.name}" and publisher(container.image)
+        if not is_other_product(container.image, scope.built_images or ())
     ]
     if unknown and not _has_first_party_workload(workloads, scope):
         images = [container.image for _, container in unknown]

@@ -16,6 +16,7 @@ from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.implied_images import add_pushed_images, note_unread_pushes
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
+from auditor.analysis.steps.third_party_images import mark_third_party
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.authentication import (
@@ -229,6 +230,7 @@ def job_facts(
         earlier = [other.actions for other in preceding[job.node.id]]
         note_unread_pushes(job.actions, earlier)
         add_pushed_images(job.actions, earlier)
+        mark_third_party(job.actions, earlier, identity.partition("/")[0], scope)
         across_jobs.add_smoke_tests(job.actions, earlier, scope)
         across_jobs.resolve_release_tags(job.actions, earlier, by_tag="tag" in causes)
     _connect_rollbacks(jobs, pipeline)

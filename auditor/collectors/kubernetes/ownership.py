@@ -12,6 +12,7 @@ from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.first_party import (
     declares_images,
     derive_publishers,
+    is_other_product,
     is_well_known,
     publisher,
     unknown_publishers_gap,
@@ -84,7 +85,12 @@ class Ownership:
             if not workload.ended and matches_any(namespaces, workload.namespace)
             for container in workload.containers
         ]
-        unknown = [(workload, container) for workload, container in running if publisher(container.image)]
+        built = self._context.scope.built_images or ()
+        unknown = [
+            (workload, container)
+            for workload, container in running
+            if publisher(container.image) and not is_other_product(container.image, built)
+        ]
         if not unknown or any(container.own for _, container in running):
             return
         counts = Counter(publisher(container.image) for _, container in unknown)

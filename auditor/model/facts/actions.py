@@ -216,6 +216,8 @@ class Touch(Record, frozen=True, kw_only=True):
     images. Missing if `tool` determines this."""
     builds_image: bool | UnsetType = UNSET
     """`true` if the command builds the image that it deploys, as `flyctl deploy` does. Missing otherwise."""
+    third_party: bool | UnsetType = UNSET
+    """`true` if the command deploys only images of other publishers. Missing otherwise."""
     leg: int | UnsetType = UNSET
     """Number of the job of a matrix. Actions with different numbers run on different machines, in any order. Missing
     if their order does not matter."""

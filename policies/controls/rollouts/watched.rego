@@ -35,7 +35,7 @@
 #   subjects_description: jobs that deploy to production
 #   reads: [job.touches, job.releases.chart]
 #   looks_up:
-#     - chart.objects
+#     - absent chart.objects
 #     - absent chart.rollout_switches
 #     - absent job.releases.settings
 #     - absent job.touches
@@ -187,6 +187,24 @@ failures contains {"subject": deployment.job, "message": message, "at": touch.at
 	some deployment in _deployments
 	data.lib.rollouts.same_place(touch, deployment.touch)
 	message := "`promote --full` skips all steps and analyses of the rollout."
+}
+
+failures contains {"subject": deployment.job, "message": message, "at": at, "absent": absent} if {
+	absent := ["chart.objects", "unread chart"]
+	some deployment in _deployments
+	some release in _releases(deployment)
+	is_string(release.chart)
+	release.chart != ""
+	not _is_rendered(data.lib.rollouts.charts(release))
+	at := deployment.touch.at
+	message := sprintf("Job `%v` deploys a chart whose rollouts are unknown.", [
+		data.lib.fixes.name(deployment.job),
+	])
+}
+
+_is_rendered(charts) if {
+	count(charts) > 0
+	every id in charts { is_array(input.chart[id].objects) }
 }
 
 # Commands that wait for the rollout, also of a Deployment if the job cannot deploy an Argo Rollout.

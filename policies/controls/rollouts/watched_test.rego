@@ -154,7 +154,8 @@ test_unknown_objects_unread if {
 		_document([_watch({"name": "x"})]),
 		{"chart": {"o/r/charts/app": object.union(_chart, {"objects": null})}},
 	)
-	count(data.controls.rollouts.watched.failures) == 0 with input as doc
+	failures := data.controls.rollouts.watched.failures with input as doc
+	{failure.absent | some failure in failures} == {["chart.objects", "unread chart"]}
 }
 
 test_unknown_after_unread if {

@@ -37,6 +37,7 @@ az webapp up: {platform: source, waits: always, deploys: "true"}
 azd: {platform: source, waits: always}
 beanstalk: {platform: other, waits: unless wait_for_deployment=false}
 cdk: {platform: other, waits: always}
+cdn: {platform: source, waits: always}
 cf: {platform: source, waits: unless --no-wait}
 copilot: {platform: source, waits: unless --detach}
 curl: {platform: other, waits: never}

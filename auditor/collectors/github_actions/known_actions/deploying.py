@@ -22,6 +22,7 @@ from auditor.analysis.steps.deployments import (
     referenced_images,
 )
 from auditor.analysis.steps.leaked_secrets import record_arguments
+from auditor.analysis.steps.manifests import templates_run_no_pods
 from auditor.collectors.github_actions.known_actions.running import build_arguments, record_script, run_commands
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Check, ImageSetting
@@ -142,15 +143,17 @@ def deploy_to_nais(step: ActionStep) -> None:
     image = command.variable("IMAGE") or command.variable("WORKLOAD_IMAGE")
     images = referenced_images(command, [image], step.context)
     images += assigned_images(command, map(str.strip, command.variable("VAR").split(",")), step.context)
+    resources = [name.strip() for name in command.variable("RESOURCE").split(",") if name.strip()]
+    verb = "change" if templates_run_no_pods(resources, command, step.context) else "deploy"
     record_touch(
         step.context,
         step.at,
-        "observe" if command.variable("DRY_RUN") == "true" else "deploy",
+        "observe" if command.variable("DRY_RUN") == "true" else verb,
         "nais",
         cluster=command.variable("CLUSTER"),
         credentials=step.context.secrets_in(command.variable("APIKEY")),
-        images=images,
-        waits="" if command.variable("WAIT") == "false" else "deployment",
+        images=images if verb == "deploy" else [],
+        waits="" if command.variable("WAIT") == "false" or verb == "change" else "deployment",
         why=step.why,
     )
 
