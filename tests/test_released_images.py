@@ -239,3 +239,10 @@ def test_a_chart_that_was_not_read_affects_only_its_job(tmp_path):
 )
 def test_a_release_of_another_publisher_is_third_party(image, built, expected):
     assert is_other_product(image, built) == expected
+
+
+@pytest.mark.parametrize(("value", "expected"), [(TAGGED, {"deploy": "fail"}), ("$(packer-id)", {}), ("ami-0a1b", {})])
+def test_the_id_of_an_image_counts_only_if_it_is_a_reference(tmp_path, value, expected):
+    command = step(f'terraform apply -var "web_image_id={value}"', "DEPLOY_KEY")
+    write(tmp_path, {"deploy": job(command, environment="production")})
+    assert audit(tmp_path, DIGEST) == [expected]

@@ -319,3 +319,14 @@ test_kubectl_wait_can_succeed_for_the_previous_version if {
 	some failure in data.controls.rollouts.watched.failures with input as doc
 	contains(failure.message, "previous version")
 }
+
+test_an_unread_build_can_provide_the_digest if {
+	doc := _after_build([_touch("terraform", {"images": [_image("reference", "unknown", "", "var.image")]})])
+	_preflight(object.union(doc, {"job": {"o/r#ship/build": {"builds": [], "publishes": null}}})) == "unknown"
+}
+
+test_images_of_other_publishers_need_no_digest_of_a_build if {
+	touch := _touch("kubectl", {"images": [_image("reference", "tag", "", "redis:7")]})
+	_by_digest(_alone([touch])) == "fail"
+	_by_digest(_alone([object.union(touch, {"third_party": true})])) == "not applicable"
+}

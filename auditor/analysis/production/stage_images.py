@@ -27,7 +27,7 @@ def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> 
     targets: dict[str, list[tuple[JobSigns, Touch]]] = {}
     for job in jobs:
         for touch in job.context.actions.touches:
-            if touch.verb == "deploy":
+            if touch.verb == "deploy" and (touch.images or touch.platform != "source"):
                 targets.setdefault(job.pipeline, []).append((job, touch))
     deploy_elsewhere = {
         pipeline

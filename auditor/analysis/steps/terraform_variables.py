@@ -28,7 +28,7 @@ _DECLARATION = compile_lazily(r'(?m)^[ \t]*variable[ \t]+"?([\w-]+)')
 _NAMES = {
     compile_lazily(r"(?:.*_)?(?:image|docker|container)_(?:digest|sha256)|digest"): "digest",
     compile_lazily(r"(?:.*_)?(?:image|docker|container)_(?:tag|version|sha)"): "tag",
-    compile_lazily(r"(?:.*_)?image(?:_(?:uri|url|ref|reference|name))?"): "image",
+    compile_lazily(r"(?:.*_)?image(?:_(?:id|uri|url|ref|reference|name))?"): "image",
 }
 _ECS_SERVICE = compile_lazily(r'(?m)^[ \t]*resource[ \t]+"aws_ecs_service"')
 _STEADY_STATE = compile_lazily(r"(?m)^[ \t]*wait_for_steady_state[ \t]*=(?![ \t]*false)")
@@ -154,6 +154,8 @@ def variable_setting(variable: str, text: str, word: str, command: Command, cont
     has_digest = "@" in mask_references(text)
     if setting is None or (key == "image" and setting.trace.kind in {"input", "other"} and not has_digest):
         return None  # the variable may contain only the name of the image
+    if name.endswith("_id") and setting.trace.kind == "unknown" and not has_digest:
+        return None  # it can be the image of a virtual machine
     return replace(setting, key=variable)
 
 

@@ -16,6 +16,7 @@
 #   - `auditor` also follows digests through artifacts and into Terraform variables.
 #   - The result is unknown if the digest comes from a program, action, workflow or run that `auditor` could
 #     not read.
+#   - In GitHub Actions, images of other publishers in manifests are not evaluated.
 #   - Deployments of source code, files or templates without an image are not evaluated. However, if the run
 #     pushes an image first, a template or an unknown tool might deploy that image. The result is then
 #     unknown.

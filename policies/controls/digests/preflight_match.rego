@@ -183,6 +183,10 @@ _is_in_run(id, job) if startswith(id, concat("", [job.pipeline, "/"]))
 _absent(id, job) := ["job.digest_checks", "unread origins"] if {
 	count([image | some image in data.lib.deployed_images.pushed_before(id); _has_digest(image.job, id)]) > 0
 	{setting.trace.kind | some touch in _deployments(job); some setting in touch.images} == {"unknown"}
+} else := ["job.digest_checks", "unread origins"] if {
+	some earlier in data.lib.jobs.before(job)
+	earlier.publishes == null
+	{setting.trace.kind | some touch in _deployments(job); some setting in touch.images} == {"unknown"}
 } else := ["job.digest_checks"]
 
 # The job that deploys can read the digest of a build.
