@@ -104,7 +104,8 @@ test_a_stack_can_run_the_image_of_its_run if {
 test_a_host_of_source_code_runs_no_image_and_waits if {
 	doc := _after_build([_touch("gocdnext", {}), _touch("wrangler", {})])
 	_by_digest(doc) == "not applicable"
-	_signed(doc) == "not applicable"
+	_signed(doc) == "fail"
+	_signed(_alone([_touch("wrangler", {})])) == "not applicable"
 	_watched(doc) == "pass"
 }
 
@@ -317,4 +318,15 @@ test_kubectl_wait_can_succeed_for_the_previous_version if {
 	doc := _alone([_touch("kubectl", {}), wait])
 	some failure in data.controls.rollouts.watched.failures with input as doc
 	contains(failure.message, "previous version")
+}
+
+test_an_unread_build_can_provide_the_digest if {
+	doc := _after_build([_touch("terraform", {"images": [_image("reference", "unknown", "", "var.image")]})])
+	_preflight(object.union(doc, {"job": {"o/r#ship/build": {"builds": [], "publishes": null}}})) == "unknown"
+}
+
+test_images_of_other_publishers_need_no_digest_of_a_build if {
+	touch := _touch("kubectl", {"images": [_image("reference", "tag", "", "redis:7")]})
+	_by_digest(_alone([touch])) == "fail"
+	_by_digest(_alone([object.union(touch, {"third_party": true})])) == "not applicable"
 }

@@ -1,0 +1,248 @@
+"""Which images count as released, and how a deployment references them."""
+
+from __future__ import annotations
+
+import pytest
+
+from auditor.analysis.production.first_party import is_other_product
+from tests import auditing
+from tests.test_production_jobs import job, step, write
+
+SIGNED, DIGEST, WATCHED = "signatures.release_signs_digest", "digests.deploy_by_digest", "rollouts.watched"
+IMAGE = "registry.example/shop/web"
+TAGGED = f"{IMAGE}:${{{{ github.sha }}}}"
+PUSH = f"docker buildx build --push -t {TAGGED} ."
+
+
+def audit(root, *controls: str) -> list[dict[str, str]]:
+    """Return the status of each job for each control."""
+    found = [result for result in auditing.audit(root).results if result.subject != "*"]
+    return [
+        {result.subject.rpartition("/")[2]: result.status for result in found if result.control == control}
+        for control in controls
+    ]
+
+
+def build_and_deploy(root, build: str | dict, *steps: dict, **keys) -> None:
+    builder = job(step(build, "")) if isinstance(build, str) else build
+    write(root, {"build": builder, "deploy": job(*steps, needs="build", environment="production"), **keys})
+
+
+def add_file(root, name: str, text: str) -> None:
+    (root / name).parent.mkdir(parents=True, exist_ok=True)
+    (root / name).write_text(text)
+
+
+@pytest.mark.parametrize(
+    "build",
+    [
+        f"pack build {TAGGED} --builder some/builder --publish",
+        f"pack build --path . web\ndocker tag web {TAGGED}\ndocker push {TAGGED}",
+        f"depot build --project shop --push -t {TAGGED} .",
+        f"buildctl build --frontend dockerfile.v0 --output type=image,name={TAGGED},push=true",
+        f"gcloud builds submit --pack image={TAGGED}",
+        f"docker build -t tests .\ndocker build -t web .\ndocker tag web {TAGGED}\ndocker push {TAGGED}",
+        f"nix build .#image\ndocker load < result\ndocker push {TAGGED}",
+    ],
+)
+def test_the_image_of_any_builder_is_released(tmp_path, build):
+    build_and_deploy(tmp_path, build, step("shipit deploy"))
+    assert audit(tmp_path, SIGNED) == [{"build": "fail"}]
+
+
+@pytest.mark.parametrize("command", ["terraform apply", "ansible-playbook site.yml", "dokku/github-action@v1"])
+def test_the_image_is_released_whatever_tool_deploys_it(tmp_path, command):
+    build_and_deploy(tmp_path, PUSH, step(command, "DEPLOY_KEY"))
+    assert audit(tmp_path, SIGNED) == [{"build": "fail"}]
+
+
+def test_an_image_in_which_jobs_run_is_not_released(tmp_path):
+    tests = job(step("pytest", ""), needs="build", container=TAGGED)
+    build_and_deploy(tmp_path, PUSH, step("netlify deploy --prod"), test=tests)
+    assert audit(tmp_path, SIGNED) == [{}]
+
+
+def test_an_image_that_is_not_pushed_is_not_released(tmp_path):
+    build_and_deploy(tmp_path, f"pack build {TAGGED}", step("shipit deploy"))
+    assert audit(tmp_path, SIGNED) == [{}]
+
+
+@pytest.mark.parametrize(("name", "expected"), [("web", {"deploy": "fail"}), ("other", {})])
+def test_a_local_image_that_an_unread_deployment_receives_is_released(tmp_path, name, expected):
+    action = step("someone/upload-and-deploy@v1", **{"with": {"image": name}})
+    write(tmp_path, {"deploy": job(step("docker build -t web .", ""), action, environment="production")})
+    assert audit(tmp_path, SIGNED) == [expected]
+
+
+@pytest.mark.parametrize("name", ["dockerhub", "build"])
+def test_the_image_of_an_unread_workflow_is_unknown(tmp_path, name):
+    call = {"uses": f"other/ci/.github/workflows/{name}.yml@v1"}
+    build_and_deploy(tmp_path, call, step(f"gcloud run deploy web --image {TAGGED}"))
+    assert audit(tmp_path, SIGNED) == [{"build": "unknown"}]
+
+
+def test_an_image_without_a_tag_is_deployed_by_tag(tmp_path):
+    build_and_deploy(tmp_path, f"gcloud builds submit --tag {IMAGE}", step(f"gcloud run deploy web --image {IMAGE}"))
+    assert audit(tmp_path, SIGNED, DIGEST) == [{"build": "fail"}, {"deploy": "fail"}]
+
+
+@pytest.mark.parametrize(
+    ("setting", "expected"),
+    [
+        (f'image = "{IMAGE}:${{var.release}}"', {"deploy": "fail"}),
+        ("image = var.release", {"deploy": "unknown"}),
+        ("image = var.release\nlifecycle {\nignore_changes = [template[0].containers[0].image]\n}", {}),
+        ('image = "redis:7"', {}),
+    ],
+)
+def test_a_module_with_a_variable_image_deploys_the_image_of_the_run(tmp_path, setting, expected):
+    add_file(tmp_path, "main.tf", f'resource "google_cloud_run_v2_service" "web" {{\n{setting}\n}}\n')
+    build_and_deploy(tmp_path, PUSH, step("terraform apply", "DEPLOY_KEY"))
+    assert audit(tmp_path, DIGEST) == [expected]
+
+
+def test_quotation_marks_are_no_part_of_an_image_name(tmp_path):
+    action = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": f'"{IMAGE}:a"\n"{TAGGED}"'}})
+    build_and_deploy(tmp_path, job(action), step("shipit deploy"))
+    found = (result for result in auditing.audit(tmp_path).results if result.control == SIGNED)
+    assert [finding.message for result in found for finding in result.findings] == [
+        f"The pipeline pushes `{IMAGE}`, but no job signs it."
+    ]
+
+
+def run_image(image: str) -> dict:
+    return step(f"gcloud run deploy web --image {image}")
+
+
+@pytest.mark.parametrize(
+    ("environment", "tag", "is_release"), [("dev", "latest", False), ("dev", "v1.2.3", True), ("prod", "latest", True)]
+)
+def test_an_image_that_only_another_environment_deploys_is_no_release(tmp_path, environment, tag, is_release):
+    build_and_deploy(tmp_path, PUSH, run_image(TAGGED))
+    image = f"{IMAGE}-team:{tag}"
+    jobs = {
+        "pack": job(step(f"docker buildx build --push -t {image} .", "")),
+        "go": job(run_image(image), needs="pack", environment=environment),
+    }
+    write(tmp_path, jobs, "workflow_dispatch", "team")
+    assert ("pack" in audit(tmp_path, SIGNED)[0]) == is_release
+
+
+@pytest.mark.parametrize("has_other_builder", [False, True])
+def test_production_may_deploy_the_image_of_staging_unless_it_can_have_another(tmp_path, has_other_builder):
+    write(tmp_path, {"try": job(step(PUSH, ""), run_image(TAGGED), environment="staging")}, "workflow_dispatch", "try")
+    write(tmp_path, {"go": job(step("helm upgrade web chart -n prod --set image.tag=$TAG"))}, "workflow_dispatch", "go")
+    if has_other_builder:
+        write(tmp_path, {"image": {"uses": "other/ci/.github/workflows/build-and-push.yml@v1"}})
+    assert audit(tmp_path, SIGNED) == [{"image": "unknown"} if has_other_builder else {"try": "fail"}]
+
+
+def workload(*images: str) -> str:
+    return "kind: Deployment\nspec:\n  containers:\n" + "".join(f"  - image: {image}\n" for image in images)
+
+
+def apply(*commands: str) -> dict:
+    """Return a job that deploys the digest of its image after other commands."""
+    push = step("docker/build-push-action@v6", "", id="push", **{"with": {"push": True, "tags": TAGGED}})
+    deploy = f"kubectl set image deployment/web web={IMAGE}@${{{{ steps.push.outputs.digest }}}} -n prod"
+    return job(push, *(step(command, "KUBECONFIG") for command in (*commands, deploy)))
+
+
+@pytest.mark.parametrize(
+    ("manifest", "expected"),
+    [
+        ("kind: Node\n", "pass"),
+        (workload("redis:7", "quay.io/prometheus/exporter:v1.2"), "pass"),
+        (workload("searchy/searchy-server:2.1"), "pass"),
+        (workload("searchy/searchy-server:latest"), "fail"),
+        (workload("redis:7", f"{IMAGE}:1.0"), "fail"),
+        (workload("placeholder"), "fail"),
+    ],
+)
+def test_only_first_party_images_need_the_digest_of_the_build(tmp_path, manifest, expected):
+    add_file(tmp_path, "other.yaml", manifest)
+    write(tmp_path, {"go": apply("kubectl apply -n prod -f other.yaml")})
+    assert audit(tmp_path, DIGEST) == [{"go": expected}]
+
+
+@pytest.mark.parametrize(("release", "expected"), [("mesh", "pass"), ("worker", "fail")])
+def test_a_product_of_another_publisher_needs_no_digest(tmp_path, release, expected):
+    install = f"helm repo add m https://charts.mesh.example\nhelm upgrade {release} m/mesh --version 2.0.1 -n prod"
+    write(tmp_path, {"go": apply(install)})
+    assert audit(tmp_path, DIGEST) == [{"go": expected}]
+
+
+@pytest.mark.parametrize(("kind", "expected"), [("NetworkPolicy", "pass"), ("Application", "fail")])
+def test_a_platform_resource_without_pods_is_no_rollout(tmp_path, kind, expected):
+    add_file(tmp_path, "other.yml", f"kind: {kind}\nmetadata:\n  {{{{#each labels}}}}\n")
+    other = step("nais/deploy/actions/deploy@v2", "", env={"RESOURCE": "other.yml", "WAIT": "false"})
+    build_and_deploy(tmp_path, PUSH, other, step("nais/deploy/actions/deploy@v2", "", env={"IMAGE": TAGGED}))
+    assert audit(tmp_path, WATCHED) == [{"deploy": expected}]
+
+
+def test_an_upload_of_static_files_deploys_no_image(tmp_path):
+    build_and_deploy(tmp_path, PUSH, step("someone/deploy/actions/cdn-upload/v2@v1"))
+    assert audit(tmp_path, DIGEST, WATCHED) == [{}, {"deploy": "pass"}]
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("for f in k8s/*.tpl; do envsubst < $f > ${f%.*}.yml; done\nkubectl apply -f k8s", "fail"),
+        ("cat k8s/*.tpl | envsubst | kubectl apply -f -", "fail"),
+        ("sed -i s/a/b/ k8s/*.tpl\ncat k8s/*.tpl | envsubst | kubectl apply -f -", "unknown"),
+        ("cat other/*.tpl | envsubst | kubectl apply -f -", "unknown"),
+    ],
+)
+def test_templates_are_followed_through_patterns(tmp_path, script, expected):
+    add_file(tmp_path, "k8s/web.tpl", workload("${REGISTRY}:${GITHUB_SHA}"))
+    build_and_deploy(tmp_path, PUSH, step(script, "KUBECONFIG"))
+    assert audit(tmp_path, DIGEST) == [{"deploy": expected}]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "has_output", "expected"),
+    [
+        ("-c tag=prod-${{ vars.VERSION }}", False, "fail"),
+        ("--image-tag ${{ github.sha }}", True, "fail"),
+        ("-c release=${{ github.sha }}", False, "fail"),
+        (f"-c web={TAGGED}", True, "fail"),
+        ("-c release=${{ github.sha }}", True, "unknown"),
+        ("-c tag=${{ needs.build.outputs.id }}", True, "unknown"),
+        ("--tag team=shop", False, "unknown"),
+    ],
+)
+def test_a_tool_that_receives_only_a_tag_deploys_no_digest(tmp_path, arguments, has_output, expected):
+    push = step("docker/build-push-action@v6", "", id="push", **{"with": {"push": True, "tags": TAGGED}})
+    build = job(push, outputs={"id": "${{ steps.push.outputs.digest }}"} if has_output else {})
+    build_and_deploy(tmp_path, build, step(f"cdk deploy {arguments}", "AWS_SECRET_ACCESS_KEY"))
+    assert audit(tmp_path, DIGEST) == [{"deploy": expected}]
+
+
+def test_a_chart_that_was_not_read_affects_only_its_job(tmp_path):
+    add_file(tmp_path, "chart/Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n")
+    add_file(tmp_path, "chart/templates/web.yaml", "{{ if }}")
+    jobs = {"site": job(step("firebase deploy")), "api": job(step("helm upgrade web chart -n prod --wait"))}
+    write(tmp_path, {name: {**each, "environment": "production"} for name, each in jobs.items()})
+    assert audit(tmp_path, WATCHED) == [{"site": "pass", "api": "unknown"}]
+
+
+@pytest.mark.parametrize(
+    ("image", "built", "expected"),
+    [
+        ("searchy/searchy:2.1", [], True),
+        ("vendor/search:2.1", ["shop/web"], True),
+        ("vendor/search:2.1", [], False),
+        ("vendor/search:2.1", ["*/web"], False),
+        ("vendor/search:3f9a2c1", ["shop/web"], False),
+    ],
+)
+def test_a_release_of_another_publisher_is_third_party(image, built, expected):
+    assert is_other_product(image, built) == expected
+
+
+@pytest.mark.parametrize(("value", "expected"), [(TAGGED, {"deploy": "fail"}), ("$(packer-id)", {}), ("ami-0a1b", {})])
+def test_the_id_of_an_image_counts_only_if_it_is_a_reference(tmp_path, value, expected):
+    command = step(f'terraform apply -var "web_image_id={value}"', "DEPLOY_KEY")
+    write(tmp_path, {"deploy": job(command, environment="production")})
+    assert audit(tmp_path, DIGEST) == [expected]
