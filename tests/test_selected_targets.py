@@ -73,15 +73,15 @@ def test_only_the_secret_of_the_production_option_is_a_production_credential(tmp
 @pytest.mark.parametrize(
     ("release", "on", "options", "status"),
     [
-        ("public", {"push": {"tags": ["v*"]}}, ["ann", "bob"], "no"),
-        ("production", MAIN, ["ann", "bob"], "no"),
+        ("public", {"push": {"tags": ["v*"]}}, ["ann", "bob"], "unknown"),
+        ("production", MAIN, ["ann", "bob"], "unknown"),
         ("public", {"push": {"tags": ["v*"]}}, ["ann", "public"], "assumed"),
         ("public", {"push": {"tags": ["v*"]}}, ["ann", "all"], "assumed"),
         ("public", {"push": {"tags": ["v*"]}}, ["eu-west-1", "us"], "assumed"),
         ("edge", MAIN, ["ann", "bob"], "assumed"),  # each push can also go to staging
     ],
 )
-def test_a_choice_without_the_production_target_is_not_production(tmp_path, release, on, options, status):
+def test_a_choice_without_the_production_target_is_only_a_question(tmp_path, release, on, options, status):
     write(tmp_path, {"release": push_to(release)}, on)
     write(tmp_path, {"any": push_to("INPUT")}, choice(release, "ann", "bob"), "any")
     write(tmp_path, {"some": push_to("INPUT")}, choice(*options), "some")
@@ -92,9 +92,9 @@ def test_a_choice_without_the_production_target_is_not_production(tmp_path, rele
 
 @pytest.mark.parametrize(
     ("name", "key", "status"),
-    [("environment", "OWN", "no"), ("environment", "production", "named"), ("target", "OWN", "unknown")],
+    [("environment", "OWN", "unknown"), ("environment", "production", "named"), ("target", "OWN", "unknown")],
 )
-def test_unlisted_options_are_other_environments_only_with_their_own_key(tmp_path, name, key, status):
+def test_unlisted_options_are_production_with_its_key(tmp_path, name, key, status):
     write(tmp_path, {"release": push_to("production")})
     manual = push_to(f"${{{{ inputs.{name} }}}}", f"secrets.{key}_KEY")
     write(tmp_path, {"some": manual}, choice("bob", "ann", name=name), "some")

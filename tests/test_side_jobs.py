@@ -27,7 +27,8 @@ def unknown_controls(root, name):
 @pytest.mark.parametrize(
     ("other", "is_one_question"),
     [
-        (job(step("zork frob", "AWS_SECRET_ACCESS_KEY")), True),
+        (job(step("zork frob", "ZORK_TOKEN")), True),
+        (job(step("zork frob", "SSH_KEY")), False),
         (call("prepare"), True),
         (job(step("gh api repos/acme/app/dispatches -f event_type=schema-changed", "GH_PAT")), True),
         (job(step("gh api repos/acme/app/dispatches -f event_type=deploy", "GH_PAT")), False),
@@ -135,14 +136,14 @@ def test_a_noun_after_deployment_names_something_else(tmp_path, title, expected)
     assert statuses(tmp_path)["check"] == expected
 
 
-def test_another_choice_than_production_is_another_stage(tmp_path):
+def test_another_choice_than_production_is_one_question(tmp_path):
     on = {"workflow_dispatch": {"inputs": {"environment": {"type": "choice", "options": ["inner", "prd"]}}}}
     write(
         tmp_path,
         {"go": job(step("flyctl deploy -c ${{ inputs.environment }}.toml"), environment="${{ inputs.environment }}")},
         on,
     )
-    assert statuses(tmp_path) == {"go (inner)": "no", "go (prd)": "named"}
+    assert statuses(tmp_path) == {"go (inner)": "unknown", "go (prd)": "named"}
 
 
 @pytest.mark.parametrize(("name", "is_production"), [("pre-prod", False), ("europe", True)])
@@ -158,3 +159,86 @@ def test_a_key_for_staging_beside_its_twin_is_no_production_credential(tmp_path,
     write(tmp_path, {"ship": job({"run": "zork deploy --stage prod", "env": keys})})
     write(tmp_path, {"qa": job(step("zork deploy --stage qa", "QA_AWS_SECRET"))}, file="qa")
     assert ("credentials.scoped" in auditing.controls_with(auditing.audit(tmp_path), "fail")) == is_shared
+
+
+@pytest.mark.parametrize(("file", "expected"), [("create-services", "named"), ("scan", "unknown"), ("db", "unknown")])
+def test_a_call_that_is_named_after_production_changes_it(tmp_path, file, expected):
+    write(tmp_path, {"services-prod": call(file)})
+    assert statuses(tmp_path)["services-prod"] == expected
+
+
+@pytest.mark.parametrize(
+    ("other", "is_mixed"),
+    [
+        (job(step("pytest", ""), needs="ship"), False),
+        (job(step("npm run build", ""), step("flyctl deploy --app shop-staging", "FLY_STAGING_TOKEN")), False),
+        (job(step("npm run build", "")), True),
+    ],
+)
+def test_smoke_tests_and_the_builds_of_deployments_are_no_other_purpose(tmp_path, other, is_mixed):
+    write(tmp_path, {"ship": PRODUCTION, "other": other})
+    failed = auditing.controls_with(auditing.audit(tmp_path), "fail")
+    assert ("duties.only_production_pipeline_deploys" in failed) == is_mixed
+
+
+@pytest.mark.parametrize(("command", "has_cluster"), [("flyctl deploy", False), ("zork deploy", True)])
+def test_only_a_possible_cluster_is_listed_as_not_evaluated(tmp_path, command, has_cluster):
+    write(tmp_path, {"ship": job(step(command))})
+    (service,) = auditing.collect(tmp_path).service.values()
+    assert ("permissions in the cluster" in service.not_evaluated) == has_cluster
+
+
+def on_server(script):
+    return {"uses": "appleboy/ssh-action@v1", "with": {"key": "${{ secrets.SSH_KEY }}", "script": script}}
+
+
+MIGRATION = {"run": 'migrate -path db -database "${{ secrets.PROD_DSN }}" up', "env": {"POSTGRES_HOST": "localhost"}}
+
+
+@pytest.mark.parametrize(
+    "deployment",
+    [
+        step("mvn package -DskipTests appengine:deploy", "GCP_SA_KEY"),
+        MIGRATION,
+        on_server("curl -fsS http://localhost:8080/v1/update"),
+        on_server("wget -q https://files.example/ && systemctl status tomcat"),
+        step("tsh --proxy t.example ssh app@shop -- npm ci", "TELEPORT_KEY"),
+        step("doppler secrets download > .env\ncurl -fsS https://get.example/up | bash", "DOPPLER_TOKEN"),
+        step("zork secrets --from-file .env"),
+        step("npx zork deploy", "READ_SERVICE_SSH_KEY"),
+        step("mise -E production run deploy"),
+        step("mise run ship"),
+    ],
+)
+def test_no_rule_for_harmless_commands_hides_a_change(tmp_path, deployment):
+    (tmp_path / "mise.toml").write_text('[tasks.deploy]\nrun = "echo no"\n[tasks.ship]\ndescription = "In a file"\n')
+    write(tmp_path, {"deploy": job(deployment, environment="production", services={"db": {"image": "postgres"}})})
+    assert statuses(tmp_path)["deploy"] != "no"
+
+
+def test_the_source_of_a_promotion_is_not_its_target(tmp_path):
+    write(tmp_path, {"go": call("deploy", source_environment="staging", target_environment="production")})
+    assert statuses(tmp_path)["go"] == "named"
+
+
+def test_pr_can_abbreviate_production(tmp_path):
+    write(
+        tmp_path, {"deploy": job(step("helm upgrade shop . --kube-context aks-pr-weu", "KUBECONFIG"))}, MAIN | REQUEST
+    )
+    assert statuses(tmp_path)["deploy"] == "assumed"
+
+
+def test_a_command_that_names_production_outweighs_the_titles_of_other_steps(tmp_path):
+    selections = [
+        step("echo V=dev >> $GITHUB_ENV", "", name="Set dev version", **{"if": "github.ref == 'refs/heads/main'"}),
+        step("echo V=1 >> $GITHUB_ENV", "", name="Set production version", **{"if": "github.ref_type == 'tag'"}),
+    ]
+    write(tmp_path, {"deploy": job(*selections, *PRODUCTION["steps"], environment="${{ vars.TARGET }}")})
+    assert statuses(tmp_path)["deploy"] != "no"
+
+
+def test_the_only_choice_without_the_name_of_a_stage_can_be_production(tmp_path):
+    write(tmp_path, {"ship": PRODUCTION})
+    on = {"workflow_dispatch": {"inputs": {"stage": {"type": "choice", "options": ["dev", "customer"]}}}}
+    write(tmp_path, {"go": job(step("serverless deploy --stage ${{ inputs.stage }}", "AWS_SECRET"))}, on, "extra")
+    assert statuses(tmp_path)["go"] != "no"

@@ -202,13 +202,20 @@ _with_other_purposes contains job.pipeline if {
 	count(job[field]) > 0
 }
 
-# The tests of a production job are smoke tests.  A plan belongs to the deployment.
+# The tests in or after a production job are smoke tests.  A plan or build belongs to the deployment of its job.
 _with_other_purposes contains job.pipeline if {
 	some job_id, job in input.job
-	not data.lib.jobs.production[job_id]
 	is_array(job.checks)
 	some check in job.checks
-	not check.at in {touch.at | is_array(job.touches); some touch in job.touches; check.of == "build"}
+	count([id | some id in data.lib.jobs.up_to(job_id); data.lib.jobs.production[id]]) == 0
+	not _belongs_to_deployment(check, job)
+}
+
+_belongs_to_deployment(check, job) if {
+	check.of == "build"
+	is_array(job.touches)
+	some touch in job.touches
+	true in {touch.at == check.at, touch.verb == "deploy"}
 }
 
 # Pipelines whose results a pull request shows: id -> pipeline.

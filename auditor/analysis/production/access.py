@@ -20,9 +20,9 @@ _PUBLISHING = compile_lazily(
 )
 _MODELS_AND_MAIL = compile_lazily(
     r"(?i)(?:ANTHROPIC|CLAUDE(?:_CODE)?|DEEPSEEK|GEMINI|GROQ|MISTRAL|OPEN_?AI|OPENROUTER|MAILGUN|POSTMARK|RESEND|SENDGRID)"
-    r"_(?:API_KEY|KEY|OAUTH_TOKEN)$"
+    r"_(?:API_KEY|BASE_URL|ENDPOINT|KEY|OAUTH_TOKEN)$"
 )
-_READ_ONLY = compile_lazily(r"(?i)^(?!.*WRITE)(?:.*_)?READ(?:_?ONLY)?(?:_|$)")
+_READ_ONLY = compile_lazily(r"(?i)^(?!.*WRITE)(?:.*_)?(?:READ_?ONLY|READ_(?:KEY|TOKEN)|(?:KEY|TOKEN)_READ)(?:_|$)")
 _GIT_HOST = compile_lazily(
     r"(?i)(?:^|_)(?:GH|GITHUB|GIT|PAT|BOT|RENOVATE)(?:_|$)|PERSONAL_ACCESS|(?:^|_)APP_PRIVATE_KEY$"
 )

@@ -21,8 +21,9 @@ _GENERAL_TOOLS = WordLists(__file__, "changes.yaml").words("general_tools") | {T
 _DEPLOYING_COMMANDS = WordLists(__file__, "changes.yaml").words("deploying_commands")
 PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
-Status = Literal["declared", "named", "assumed", "unnamed", "unexplained", "question", "apart", "other"]
-"""`apart`: it is assumed not to change production, because other jobs do."""
+Status = Literal["declared", "named", "assumed", "unnamed", "unexplained", "question", "unlikely", "apart", "other"]
+"""`apart`: it is assumed not to change production, because other jobs do. `unlikely`: the same, but one question
+remains."""
 
 
 class Change(NamedTuple):

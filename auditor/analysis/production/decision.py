@@ -51,7 +51,12 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.pushed_images import record_pushed_image
-from auditor.analysis.production.side_questions import ProductionJobs, ask_once, is_side_question, limit_unread_steps
+from auditor.analysis.production.side_questions import (
+    ProductionJobs,
+    is_side_question,
+    limit_unread_steps,
+    record_side_question,
+)
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.model.configuration import Scope
@@ -95,9 +100,9 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
             what = PRODUCTION_JOB + job.identity
             assumptions.setdefault(what, Assumed(what=what, value=reason, line=job.setting("excluded_jobs")))
         status = "assumed" if reason else status
-        if status in _DOUBTFUL and _is_side_change(change, others, scope):
+        if status == "unlikely" or (status in _DOUBTFUL and _is_side_change(change, others, scope)):
             status = "other"
-            ask_once(job, job.ask(_describe_doubt(touch), touch.at))
+            record_side_question(job, job.ask(_describe_doubt(touch), touch.at))
         job.context.actions.touches[change.number] = _apply(status, touch, job, scope)
         if touch.unread and on_production(change.touch, scope) and not job.declaration(scope):
             what = f"deployment in {job.identity}"

@@ -70,15 +70,24 @@ def publisher(reference: str) -> str:
     return f"{split(reference)[0].removesuffix(inner)}*"
 
 
+def is_named_after_publisher(reference: str) -> bool:
+    """Return whether an image that is not known to be first-party is a release whose name starts with its account."""
+    account, _, name = _find_released_repository(reference).partition("/")
+    return bool(name) and (name == account or name.startswith(f"{account}-"))
+
+
+def _find_released_repository(reference: str) -> str:
+    """Return the repository of an image with a version, "" for other images and those whose publisher is known."""
+    image = _parse_unknown(reference)
+    return image.repository if image is not None and _RELEASE_TAG.fullmatch(split(reference)[1]) else ""
+
+
 def is_other_product(reference: str, built: Sequence[str]) -> bool:
     """Return whether an image that is not known to be first-party is a release of another publisher. Its account is named
     after it, or the repository builds its images under another account. `built`: as in `derive_publishers`."""
-    image = _parse_unknown(reference)
-    if image is None or not _RELEASE_TAG.fullmatch(split(reference)[1]):
-        return False
-    account, _, name = image.repository.partition("/")
+    account, _, name = _find_released_repository(reference).partition("/")
     has_known_accounts = bool(built) and not any("*" in pattern for pattern in built)
-    return name == account or name.startswith(f"{account}-") or has_known_accounts
+    return bool(account) and (name == account or has_known_accounts)
 
 
 def declares_images(scope: Scope) -> bool:

@@ -45,7 +45,8 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
     assumptions = []
     for job, selection in jobs.values():
         is_apart = bool(keys) and selection.is_environment and keys.isdisjoint(job.context.secrets)
-        is_apart = is_apart and not job.has_identity and not job.has_gate
+        unnamed = [option for option in selection.offered if not names_other_environment(option)]
+        is_apart = is_apart and len(unnamed) > 1 and not job.has_identity and not job.has_gate
         own = {name.lower() for touch in job.context.actions.touches for name in _list_changed(touch)}
         is_production_job = job.named_stages == {"production"} or not own.isdisjoint(targets)
         is_settled = job.declaration(scope) or (is_production_job and not any(map(is_production, selection.offered)))
@@ -85,6 +86,7 @@ def apply_selection(change: Change) -> Change:
     if selection is None or change.status not in {"named", "unnamed"}:
         return change
     if selection.is_elsewhere:
-        return change._replace(status="apart") if change.status == "unnamed" else change
+        is_certain = all(map(names_other_environment, selection.secrets))
+        return change._replace(status="apart" if is_certain else "unlikely") if change.status == "unnamed" else change
     is_other = not selection.others.isdisjoint(targets) and not any(map(names_production, targets))
     return change._replace(status="other") if is_other else change

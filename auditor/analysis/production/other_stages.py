@@ -24,7 +24,7 @@ from auditor.readers.text.regex import compile_lazily
 
 _EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta)$")
 _LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|publish|hotfix|^[v*\d]")
-_REQUEST_TARGET = compile_lazily(r"(?i)(?<![a-z])pr(?![a-z])")
+_REQUEST_TARGET = compile_lazily(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
 _TARGET_OPTION = compile_lazily(r"(?is).*\b(?:zone|namespace|name|app|stage|env|environment|alias|workspace)=\S*\$")
 _MAIN_SITE = "production"
 """The environment of a deployment to the main site of a project, as with `vercel --prod`."""
@@ -44,7 +44,7 @@ def is_side_job(job: JobSigns) -> bool:
 def is_preview(touch: Touch, job: JobSigns) -> bool:
     """Return whether a job for pull requests changes a target of their own, such as `pr` or one with their number."""
     targets, arguments = list_targets(touch), job.clues(touch.at).arguments
-    if "pull_request" not in job.causes or any(map(names_production, targets)):
+    if set(job.causes) - {"manual"} != {"pull_request"} or any(map(names_production, targets)):
         return False
     if job.find_stage(touch.at) == "production":
         return False

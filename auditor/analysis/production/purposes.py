@@ -43,6 +43,7 @@ _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
 _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
 """The subcommand with which tools such as Chalice build for a stage."""
+_DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
 _CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
 _ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
 """Words that name an environment or an activity."""
@@ -91,7 +92,7 @@ def names_start_of_deployment(title: str) -> bool:
 def names_other_work(text: str) -> bool:
     """Return whether a command or title names only other work: "Build", "Verify deployment", but not "Build and
     deploy"."""
-    if "--dry-run" in text or _PACKAGING.match(text):
+    if "--dry-run" in text or (_PACKAGING.match(text) and not names_deployment(text)):
         return True
     text = _FOR_DEPLOYMENT.sub("", text)
     parts = [_words(part) for part in _CONJUNCTION.split(re.sub(r"(?<!\S)-\S+", "", text))]
@@ -103,7 +104,7 @@ def names_other_work(text: str) -> bool:
 def names_secret_reading(command: str) -> bool:
     """Return whether a command or action only reads from a secret manager, as `doppler secrets` does."""
     words = _words(" ".join(takewhile(lambda word: not word.startswith("-"), command.partition("@")[0].split())))
-    is_reading = (words[-1:] == ["secrets"] and " " in command) or not _SECRET_READING.isdisjoint(words)
+    is_reading = words in (["doppler", "secrets"], ["infisical", "secrets"]) or not _SECRET_READING.isdisjoint(words)
     is_writing = not _SECRET_WRITING.isdisjoint(_words(command)) or names_deployment(command)
     return not {"secret", "secrets"}.isdisjoint(words) and is_reading and not is_writing
 
@@ -116,6 +117,11 @@ def names_test(title: str) -> bool:
 def names_maintenance(text: str) -> bool:
     """Return whether a command or title names a change that is no deployment, such as a migration."""
     return not _MAINTENANCE.isdisjoint(_words(text)) and not names_deployment(text)
+
+
+def names_database(text: str) -> bool:
+    """Return whether a name is about a database or its migrations."""
+    return _DATABASE.search(text) is not None
 
 
 def names_publication(text: str) -> bool:

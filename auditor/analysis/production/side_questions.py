@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.production.purposes import names_deployment, names_maintenance, stages_of_secret
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.steps.context import UnknownList
@@ -30,6 +31,8 @@ def is_side_question(job: JobSigns, places: list[At], production: ProductionJobs
         return False
     if any(stages_of_secret(name) == {"production"} for name in credentials):
         return False
+    if job.is_releasing and any(map(is_for_infrastructure, context.secrets)):
+        return False
     if any(job.find_stage(at) == "production" for at in places):
         return False
     texts = [text for at in places for text in (*job.clues(at).titles, *job.clues(at).arguments)]
@@ -40,7 +43,7 @@ def is_side_question(job: JobSigns, places: list[At], production: ProductionJobs
     return not job.has_gate and (job.is_for_requests or not is_named)
 
 
-def ask_once(job: JobSigns, question: Question) -> None:
+def record_side_question(job: JobSigns, question: Question) -> None:
     """Record the only question about a job."""
     job.context.actions.unknown_lists.setdefault(
         "touches.production", UnknownList(question.reason, question.at, question.hint)

@@ -17,6 +17,7 @@ from auditor.analysis.production.purposes import (
     find_action_tool,
     find_program,
     names_backup,
+    names_database,
     names_deployment,
     names_maintenance,
     names_other_work,
@@ -42,7 +43,6 @@ from auditor.readers.text.regex import compile_lazily
 _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
 _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
 _ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
-_DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
 _SERVES = compile_lazily(
     r"(?i)inetpub|^iisreset|^(?:Stop|Start|Restart)-(?:WebAppPool|Website|IISSite)"
     rf"|^(?:{'|'.join(sorted(SERVICE_MANAGERS))})(?!.* (?:containerd|docker|mysql|postgres|redis)).* (?:re)?(?:start|load)"
@@ -74,7 +74,7 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     actions, declaration = job.context.actions, job.declaration(scope)
     changes = [touch for touch in actions.touches if touch.verb != "observe"]
     effects = [effect for effect in actions.unknown_effects if not job.clues(effect.at).handles_failure]
-    steps = [step for effect in _skip_secret_reading(effects) if (step := _rate(effect, job)) is not None]
+    steps = [step for effect in _skip_secret_reading(effects, job) if (step := _rate(effect, job)) is not None]
     if (
         (declaration == "production" or job.is_unread_deployment)
         and not changes
@@ -95,13 +95,14 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))
 
 
-def _skip_secret_reading(effects: list[UnknownCommand]) -> list[UnknownCommand]:
+def _skip_secret_reading(effects: list[UnknownCommand], job: JobSigns) -> list[UnknownCommand]:
     """Return the commands that neither read from a secret manager nor are the shell that exports its output."""
     readers = {effect for effect in effects if names_secret_reading(effect.command)}
     scripts = {(effect.at.source, effect.at.pointer) for effect in readers}
     shells = {
         each for each in effects if each.command in {"bash", "sh"} and (each.at.source, each.at.pointer) in scripts
     }
+    shells = {each for each in shells if not any("://" in word for word in job.clues(each.at).arguments)}  # a download
     return [effect for effect in effects if effect not in readers and effect not in shells]
 
 
@@ -233,7 +234,7 @@ def limit_question(
     actions.possible_changes += ["images"] if may_deploy and is_call else []
     actions.possible_changes += ["unread"] if is_call else []
     actions.possible_changes += (
-        ["migrate"] if (may_deploy and has_all_secrets) or any(map(_DATABASE.search, names)) else []
+        ["migrate"] if (may_deploy and has_all_secrets) or any(map(names_database, names)) else []
     )
 
 

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any
-from auditor.analysis.production.first_party import is_other_product, is_well_known, official_images
+from auditor.analysis.production.first_party import is_named_after_publisher, is_well_known, official_images
 from auditor.analysis.steps.context import Actions
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Release, Touch
@@ -42,7 +42,7 @@ def _is_third_party(image: ImageSetting, owner: str, own: list[str]) -> bool:
         return False
     if "/" not in name:
         return name in official_images()
-    return "$" not in reference and (is_well_known(name) or is_other_product(reference, ()))
+    return "$" not in reference and (is_well_known(name) or (bool(own) and is_named_after_publisher(reference)))
 
 
 def _installs_product(touch: Touch, release: Release, owner: str) -> bool:

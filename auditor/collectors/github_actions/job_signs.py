@@ -15,17 +15,14 @@ from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.permissions import permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches
 from auditor.collectors.github_actions.secrets import find_secrets, list_git_tokens
-from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target, uses_input
+from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target, names_environment_input, uses_input
 from auditor.collectors.github_actions.workflow import Step
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 
 _TEXT_INPUTS = frozenset(
     {"body", "message", "text", "title", "description", "exclude", "payload", "user", "username", "remote_user"}
 )
 """Inputs of actions whose text does not name a target."""
-_TARGET_SUFFIX = compile_lazily(r"(?i)^(?!node|rails|rack|mix|build)(?:.*[_-])?(?:environment|env|stage)(?:[_-]name)?$")
-"""Other inputs of called workflows that contain the target, such as `github_environment_name`."""
 
 
 def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> JobSigns:
@@ -80,8 +77,8 @@ def _list_choices(lookup: Lookup) -> list[str]:
     a call that was not read, return the target that it passes."""
     job = lookup.node.job
     passed = [text for name, text in job.inputs.items() if name.lower() in TARGET_INPUTS]
-    if passed := passed or [text for name, text in job.inputs.items() if _TARGET_SUFFIX.search(name)]:
-        return list(lookup.value_of(passed[0]).texts or ())
+    if passed := passed[:1] or [text for name, text in job.inputs.items() if names_environment_input(name)]:
+        return [value for text in passed for value in lookup.value_of(text).texts or ()]
     names = [name for event in lookup.run.events for name in event.trigger.inputs if name.lower() in TARGET_INPUTS]
     return [
         value for name in names if uses_input(lookup, name) for value in lookup.run.dispatch_input(name).texts or ()

@@ -65,6 +65,9 @@ from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import IdentityToken
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Fact
+from auditor.readers.text.regex import compile_lazily
+
+_STANDARD_RUNNER = compile_lazily(r"(?:macos|ubuntu|windows)-(?:latest|slim|\d[\d.]*)(?:-\w+)?")
 
 
 def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> list[AnalyzedJob]:
@@ -144,9 +147,7 @@ def _analyze(
     files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)
     context.find_script, context.find_own_path = files.find_script, files.find_own_path
     context.actions.has_services = any(role == "service" for role, _ in node.job.images)
-    context.actions.has_temporary_machine = all(
-        text.text.startswith(("macos-", "ubuntu-", "windows-")) for text in node.job.runs_on
-    )
+    context.actions.has_temporary_machine = all(_STANDARD_RUNNER.fullmatch(text.text) for text in node.job.runs_on)
     reader = StepReader(
         context=context,
         values=StepValues(context),

@@ -12,8 +12,8 @@ from auditor.readers.text.regex import compile_lazily
 TARGET_INPUTS = ("environment", "environment_name", "environment-name", "env", "deploy_env", "target", "stage")
 """Inputs of called workflows that usually contain the target, the most specific first. They do not make a job wait for
 an approval, as `environment` of the job does."""
-_ENVIRONMENT_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:env|environment|stage|space|sandbox)(?:[_-]?name)?$")
-_OTHER_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:source|src|from|origin|build|node|rails|mix)[_-]")
+_ENVIRONMENT_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:env|environ|environment|stage|space|sandbox)(?:[_-]?name)?$")
+_OTHER_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:source|src|from|origin|build|node|rails|rack|mix|test)[_-]")
 _MEMBER = compile_lazily(r"(event\.)?\b(inputs|secrets)(?:\.|\[')([\w-]+)")
 
 

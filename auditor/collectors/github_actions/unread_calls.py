@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_for_infrastructure, is_harmless, may_deploy_with
 from auditor.analysis.production.purposes import (
+    names_database,
     names_deployment,
     names_documentation,
     names_maintenance,
@@ -23,6 +24,7 @@ from auditor.analysis.steps.leaked_secrets import is_chat_webhook, is_confidenti
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collectors.github_actions import DeclaredAction, known_actions
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
+from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.permissions import permissions_of
@@ -55,21 +57,33 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     context.add_unknown_effect(node.problem, at, node.job.uses.text[:200])
     file_name = name.rpartition("/")[2]
-    purposes = [*job.purpose_names, *([file_name] if job.find_stage(at) == "production" else [])]
-    is_for_deployment = any(names_deployment(name) and not names_other_work(name) for name in purposes)
-    is_for_deployment |= "environment" in node.job.inputs and any(map(is_for_infrastructure, context.secrets))
-    only_reports = names_other_work(file_name) and not node.job.inherits_secrets
-    only_reports = only_reports and all(map(is_harmless, context.secrets))
-    if (
-        _HARMLESS_CALL.search(file_name)
-        and not is_for_deployment
-        and (only_reports or not suggests_deployment(file_name))
-    ):
+    if _only_reports(file_name, node, job, at):
         return
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
     context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
     if NAMES_IMAGE_PUSH.search(file_name):  # the token of the job can be enough
         context.mark_unknown(("publishes",), node.problem, at, node.hint)
+    _record_possible_changes(name, node, job, scope, at)
+
+
+def _is_for_deployment(file_name: str, node: JobNode, job: JobSigns, at: At) -> bool:
+    """Return whether the names of a call, or an environment together with a key, indicate a deployment."""
+    names = [*job.purpose_names, *([file_name] if job.find_stage(at) == "production" else [])]
+    has_target = "environment" in node.job.inputs and any(map(is_for_infrastructure, job.context.secrets))
+    return has_target or any(names_deployment(name) and not names_other_work(name) for name in names)
+
+
+def _only_reports(file_name: str, node: JobNode, job: JobSigns, at: At) -> bool:
+    """Return whether a call manages issues or sends messages. A message about a deployment needs no other secrets."""
+    if not _HARMLESS_CALL.search(file_name) or _is_for_deployment(file_name, node, job, at):
+        return False
+    has_access = node.job.inherits_secrets or not all(map(is_harmless, job.context.secrets))
+    return not suggests_deployment(file_name) or (names_other_work(file_name) and not has_access)
+
+
+def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope: Scope, at: At) -> None:
+    """Record a call as a deployment or as a question, if its credentials and names permit this."""
+    context, file_name = job.context, workflow.rpartition("/")[2]
     is_named = any(map(names_deployment, [file_name, *job.purpose_names]))
     secrets = [name for name in context.secrets.difference(job.git_tokens) if may_deploy_with(name)]
     secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
@@ -86,15 +100,17 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         context.mark_unknown(("uploads",), node.problem, at, node.hint)
     stages = {stage for name in job.names for stage in stages_of_title(name)}
     is_for_other_stage = job.find_stage(at) == "other" and (bool(job.choices) or is_named or stages == {"other"})
-    hint = f"{node.hint} {suggest_declaration(name, node.job.inputs, {})}".strip()
+    hint = f"{node.hint} {suggest_declaration(workflow, node.job.inputs, {})}".strip()
+    texts = [file_name, *job.names, *node.job.inputs, *secrets]
+    is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
+    is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job, at)
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"
     if job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
-        image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=name), at=at)
+        image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)
         context.actions.clues[at] = Clues(credentials=set(context.secrets), images=[image])
         job.is_unread_deployment = True
         context.mark_unknown(("digest_checks", "releases", "smokes"), node.problem, at, hint)
     elif may_deploy and not (is_for_other_stage or job.declaration(scope)):
-        texts = [file_name, *job.names, *node.job.inputs, *secrets]
         is_deployment = is_named or not (is_other_work or any(map(names_maintenance, names)))
         if is_named or not is_deployment:  # without a telling name, the workflow can do anything
             limit_question(

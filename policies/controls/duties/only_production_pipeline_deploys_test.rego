@@ -189,3 +189,11 @@ test_fail_pull_request_with_only_the_credential_of_production if {
 	some request in _github(data.lib.github_sample_test.testing(fields))
 	startswith(request.fix, "In `test`, replace `PROD_KUBECONFIG`")
 }
+
+test_pass_other_job_builds_what_it_deploys if {
+	staging := {
+		"checks": [data.lib.sample_test.check("build")],
+		"touches": [data.lib.sample_test.deploy("preview", data.lib.sample_test.built)],
+	}
+	_github(object.union(_shared({"gates": []}), {"job": {"o/r#deploy.yml/test": staging}})) == []
+}

@@ -24,6 +24,7 @@
 #     - job.publishes
 #     - job.tag_creations.what
 #     - job.touches
+#     - job.touches.production
 #     - absent job.gates
 #     - absent job.approved
 #   per: repository

@@ -147,8 +147,10 @@ def interpret(command: Command, context: JobContext) -> None:
         checks.record_container_check(_started_tool(inner) or inner, context)
     started = _started_tool(command)
     if started is not None:
+        before = _count_effects(context)
         interpret(started, context)
-        return
+        if _is_known(name) or launchers.started_program(command) is not None or _count_effects(context) != before:
+            return  # otherwise, an unknown launcher may run a harmless command on a server
     uploading.record_package_upload(command, context, launchers.own_arguments(command))
     checks.record_check_command(command, context)
     migrations.record_supabase_migration(command, context)
@@ -162,6 +164,11 @@ def interpret(command: Command, context: JobContext) -> None:
         or checks.record_check(command, context)
     ):
         _run_other_program(command, context)
+
+
+def _count_effects(context: JobContext) -> int:
+    actions = context.actions
+    return len(actions.touches) + len(actions.unknown_effects) + len(actions.checks)
 
 
 def _run_image_tool(command: Command, image_name: str, context: JobContext) -> bool:

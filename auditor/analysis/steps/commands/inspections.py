@@ -22,6 +22,9 @@ _HELPERS = compile_lazily(
     r"|test|tr|true|wc|whoami)(?: |$)"
 )
 _PRUNES_IMAGES = compile_lazily(r"(?:docker|podman) image prune(?: |$)")
+_URL_PATH = compile_lazily(r"^(?:https?://[^/]+|localhost[^/]*|[\d.]+:\d+)(/.*|$)")
+_HEALTH_PATH = compile_lazily(r"(?i)^/?$|health|ready|live|status|ping|version|/up/?$")
+_WITHOUT_FILE = compile_lazily(r"--spider|O ?(?:-|/dev/null)")
 _HEALTH = compile_lazily(r"\.Health\b")
 _IS_HEALTHY = compile_lazily(r"""(?:= |-\w*[wx]\w* |\^)["']*healthy\b""")
 
@@ -31,13 +34,20 @@ def only_inspects(commands: list[Command]) -> bool:
     has_read = False
     for command in commands:
         text = " ".join(command.words[:16])
-        is_request = bool(server_checks.list_requests([command])) and not names_deployment(text)
+        is_request = bool(server_checks.list_requests([command])) and _checks_health(command, text)
         is_reading = is_request or _READS_STATE.match(text) is not None
         has_read |= is_reading
         is_harmless = is_reading or _HELPERS.match(text) or _PRUNES_IMAGES.match(text)
         if not is_harmless or any(not path.startswith("/dev/") for path in command.writes):
             return False
     return has_read
+
+
+def _checks_health(request: Command, text: str) -> bool:
+    """Return whether a request calls only a home page or health check. Another path can be a hook or a download."""
+    paths = [match[1] for word in request.words if (match := _URL_PATH.search(word))]
+    saves = request.name == "wget" and not _WITHOUT_FILE.search(text)
+    return not (saves or names_deployment(text)) and all(map(_HEALTH_PATH.search, paths))
 
 
 def requires_health(commands: list[Command]) -> bool:

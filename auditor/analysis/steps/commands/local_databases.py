@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from auditor.analysis.production.purposes import stages_of_arguments
 from auditor.analysis.steps import smoke_targets
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
 _STARTS = compile_lazily(
-    r"(?:docker|podman)(?:[ -]compose .*\bup\b| run .*(?:mariadb|mssql|mysql|postg))"
+    r"(?:docker|podman)(?:[ -]compose .*\bup| run) .*(?:\bdb\b|database|mariadb|mssql|mysql|postg)"
     r"|(?:service|systemctl)(?=.* (?:re)?start\b).* (?:mariadb|mysql|postgres)|pg_ctl(?:cluster)? .*\bstart\b"
 )
 _CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
@@ -16,8 +17,8 @@ _PROXY = compile_lazily(r"(?i)proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
 _SETTING = compile_lazily(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGRES|^PG|MYSQL|JDBC")
 _ADDRESS = compile_lazily(r"(?i)(?:HOST(?:NAME)?|UR[IL]|DSN|STRING)$")
 _LOCAL_HOST = compile_lazily(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
-_STARTED = "started database"
-"""Key in `Actions.current`: `yes` after the job has started a database, `tunnel` if a local port can lead elsewhere."""
+_LOCAL_PORTS = "local ports"
+"""Key in `Actions.current`: `database` after the job has started one, `elsewhere` behind a tunnel or on a server."""
 
 
 def note_start(command: Command, context: JobContext) -> None:
@@ -27,28 +28,30 @@ def note_start(command: Command, context: JobContext) -> None:
     if _PROXY.search(text if is_container else command.name) or (
         not is_container and smoke_targets.opens_tunnel(command.words)
     ):
-        current[_STARTED] = "tunnel"
+        current[_LOCAL_PORTS] = "elsewhere"
     elif context.actions.has_temporary_machine and _STARTS.match(text):
-        current.setdefault(_STARTED, "yes")
+        current.setdefault(_LOCAL_PORTS, "database")
 
 
 def note_server(context: JobContext) -> None:
     """Note that commands run on a server, where `localhost` is not the machine of the job."""
-    context.actions.current[_STARTED] = "tunnel"
+    context.actions.current[_LOCAL_PORTS] = "elsewhere"
 
 
 def is_temporary(command: Command, text: str, context: JobContext) -> bool:
     """Return whether a migration connects to a service of the job, or to a database that the job has started and whose
     settings contain no secret."""
     actions = context.actions
+    has_service = actions.has_services and not actions.has_tunnel
+    usual = map(command.variable, ("PGHOST", "MYSQL_HOST", "DB_HOST", "DATABASE_URL"))
+    if has_service and any(map(_LOCAL_HOST.search, [text, *usual])):
+        return True
+    if not (has_service or actions.current.get(_LOCAL_PORTS) == "database"):
+        return False
     names = [name for name in (*command.variables, *command.prefix) if _SETTING.search(name)]
     addresses = [command.variable(name) for name in names if _ADDRESS.search(name)]
-    is_local = [_LOCAL_HOST.search(address) is not None for address in addresses]
-    if not (_LOCAL_HOST.search(text) or (is_local and all(is_local))):
-        usual = map(command.variable, ("PGHOST", "MYSQL_HOST", "DB_HOST", "DATABASE_URL"))
-        return actions.has_services and not actions.has_tunnel and any(map(_LOCAL_HOST.search, usual))
-    if actions.has_services and not actions.has_tunnel:
-        return True
+    is_local = _LOCAL_HOST.search(text) or (addresses and all(map(_LOCAL_HOST.search, addresses)))
+    if not is_local or "production" in stages_of_arguments(command.words):
+        return False
     values = [value for name, each in context.variables.items() if _SETTING.search(name) for value in each]
-    has_secret = context.secrets_in(" ".join([text, *values, *map(command.variable, names)]))
-    return actions.current.get(_STARTED) == "yes" and not has_secret
+    return not context.secrets_in(" ".join([text, *values, *map(command.variable, names)]))

@@ -33,7 +33,9 @@ def list_namespaces(changes: Iterable[Touch], scope: Scope) -> Iterator[str]:
     for touch in changes:
         if touch.namespace and matches_any(scope.production.namespaces, touch.namespace):
             yield touch.namespace
-        elif touch.verb == "deploy" and touch.tool not in _PLATFORMS and not touch.namespace:
+        elif touch.tool in _PLATFORMS or touch.platform in {"containers", "source", "task"}:
+            continue
+        elif touch.verb == "deploy" and not touch.namespace:
             is_cluster = touch.cluster or touch.commits or any(tool in f"{touch.tool} " for tool in _KUBERNETES_TOOLS)
             yield SOME_NAMESPACE if is_cluster else MAYBE_CLUSTER
 

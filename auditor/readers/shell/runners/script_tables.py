@@ -70,7 +70,8 @@ def read_tasks(call: Call) -> list[Task] | None:
         options |= more
     elif "" not in runner.verbs or "".join(words[:1]) in runner.builtins:
         return None
-    if not words or ":::" in words or not _OTHER_TASKS.isdisjoint(options):
+    has_other_files = call.program == "mise" and not {"--env", "-E"}.isdisjoint(options)
+    if not words or ":::" in words or has_other_files or not _OTHER_TASKS.isdisjoint(options):
         return None
     environment, colon, name = words[0].rpartition(":") if call.program == "hatch" else ("", "", words[0])
     folder = join(call.folder, "".join(values_of(options, *_FOLDER_OPTIONS)[-1:]))
@@ -129,7 +130,7 @@ def _list_tasks(table: _Table, name: str, arguments: str) -> list[Task] | None:
     lines = _list_lines(table, definition, table.runner.items)
     settings = definition if isinstance(definition, dict) else {}
     variables = settings.get("env", {})
-    if lines is None or not isinstance(variables, dict):
+    if not lines or not isinstance(variables, dict):  # without commands, a file of the same name has them
         return None
     key = re.search(rf"""(?:^|[\s."']){re.escape(name)}["']?[ \t]*(?:[=\].]|(?<=["']):)""", file.text, re.MULTILINE)
     number = file.text.count("\n", 0, key.end() if key is not None else 0)
