@@ -73,6 +73,7 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     """Return the unknown commands that deploy, or else those that may do so, the most likely first."""
     actions, declaration = job.context.actions, job.declaration(scope)
     changes = [touch for touch in actions.touches if touch.verb != "observe"]
+    changes = [touch for touch in changes if touch.tool != "curl" or not job.clues(touch.at).is_possible]
     effects = [effect for effect in actions.unknown_effects if not job.clues(effect.at).handles_failure]
     steps = [step for effect in _skip_secret_reading(effects) if (step := _rate(effect, job)) is not None]
     if (

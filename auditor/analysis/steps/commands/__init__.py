@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.access import may_be_deploy_hook
 from auditor.analysis.steps import file_text, messages, sboms, smoke_targets, uploading
 from auditor.analysis.steps.commands import (
+    authorized_requests,
     builders,
     checks,
     cluster,
@@ -279,7 +280,7 @@ def _record_request(command: Command, context: JobContext) -> None:
     is_download = smoke_tests.is_download(command) and (
         command.is_output_installed or not smoke_tests.names_service_test(command, context)
     )
-    if not sends and not is_download:
+    if not sends and not is_download and not authorized_requests.record_possible_change(command, context):
         smoke_tests.record_request(command, context, smoke_targets.requested_host(command.words))
     if sends and not git.record_api_request(command, context) and not messages.is_message(command.words):
         _record_sent_request(command, text, context)

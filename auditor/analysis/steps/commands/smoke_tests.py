@@ -14,6 +14,7 @@ from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.model.facts.actions import Smoke, UnknownCommand
 from auditor.model.place import At
 from auditor.readers.shell.state import SOMETIMES, Command
+from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
 _REQUESTS = HTTP_CLIENTS | {"grpcurl", "grpc_health_probe", "httpie"}
@@ -140,6 +141,17 @@ def names_service_test(command: Command, context: JobContext) -> bool:
     """Return whether a command or its step is named like a test of a running service."""
     names = _list_names(command, context)
     return _SERVICE_TEST.search(names) is not None and not _AROUND_TESTS.search(names)
+
+
+def suggests_test(request: Command, urls: list[str], context: JobContext) -> bool:
+    """Return whether a request requires the version of the run, or it, its step or its job is named like a test."""
+    paths = [mask_references(url).split("://")[-1].partition("/")[2].partition("?")[0] for url in urls]
+    names = (_name_step(context), _split_names([context.identity.rpartition("/")[2]]), _split_names(paths))
+    return _checks_version(request) or any(
+        (_SERVICE_TEST.search(name) or _POSSIBLE_TEST.search(name))
+        and not (_AROUND_TESTS.search(name) or _OTHER_REQUEST.search(name))
+        for name in names
+    )
 
 
 def _name_step(context: JobContext) -> str:

@@ -69,15 +69,19 @@ def record_secret_url(command: Command, context: JobContext) -> bool:
     """Record such a request as a change, which is the deployment if the job makes no other. Return whether it is one."""
     if command.nested or command.output_use or smoke_tests.is_download(command) or messages.is_message(command.words):
         return False
-    urls = [
-        word
-        for previous, word in pairwise(command.words)
-        if word.startswith(("http://", "https://")) or (word.startswith("$") and previous not in _VALUE_OPTIONS)
-    ]
-    secrets = [name for url in urls for name in find_url_secrets(url, context)]
+    secrets = [name for url in list_urls(command) for name in find_url_secrets(url, context)]
     if secrets:
         record_touch(context, command.at, "change", "curl", credentials=secrets)
     return bool(secrets)
+
+
+def list_urls(request: Command) -> list[str]:
+    """Return the arguments of a request that are or may be URLs."""
+    return [
+        word
+        for previous, word in pairwise(request.words)
+        if word.startswith(("http://", "https://")) or (word.startswith("$") and previous not in _VALUE_OPTIONS)
+    ]
 
 
 def _is_hook(secret: str, command: Command, context: JobContext) -> bool:

@@ -1,0 +1,43 @@
+"""Requests with secrets, tags with commits, canceled deployments, and deployments through templates and hooks."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.test_ordinary_deployments import SMOKE, results
+from tests.test_production_jobs import job, statuses, step, write
+
+DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
+RELOAD = 'curl -f "https://shop.example/api/reload?key=$SHOP_KEY"'
+
+
+@pytest.mark.parametrize(
+    ("name", "request_step", "status"),
+    [
+        ("load", step(RELOAD, "SHOP_KEY"), "unknown"),
+        ("load", step('curl -f -H "Authorization: $SHOP_KEY" https://shop.example/jobs/run', "SHOP_KEY"), "unknown"),
+        ("load", step('wget -qO- "https://shop.example/?run=$SHOP_KEY"', "SHOP_KEY"), "unknown"),
+        ("load", step(RELOAD, "SHOP_KEY", name="Load the new prices"), "unknown"),
+        ("smoke", step(RELOAD, "SHOP_KEY"), "no"),
+        ("load", step(RELOAD, "SHOP_KEY", name="Verify the API"), "no"),
+        ("load", step(RELOAD.replace("reload", "status"), "SHOP_KEY"), "no"),
+        ("load", step(RELOAD.replace("shop.example", "localhost:80"), "SHOP_KEY"), "no"),
+        ("load", step('curl -f -u "ci:$SHOP_KEY" https://shop.example/', "SHOP_KEY"), "no"),
+        ("load", step('curl -f "$SHOP_URL/products"', "SHOP_URL"), "no"),
+    ],
+)
+def test_a_request_with_a_secret_can_change_production(tmp_path, name, request_step, status):
+    write(tmp_path, {"deploy": job(DEPLOY), name: job(request_step, needs="deploy")})
+    assert statuses(tmp_path) == {"deploy": "assumed", name: status}
+
+
+@pytest.mark.parametrize(("title", "is_test"), [("Load data", False), ("Smoke test", True)])
+def test_a_request_with_a_secret_is_a_smoke_test_only_by_its_names(tmp_path, title, is_test):
+    rollback = step("flyctl deploy --image shop:old", "FLY_API_TOKEN", **{"if": "failure()"})
+    write(tmp_path, {"deploy": job(DEPLOY, step(RELOAD, "SHOP_KEY", name=title), rollback)})
+    assert results(tmp_path, SMOKE) == {"deploy": "pass" if is_test else "fail"}
+
+
+def test_a_request_with_a_secret_does_not_hide_an_unknown_deployment(tmp_path):
+    write(tmp_path, {"deploy": job(step("zork up"), step(RELOAD, "SHOP_KEY"))})
+    assert (statuses(tmp_path), results(tmp_path, SMOKE)) == ({"deploy": "assumed"}, {"deploy": "fail"})
