@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import json
+from pathlib import Path
+
 import pytest
 
 from tests.test_ordinary_deployments import SMOKE, results
@@ -41,3 +44,48 @@ def test_a_request_with_a_secret_is_a_smoke_test_only_by_its_names(tmp_path, tit
 def test_a_request_with_a_secret_does_not_hide_an_unknown_deployment(tmp_path):
     write(tmp_path, {"deploy": job(step("zork up"), step(RELOAD, "SHOP_KEY"))})
     assert (statuses(tmp_path), results(tmp_path, SMOKE)) == ({"deploy": "assumed"}, {"deploy": "fail"})
+
+
+def write_file(root: Path, name: str, text: str) -> None:
+    (root / name).parent.mkdir(parents=True, exist_ok=True)
+    (root / name).write_text(text)
+
+
+def push_image(tag: str) -> dict:
+    return step(f'docker build -t "ghcr.io/my-org/shop:{tag}" .\ndocker push "ghcr.io/my-org/shop:{tag}"', "")
+
+
+def output(value: str) -> str:
+    return f'echo "tag={value}" >> $GITHUB_OUTPUT'
+
+
+@pytest.mark.parametrize(
+    ("script", "status"),
+    [
+        (output("$(cat version.txt)-$(git rev-parse --short HEAD)"), "pass"),
+        (output("$(cat version.txt)-$SHORT_SHA"), "pass"),
+        (output("$(cat version.txt)"), "fail"),
+        (f"if [ -f final ]; then {output('$(cat version.txt)')}; else {output('$SHORT_SHA')}; fi", "fail"),
+    ],
+)
+def test_a_local_action_can_output_a_tag_with_the_commit(tmp_path, script, status):
+    runs = {"using": "composite", "steps": [{"id": "set", "shell": "bash", "run": script}]}
+    action = {"outputs": {"tag": {"value": "${{ steps.set.outputs.tag }}"}}, "runs": runs}
+    write_file(tmp_path, ".github/actions/version/action.yml", json.dumps(action))
+    version = job({"id": "get", "uses": "./.github/actions/version"}, outputs={"tag": "${{ steps.get.outputs.tag }}"})
+    write(tmp_path, {"version": version, "image": job(push_image("${{ needs.version.outputs.tag }}"), needs="version")})
+    assert ("fail" in results(tmp_path, "pipelines.main_never_releases").values()) == (status == "fail")
+
+
+@pytest.mark.parametrize(
+    ("tag", "releases"),
+    [
+        ("${{ github.sha }}-$(cat version.txt)", False),
+        ("${{ steps.get-version.outputs.name || steps.get-version.outputs.id }}", False),
+        ("${{ steps.get.outputs.version || steps.get.outputs.id }}", True),
+    ],
+)
+def test_the_word_version_does_not_always_show_a_release(tmp_path, tag, releases):
+    steps = [step("someone/zork@v1", "", id=name) for name in ("get", "get-version")]
+    write(tmp_path, {"image": job(*steps, push_image(tag))})
+    assert ("fail" in results(tmp_path, "pipelines.main_never_releases").values()) == releases

@@ -31,6 +31,9 @@ _RELEASES = compile_lazily(r"TAG|VERSION|RELEASE|SEMVER|^NEXT$", re.IGNORECASE)
 _COMMITS = compile_lazily(r"SHA\b|SHA$|COMMIT(?!.*(?:BRANCH|TAG|MESSAGE|AUTHOR|REF))|REVISION|GIT_HASH", re.IGNORECASE)
 _COMMIT_TAG = compile_lazily(r"(?:^|[-_.])SHA[-_]?TAG$|TAG[-_]?SHA$", re.IGNORECASE)
 _PRINTS_COMMIT = compile_lazily(r"rev-parse|git log|github\.sha|GITHUB_SHA")
+_COMMAND = compile_lazily(r"\$\([^()]*\)")
+_OUTPUT_OWNER = compile_lazily(r"\b(?:jobs|needs|steps)\.[\w/ -]{1,200}\.outputs\.")
+"""The ID of a step or job, such as `get-version`, does not show what its outputs contain."""
 _BRANCHES = compile_lazily(r"BRANCH|REF_NAME|REF_SLUG|_REF$", re.IGNORECASE)
 
 
@@ -60,6 +63,11 @@ def tag_kind(tag: str, context: JobContext) -> TagKind:
 def list_commits(outputs: Mapping[str, str], context: JobContext) -> set[str]:
     """Return the outputs of a job or workflow that pass on a tag with the commit, and have no alternative value."""
     return {name for name, text in outputs.items() if "||" not in text and tag_kind(text, context) == "commit"}
+
+
+def list_written_commits(outputs: Mapping[str, tuple[str, ...]], context: JobContext) -> set[str]:
+    """Return the outputs of a script for which each possible value contains the commit."""
+    return {name for name, values in outputs.items() if all(tag_kind(value, context) == "commit" for value in values)}
 
 
 def _template_kind(tag: str) -> TagKind | None:
@@ -101,7 +109,9 @@ def _reference_kinds(tag: str, context: JobContext) -> set[str]:
     """Return the types that the references in a tag suggest."""
     if "$(" in tag:
         inner = tag[tag.index("$(") :]
-        if _PRINTS_COMMIT.search(inner):
+        if _PRINTS_COMMIT.search(inner) or "commit" in _reference_kinds(
+            _COMMAND.sub("", tag).partition("$(")[0], context
+        ):
             return {"commit"}
         return (
             {"release"}
@@ -122,7 +132,7 @@ def _reference_kinds(tag: str, context: JobContext) -> set[str]:
             kinds.add("commit")
         elif _BRANCHES.search(reference.name):
             kinds.add("moving")
-        elif _RELEASES.search(reference.name):
+        elif _RELEASES.search(_OUTPUT_OWNER.sub("", reference.name)):
             kinds.add("release")
         else:
             kinds.add("other")

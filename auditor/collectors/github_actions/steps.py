@@ -22,7 +22,8 @@ from auditor.analysis.steps.implied_images import find_input_images, may_push_im
 from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.leaked_secrets import is_confidential
-from auditor.analysis.steps.scripts import read_outputs, run_script
+from auditor.analysis.steps.scripts import read_outputs, read_variables, run_script
+from auditor.analysis.steps.tags import list_commits, list_written_commits
 from auditor.analysis.steps.uploading import record_powershell_uploads
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.account_uses import AccountUses
@@ -274,7 +275,8 @@ class StepReader(Struct, kw_only=True):
             self.context.add_unknown_effect(actions.unreadable_reason, at, command)
             actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
         origins = {name: origin for name, (_, origin) in read_outputs(self.context, OUTPUTS).items()}
-        self._set_outputs(step, lookup, origins)
+        commits = list_written_commits(read_variables(self.context, OUTPUTS), self.context) if origins else ()
+        self._set_outputs(step, lookup, origins, commits=commits)
         if step.id and len(actions.unknown_effects) == unknown_count:
             self.values.record_outputs(step.id, script.text, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
@@ -302,12 +304,18 @@ class StepReader(Struct, kw_only=True):
                 self.context.actions.clues.setdefault(at, Clues()).arguments += split_words(command)[:MAX_ARGUMENTS]
 
     def _set_outputs(
-        self, step: Step, lookup: Lookup, outputs: dict[str, Trace], *, has_unknown_outputs: bool = False
+        self,
+        step: Step,
+        lookup: Lookup,
+        outputs: dict[str, Trace],
+        *,
+        has_unknown_outputs: bool = False,
+        commits: Iterable[str] = (),
     ) -> None:
-        """Keep the outputs of a step for later ones, in the same way as those of earlier jobs."""
+        """Keep the outputs of a step for later ones, in the same way as those of earlier jobs. `commits`: as in `Actions`."""
         if step.id:
             key = step_key(self.context.identity, lookup.step_prefix + step.id)
-            earlier = Actions(outputs=outputs, has_unknown_outputs=has_unknown_outputs)
+            earlier = Actions(outputs=outputs, has_unknown_outputs=has_unknown_outputs, commits=set(commits))
             self.context.earlier_jobs = {**self.context.earlier_jobs, key: earlier}
 
     def _run_action(self, step: Step, uses: Text, lookup: Lookup, level: int, why: str) -> None:
@@ -455,10 +463,10 @@ class StepReader(Struct, kw_only=True):
         self._run_steps(action.steps, inner, level + 1)
         self._in_optional_action = was_optional
         keep_outputs(step_outputs_key(step, lookup), action.outputs, inner)
-        outputs = {name: output_origin(inner.fill(value.text), self.context) for name, value in action.outputs.items()}
-        self._set_outputs(step, lookup, outputs)
-        for name, value in action.outputs.items():
-            text = inner.fill(value.text)
+        values = {name: inner.fill(value.text) for name, value in action.outputs.items()}
+        outputs = {name: output_origin(text, self.context) for name, text in values.items()}
+        self._set_outputs(step, lookup, outputs, commits=list_commits(values, self.context))
+        for name, text in values.items():
             texts = inner.list_output_texts(text) or (() if "${{ steps." in text else (text,))
             if step.id and texts and outputs[name].kind not in DIGEST_ORIGINS:
                 lookup.script_outputs[f"{lookup.step_prefix}{step.id}.{name}"] = texts
