@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.test_ordinary_deployments import SMOKE, results
+from tests.test_ordinary_deployments import SMOKE, WATCHED, messages, results
 from tests.test_production_jobs import job, statuses, step, write
 
 DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
@@ -89,3 +89,25 @@ def test_the_word_version_does_not_always_show_a_release(tmp_path, tag, releases
     steps = [step("someone/zork@v1", "", id=name) for name in ("get", "get-version")]
     write(tmp_path, {"image": job(*steps, push_image(tag))})
     assert ("fail" in results(tmp_path, "pipelines.main_never_releases").values()) == releases
+
+
+RESTART = step("ssh app@shop.example sudo systemctl restart shop", "SSH_KEY")
+
+
+@pytest.mark.parametrize(
+    ("steps", "status"),
+    [
+        ([DEPLOY], "fail"),
+        ([step("npx wrangler deploy")], "fail"),
+        ([step("someone/beanstalk-deploy@v1")], "fail"),
+        ([RESTART, step("curl -f https://shop.example/health", "")], "fail"),
+        ([step("aws s3 sync dist s3://shop", "AWS_SECRET_ACCESS_KEY")], "pass"),
+        ([step("rsync -a dist/ app@shop.example:/srv", "SSH_KEY")], "pass"),
+    ],
+)
+def test_the_next_run_can_cancel_a_deployment_that_waits(tmp_path, steps, status):
+    write(tmp_path, {"deploy": job(*steps, concurrency={"group": "shop", "cancel-in-progress": False})})
+    assert results(tmp_path, WATCHED) == {"deploy": "pass"}
+    write(tmp_path, {"deploy": job(*steps, concurrency={"group": "shop", "cancel-in-progress": True})})
+    assert results(tmp_path, WATCHED) == {"deploy": status}
+    assert ("`cancel-in-progress`" in messages(tmp_path, WATCHED)) == (status == "fail")

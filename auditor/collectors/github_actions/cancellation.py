@@ -3,28 +3,40 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.changes import PAGES_TOOLS
 from auditor.analysis.steps.context import Actions
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Concurrency
+from auditor.model.facts.actions import Touch
+from auditor.model.place import At
 
 REASON = "`cancel-in-progress` stops it when the next run starts"
 _UNIQUE = re.compile(r"github\.(?:run_id|run_number|sha)\b")
 _REF = re.compile(r"github\.ref(?:_name)?\b")
 
 
-def mark_cancelled_waiting(actions: Actions, lookup: Lookup) -> None:
-    """Mark commands that wait for a rollout as unable to fail the job if the next run can cancel them."""
-    if any(_cancels(concurrency, position) for concurrency, position in _list_groups(lookup)):
+def mark_cancelled_waiting(actions: Actions, known_touches: Iterable[Touch], lookup: Lookup) -> None:
+    """Mark deployments and commands that wait for a rollout as unable to fail the job if the next run can cancel them.
+    `known_touches`: the changes before their names showed that they deploy."""
+    if actions.touches and any(_cancels(concurrency, position) for concurrency, position in _list_groups(lookup)):
+        changes = {touch.at for touch in known_touches if touch.verb == "change"}
         actions.touches = [
             replace(touch, fails=False, why=touch.why or REASON, cause=touch.cause if touch.why else "cancelled")
-            if touch.verb == "observe" and touch.waits
+            if (touch.verb == "observe" and touch.waits) or _starts_rollout(touch, changes)
             else touch
             for touch in actions.touches
         ]
+
+
+def _starts_rollout(touch: Touch, changes: set[At]) -> bool:
+    """Return whether a deployment does more than to copy files, which need no waiting."""
+    is_copy = touch.tool in PAGES_TOOLS or (touch.platform == "source" and touch.at in changes)
+    return touch.verb == "deploy" and not (is_copy or touch.commits)
 
 
 def _list_groups(lookup: Lookup) -> list[tuple[Concurrency, Lookup]]:

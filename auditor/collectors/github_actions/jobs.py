@@ -176,7 +176,6 @@ def _analyze(
         effects.append(take_effects(context.actions))
     restore_effects(context.actions, effects)
     context.actions.has_own_cluster = all(own_clusters)
-    mark_cancelled_waiting(context.actions, lookup)
     context.actions.run_checks += list_run_checks(node, pipeline.graph)
     remove_duplicates(context.actions)
     return AnalyzedJob(
@@ -237,6 +236,7 @@ def job_facts(
         earlier = [other.actions for other in preceding[job.node.id]]
         note_unread_pushes(job.actions, earlier)
         add_pushed_images(job.actions, earlier)
+        mark_cancelled_waiting(job.actions, job.known_touches, job.lookup)
         mark_third_party(job.actions, earlier, identity.partition("/")[0], scope)
         across_jobs.add_smoke_tests(job.actions, earlier, scope)
         across_jobs.resolve_release_tags(job.actions, earlier, by_tag="tag" in causes)

@@ -18,6 +18,7 @@
 #     does not count, because it does not wait.
 #   - A command does not count if its error is ignored, or if the job has no kubeconfig.
 #   - In GitHub Actions, a command does not count if `cancel-in-progress` stops it when the next run starts.
+#     This also applies to a deployment command that waits by itself.
 #   - A command needs no timeout. It can wait until the job times out.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/generated/kubectl-argo-rollouts/kubectl-argo-rollouts_status/
@@ -222,6 +223,10 @@ _is_awaited(deployment) if {
 } else if {
 	deployment.touch.waits == "release"
 	_has_plain_chart(deployment)
+} else if {
+	deployment.touch.cause == "cancelled"
+	some found in data.lib.rollouts.smokes(deployment)
+	_proves_version(found.smoke, deployment.touch)
 }
 
 # Why it is unknown whether the command waits.  Undefined if this is known.

@@ -212,3 +212,15 @@ test_fail_next_run_cancels_the_waiting if {
 	some failure in data.controls.rollouts.watched.failures with input as doc
 	startswith(failure.message, "The job can end before the rollout")
 }
+
+test_fail_next_run_cancels_the_restart_and_its_smoke_test if {
+	deploy := data.lib.sample_test.deploy("prod", data.lib.sample_test.built)
+	touch := object.union(deploy, {
+		"tool": "ssh", "platform": "other", "waits": "",
+		"fails": false, "why": "`cancel-in-progress` stops it", "cause": "cancelled",
+	})
+	smoke := {"waits": "deployment", "fails": true, "elsewhere": "", "follows": ["deploy"], "at": _line(2)}
+	doc := data.lib.github_sample_test.deploying({"touches": [touch], "smokes": [smoke]})
+	some failure in data.controls.rollouts.watched.failures with input as doc
+	startswith(failure.message, "The job can end before the rollout")
+}
