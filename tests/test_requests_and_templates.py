@@ -111,3 +111,30 @@ def test_the_next_run_can_cancel_a_deployment_that_waits(tmp_path, steps, status
     write(tmp_path, {"deploy": job(*steps, concurrency={"group": "shop", "cancel-in-progress": True})})
     assert results(tmp_path, WATCHED) == {"deploy": status}
     assert ("`cancel-in-progress`" in messages(tmp_path, WATCHED)) == (status == "fail")
+
+
+SHA = "${{ github.sha }}"
+TEMPLATE = {"uses": "azure/arm-deploy@v2", "with": {"template": "main.bicep"}}
+
+
+@pytest.mark.parametrize(
+    ("deployment", "by_tag"),
+    [
+        (TEMPLATE | {"env": {"IMAGE_TAG": SHA}}, True),
+        (TEMPLATE | {"with": {"parameters": f"size=2 imageTag={SHA}"}}, True),
+        (step(f"pulumi up --yes -c shop:imageTag={SHA}", "PULUMI_ACCESS_TOKEN"), True),
+        ({"uses": "pulumi/actions@v6", "with": {"command": "up"}, "env": {"APP": f"ghcr.io/my-org/shop:{SHA}"}}, True),
+        (step(f"terraform apply -var tag={SHA}", "AWS_SECRET_ACCESS_KEY"), True),
+        ({"run": "npx cdk deploy", "env": {"IMAGE_TAG": SHA}}, True),
+        (TEMPLATE, False),
+        (TEMPLATE | {"env": {"COMMIT": SHA}}, False),
+        (TEMPLATE | {"env": {"IMAGE_TAG": SHA, "IMAGE_DIGEST": "${{ needs.image.outputs.digest }}"}}, False),
+        ({"run": "terraform apply", "env": {"IMAGE_TAG": SHA}}, False),
+        (step(f"pulumi destroy --yes -c imageTag={SHA}", "PULUMI_ACCESS_TOKEN"), False),
+    ],
+)
+def test_a_template_deploys_the_image_whose_tag_it_receives(tmp_path, deployment, by_tag):
+    jobs = {"image": job(push_image(SHA)), "deploy": job(deployment, needs="image", environment="production")}
+    write(tmp_path, jobs)
+    assert (results(tmp_path, "digests.deploy_by_digest").get("deploy") == "fail") == by_tag
+    assert not by_tag or results(tmp_path, SMOKE) == {"deploy": "fail"}

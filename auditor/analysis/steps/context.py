@@ -193,6 +193,8 @@ class Clues(Struct):
 
     arguments: list[str] = []
     """The words of the command, or the inputs of the action."""
+    assignments: list[str] = []
+    """The variables of its own step, and the parameters in the inputs of the action, as `NAME=VALUE`."""
     switches: list[str] = []
     """The inputs of the action that are `true` or `false`, as `NAME=VALUE`."""
     waits: Literal["", "deployment"] | None = None

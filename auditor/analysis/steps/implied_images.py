@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from typing import Literal
 
 from msgspec.structs import replace
 
@@ -28,6 +29,7 @@ _NAMES_BUILD = compile_lazily(r"(?i)[^/]*/\S*/[^/]*(?:build|package)[^/]*@.*|[^/
 """An action or called workflow whose own name indicates a build."""
 _REGISTRY_INPUT = compile_lazily(r"ecr|passw|push|registry|role|token")
 _MAY_SEND_DIGEST = compile_lazily(r"(?i)digest|sha256|outputs\.|@[\w./$-]+\.json|\$\((?:cat|jq) ")
+_REMOVALS = frozenset({"-destroy", "-refresh-only", "delete", "destroy", "import", "refresh", "state"})
 MAX_INPUT = 8192
 _SEPARATOR = compile_lazily(r"[-_.]")
 
@@ -118,14 +120,33 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
 
 
 def _add_passed_tags(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
-    """Add the tag that a template or an unknown tool receives in its arguments."""
+    """Add the tag that a template or an unknown tool receives. With it, a change of infrastructure is a deployment."""
     for index, touch in enumerate(actions.touches):
-        is_opaque = touch.platform == "other" or (touch.unread and not touch.platform)
-        if touch.verb == "deploy" and is_opaque and not touch.images and touch.at in actions.clues:
-            passed = find_passed_tag(actions.clues[touch.at].arguments, actions, earlier_jobs)
-            if passed is not None:
-                image = ImageSetting(key=passed[0], form="tag", trace=Trace(kind="tag", text=passed[1]), at=touch.at)
-                actions.touches[index] = replace(touch, images=[image])
+        clues = actions.clues.get(touch.at)
+        if clues is None or touch.images:
+            continue
+        is_opaque = touch.verb == "deploy" and (touch.platform == "other" or (touch.unread and not touch.platform))
+        passed = find_passed_tag(clues.arguments, actions, earlier_jobs) if is_opaque else None
+        if passed is None and _applies_template(touch, clues):
+            assignments = clues.assignments if touch.tool != "terraform" else []  # it reads only `TF_VAR_NAME`
+            passed = find_passed_tag([*clues.arguments, *assignments], actions, earlier_jobs, is_deployment=False)
+        if passed is None:
+            continue
+        image = ImageSetting(key=passed[0], form="tag", trace=Trace(kind="tag", text=passed[1]), at=touch.at)
+        actions.touches[index] = replace(touch, images=[image])
+        if touch.verb == "change":
+            waits: Literal["deployment", "unknown"] = "deployment" if touch.tool == "az" else "unknown"
+            actions.touches[index] = replace(touch, verb="deploy", platform="other", waits=waits, images=[image])
+            mark_later_probes(touch.at, actions)
+
+
+def _applies_template(touch: Touch, clues: Clues) -> bool:
+    """Return whether a tool for infrastructure creates or updates resources."""
+    if touch.verb == "deploy":
+        return touch.platform == "other" and touch.tool in {"aws", "az", "cdk", "sam"}
+    is_tool = touch.tool in {"pulumi", "terraform"} or touch.program in {"azure/arm-deploy", "azure/bicep-deploy"}
+    is_removal = _REMOVALS.intersection(clues.arguments) or str(touch.program).endswith("destroy")
+    return touch.verb == "change" and is_tool and not is_removal
 
 
 def _pulls_unnamed_image(touch: Touch, *, has_mutable_tag: bool) -> bool:

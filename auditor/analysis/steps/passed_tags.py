@@ -10,15 +10,16 @@ from auditor.analysis.steps.digest_origin import exports_digest
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
-_TAG_KEY = compile_lazily(r"(?i)-{0,2}(?:[\w.-]{0,60}(?:container|docker|image)[-_.]?)?tag")
+_TAG_KEY = compile_lazily(r"(?i)-{0,2}(?:[\w.:-]{0,60}(?:container|docker|image)[-_.]?)?tag")
 _DIGEST = compile_lazily(r"(?i)digest|sha256|@")
 
 
 def find_passed_tag(
-    arguments: list[str], actions: Actions, earlier_jobs: Collection[Actions]
+    arguments: list[str], actions: Actions, earlier_jobs: Collection[Actions], *, is_deployment: bool = True
 ) -> tuple[str, str] | None:
     """Return the key and value of the argument with the tag of an image that the run pushes. None if there is no such
-    argument, or if the command can also receive a digest."""
+    argument, or if the command can also receive a digest. `is_deployment`: the command is known to deploy, so that
+    one sign is enough."""
     publishes = [publish for job in (*earlier_jobs, actions) for publish in job.publishes]
     if not publishes or any(map(_DIGEST.search, arguments)):
         return None
@@ -30,7 +31,7 @@ def find_passed_tag(
     for key, value in pairs:
         is_key, is_variable = _TAG_KEY.fullmatch(key) is not None, "$" in value
         is_certain = value in references or (is_key and value in tags)
-        is_only_link = is_variable and not has_digest and (is_key or value in tags)
+        is_only_link = is_deployment and is_variable and not has_digest and (is_key or value in tags)
         if is_certain or is_only_link:
             return key[:100], value[:300]
     return None

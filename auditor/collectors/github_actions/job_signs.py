@@ -8,8 +8,8 @@ from pathlib import PurePosixPath
 from auditor.analysis.production.names import names_stage
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.clues import list_settings
-from auditor.analysis.steps.context import Clues, JobContext
+from auditor.analysis.steps.clues import MAX_ARGUMENTS, list_settings
+from auditor.analysis.steps.context import Clues, JobContext, remove_marks
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.permissions import permissions_of
@@ -18,6 +18,7 @@ from auditor.collectors.github_actions.secrets import find_secrets, list_git_tok
 from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target, uses_input
 from auditor.collectors.github_actions.workflow import Step
 from auditor.model.place import At
+from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
 _TEXT_INPUTS = frozenset(
@@ -99,12 +100,22 @@ def note_step(
         clues.credentials |= secrets | stored
         clues.handles_failure |= handles_failure
         clues.titles += [lookup.fill(step.name)] if step.name else []
+        if not clues.assignments:
+            clues.assignments = _list_assignments(step, lookup)
         if step.uses is not None and not clues.arguments:
             inputs = [text.text for name, text in step.inputs.items() if name.lower() not in _TEXT_INPUTS]
             clues.arguments = [word for text in inputs for word in _split(lookup.fill(text))]
             values = {name.lower(): lookup.fill(text.text).strip().lower() for name, text in step.inputs.items()}
             clues.switches = [f"{name}={value}" for name, value in values.items() if value in {"true", "false"}]
             clues.settings += list_settings(context.variables)
+
+
+def _list_assignments(step: Step, lookup: Lookup) -> list[str]:
+    """Return the variables of a step, and the parameters that it passes to a template, as `NAME=VALUE`."""
+    words = [f"{name}={lookup.fill(text.text)}" for name, text in step.env.items()]
+    if (parameters := step.inputs.get("parameters")) is not None:
+        words += split_words(lookup.fill(parameters.text))
+    return [remove_marks(word) for word in words[:MAX_ARGUMENTS]]
 
 
 def _split(text: str) -> list[str]:
