@@ -138,3 +138,72 @@ def test_a_template_deploys_the_image_whose_tag_it_receives(tmp_path, deployment
     write(tmp_path, jobs)
     assert (results(tmp_path, "digests.deploy_by_digest").get("deploy") == "fail") == by_tag
     assert not by_tag or results(tmp_path, SMOKE) == {"deploy": "fail"}
+
+
+@pytest.mark.parametrize(
+    ("name", "source", "target", "deploys"),
+    [
+        ("release-production", "s3://shop/v/2/index.html", "s3://shop/index.html", True),
+        ("release-production", "s3://shop/index.html", "s3://other/index.html", False),
+        ("release-production", "s3://shop/index.html", "s3://shop/backup/index.html", False),
+        ("backup-production", "s3://shop/index.html", "s3://shop/2/index.html", False),
+    ],
+)
+def test_a_copy_within_a_production_bucket_is_a_deployment(tmp_path, name, source, target, deploys):
+    copy = step(f"aws s3 cp {source} {target}", "AWS_SECRET_ACCESS_KEY")
+    write(tmp_path, {name: job(copy)}, on="workflow_dispatch")
+    assert results(tmp_path, SMOKE) == ({name: "fail"} if deploys else {})
+    assert results(tmp_path, WATCHED) == ({name: "pass"} if deploys else {})
+
+
+@pytest.mark.parametrize(
+    ("command", "hook", "text", "status"),
+    [
+        ("kamal deploy", "pre-deploy", "#!/bin/sh\nexec kamal app exec 'bin/rails db:migrate'", "pass"),
+        ("kamal redeploy", "post-deploy", "#!/bin/sh\nkamal app exec 'bin/rails db:rollback'", "fail"),
+        ("kamal deploy", "pre-deploy", "#!/usr/bin/env ruby\nsystem('bin/rails', 'db:migrate')", "unknown"),
+        ("kamal deploy", "pre-deploy", "#!/usr/bin/env ruby\n# Do not migrate.\nputs 1", None),
+        ("kamal deploy", "pre-deploy.sample", "#!/bin/sh\nkamal app exec 'bin/rails db:migrate'", None),
+        ("kamal deploy --skip-hooks", "pre-deploy", "#!/bin/sh\nkamal app exec 'bin/rails db:migrate'", None),
+    ],
+)
+def test_the_hooks_of_kamal_can_migrate(tmp_path, command, hook, text, status):
+    write_file(tmp_path, f".kamal/hooks/{hook}", text)
+    write(tmp_path, {"deploy": job(step(command, "SSH_KEY"))})
+    assert results(tmp_path, "migrations.forward_only").get("deploy") == status
+
+
+@pytest.mark.parametrize(("inputs", "releases"), [({}, True), ({"skip_upload": True}, False)])
+def test_the_chart_releaser_creates_a_tag(tmp_path, inputs, releases):
+    write(tmp_path, {"chart": job(step("helm/chart-releaser-action@v1", "", **{"with": inputs}))})
+    assert ("fail" in results(tmp_path, "pipelines.main_never_releases").values()) == releases
+
+
+DRIZZLE = 'import { migrate } from "drizzle-orm/node-postgres/migrator";\n'
+
+
+@pytest.mark.parametrize(
+    ("text", "status"),
+    [
+        (DRIZZLE + "// Never drop.\nawait migrate(db, { migrationsFolder: 'sql' });\nawait db.$client.end();", "pass"),
+        ("const db = require('knex')(settings);\ndb.migrate.latest().then(() => db.destroy());", "pass"),
+        ("import { Migrator } from 'kysely';\nconst { error } = await migrator.migrateToLatest();", "pass"),
+        ("import { Umzug } from 'umzug';\nawait umzug.up();", "pass"),
+        ("import source from './source';\nawait source.initialize();\nawait source.runMigrations();", "unknown"),
+        ("import { DataSource } from 'typeorm';\nawait source.initialize();\nawait source.runMigrations();", "pass"),
+        ("import { Umzug } from 'umzug';\nawait umzug.up();\numzug.down();", "unknown"),
+        ("import { Umzug } from 'umzug';\numzug[process.argv[2]]();\numzug.up();", "unknown"),
+        (DRIZZLE + "await prepare(db);\nawait migrate(db);", "unknown"),
+        (DRIZZLE + "import './prepare';\nawait migrate(db);", "unknown"),
+        (DRIZZLE + "import { prepare } from './db';\nprepare(db).then(() => migrate(db));", "unknown"),
+        (DRIZZLE + "db.execute(text);\nmigrate(db);", "unknown"),
+        (DRIZZLE + "await sql`DROP TABLE users`;\nmigrate(db);", "unknown"),
+        (DRIZZLE + "await migrate(db);\nconsole.log(`Done`);", "pass"),
+        ("import { Umzug } from 'umzug';\nUser.destroy({ where: {} });\numzug.up();", "unknown"),
+        (DRIZZLE, "unknown"),
+    ],
+)
+def test_a_script_that_only_applies_the_migrations_of_a_library_goes_forward(tmp_path, text, status):
+    write_file(tmp_path, "db/migrate.ts", text)
+    write(tmp_path, {"deploy": job(step("npx tsx db/migrate.ts", "DATABASE_URL"), DEPLOY, environment="production")})
+    assert results(tmp_path, "migrations.forward_only") == {"deploy": status}

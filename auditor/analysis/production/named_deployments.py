@@ -7,6 +7,7 @@ from typing import Literal
 from msgspec.structs import replace
 
 from auditor.analysis.production.purposes import (
+    names_backup,
     names_deployment,
     names_maintenance,
     names_other_work,
@@ -21,6 +22,7 @@ from auditor.readers.text.regex import compile_lazily
 _STORAGE = frozenset({"gsutil", "s3", "storage"})
 _FOLDER_COPIES = frozenset({"--recursive", "-r", "rsync", "sync", "upload-batch"})
 _KEEPS_FILES = compile_lazily(r"(?i)invalidat|purge|^put-(?:bucket|object)-")
+_BUCKET = compile_lazily(r"(?:gs|s3)://[^/]+")
 _PACKAGE = compile_lazily(r"\.(?:ear|jar|tar|tar\.gz|tgz|war|zip)$")
 
 
@@ -31,6 +33,7 @@ def mark_named_deployment(job: JobSigns) -> None:
         return
     changes = [touch for touch in actions.touches if _may_deploy(touch, job) and _is_named(touch, job)]
     changes = changes or [touch for touch in actions.touches if _is_named_request(touch, job)]
+    changes = changes or [touch for touch in actions.touches if _promotes_files(touch, job)]
     if not changes:
         return
     at, remote = changes[-1].at, {touch.at: job.clues(touch.at) for touch in changes if touch.tool == "ssh"}
@@ -56,6 +59,22 @@ def _is_named_request(touch: Touch, job: JobSigns) -> bool:
     return is_request and is_alone and any(map(names_start_of_deployment, clues.titles[:1])) and _is_named(touch, job)
 
 
+def _promotes_files(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a job for releases copies files within a production bucket, and no name shows another purpose."""
+    clues = job.clues(touch.at)
+    if not (_may_deploy(touch, job) and _is_within_bucket(clues.arguments) and job.is_releasing):
+        return False
+    target = [word for word in clues.arguments if _BUCKET.match(word)][-1]
+    names = [*clues.titles, *job.telling_names, *job.pipeline_names]
+    is_other = any(names_other_work(name) or names_maintenance(name) or names_backup(name) for name in names)
+    return not (is_other or names_backup(target)) and job.find_stage(touch.at) == "production"
+
+
+def _is_within_bucket(words: list[str]) -> bool:
+    buckets = [match[0] for word in words if (match := _BUCKET.match(word))]
+    return len(buckets) == 2 and buckets[0] == buckets[1]
+
+
 def _copies_files(touch: Touch, job: JobSigns) -> bool:
     words = {touch.tool, *job.clues(touch.at).arguments}
     is_upload = bool(words & _STORAGE and words & {"cp", "rsync", "sync", "upload-batch"})
@@ -72,7 +91,8 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
     is_folder = (
         not _FOLDER_COPIES.isdisjoint(words) or (bool(copy.program) and not has_package)
     ) and copy.tool != "curl"
-    if is_folder and all(any(map(_KEEPS_FILES.search, job.clues(touch.at).arguments)) for touch in later):
+    is_served = is_folder or (_is_within_bucket(words) and not has_package)
+    if is_served and all(any(map(_KEEPS_FILES.search, job.clues(touch.at).arguments)) for touch in later):
         return "deployment"
     unread = [effect.at for effect in actions.unknown_effects]
     is_followed = any(at.source != copy.at.source or at.line > copy.at.line for at in unread)

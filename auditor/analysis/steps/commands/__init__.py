@@ -19,6 +19,7 @@ from auditor.analysis.steps.commands import (
     helm,
     images,
     indirect_migrations,
+    kamal_hooks,
     kube_contexts,
     launchers,
     local_databases,
@@ -155,7 +156,9 @@ def interpret(command: Command, context: JobContext) -> None:
     migrations.record_supabase_migration(command, context)
     indirect_migrations.record_named_migration(command, context)
     handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
-    if handler is not None:
+    if handler is not None and name == "kamal":
+        kamal_hooks.run_with_hooks(command, context, handler)
+    elif handler is not None:
         handler(command, context)
     elif not (
         _run_dependency_audit(command, context)

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import launchers, local_databases, migrations, nested
+from auditor.analysis.steps.commands.migration_libraries import only_migrates_forward
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
@@ -24,15 +25,17 @@ _JOB_OPTIONS = frozenset({"--image", "--project", "--region"})
 _SENT = "`aws ssm send-command` does not wait for the script"
 
 
-def record_named_migration(command: Command, context: JobContext) -> None:
-    """Record a script or cloud job whose name says that it migrates. Its other effects stay unknown."""
+def record_named_migration(command: Command, context: JobContext, *, is_local: bool = True) -> None:
+    """Record a script or cloud job whose name says that it migrates. Its other effects stay unknown. `is_local`: it runs
+    in the checkout of the job."""
     if command.is_expanded:
         return
     if command.name == "gcloud":
         _record_cloud_job(command, context)
     elif _names_migration(command) and not context.actions.is_migration_task:
         context.actions.migration_scripts.add(remove_marks(clip(" ".join(command.words))))
-        migrations.record_change(command.name, command, context, " ".join(command.words), None)
+        is_forward = is_local and only_migrates_forward(command.words[-1], context)
+        migrations.record_change(command.name, command, context, " ".join(command.words), "up" if is_forward else None)
 
 
 def _names_migration(command: Command) -> bool:
@@ -79,7 +82,7 @@ def record_server_migrations(commands: Iterable[Command], context: JobContext) -
                 continue  # the arguments of the previous command
             command = launchers.started_program(inner) or inner
             is_tool = migrations.record_migration(command, context)
-            record_named_migration(command, context)
+            record_named_migration(command, context, is_local=False)
             recorded = inner.words if is_tool or _names_migration(command) else recorded
 
 

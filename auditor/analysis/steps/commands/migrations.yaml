@@ -30,3 +30,16 @@ script_runners: [bun, deno, go, just, make, node, npm, php, pnpm, python, python
 # Words beside `migrate` in the name or the arguments of a script that applies migrations. Add only words that cannot
 # mean that the script creates, checks or reverts a migration.
 forward_words: [apply, database, db, deploy, latest, prod, production, run, schema, up]
+
+# Package for Node.js -> its function that only applies the pending migrations.
+forward_calls:
+  drizzle-orm: migrate
+  knex: latest
+  kysely: migrateToLatest
+  typeorm: runMigrations
+  umzug: up
+
+# Functions and keywords in such a script that change no database. Add only those that connect, report or build a path.
+neutral_calls: [String, async, catch, close, config, connect, cwd, destroy, dirname, drizzle, end, error, exit,
+  fileURLToPath, finally, for, forEach, function, if, info, initialize, join, knex, log, neon, now, postgres, require,
+  resolve, then, warn]

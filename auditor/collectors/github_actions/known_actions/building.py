@@ -213,7 +213,6 @@ ACTIONS = {
         ("determinatesystems/flakehub-push", "katyo/publish-crates", "rubygems/release-gem"), _publish("package")
     ),
     "pyo3/maturin-action": _run_maturin,
-    "helm/chart-releaser-action": _publish("chart"),
     "stefanprodan/helm-gh-pages": _publish("chart"),
     "appany/helm-oci-chart-releaser": _publish("chart", "registry"),
 }

@@ -78,6 +78,13 @@ def publish_packages(step: ActionStep) -> None:
         _record(step, "tag", "")
 
 
+def release_charts(step: ActionStep) -> None:
+    """Record `helm/chart-releaser-action`, which creates a release with a tag for each chart with a new version."""
+    uploading.record_upload(step.context, "chart", step.tool, "", step.at)
+    if not step.is_enabled("skip_upload"):
+        _record(step, "release", "")
+
+
 def draft_release(step: ActionStep) -> None:
     if step.may_be_enabled("publish"):
         _record(step, "release", git.normalize_revision(step.value("commitish")) if step.value("commitish") else None)
@@ -100,5 +107,6 @@ ACTIONS = {
     "goreleaser/goreleaser-action": goreleaser.run_goreleaser,
     "changesets/action": run_changesets,
     "changesets/action/publish": publish_packages,
+    "helm/chart-releaser-action": release_charts,
     "release-drafter/release-drafter": draft_release,
 }
