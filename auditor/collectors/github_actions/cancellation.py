@@ -10,6 +10,7 @@ from auditor.analysis.steps.context import Actions
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Concurrency
+from auditor.model.facts.actions import HOSTS, Touch
 
 REASON = "`cancel-in-progress` stops it when the next run starts"
 _UNIQUE = re.compile(r"github\.(?:run_id|run_number|sha)\b")
@@ -17,14 +18,20 @@ _REF = re.compile(r"github\.ref(?:_name)?\b")
 
 
 def mark_cancelled_waiting(actions: Actions, lookup: Lookup) -> None:
-    """Mark commands that wait for a rollout as unable to fail the job if the next run can cancel them."""
-    if any(_cancels(concurrency, position) for concurrency, position in _list_groups(lookup)):
+    """Mark deployments and commands that wait for a rollout as unable to fail the job if the next run can cancel them."""
+    if actions.touches and any(_cancels(concurrency, position) for concurrency, position in _list_groups(lookup)):
         actions.touches = [
             replace(touch, fails=False, why=touch.why or REASON, cause=touch.cause if touch.why else "cancelled")
-            if touch.verb == "observe" and touch.waits
+            if (touch.verb == "observe" and touch.waits) or _starts_rollout(touch)
             else touch
             for touch in actions.touches
         ]
+
+
+def _starts_rollout(touch: Touch) -> bool:
+    """Return whether a deployment needs its job until the end. A hosting platform completes or discards it by itself."""
+    is_hosted = touch.tool in HOSTS or touch.platform == "source"
+    return touch.verb == "deploy" and not (is_hosted or touch.commits)
 
 
 def _list_groups(lookup: Lookup) -> list[tuple[Concurrency, Lookup]]:

@@ -171,6 +171,11 @@ class Dispatch(Record, frozen=True, kw_only=True):
 
 PossibleChange = Literal["change", "deploy", "images", "migrate", "unread"]
 Platform = Literal["containers", "source", "task", "other"]
+HOSTS = frozenset({
+    "aws lambda", "cf", "cloudflare-pages", "eb", "firebase", "gcloud app", "gcloud functions", "gh-pages",
+    "github-pages", "heroku", "netlify", "sam", "serverless", "sls", "vercel", "wrangler",
+})  # fmt: skip
+"""Tools that deploy to a platform without Kubernetes, as in policies/lib/platforms.rego."""
 
 
 class Touch(Record, frozen=True, kw_only=True):

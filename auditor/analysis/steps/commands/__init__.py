@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.access import may_be_deploy_hook
 from auditor.analysis.steps import file_text, messages, sboms, smoke_targets, uploading
 from auditor.analysis.steps.commands import (
+    authorized_requests,
     builders,
     checks,
     cluster,
@@ -18,6 +19,7 @@ from auditor.analysis.steps.commands import (
     helm,
     images,
     indirect_migrations,
+    kamal_hooks,
     kube_contexts,
     launchers,
     local_databases,
@@ -156,7 +158,9 @@ def interpret(command: Command, context: JobContext) -> None:
     migrations.record_supabase_migration(command, context)
     indirect_migrations.record_named_migration(command, context)
     handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
-    if handler is not None:
+    if handler is not None and name == "kamal":
+        kamal_hooks.run_with_hooks(command, context, handler)
+    elif handler is not None:
         handler(command, context)
     elif not (
         _run_dependency_audit(command, context)
@@ -286,7 +290,7 @@ def _record_request(command: Command, context: JobContext) -> None:
     is_download = smoke_tests.is_download(command) and (
         command.is_output_installed or not smoke_tests.names_service_test(command, context)
     )
-    if not sends and not is_download:
+    if not sends and not is_download and not authorized_requests.record_possible_change(command, context):
         smoke_tests.record_request(command, context, smoke_targets.requested_host(command.words))
     if sends and not git.record_api_request(command, context) and not messages.is_message(command.words):
         _record_sent_request(command, text, context)

@@ -13,17 +13,12 @@ from auditor.collect.resolve.services.accounts import CLUSTER, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.model.configuration import Scope
 from auditor.model.facts.accounts import ClusterUser
-from auditor.model.facts.actions import Touch
+from auditor.model.facts.actions import HOSTS, Touch
 from auditor.model.place import At
 
 NOT_EVALUATED = "permissions in the cluster"
 CONTROL = "credentials.no_direct_access"
 _KUBERNETES_TOOLS = ("helm", "kubectl", "kustomize", "argocd", "flux", "skaffold", "kapp", "oc ", "k8s")
-_PLATFORMS = frozenset({
-    "aws lambda", "cf", "cloudflare-pages", "eb", "firebase", "gcloud app", "gcloud functions", "gh-pages",
-    "github-pages", "heroku", "netlify", "sam", "serverless", "sls", "vercel", "wrangler",
-})  # fmt: skip
-"""Tools that deploy to a platform without Kubernetes, as in policies/lib/platforms.rego."""
 SOME_NAMESPACE, MAYBE_CLUSTER = "", "?"
 """Stand for a production namespace whose name is unknown, and for a target that may not be a cluster."""
 
@@ -33,7 +28,7 @@ def list_namespaces(changes: Iterable[Touch], scope: Scope) -> Iterator[str]:
     for touch in changes:
         if touch.namespace and matches_any(scope.production.namespaces, touch.namespace):
             yield touch.namespace
-        elif touch.tool in _PLATFORMS or touch.platform in {"containers", "source", "task"}:
+        elif touch.tool in HOSTS or touch.platform in {"containers", "source", "task"}:
             continue
         elif touch.verb == "deploy" and not touch.namespace:
             is_cluster = touch.cluster or touch.commits or any(tool in f"{touch.tool} " for tool in _KUBERNETES_TOOLS)
