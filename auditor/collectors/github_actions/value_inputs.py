@@ -1,7 +1,7 @@
 """Record the texts that become commands in the steps of a job, and the code that the steps check out.
 
 A text becomes a command in these places:
-- `${{ }}` in `run`, and in inputs of actions such as `script`, `command` and `args`
+- `${{ }}` in `run`, and in inputs such as `script`, `command` and `args`. In an unknown action, this is only possible.
 - a variable in `eval`, `sh -c`, `ssh`, `make` or `python -c`, or as the name of a program
 - an unquoted variable in a deploying command, because it can add options
 - `GITHUB_PATH`, variables such as `BASH_ENV`, and `GITHUB_ENV` if the text can have several lines
@@ -169,7 +169,13 @@ class ValueInputs(Struct):
             self.code.check_out(folder, repository, values.get("ref", EMPTY), at, is_certain=step.condition is None)
             return
         for key in filter(_CODE_INPUT.fullmatch, inputs):
-            self._record("text", _list_expressions(step, key, inputs[key], name), lookup)
+            texts = _list_expressions(step, key, inputs[key], name)
+            if known_actions.is_known(name) or "entrypoint" in inputs:  # GitHub itself runs an `entrypoint`
+                self._record("text", texts, lookup)
+                continue
+            reason = f"The action `{name[:120]}` was not read, and it can run its input `{key}`."
+            for text in texts:
+                self._start_script(lookup, text.at).record_unknown([trace(text, lookup)], reason)
         reader = self._start_script(lookup, uses.at)
         data = reader.data
         if _CHECKS_OUT_REQUEST.search(name):

@@ -62,7 +62,18 @@ def _follow_cache(use: Use) -> Iterator[Write]:
             has_same_gates = use.job is not None and bool(job.gates) and job.gates == use.job.gates
             for write in list_writes(each for each in _list_code(inner, identity, job) if each.input.type != "cache"):
                 if write.actor != "third_party" and not outsiders.has_read_only_cache(write, job):
-                    yield replace(write, is_visible=write.is_visible and has_same_gates, through=use)
+                    is_visible = write.is_visible and has_same_gates
+                    yield replace(write, is_visible=is_visible, gates=_list_entry_gates(write, job), through=use)
+
+
+def _list_entry_gates(write: Write, writer: pipelines.Job) -> tuple[Gate, ...]:
+    """Return the approval gates before a change can reach a cache. They are those of the job in which it enters, which
+    is `writer` or an earlier job, and they count only for an input that the reviewers see."""
+    job = write.use.job
+    is_visible = write.is_visible and (job is writer or write.use.input.fixed)
+    if write.actor == "outsider" or not is_visible or job is None or job.product != "GitHub Actions":
+        return write.gates
+    return outsiders.list_gates(job, write.use.repository) or ()
 
 
 def _shares_cache(use: Use, job: pipelines.Job) -> bool:

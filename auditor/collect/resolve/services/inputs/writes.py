@@ -88,7 +88,7 @@ class Write(Struct, frozen=True, kw_only=True):
     through: Use | None = None
     """The cache that carries the change from another job."""
     gates: tuple[Gate, ...] = ()
-    """For an outsider, the approvals before the job in which the change enters."""
+    """For an outsider or a cache, the approvals before the job in which the change enters."""
     fix: Fix
     unread: Unread = ()
 
