@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.parallel_runs import ParallelRuns
 from auditor.collectors.github_actions.workflow import Step
 from auditor.readers.github_expressions import (
     ANY_STATUS,
     ExpressionError,
+    ReadContext,
     Status,
+    Values,
     evaluate_condition,
     known,
     parse_condition,
@@ -24,10 +28,21 @@ FAILED = Status(success=known(False), failure=known(True), cancelled=known(False
 
 def may_run(step: Step, lookup: Lookup) -> bool:
     """Return whether a step can run for the events, whatever happened before it."""
-    return step.condition is None or is_possible(step.condition, lookup, ANY_STATUS)
+    return step.condition is None or is_possible(step.condition, partial(_read_existing, lookup), ANY_STATUS)
 
 
-def is_possible(condition: Text, lookup: Lookup, status: Status) -> bool:
+def _read_existing(lookup: Lookup, path: tuple[str, ...]) -> Values:
+    """Return a value for the condition of a job's step. It is null for a step that the job lacks, and for a job that is
+    not in `needs`."""
+    context, job = path[0].lower(), lookup.node.job
+    if context in {"needs", "steps"} and len(path) > 2 and path[1] != "*" and lookup.call is None:
+        names = (step.id for step in job.steps) if context == "steps" else (need.text for need in job.needs)
+        if path[1].lower() not in map(str.lower, names):
+            return known(None)
+    return lookup(path)
+
+
+def is_possible(condition: Text, lookup: ReadContext, status: Status) -> bool:
     """Return whether an `if` can be true. An invalid one counts as true."""
     try:
         return evaluate_condition(parse_condition(condition.text), lookup, status).can_be(True)
