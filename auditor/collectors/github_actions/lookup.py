@@ -31,6 +31,7 @@ from auditor.readers.github_expressions import (
     parse,
 )
 from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
 
 MAX_LEVELS = 20
 """Inputs and variables can refer to each other to this depth."""
@@ -39,6 +40,7 @@ T = TypeVar("T")
 PATH = re.compile(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 """An expression that only reads a context value, such as `needs.build.outputs.digest`."""
 _STEP_OUTPUT = re.compile(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
+_SECRET_INDEX = compile_lazily(r"secrets\[([^\[\]]+)\]")
 
 
 class RunContext(Struct, frozen=True):
@@ -305,6 +307,9 @@ class Lookup(Struct, frozen=True, kw_only=True):
         steps get their full IDs: `jobs.image/make.outputs.digest`."""
         if self.level <= MAX_LEVELS and (rewritten := rewrite_outputs(body.strip(), self)) is not None:
             return rewritten
+        if self.level <= MAX_LEVELS and (index := _SECRET_INDEX.fullmatch(body.strip())):
+            names = self.value_of(Text(f"${{{{ {index[1]} }}}}", self.node.job.at)).texts or ()
+            body = f"secrets.{names[0]}" if len(names) == 1 else body
         if self.level > MAX_LEVELS or not PATH.fullmatch(body.strip()):
             return written
         context, *rest = body.strip().split(".")

@@ -34,6 +34,7 @@ _AROUND_TESTS = compile_lazily(
     r"\b(?:install|setup|set up|cache|upload|download|report|results?|notify|notification|slack|comment|summary|seed"
     r"|check out|checkout|login|credentials|create|delete|clean ?up|disable|enable|update|npm ci)\b"
 )
+_TEST_WORDS = frozenset({"api", "check", "checks", "prod", "production", "run", "staging", "test", "tests", "the"})
 _OTHER_REQUEST = compile_lazily(r"\b(?:ping url|purge|(?:in|re)validate|notify|sitemap|(?:clear|flush) cache)\b")
 _SUBSTITUTION = compile_lazily(r"\$\((?!git rev-parse).*\)")
 _VERSION = compile_lazily(
@@ -140,6 +141,12 @@ def names_service_test(command: Command, context: JobContext) -> bool:
     """Return whether a command or its step is named like a test of a running service."""
     names = _list_names(command, context)
     return _SERVICE_TEST.search(names) is not None and not _AROUND_TESTS.search(names)
+
+
+def is_in_test(context: JobContext) -> bool:
+    """Return whether the current step is named only like a test of a running service."""
+    rest, count = _SERVICE_TEST.subn("", _name_step(context))
+    return count > 0 and _TEST_WORDS.issuperset(rest.split())
 
 
 def _name_step(context: JobContext) -> str:
