@@ -12,8 +12,8 @@ OTHER_VALUE = "0"
 """Replaces all other references."""
 _MAX_WORD = 500
 _NAME_OPTION = compile_lazily(
-    r"--(?:[\w-]+-(?:id|name)|account|app|application|bucket|cluster|environment|host|hostname|image|name|namespace"
-    r"|org|project|region|services?|space|stack|stage|table|tag|user|username)"
+    r"--(?:[\w-]+-(?:email|id|name|server)|account|app|application|bucket|cluster|domain|email|environment|host|hostname"
+    r"|image|name|namespace|org|project|region|registry|server|services?|space|stack|stage|table|tag|user|username)"
 )
 _KEY_OPTION = compile_lazily(r"(?i)^-[pPHu]$|auth|bearer|cred|key|pass|pwd|secret|token")
 _PART = rf"[\w.{VALUE}-]"
@@ -25,6 +25,7 @@ _IDENTIFIER = compile_lazily(
     rf"|{_HOST}/{_PATH}(?:[:@][\w.:{VALUE}-]+)"  # an image with a tag or digest
     rf"|[\w.-]+@{_PART}+(?::~?{_PATH})?"  # a server
     rf"|[a-z][a-z0-9-]{{2,}}-{VALUE}[a-z0-9-]*|{VALUE}-[a-z][a-z0-9-]+"  # an application
+    rf"|{VALUE}/(?:api|v\d+|health\w*)(?:[/?][^{VALUE}]*)?"  # the address of an API
     # A host. The path of a URL can contain a token.
     rf"|(?:[a-z+]+://(?:[^/@{VALUE}]*@)?{_HOST}|{_PART}+\.[a-z]{{2,}}(?::\d+)?)(?:/[^{VALUE}]*)?"
 )
