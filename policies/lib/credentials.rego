@@ -1,10 +1,34 @@
 package lib.credentials
 
+import future.keywords.not
+
 # The secrets and roles of a job with which this or another job changes production.
 of(job) := credentials if {
 	credentials := job.production_credentials
 	is_array(credentials)
 } else := []
+
+# A secret that `scope.production.secrets` matches, unless its name shows an ID or another setting.
+is_production_secret(name) if {
+	data.lib.scope.production_secret(name)
+	not regex.match(`PUBLIC|(^|_)(CLIENT|TENANT|PROJECT|ACCOUNT|SUBSCRIPTION|APP|SITE|ORG)_?ID$`, upper(name))
+	not _names_setting(upper(name))
+}
+
+_names_setting(name) if regex.match(`(^|_)(ARN|[A-Z]*NAME)$|PGDATABASE$`, name)
+
+_names_setting(name) if {
+	not regex.match(`(^|_)(KEY|KUBECONFIG|PASSWORD|SECRET|TOKEN)_`, name)
+	_ends_like_setting(name)
+}
+
+_ends_like_setting(name) if regex.match(`(^|_)(REGION|BUCKET|DOMAIN|PROJECT|CLUSTER|ZONE|SPACE|TABLE)$`, name)
+
+_ends_like_setting(name) if regex.match(`(^|_)(DB|S?FTP|MYSQL|PG|REDIS|SMTP|SQL|SSH)?(HOST|PORT|USER)$`, name)
+
+_ends_like_setting(name) if regex.match(`(^|_)((AWS|STORAGE)_ACCOUNT|(MIX|NODE|RACK|RAILS)_ENV)$`, name)
+
+_ends_like_setting(name) if regex.match(`(^|_)(EMAILS?|E?MAIL_(ADDRESS|FROM|SENDER|TO)|SERVER)$`, name)
 
 # What could show that the job receives another value with the same name.
 undecided(credential) := ["job.production_credentials.same" | credential.same == null]
@@ -15,6 +39,10 @@ title(credential) := sprintf("the %v `%v`", [credential.kind, credential.name])
 # A sentence that shows why a credential counts as a production credential; "" for the job that uses it.
 origin(id, credential) := "" if {
 	credential.used_by == id
+} else := sprintf(" Job `%v` publishes an image for production with the same credential.", [
+	regex.replace(credential.used_by, `^[^#]*#`, ""),
+]) if {
+	credential.indirect == "image"
 } else := sprintf(" Production job `%v` has the same credential.", [
 	regex.replace(credential.used_by, `^[^#]*#`, ""),
 ])

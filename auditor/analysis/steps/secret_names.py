@@ -17,11 +17,16 @@ from auditor.readers.text.word_lists import load_table
 OTHER = "other"
 """The platform of deployment keys for which there is no specific fix."""
 DATABASE = "database"
+SECRET_MANAGER = "secret manager"  # noqa: S105
 _CACHED_NAMES = 4096
 """Each change of a job looks up the names of all secrets that reach it."""
 _DATABASE_LOGIN = compile_lazily(
     r"(?:^|_)(?:DB|DATABASE|MARIADB|MONGO(?:DB)?|MSSQL|MYSQL|PG|POSTGRES(?:QL)?|SQL|TURSO)_?(?:[A-Z]+_){0,3}"
     r"(?:CONNECTION|DSN|STRING|PASS(?:WORD)?|PWD|TOKEN|UR[IL])(?:_|$)"
+)
+_MANAGER = compile_lazily(
+    r"(?:^|_)(?:1PASSWORD|AKEYLESS|BITWARDEN|BWS|CONJUR|DOPPLER|INFISICAL|KSM|ONEPASSWORD|OP_CONNECT|OP_SERVICE_ACCOUNT"
+    r"|VAULT_(?:ACTION|SECRET_ID|TOKEN))(?:_|$)"
 )
 _BOUNDARY = compile_lazily(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+")
 
@@ -67,6 +72,11 @@ def names_key(name: str) -> bool:
 def names_database_login(name: str) -> bool:
     """Return whether a name indicates the password of a database, or a URL that contains it."""
     return _DATABASE_LOGIN.search(_normalize(name)) is not None
+
+
+def names_secret_manager(text: str) -> bool:
+    """Return whether the name of a secret, variable or action mentions a secret manager."""
+    return _MANAGER.search(_normalize(text)) is not None
 
 
 def _names_setting(name: str) -> bool:

@@ -11,14 +11,16 @@ from collections.abc import Iterator, Mapping
 from itertools import groupby
 from typing import Literal
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.analysis.steps.secret_names import SECRET_MANAGER
 from auditor.collect.resolve.gaps import build_gap
+from auditor.collect.resolve.image_keys import list_image_keys
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ProductionCredential
@@ -40,6 +42,7 @@ class _Use(Struct, frozen=True):
     identity: str
     job: Job
     authenticates: bool = True
+    indirect: Literal["image", "secrets"] | UnsetType = UNSET
 
 
 def resolve_production_credentials(
@@ -60,6 +63,11 @@ def _resolve_repository(
     for identity, job in jobs.items():
         for use in _list_uses(identity, job, scope):
             uses.setdefault((use.kind, _normalize(use.name, job)), []).append(use)
+    direct = set(uses)
+    for identity, name in list_image_keys(jobs, scope):
+        if (key := ("secret", _normalize(name, jobs[identity]))) not in direct:
+            use = _Use("secret", name, identity, jobs[identity], authenticates=False, indirect="image")
+            uses.setdefault(key, []).append(use)
     for identity, job in jobs.items() if uses else ():
         found = [
             credential
@@ -89,6 +97,9 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
                 authenticates = credential.kind != "secret" or (
                     touch.verb == "migrate" and credential.name == touch.credential
                 )
+                if not authenticates and credential.platform == SECRET_MANAGER:
+                    yield _Use("secret", credential.name, identity, job, indirect="secrets")
+                    continue
                 yield _Use(
                     "role" if credential.kind == "role" else "secret", credential.name, identity, job, authenticates
                 )
@@ -118,7 +129,9 @@ def _find_credential(
     received = _find_received(job, uses[0])
     if received is None:
         return None
-    received = replace(received, authenticates=any(use.authenticates for use in uses))
+    logins = [use for use in uses if use.authenticates] or uses
+    indirect = logins[0].indirect if all(use.indirect for use in logins) else UNSET
+    received = replace(received, authenticates=logins[0].authenticates, indirect=indirect)
     if any(use.identity == identity for use in uses):
         return replace(received, used_by=identity)
     results = [(use, same) for use in uses if (same := _is_same(job, use, received, jobs, scope, stored)) is not False]
@@ -154,7 +167,7 @@ def _is_same_secret(job: Job, use: _Use, stored: Mapping[str, StoredNames]) -> b
         return None if fact is None else any(entry.name == use.name.upper() for entry in fact.names)
 
     shared = {has_secret("repository"), has_secret("organization")}
-    if job.unknown_environment or use.job.unknown_environment:
+    if _may_have_other_secrets(job) or use.job.unknown_environment:
         return None
     if shared == {False}:  # another environment can still have a copy
         return None if job.environment and has_secret("environment", job.environment) is not False else False
@@ -162,11 +175,16 @@ def _is_same_secret(job: Job, use: _Use, stored: Mapping[str, StoredNames]) -> b
     return True if True in shared and all(has is False for has in own) else None
 
 
+def _may_have_other_secrets(job: Job) -> bool:
+    """Return whether a job can get secrets from an environment that the files do not name."""
+    return job.unknown_environment and not job.preview_environment
+
+
 def _is_outside_of_environment(job: Job, use: _Use, *, must_be_renamed: bool = False) -> bool:
     """Return whether a job gets a credential from the repository or organization. A calling job has no environment."""
     name = _normalize(use.name, job).removeprefix("${{SECRETS.").removesuffix("}}")
     is_renamed = any(secret.renamed is True and secret.name.upper() == name for secret in job.secrets)
-    return is_renamed or not (must_be_renamed or job.environment or job.unknown_environment)
+    return is_renamed or not (must_be_renamed or job.environment or _may_have_other_secrets(job))
 
 
 def _is_same(
@@ -199,4 +217,4 @@ def _is_same(
     is_in_other_environment = any(
         other.environment.lower() not in {"", environment} and _find_received(other, use) for other in jobs.values()
     )
-    return None if job.unknown_environment or is_in_other_environment else True
+    return None if _may_have_other_secrets(job) or is_in_other_environment else True

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_harmless
 from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.production.purposes import names_secret_reading
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.steps import secret_names
 from auditor.analysis.steps.context import Actions, Login
@@ -22,6 +23,7 @@ from auditor.readers.text.regex import compile_lazily
 Authentication = Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"]
 
 _HOSTED_RUNNER = compile_lazily(r"(?:ubuntu|windows|macos)-[\w.-]+|(?:blacksmith|depot|buildjet|namespace|warp)-.*")
+_ACTION_NAME = compile_lazily(r"[\w-]+/[\w./-]+")
 _PAGES = frozenset({"github-pages", "gh-pages"})
 _LARGE_CLOUDS = frozenset({"aws", "azure", "gcp"})
 """Platforms whose keys applications use too."""
@@ -125,12 +127,20 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     keys = [key for key in keys if not (names_other_environment(key.name) and key.platform in proper)]
     ignores_variables = bool(keys or roles) and touch.tool in _WITHOUT_VARIABLES
     others = [
-        Credential(kind="secret", name=secret.name, at=secret.at)
+        Credential(kind="secret", name=secret.name, platform=_find_manager(secret), at=secret.at)
         for secret in secrets
         if not (ignores_variables and secret.origin == "workflow") and not names_other_environment(secret.name)
         if not secret.is_identifier()
     ]
     return [*keys, *roles, *others]
+
+
+def _find_manager(secret: Received) -> str:
+    """Return `SECRET_MANAGER` if a secret is the token with which a step reads other secrets, otherwise ""."""
+    names = (secret.name, secret.variable)
+    action = secret.usage if _ACTION_NAME.fullmatch(secret.usage) else ""
+    is_manager = any(map(secret_names.names_secret_manager, (*names, action))) or names_secret_reading(action)
+    return secret_names.SECRET_MANAGER if is_manager and any(map(secret_names.names_key, names)) else ""
 
 
 def _has_fetched_key(login: Login) -> bool:

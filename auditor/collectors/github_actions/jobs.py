@@ -20,6 +20,7 @@ from auditor.analysis.steps.third_party_images import mark_third_party
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.authentication import (
+    Runner,
     add_access,
     describe_runner,
     find_authentication,
@@ -49,7 +50,9 @@ from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches
+from auditor.collectors.github_actions.preview_environments import has_preview_environment
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
+from auditor.collectors.github_actions.registry_keys import add_push_key
 from auditor.collectors.github_actions.runners import list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
 from auditor.collectors.github_actions.selected_stages import note_selected_stage
@@ -272,8 +275,7 @@ def _build_job(
 ) -> Iterator[tuple[str, Fact] | Gap]:
     node, actions, at = job.node, job.actions, job.node.job.at
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
-    actions.touches = [add_access(touch, job.reader.credentials, runner) for touch in actions.touches]
-    actions.touches = [remove_other_secrets(touch, job.signs.selection) for touch in actions.touches]
+    _add_credentials(job, runner)
     if repository.scope is not UNDECLARED:  # the scope is not assumed from inputs
         actions.inputs = list(list_job_inputs(job, by_node, pipeline, repository))
     releases = any(on_production(touch, repository.scope) for touch in actions.touches)
@@ -301,12 +303,13 @@ def _build_job(
     gating = [
         other
         for other in preceding
-        if other.environment != "" and len(by_node[other.node.id]) == 1
+        if other.environment != "" and len(by_node[other.node.id]) == 1 and not _is_preview(other)
         if other.node.id not in optional or pipeline.graph.is_required(other.node.id, node.id)
     ]
     environments = [other.environment for other in gating]
     changes_production = any(on_production(touch, repository.scope) for touch in lists["touches"] or ())
-    if (
+    is_preview = not changes_production and _is_preview(job)
+    if not is_preview and (
         authentication != "identity"
         or not changes_production
         or not is_free_text(Lookup(run=pipeline.graph.run, node=node))
@@ -356,6 +359,7 @@ def _build_job(
             plugin="",
             environment=job.environment or "",
             unknown_environment=job.environment is None or bool(node.problem),
+            preview_environment=is_preview or msgspec.UNSET,
             target_input="" if node.job.environment is not None else find_target_input(job.lookup),
             cluster="",
             docker=False,
@@ -374,6 +378,18 @@ def _build_job(
             **lists,
         ),
     )
+
+
+def _add_credentials(job: AnalyzedJob, runner: Runner) -> None:
+    """Add the credentials to the changes and published images of a job."""
+    actions, credentials = job.actions, job.reader.credentials
+    touches = (add_access(touch, credentials, runner) for touch in actions.touches)
+    actions.touches = [remove_other_secrets(touch, job.signs.selection) for touch in touches]
+    actions.publishes = [add_push_key(publish, credentials.registries) for publish in actions.publishes]
+
+
+def _is_preview(job: AnalyzedJob) -> bool:
+    return job.environment is None and has_preview_environment(job.lookup)
 
 
 def _classify_publication(job: AnalyzedJob, pipeline: Pipeline) -> Publication:

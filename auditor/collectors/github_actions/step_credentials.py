@@ -14,6 +14,7 @@ from auditor.analysis.steps.context import Actions, Login
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.leaked_secrets import may_be_identifier
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.registry_keys import MAX_LOGINS, RegistryLogin, list_registry_logins
 from auditor.collectors.github_actions.secrets import find_secrets
 from auditor.collectors.github_actions.workflow import Step
 from auditor.model.facts.actions import Touch
@@ -73,6 +74,8 @@ class StepCredentials(Struct):
 
     accounts: list[AccountUse] = []
     """The credentials for GitHub, with their uses."""
+    registries: list[RegistryLogin] = []
+    """The logins at container registries, of all variants."""
     _stored: list[Received] = []
     _planned: list[Received] = []
     """The variables that a saved Terraform plan contains."""
@@ -95,6 +98,7 @@ class StepCredentials(Struct):
         if not (touches or unknown or may_store):
             return
         own = list(_list_received(step, lookup, text))
+        self.registries = list(dict.fromkeys([*self.registries, *list_registry_logins(step, lookup)]))[:MAX_LOGINS]
         logins = tuple(login for login in actions.logins[self._first_login :] if login.target != "registry")
         verbs = {touch.verb for touch in touches if touch.tool == "terraform"}
         reach = Reach((*own, *self._stored, *(self._planned if verbs else ())), logins, text)

@@ -67,7 +67,8 @@ class Credential(Record, frozen=True, kw_only=True):
     name: str
     """Name of the secret, or the role as written."""
     platform: str = ""
-    """Platform of a key, such as `aws`, `kubernetes` or `ssh`. Empty if it is not known."""
+    """Platform of a key, such as `aws`, `kubernetes` or `ssh`, or `secret manager` for a `secret` that is the token of
+    one. Empty if it is not known."""
     at: At
 
 
@@ -82,6 +83,9 @@ class ProductionCredential(Record, frozen=True, kw_only=True):
     """ID of a `job` that changes production with it."""
     authenticates: bool = True
     """Whether that job may log in with it. `false` for the secrets of the application."""
+    indirect: Literal["image", "secrets"] | UnsetType = UNSET
+    """What the secret gives access to, if no job deploys with it. `image`: `used_by` publishes an image for production
+    with it; `secrets`: it is the token of a secret manager. Missing otherwise."""
     through: Literal["job", "workflow", "context", "inherit"] = "job"
     """How the job receives it. `job`: the job refers to it; `workflow`: it is only in `env` of the workflow; `context`:
     with `toJSON(secrets)`; `inherit`: with `secrets: inherit`, for a called workflow that was not read."""
@@ -312,6 +316,8 @@ class Publish(Record, frozen=True, kw_only=True):
     tested: bool | UnsetType = UNSET
     """`true` if the step runs only after tests in an earlier step of its job have passed. Missing otherwise, and for
     gocdnext."""
+    credential: str | UnsetType = UNSET
+    """Name of the secret with which the job logs in at the registry. Missing if the files show none, and for gocdnext."""
     at: At
 
 

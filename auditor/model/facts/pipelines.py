@@ -184,6 +184,9 @@ class Job(Fact, frozen=True, kw_only=True):
     """Deployment environment. Empty if there is none."""
     unknown_environment: bool = False
     """Whether the job may have an environment that the files do not show. Always `false` for gocdnext."""
+    preview_environment: bool | UnsetType = UNSET
+    """`true` if the name of the environment contains the number of the pull request, so that it has no reviewers and no
+    secrets of its own. Missing otherwise."""
     target_input: str = ""
     """Input of the called workflow that contains the deployment target, such as `environment`. Empty if the job has an
     environment, or if there is no such input."""

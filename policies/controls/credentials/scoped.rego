@@ -11,6 +11,8 @@
 #   - A secret or cloud role is a production credential if a step that changes production receives it. Host
 #     names and user names do not count. Secrets for coverage, scanning, chat and error tracking services do
 #     not count either.
+#   - The token of a secret manager counts as a key if its values can reach such a step. The password that
+#     publishes an image for production is a production credential too.
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not use this credential for another environment. A secret with the same name in another GitHub
 #     environment is a different secret.
@@ -18,7 +20,7 @@
 #     production. This is allowed only within the production pipeline or environment.
 #   - The control fails if a job for pull requests receives all secrets with `toJSON(secrets)`.
 #   - Secrets that match `scope.production.secrets` are production secrets too. Names that contain `PUBLIC`,
-#     and those of IDs, hosts and users, are ignored.
+#     and those of IDs, hosts, users and email addresses, are ignored.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/secrets/
 #     description: Secrets
@@ -187,7 +189,16 @@ _in_request(held) := {
 _without_need(held) := {"text": text, "absent": []} if {
 	_apart_from_production(held.job)
 	_does_not_need(held)
+	not _uploads_to_registry(held)
 	text := sprintf("%v change production%v, but can use", [_certainty(held), _events(held.job)])
+}
+
+# A registry also stores other files, such as charts.
+_uploads_to_registry(held) if {
+	held.credential.indirect == "image"
+	some touch in held.job.touches
+	touch.verb != "observe"
+	touch.credential == held.credential.name
 }
 
 _certainty(held) := "is not known to" if {
@@ -321,11 +332,7 @@ _has_checks(job) if {
 
 _production_secrets contains name if {
 	some name in _secret_names
-	data.lib.scope.production_secret(name)
-	not regex.match(`PUBLIC|(^|_)(CLIENT|TENANT|PROJECT|ACCOUNT|SUBSCRIPTION|APP|SITE|ORG)_?ID$`, upper(name))
-	not regex.match(`(^|_)(REGION|BUCKET|DOMAIN|PROJECT|CLUSTER|ZONE|SPACE|TABLE|ARN|[A-Z]*NAME)$`, upper(name))
-	not regex.match(`(^|_)(DB|S?FTP|MYSQL|PG|REDIS|SMTP|SQL|SSH)?(HOST|PORT|USER)$|PGDATABASE$`, upper(name))
-	not regex.match(`(^|_)((AWS|STORAGE)_ACCOUNT|(MIX|NODE|RACK|RAILS)_ENV)$`, upper(name))
+	data.lib.credentials.is_production_secret(name)
 }
 
 _secret_names := {secret.name |

@@ -221,3 +221,22 @@ test_fail_unread_job_for_another_environment if {
 test_fail_job_of_another_pipeline_without_an_effect if {
 	count(_failures(_with_key({"uploads": [], "pipeline": "o/r#dev.yml"}, {}))) == 1
 }
+
+test_fail_pull_request_with_the_password_of_the_registry if {
+	some failure in _request({"authenticates": false, "indirect": "image"})
+	contains(failure.message, "Job `deploy.yml/deploy` publishes an image for production")
+}
+
+test_pass_settings_with_a_production_name if {
+	every name, failures in {"PROD_CONTACT_EMAIL": 0, "PROD_KEY_NAME": 0, "PROD_KEY_SERVER": 1} {
+		count(_said(_with("main/test", {"secrets": [object.union(_held, {"name": name})]}))) == failures
+	}
+}
+
+test_pass_upload_with_the_password_of_the_registry if {
+	staging := data.lib.sample_test.deploy("stage", data.lib.sample_test.built)
+	upload := object.union(staging, {"tool": "curl", "verb": "change", "credential": "SHIP"})
+	password := {"authenticates": false, "indirect": "image"}
+	count(_other("lint", [], {"touches": [upload]}, password)) == 0
+	count(_other("lint", [], {}, password)) == 1
+}

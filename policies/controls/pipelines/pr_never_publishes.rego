@@ -197,7 +197,7 @@ failures contains {
 	job.secrets != []
 	is_array(job.secrets)
 	some secret in job.secrets
-	data.lib.scope.production_secret(secret.name)
+	data.lib.credentials.is_production_secret(secret.name)
 	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v has access to the production secret `%v`.", [_title(id, job), secret.name])
 	fix := sprintf("%v Move steps that need the secret to a pipeline that no pull request starts.", [
@@ -239,7 +239,7 @@ failures contains {
 }
 
 _declared(job, name) if {
-	data.lib.scope.production_secret(name)
+	data.lib.credentials.is_production_secret(name)
 	some secret in job.secrets
 	secret.name == name
 }
@@ -254,7 +254,7 @@ failures contains {
 	data.lib.scope.production_environment(job.environment)
 	not _reads_only(job.environment)
 	is_array(job.secrets)
-	secrets := [secret | some secret in job.secrets; not data.lib.scope.production_secret(secret.name)]
+	secrets := [secret | some secret in job.secrets; not _declared(job, secret.name)]
 	count(secrets) > 0
 	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v runs code from pull requests with secrets in the production environment `%v`.", [

@@ -119,7 +119,9 @@ def _select_holders(others: Mapping[str, Job], jobs: Mapping[str, Job], audit: A
     for identity, job in others.items():
         if job.notification:
             continue
-        found = [_select_holder(identity, job, item, jobs, audit) for item in job.production_credentials or ()]
+        # The publishers of an image count only if it is an input of a production job.
+        held = (item for item in job.production_credentials or () if item.indirect != "image")
+        found = [_select_holder(identity, job, item, jobs, audit) for item in held]
         found += [
             SelectedJob(identity, job, secret=secret, unread=_doubt_secret(identity, job, secret, audit))
             for secret in job.secrets
@@ -145,7 +147,8 @@ def _select_holder(
     may_be_empty = may_be_empty and not _is_shared(identity, secret, audit)
     if may_be_empty and not matches_any(audit.scope.production.secrets, secret.name):  # it may be in the environment
         unread = _doubt_secret(identity, job, secret, audit)
-    if not credential.authenticates and not names_database_login(secret.name):  # it may only configure the application
+    is_key = credential.authenticates and not credential.indirect
+    if not is_key and not names_database_login(secret.name):  # it may only configure the application
         unread = unread or _doubt_secret(identity, job, secret, audit)
     return SelectedJob(identity, job, secret=secret, unread=unread)
 

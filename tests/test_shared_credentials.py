@@ -1,0 +1,149 @@
+"""Which secrets are credentials, and which steps and jobs receive them."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests import auditing
+from tests.test_ordinary_deployments import messages, results
+from tests.test_production_jobs import job, statuses, step, write
+
+ARGUMENTS, SCOPED, REQUESTS = "credentials.not_on_argv", "credentials.scoped", "pipelines.pr_never_publishes"
+LEAK = "curl -H 'Authorization: Bearer ${{ secrets.API_TOKEN }}' https://shop.example"
+DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
+
+
+@pytest.mark.parametrize(
+    ("condition", "status"),
+    [
+        ("steps.missing.outputs.data == 'true'", None),
+        ("steps.missing.outcome == 'success'", None),
+        ("needs.missing.outputs.data", None),
+        ("steps.missing.outputs.data != 'true'", "fail"),
+        ("steps.missing.outputs.data || vars.FORCE", "fail"),
+        ("steps.CHANGES.outputs.data == 'true'", "fail"),
+        ("contains(steps.*.outcome, 'success')", "fail"),
+        ("needs.first.outputs.data", "fail"),
+    ],
+)
+def test_a_step_that_depends_on_a_missing_step_or_job_never_runs(tmp_path, condition, status):
+    changes = step("./changes.sh", "", id="changes")
+    first = job(changes, outputs={"data": "${{ steps.changes.outputs.data }}"})
+    write(tmp_path, {"first": first, "load": job(changes, step(LEAK, "", **{"if": condition}), needs="first")})
+    assert results(tmp_path, ARGUMENTS).get("load") == status
+
+
+@pytest.mark.parametrize("index", ["matrix.key", "format('{0}_TOKEN', matrix.site)"])
+def test_a_secret_that_the_matrix_selects_is_an_argument(tmp_path, index):
+    script = f'link=$(curl -H "Authorization: Bearer ${{{{ secrets[{index}] }}}}" -d "at=`date`" shop.example | jq .a)'
+    legs = [{"key": "EU_TOKEN", "site": "EU"}, {"key": "US_TOKEN", "site": "US"}]
+    write(tmp_path, {"check": job(step(script, ""), strategy={"matrix": {"include": legs}})})
+    found = messages(tmp_path, ARGUMENTS)
+    assert "`EU_TOKEN`" in found
+    assert "`US_TOKEN`" in found
+
+
+@pytest.mark.parametrize(
+    ("command", "name", "status"),
+    [
+        ("oc login --server=$X", "PLATFORM", "pass"),
+        ("argocd app list --server $X", "PLATFORM", "pass"),
+        ("certbot renew --email $X", "CONTACT", "pass"),
+        ("curl -X POST $X/api/v1/jobs", "PLATFORM", "pass"),
+        ("curl -X POST $X/api/v1/jobs", "PLATFORM_TOKEN", "fail"),
+        ("curl $X/start", "PING", "fail"),
+        ("curl https://shop.example/$X/api/v1", "PLATFORM", "fail"),
+        ("tool --server-password $X", "PLATFORM", "fail"),
+    ],
+)
+def test_an_address_may_be_an_argument(tmp_path, command, name, status):
+    write(tmp_path, {"check": job(step(command.replace("$X", f"${{{{ secrets.{name} }}}}"), ""))})
+    assert results(tmp_path, ARGUMENTS) == {"check": status}
+
+
+@pytest.mark.parametrize(
+    ("name", "is_credential"),
+    [
+        ("PROD_CONTACT_EMAIL", False),
+        ("PROD_MAIL_FROM", False),
+        ("PROD_SERVER", False),
+        ("PROD_EMAIL_PASSWORD", True),
+        ("PROD_SSH_KEY_SERVER", True),
+    ],
+)
+def test_an_address_is_no_production_secret(tmp_path, name, is_credential):
+    write(tmp_path, {"deploy": job(DEPLOY)})
+    write(tmp_path, {"test": job(step("npx vitest run", name))}, "pull_request", "checks")
+    assert [name in messages(tmp_path, control) for control in (SCOPED, REQUESTS)] == [is_credential] * 2
+
+
+def log_in(**inputs: str) -> dict:
+    return {"uses": "docker/login-action@v3", "with": {"password": "${{ secrets.PUSH_PASSWORD }}", **inputs}}
+
+
+HOOK = step('curl -X POST "$DEPLOY_HOOK"', "DEPLOY_HOOK")
+BY_SCRIPT = step('echo "$PUSH_PASSWORD" | docker login -u ci.bot --password-stdin r.example.com', "PUSH_PASSWORD")
+
+
+@pytest.mark.parametrize(
+    ("login", "image", "deployment", "status"),
+    [
+        (log_in(registry="r.example.com/team"), "r.example.com/shop", HOOK, "fail"),
+        (BY_SCRIPT, "r.example.com/shop", HOOK, "fail"),
+        (log_in(), "team/shop", HOOK, "fail"),
+        (log_in(), "${{ vars.OWNER }}/shop", HOOK, "fail"),
+        (log_in(), "r.example.com/shop", HOOK, "pass"),
+        (BY_SCRIPT, "team/shop", HOOK, "pass"),
+        (log_in(), "team/shop", DEPLOY, "pass"),
+        (log_in(), "team/shop", step("actions/deploy-pages@v4", ""), "pass"),
+    ],
+)
+def test_the_password_that_publishes_a_release_is_a_production_credential(tmp_path, login, image, deployment, status):
+    write(tmp_path, {"deploy": job(deployment)})
+    push = step(f"docker build --push -t {image}:${{{{ github.ref_name }}}} .", "")
+    write(tmp_path, {"publish": job(login, push)}, {"push": {"tags": ["v*"]}}, "image")
+    write(tmp_path, {"test": job(step("npx vitest run", "PUSH_PASSWORD"))}, "pull_request", "checks")
+    assert results(tmp_path, REQUESTS)["test"] == status
+    assert ("publishes an image for production" in messages(tmp_path, SCOPED)) == (status == "fail")
+    assert results(tmp_path, SCOPED).get("publish#PUSH_PASSWORD", "pass") == "pass"
+
+
+@pytest.mark.parametrize(
+    ("reading", "status"),
+    [
+        (step("someone/load-secrets-action@v1", "STORE_TOKEN"), "fail"),
+        (step('echo "$VAULT_TOKEN" > ~/.vault-token', "VAULT_TOKEN"), "fail"),
+        (step('echo "$MAPS_TOKEN" > .env', "MAPS_TOKEN"), "pass"),
+    ],
+)
+def test_the_token_of_a_secret_manager_is_only_for_production_jobs(tmp_path, reading, status):
+    write(tmp_path, {"deploy": job(reading, DEPLOY, environment="production")})
+    write(tmp_path, {"label": job(reading, step("gh issue list", ""))}, "issues", "issues")
+    assert results(tmp_path, SCOPED)[f"label#{next(iter(reading['env']))}"] == status
+    (service,) = auditing.collect(tmp_path).service.values()
+    assert not any(path.most for path in service.paths)  # its values may only configure the application
+
+
+@pytest.mark.parametrize(
+    ("name", "status"),
+    [
+        ("staging-${{ github.event.pull_request.number }}", "fail"),
+        ("${{ format('pr-{0}', github.event.number) }}", "fail"),
+        ("${{ vars.PREFIX }}-${{ github.event.number }}", "fail"),
+        ("${{ vars.TARGET || format('pr-{0}', github.event.number) }}", "unknown"),
+        ("staging-${{ github.head_ref }}", "unknown"),
+    ],
+)
+def test_an_environment_for_each_pull_request_has_no_protection(tmp_path, name, status):
+    write(tmp_path, {"deploy": job(DEPLOY, environment="production")})
+    preview = job(step("flyctl deploy --app shop-preview", "FLY_API_TOKEN"), environment=name)
+    write(tmp_path, {"preview": preview}, "pull_request", "preview")
+    assert results(tmp_path, SCOPED)["preview#FLY_API_TOKEN"] == status
+    assert results(tmp_path, REQUESTS)["preview"] == status
+
+
+@pytest.mark.parametrize(("name", "is_change"), [("Smoke test", False), ("Deploy and smoke test", True), ("", True)])
+def test_a_smoke_test_that_sends_data_is_no_known_change(tmp_path, name, is_change):
+    request = step('curl -X POST -H "Authorization: $PROD_TOKEN" https://shop.example/links', "PROD_TOKEN", name=name)
+    write(tmp_path, {"check": job(request)}, "workflow_dispatch")
+    assert (statuses(tmp_path)["check"] not in {"no", "unknown"}) == is_change
