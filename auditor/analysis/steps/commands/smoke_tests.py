@@ -35,6 +35,7 @@ _AROUND_TESTS = compile_lazily(
     r"\b(?:install|setup|set up|cache|upload|download|report|results?|notify|notification|slack|comment|summary|seed"
     r"|check out|checkout|login|credentials|create|delete|clean ?up|disable|enable|update|npm ci)\b"
 )
+_TEST_WORDS = frozenset({"api", "check", "checks", "prod", "production", "run", "staging", "test", "tests", "the"})
 _OTHER_REQUEST = compile_lazily(r"\b(?:ping url|purge|(?:in|re)validate|notify|sitemap|(?:clear|flush) cache)\b")
 _SUBSTITUTION = compile_lazily(r"\$\((?!git rev-parse).*\)")
 _VERSION = compile_lazily(
@@ -152,6 +153,12 @@ def suggests_test(request: Command, urls: list[str], context: JobContext) -> boo
         and not (_AROUND_TESTS.search(name) or _OTHER_REQUEST.search(name))
         for name in names
     )
+
+
+def is_in_test(context: JobContext) -> bool:
+    """Return whether the current step is named only like a test of a running service."""
+    rest, count = _SERVICE_TEST.subn("", _name_step(context))
+    return count > 0 and _TEST_WORDS.issuperset(rest.split())
 
 
 def _name_step(context: JobContext) -> str:
