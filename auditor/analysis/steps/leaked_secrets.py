@@ -58,6 +58,9 @@ _EXPRESSION = compile_lazily(r"\$\{\{(?:[^{}]|\{\d\})*\}\}")
 _COMPUTED = compile_lazily(r"\$\{\{\s*(secrets\[(?:[^{}]|\{\d\}){1,200}\])\s*\}\}")
 _NAME_IN_INDEX = compile_lazily(r"'([^']*)'|(\w+)\s*\]$")
 _OPTIONS = compile_lazily(r"(?i)(?:ARGS|FLAGS|HEADERS?|OPTIONS|OPTS)$")
+_TAKES_KEY = compile_lazily(r"--(?:(?:access-|api-|auth-)?(?:key|token)|password|secret)")
+_NAMES_KEY = compile_lazily(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$|PUBLIC")
+"""Secrets that only say where a key is."""
 _CAMEL_CASE = compile_lazily(r"(?<=[a-z])(?=[A-Z])")
 _EXTRACTS_SETTING = compile_lazily(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
 ALL_SECRETS = "toJSON(secrets)"
@@ -119,7 +122,10 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
     text = str(getattr(word, "dynamic", word))  # in single quotes, `$NAME` is literal text
     if context.resolves_in_scripts:  # the CI system inserts expressions before the shell reads the quotes
         text = " ".join([text, *(found for found in _EXPRESSION.findall(word[:MAX_WORD]) if found not in text)])
-    for secret in secrets_in_word(text, context) if "$" in text else ():
+    secrets = secrets_in_word(text, context) if "$" in text else []
+    if "$" in text and "$(" not in text and _TAKES_KEY.fullmatch(words[index - 1]):  # the use outweighs the name
+        secrets += [name for name in context.secrets_in(text) if name not in secrets and not _NAMES_KEY.search(name)]
+    for secret in secrets:
         before = words[index - 1 : index]
         if not (may_be_identifier(secret) and is_only_identifier([*before, *_mark(word, secret, context).split()])):
             record_disclosure(secret, exposure_type(word, words, index, secret), " ".join(words), at, context)

@@ -120,7 +120,7 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
                 is_call=True,
                 has_all_secrets=node.job.inherits_secrets,
             )
-        job.doubted = [at]
+        job.doubted = [] if local_path(workflow) else [at]  # a local workflow that was not read is a fault
         context.mark_unknown(("touches",), f"{node.problem}. It receives credentials", at, hint)
 
 
