@@ -29,7 +29,8 @@ def unknown_controls(root, name):
     [
         (job(step("zork frob", "ZORK_TOKEN")), True),
         (job(step("zork frob", "SSH_KEY")), False),
-        (call("prepare"), True),
+        (call("prepare", "OTHER_KEY"), True),
+        (call("prepare"), False),
         (job(step("gh api repos/acme/app/dispatches -f event_type=schema-changed", "GH_PAT")), True),
         (job(step("gh api repos/acme/app/dispatches -f event_type=deploy", "GH_PAT")), False),
         (call("prepare", "FLY_API_TOKEN"), False),

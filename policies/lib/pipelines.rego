@@ -202,7 +202,7 @@ _with_other_purposes contains job.pipeline if {
 	count(job[field]) > 0
 }
 
-# The tests in or after a production job are smoke tests.  A plan or build belongs to the deployment of its job.
+# Tests in or after a production job are smoke tests.  A plan or build belongs to the deployment of its job.
 _with_other_purposes contains job.pipeline if {
 	some job_id, job in input.job
 	is_array(job.checks)

@@ -26,6 +26,7 @@ def test_each_data_file_belongs_to_a_module():
         PACKAGE / "collectors/github_actions" / name for name in ("known_actions/inputs.yaml", "parsing/schema.yaml")
     }
     tables |= {PACKAGE / "analysis/steps" / name for name in ("commands/platforms.yaml", "secret_names.yaml")}
+    tables.add(PACKAGE / "readers/shell/runners/script_tables.yaml")
     assert set(MODULES) == files - tables
 
 

@@ -37,8 +37,10 @@ documentation: [
   sphinx, storybook, swagger, typedoc, unlighthouse, vitepress,
 ]
 
-# Words beside `secret` in a command or action that reads from a secret manager, and in one that changes it.
+# Words beside `secret` in a command or action that reads from a secret manager.
 secret_reading: [download, export, fetch, get, load, pull, read, retrieve]
+
+# Words beside `secret` in a command or action that changes a secret manager.
 secret_writing: [add, apply, create, delete, import, push, put, rotate, set, sync, update, upload, write]
 
 # Programs that start the program or script that follows them.

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
+from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.commands.checks import record_named_checks, record_script_checks
 from auditor.analysis.steps.commands.platforms import note_waiting_inputs
 from auditor.analysis.steps.commands.servers import note_recipe
@@ -269,6 +270,7 @@ class StepReader(Struct, kw_only=True):
         )
         lookup.run.budget.spend(len(state.commands) // 2)
         unknown = {effect.at for effect in actions.unknown_effects[unknown_count:]}
+        unknown -= {command.at for command in state.commands if command.name in HARMLESS}
         record_script_checks(step.name, state, unknown, self.context, since=check_count)
         if actions.unreadable_reason:  # the effects of other steps are still known
             at, command = actions.unreadable_at or script.at, actions.unreadable_script or "run"

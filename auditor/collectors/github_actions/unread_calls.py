@@ -120,7 +120,8 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
                 is_call=True,
                 has_all_secrets=node.job.inherits_secrets,
             )
-        job.doubted = [] if local_path(workflow) else [at]  # a local workflow that was not read is a fault
+        if not (node.job.inherits_secrets or local_path(workflow)):  # these can have production's credentials
+            job.doubted = [at]
         context.mark_unknown(("touches",), f"{node.problem}. It receives credentials", at, hint)
 
 

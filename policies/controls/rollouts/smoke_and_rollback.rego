@@ -29,7 +29,13 @@
 #   subjects: [job.pipeline]
 #   subjects_description: jobs that deploy to production
 #   reads: [job.touches]
-#   looks_up: [job.touches, job.smokes.elsewhere, absent job.touches, absent job.smokes, absent job.after]
+#   looks_up:
+#     - job.touches
+#     - job.smokes.elsewhere
+#     - absent job.touches
+#     - absent job.touches.production
+#     - absent job.smokes
+#     - absent job.after
 #   in_pipeline: true
 #   per: repository
 #   frameworks:
@@ -72,10 +78,10 @@ package controls.rollouts.smoke_and_rollback
 
 import future.keywords.not
 
-_absent := ["job.touches", "job.smokes", "job.after"]
+_absent := ["job.touches", "job.touches.production", "job.smokes", "job.after"]
 
 # The unknown target of another job cannot add a smoke test.
-_no_test := ["job.touches.verb", "job.smokes", "job.after"]
+_no_test := ["job.touches.verb", "job.touches.production", "job.smokes", "job.after"]
 
 subjects contains deployment.job if some deployment in data.lib.rollouts.deployments
 

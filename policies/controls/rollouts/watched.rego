@@ -40,6 +40,7 @@
 #     - absent chart.rollout_switches
 #     - absent job.releases.settings
 #     - absent job.touches
+#     - absent job.touches.production
 #     - absent job.smokes
 #     - absent job.after
 #   in_pipeline: true
@@ -75,7 +76,7 @@ package controls.rollouts.watched
 
 import future.keywords.not
 
-_absent := ["job.touches", "job.after"]
+_absent := ["job.touches", "job.touches.production", "job.after"]
 
 subjects contains deployment.job if some deployment in _deployments
 

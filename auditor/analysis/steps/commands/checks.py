@@ -20,7 +20,6 @@ from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _LISTS = WordLists(__file__, "checks.yaml")
-_HARMLESS = WordLists(__file__, "programs.yaml").words("harmless")
 _HARMLESS_BUILDS = _LISTS.words("harmless_build_tools")
 
 LINTERS = _LISTS.words("linters")
@@ -205,7 +204,7 @@ def record_script_checks(title: str, state: State, unknown: set[At], context: Jo
     """Record the checks in the names of a step and of its last script file, if only cleanup follows its last unknown
     command. `unknown`: the locations of such commands."""
     last = next((each for each in reversed(state.commands) if not _CLEANS_UP.match(" ".join(each.words[:12]))), None)
-    if last is None or last.at not in unknown or last.name in _HARMLESS:
+    if last is None or last.at not in unknown:
         return
     record_named_checks(title, last, context, since=since)
     for words, at in state.started_programs[-1:]:
