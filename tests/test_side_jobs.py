@@ -243,3 +243,24 @@ def test_the_only_choice_without_the_name_of_a_stage_can_be_production(tmp_path)
     on = {"workflow_dispatch": {"inputs": {"stage": {"type": "choice", "options": ["dev", "customer"]}}}}
     write(tmp_path, {"go": job(step("serverless deploy --stage ${{ inputs.stage }}", "AWS_SECRET"))}, on, "extra")
     assert statuses(tmp_path)["go"] != "no"
+
+
+def test_the_version_of_an_action_shows_no_purpose(tmp_path):
+    write(tmp_path, {"deploy": job(step("acme/bucket-action@version-4", "UPLOADER_KEY"))})
+    assert statuses(tmp_path)["deploy"] == "assumed"
+
+
+@pytest.mark.parametrize(("stage", "expected"), [("production", "unknown"), ("staging", "no")])
+def test_a_scheduled_script_for_production_is_a_question(tmp_path, stage, expected):
+    script = {"run": "node sync.js", "env": {"ENV": stage, "KEY": "${{ secrets.GATEWAY_TOKEN }}"}}
+    write(tmp_path, {"update": job(script)}, {"schedule": [{"cron": "0 0 * * *"}]})
+    assert statuses(tmp_path)["update"] == expected
+    assert "rollouts.watched" not in unknown_controls(tmp_path, "update")
+
+
+def test_the_image_that_a_deployment_builds_is_no_other_purpose(tmp_path):
+    (tmp_path / "config").mkdir()
+    (tmp_path / "config/deploy.yml").write_text("service: shop\nimage: acme/shop\n")
+    write(tmp_path, {"deploy": job(step("kamal deploy", "SSH_KEY"))})
+    assert next(iter(auditing.collect(tmp_path).job.values())).publishes
+    assert "duties.only_production_pipeline_deploys" in auditing.controls_with(auditing.audit(tmp_path), "pass")

@@ -192,14 +192,21 @@ _reviewed(job, item) if {
 	data.lib.gates.approved(job)
 }
 
-# A pipeline that tests, builds or publishes something, also in its production jobs.
+# A pipeline that tests, builds or publishes something, also in its production jobs.  The image that a
+# deployment command builds does not count.
 has_other_purposes(id) if id in _with_other_purposes
 
 _with_other_purposes contains job.pipeline if {
 	some job in input.job
 	some field in ["builds", "publishes", "uploads", "tag_creations"]
 	is_array(job[field])
-	count(job[field]) > 0
+	some action in job[field]
+	not action.at in {touch.at | is_array(job.touches); some touch in job.touches; _is_own_build(field, touch)}
+}
+
+_is_own_build(field, touch) if {
+	field in {"builds", "publishes"}
+	touch.verb == "deploy"
 }
 
 # Tests in or after a production job are smoke tests.  A plan or build belongs to the deployment of its job.

@@ -170,13 +170,13 @@ def _reconsider(change: Change, scope: Scope) -> Status:
 def _prefer_pipeline_names(changes: list[Change], scope: Scope) -> list[Change]:
     """Doubt the targets in a pipeline that is named after production, if all of them name another environment. A
     credential that is named after production settles this."""
-    settled = {change.job.pipeline for change in changes if change.status != "other"}
+    settled = {change.job.pipeline_names[0] for change in changes if change.status != "other"}
 
     def correct(change: Change) -> Change:
         touch, job = change.touch, change.job
         stages = {stage for name in job.pipeline_names for stage in stages_of_title(name)}
         is_release = touch.verb == "deploy" and job.is_releasing and not job.declaration(scope)
-        if job.pipeline in settled or stages != {"production"} or not is_release:
+        if job.pipeline_names[0] in settled or stages != {"production"} or not is_release:
             return change
         is_named = any(stages_of_secret(name) == {"production"} for name in list_credentials(touch, job))
         return change._replace(status="named" if is_named else "question")

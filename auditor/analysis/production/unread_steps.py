@@ -139,7 +139,9 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         if not deploys:
             if all(step.effect.runs not in {"hidden", "deployment"} for step in steps):
                 names = [name for step in steps for name in (*_list_names(step.effect, job), *step.credentials)]
-                may_deploy = not all(_is_maintenance(step.effect, job) for step in steps)
+                may_deploy = not all(
+                    _is_maintenance(step.effect, job) or _is_scheduled_task(step, job) for step in steps
+                )
                 limit_question(context.actions, names, may_deploy=may_deploy)
             if len(steps) == 1 and effect.command.startswith(BRANCH_PUSH) and not context.actions.unknown_lists:
                 job.pushed_branch = effect.command.removeprefix(BRANCH_PUSH)
@@ -206,6 +208,10 @@ def _is_task(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> b
     is_script = _SCRIPT.search(effect.command) is not None or "schedule" in job.causes
     has_access = job.has_own_runner or any(not name or is_for_infrastructure(name) for name in credentials)
     return is_script and not has_access and not any(names_deployment(name) or names_publication(name) for name in names)
+
+
+def _is_scheduled_task(step: UnreadStep, job: JobSigns) -> bool:
+    return "schedule" in job.causes and _is_task(step.effect, step.credentials, job)
 
 
 def _find_purpose(effect: UnknownCommand, job: JobSigns) -> str:
@@ -301,13 +307,14 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     elif credentials == [""] or any(map(is_for_infrastructure, credentials)) or effect.runs == "hidden":
         is_possible = not any(map(names_other_work, job.telling_names[:2])) or effect.runs == "hidden"
     else:
-        is_possible = _is_unexplained(job)
+        is_possible = _is_unexplained(job) or _is_for_production(effect, job)
     return UnreadStep(effect, credentials, False) if is_possible else None
 
 
 def _runs_other_work(command: str, *, is_named: bool) -> bool:
     """Return whether a command names other work. In a step that is named like a deployment, the values of its options
     do not count, because they name the service."""
+    command = command.partition("@")[0] if _ACTION.fullmatch(command) else command  # its version shows no purpose
     return names_other_work(_OPTION_VALUE.sub(r"\1", command) if is_named else command)
 
 
@@ -343,6 +350,12 @@ def _is_production_deployment(job: JobSigns) -> bool:
     names = (name for name in job.purpose_names if names_deployment(name) and not names_other_work(name))
     environment = stages_of_name(job.context.environment)
     return job.is_releasing and any((stages_of_title(name) or environment) == {"production"} for name in names)
+
+
+def _is_for_production(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether the environment or the settings of a command name production, and its job names no other work."""
+    stages = stages_of_name(job.context.environment) or stages_of_arguments(job.clues(effect.at).settings)
+    return "production" in stages and not job.is_for_requests and not names_other_work(job.names[0])
 
 
 def _is_unexplained(job: JobSigns) -> bool:

@@ -197,3 +197,12 @@ test_pass_other_job_builds_what_it_deploys if {
 	}
 	_github(object.union(_shared({"gates": []}), {"job": {"o/r#deploy.yml/test": staging}})) == []
 }
+
+test_pass_deployment_command_builds_the_image if {
+	touch := data.lib.sample_test.deploy("prod", data.lib.sample_test.built)
+	fields := {"gates": [], "touches": [touch], "builds": [{"at": touch.at}]}
+	_github(object.union(
+		data.lib.github_sample_test.started_by(_pushed),
+		{"job": {"o/r#deploy.yml/deploy": fields}},
+	)) == []
+}
