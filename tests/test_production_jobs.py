@@ -377,7 +377,7 @@ def test_an_unknown_action_logs_in_for_later_steps(tmp_path):
 
 @pytest.mark.parametrize(
     ("command", "expected"),
-    [("flyctl deploy", "assumed"), ("kamal deploy -d staging", "no"), ("zork deploy", "unknown")],
+    [("flyctl deploy", "assumed"), ("kamal deploy -d staging", "no"), ("zork deploy", "assumed")],
 )
 def test_another_component_of_a_production_pipeline(tmp_path, command, expected):
     write(tmp_path, {"site": job(step("zork deploy --prod", "SITE_TOKEN")), "api": job(step(command))})

@@ -35,7 +35,6 @@ def unknown_controls(root, name):
         (job(step("gh api repos/acme/app/dispatches -f event_type=deploy", "GH_PAT")), False),
         (call("prepare", "FLY_API_TOKEN"), False),
         (call("prepare", "PROD_KEY"), False),
-        (call("deploy"), False),
         (call("prepare", environment="production"), False),
     ],
 )
@@ -71,7 +70,7 @@ def test_a_pull_request_with_a_side_question_does_not_pass(tmp_path):
         (job(step('curl -d "$KEY" https://prod.shop.example/v1/tokens', "KEY"), environment="production"), "scope"),
         (job(step('curl -d "$KEY" https://prod.shop.example/v1/tokens', "KEY")), "no"),
         (call("notify-slack-deployment-failed", "SLACK_BOT_TOKEN"), "no"),
-        (call("notify-and-deploy", "SLACK_BOT_TOKEN", "KUBECONFIG"), "unknown"),
+        (call("notify-and-deploy", "SLACK_BOT_TOKEN", "KUBECONFIG"), "assumed"),
         (call("deploy", hosting_environment="prod"), "named"),
         (call("deploy", hosting_environment="staging"), "no"),
     ],
@@ -264,3 +263,15 @@ def test_the_image_that_a_deployment_builds_is_no_other_purpose(tmp_path):
     write(tmp_path, {"deploy": job(step("kamal deploy", "SSH_KEY"))})
     assert next(iter(auditing.collect(tmp_path).job.values())).publishes
     assert "duties.only_production_pipeline_deploys" in auditing.controls_with(auditing.audit(tmp_path), "pass")
+
+
+@pytest.mark.parametrize(("keys", "expected"), [({}, "assumed"), ({"needs": "web"}, "unknown")])
+def test_an_environment_for_one_job_does_not_hide_a_parallel_deployment(tmp_path, keys, expected):
+    api = job(step("flyctl deploy -a api", "API_TOKEN"), environment="production", **keys)
+    write(tmp_path, {"api": api, "web": job(step("flyctl deploy -a web", "WEB_TOKEN"))})
+    assert statuses(tmp_path)["web"] == expected
+
+
+def test_the_only_call_of_a_workflow_for_deployments_is_assumed_to_deploy(tmp_path):
+    write(tmp_path, {"api": call("deploy")})
+    assert statuses(tmp_path)["api"] == "assumed"

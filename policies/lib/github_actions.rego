@@ -20,7 +20,8 @@ approval_gate(id, job) := {
 	is_string(job.environment)
 } else := {
 	"fix": concat("", [
-		sprintf("Add environment `%v` with required reviewers to job `%v`. ", [environment, key]),
+		sprintf("Add environment `%v` with required reviewers to job `%v`", [environment, key]),
+		{true: ". ", false: ", and move its secrets there. "}[_move_secrets(id, job) == ""],
 		_protect(id, environment), _change_subject(id, job, environment), _move_secrets(id, job), skip.fix,
 	]),
 	"example": sprintf("jobs:\n  %v:\n    environment: %v%v", [key, _written(job), skip.example]),

@@ -43,6 +43,10 @@ class Repository(NamedTuple):
     """The branches whose pushes start a job that is named production. "" stands for the default branch."""
     staging_pipelines: set[str]
     """The pipelines that deploy to another environment."""
+    pipelines: set[str]
+    """The pipelines with a deployment that is named production."""
+    preceding: set[str]
+    """The IDs of the jobs that such a deployment waits for."""
 
 
 def describe_repository(changes: list[Change], *, is_complete: bool) -> Repository:
@@ -57,6 +61,8 @@ def describe_repository(changes: list[Change], *, is_complete: bool) -> Reposito
         },
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
+        pipelines={change.job.pipeline for change in deployments if change.status == "named"},
+        preceding={name for change in named for name in change.job.context.earlier_jobs},
         staging_pipelines={change.job.pipeline for change in deployments if change.status in {"apart", "other"}},
     )
 
@@ -88,6 +94,8 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     has_namespaces = bool(touch.namespace and namespaces) and namespaces != Production().namespaces
     if _is_other_component(touch, job, others):
         return "it deploys another component than the production jobs, and its pipeline names no other stage"
+    if _is_parallel(touch, job, others):
+        return "it deploys in the same run as a production job, and its pipeline names no other stage"
     if others.has_named or (has_namespaces and not on_production(touch, scope)):
         return ""
     return "it deploys, and no job of the repository names production"
@@ -116,6 +124,13 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bo
         or (has_only_side_branches(job) and not job.has_gate if is_shared else is_twin or set(job.causes) == {"call"})
         or (is_stage and not _EACH_PUSH.isdisjoint(job.causes))
     )
+
+
+def _is_parallel(touch: Touch, job: JobSigns, others: Repository) -> bool:
+    """Return whether a job deploys in the run of a production job that does not wait for it, as it would for staging."""
+    is_plain = touch.verb == "deploy" and not (touch.commits or list_targets(touch) or touch.tool in PAGES_TOOLS)
+    is_beside = job.pipeline in others.pipelines and job.pipeline not in others.staging_pipelines
+    return is_plain and is_beside and others.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
 
 
 def _is_other_component(touch: Touch, job: JobSigns, others: Repository) -> bool:

@@ -106,7 +106,8 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         job.context.actions.touches[change.number] = _apply(status, touch, job, scope)
         if touch.unread and on_production(change.touch, scope) and not job.declaration(scope):
             what = f"deployment in {job.identity}"
-            value = f"`{touch.tool}` was not evaluated, and is assumed to deploy. {job.clues(touch.at).hint}".strip()
+            value = f"`{touch.tool}` was not evaluated, and is assumed to deploy. {job.clues(touch.at).hint}"
+            value = value.strip(". ")
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("excluded_jobs")))
     if is_complete:
         _settle_pushed_branches(jobs, changes, scope)

@@ -57,7 +57,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     context.add_unknown_effect(node.problem, at, node.job.uses.text[:200])
     file_name = name.rpartition("/")[2]
-    if _only_reports(file_name, node, job, at):
+    if _only_reports(file_name, node, job):
         return
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
     context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
@@ -66,16 +66,16 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     _record_possible_changes(name, node, job, scope, at)
 
 
-def _is_for_deployment(file_name: str, node: JobNode, job: JobSigns, at: At) -> bool:
+def _is_for_deployment(file_name: str, node: JobNode, job: JobSigns) -> bool:
     """Return whether the names of a call, or an environment together with a key, indicate a deployment."""
-    names = [*job.purpose_names, *([file_name] if job.find_stage(at) == "production" else [])]
+    names = [*job.purpose_names, file_name]
     has_target = "environment" in node.job.inputs and any(map(is_for_infrastructure, job.context.secrets))
     return has_target or any(names_deployment(name) and not names_other_work(name) for name in names)
 
 
-def _only_reports(file_name: str, node: JobNode, job: JobSigns, at: At) -> bool:
+def _only_reports(file_name: str, node: JobNode, job: JobSigns) -> bool:
     """Return whether a call manages issues or sends messages. A message about a deployment needs no other secrets."""
-    if not _HARMLESS_CALL.search(file_name) or _is_for_deployment(file_name, node, job, at):
+    if not _HARMLESS_CALL.search(file_name) or _is_for_deployment(file_name, node, job):
         return False
     has_access = node.job.inherits_secrets or not all(map(is_harmless, job.context.secrets))
     return not suggests_deployment(file_name) or (names_other_work(file_name) and not has_access)
@@ -103,7 +103,7 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     hint = f"{node.hint} {suggest_declaration(workflow, node.job.inputs, {})}".strip()
     texts = [file_name, *job.names, *node.job.inputs, *secrets]
     is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
-    is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job, at)
+    is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"
     if job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
         image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)

@@ -261,7 +261,11 @@ _rolling_back[id] := job if {
 }
 
 # The remediation of the control applies to other deployments to Kubernetes.
-_fix(deployment) := sprintf("Add a smoke test and a rollback to job `%v`. %v", [
+_fix(deployment) := sprintf("Add a job with `needs: %v` that tests the service, and rolls back on failure.", [
+	data.lib.github_actions.job_key(data.lib.fixes.name(deployment.job)),
+]) if {
+	input.job[deployment.job].unknown_environment == true # A job that calls a workflow cannot have steps.
+} else := sprintf("Add a smoke test and a rollback to job `%v`. %v", [
 	data.lib.fixes.name(deployment.job), "Replace each `FILL_IN_` placeholder.",
 ]) if {
 	data.lib.ci.is_github(input.job[deployment.job])
@@ -286,6 +290,7 @@ _job(deployment) := data.lib.ci.smoke_job(job, deployment.touch) if {
 
 _has_example(job, touch) if {
 	data.lib.ci.is_github(job)
+	not job.unknown_environment == true
 } else if {
 	touch.tool == "helm"
 	count([text | some text in [touch.name, touch.namespace]; text != ""]) == 2

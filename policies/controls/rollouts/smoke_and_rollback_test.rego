@@ -211,3 +211,10 @@ test_fail_existing_smoke_test_needs_only_what_it_lacks if {
 		true in {startswith(failure.fix, text) | some failure in found}
 	}
 }
+
+test_fail_call_gets_a_job_instead_of_steps if {
+	doc := data.lib.github_sample_test.deploying({"smokes": [], "unknown_environment": true})
+	some failure in data.controls.rollouts.smoke_and_rollback.failures with input as doc
+	startswith(failure.fix, "Add a job with `needs: deploy`")
+	failure.example == ""
+}
