@@ -18,6 +18,8 @@ OTHER = "other"
 """The platform of deployment keys for which there is no specific fix."""
 DATABASE = "database"
 SECRET_MANAGER = "secret manager"  # noqa: S105
+POSSIBLE_KEY = "possible key"
+"""In place of a platform, for a secret that an unread workflow receives beside an OIDC token."""
 _CACHED_NAMES = 4096
 """Each change of a job looks up the names of all secrets that reach it."""
 _DATABASE_LOGIN = compile_lazily(

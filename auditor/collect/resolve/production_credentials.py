@@ -18,7 +18,7 @@ from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps.leaked_secrets import is_public_name
-from auditor.analysis.steps.secret_names import SECRET_MANAGER
+from auditor.analysis.steps.secret_names import POSSIBLE_KEY, SECRET_MANAGER
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys
 from auditor.evidence.compressed import with_entries
@@ -43,6 +43,8 @@ class _Use(Struct, frozen=True):
     job: Job
     authenticates: bool = True
     indirect: Literal["image", "secrets"] | UnsetType = UNSET
+    is_certain: bool = True
+    """False if the job may change production with an OIDC role instead."""
 
 
 def resolve_production_credentials(
@@ -63,7 +65,7 @@ def _resolve_repository(
     for identity, job in jobs.items():
         for use in _list_uses(identity, job, scope):
             uses.setdefault((use.kind, _normalize(use.name, job)), []).append(use)
-    direct = set(uses)
+    direct = {key for key, found in uses.items() if any(use.is_certain for use in found)}
     for identity, name in list_image_keys(jobs, scope):
         if (key := ("secret", _normalize(name, jobs[identity]))) not in direct:
             use = _Use("secret", name, identity, jobs[identity], authenticates=False, indirect="image")
@@ -77,12 +79,25 @@ def _resolve_repository(
         if found:
             yield identity, replace(job, production_credentials=found)
         for credential in [credential for credential in found if credential.same is None][:1]:
-            reason = (
-                f"The job receives `{credential.name}`, but environment `{jobs[credential.used_by].environment}` may "
-                "have another value with this name."
+            user = jobs[credential.used_by]
+            reason, hint = _explain_doubt(
+                credential.name, user, uses[credential.kind, _normalize(credential.name, job)]
             )
-            hint = "Give the value in the production environment a name of its own, or remove it from this job."
             yield build_gap("job.production_credentials.same", identity, credential.at, reason, hint)
+
+
+def _explain_doubt(name: str, user: Job, uses: list[_Use]) -> tuple[str, str]:
+    """Return why it is unknown whether a job receives a credential of the production job `user`, and what to do."""
+    if any(use.job is user and not use.is_certain for use in uses):
+        return (
+            f"The job receives `{name}`. Production job `{user.name}` passes it to a workflow that was not read, which "
+            "may log in with this secret or with an OIDC role.",
+            "Add the repository of the called workflow to the audit, or give this job a separate secret.",
+        )
+    return (
+        f"The job receives `{name}`, but environment `{user.environment}` may have another value with this name.",
+        "Give the value in the production environment a name of its own, or remove it from this job.",
+    )
 
 
 def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
@@ -94,6 +109,9 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
             continue
         if isinstance(touch.access, list):
             for credential in (item for item in touch.access if item.name not in twins):
+                if credential.platform == POSSIBLE_KEY:
+                    yield _Use("secret", credential.name, identity, job, is_certain=False)
+                    continue
                 authenticates = credential.kind != "secret" or (
                     touch.verb == "migrate" and credential.name == touch.credential
                 )
@@ -129,12 +147,14 @@ def _find_credential(
     received = _find_received(job, uses[0])
     if received is None:
         return None
-    logins = [use for use in uses if use.authenticates] or uses
+    certain = [use for use in uses if use.is_certain] or uses
+    logins = [use for use in certain if use.authenticates] or certain
     indirect = logins[0].indirect if all(use.indirect for use in logins) else UNSET
     received = replace(received, authenticates=logins[0].authenticates, indirect=indirect)
     if any(use.identity == identity for use in uses):
         return replace(received, used_by=identity)
-    results = [(use, same) for use in uses if (same := _is_same(job, use, received, jobs, scope, stored)) is not False]
+    compared = ((use, _is_same(job, use, received, jobs, scope, stored)) for use in uses)
+    results = [(use, same if use.is_certain else None) for use, same in compared if same is not False]
     use, same = min(results, key=lambda result: (not result[1], bool(result[0].job.environment)), default=(None, False))
     return None if use is None else replace(received, used_by=use.identity, same=same)
 

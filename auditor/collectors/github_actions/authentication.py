@@ -9,12 +9,13 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_harmless
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_secret_reading
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.steps import secret_names
 from auditor.analysis.steps.context import Actions, Login
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.secrets import find_secrets
 from auditor.collectors.github_actions.step_credentials import Reach, Received, StepCredentials
 from auditor.model.facts.actions import Credential, Touch
 from auditor.model.facts.federation import CloudLogin
@@ -34,6 +35,8 @@ _WITHOUT_IDENTITY = frozenset({"cloudflare", "fly", "heroku", "netlify", "vercel
 _WITHOUT_VARIABLES = frozenset({"aws", "az", "flyctl", "fly", "gcloud", "helm", "kubectl", "rsync", "scp", "ssh"})
 """Tools that read no variables other than their own."""
 _WITHOUT_KEY = "Check whether the step logs in with a stored key. If it does, replace the key with an OIDC role."
+_PLATFORM = compile_lazily(r"(?i)CAPROVER|CLUSTER|DIGITALOCEAN|DOKKU|FIREBASE|HELM|PULUMI|RAILWAY|SERVER|TERRAFORM|VPS")
+"""Targets of deployments for which `secret_names.yaml` has no words."""
 _GENERAL_WORDS = frozenset({"api", "app", "key", "prod", "production", "secret", "the", "token"})
 
 
@@ -44,12 +47,32 @@ class Runner(Struct, frozen=True):
     """Whether it can request OIDC tokens."""
     is_hosted: bool
     """Whether its machine is created for the job, and therefore has no access of its own."""
+    possible_keys: frozenset[str] = frozenset()
+    """The secrets that an unread workflow may not need for its login, because it can request OIDC tokens."""
 
 
 def describe_runner(lookup: Lookup, *, has_identity: bool) -> Runner:
     """Return what a job can authenticate with, apart from secrets."""
     labels = [lookup.fill(text.text).lower() for text in lookup.node.job.runs_on]
-    return Runner(has_identity, all(map(_HOSTED_RUNNER.fullmatch, labels)))
+    possible_keys = _list_possible_keys(lookup) if has_identity and lookup.node.problem else frozenset()
+    return Runner(has_identity, all(map(_HOSTED_RUNNER.fullmatch, labels)), possible_keys)
+
+
+def _list_possible_keys(lookup: Lookup) -> frozenset[str]:
+    """Return the secrets of a call for which neither their name nor that of the parameter shows a deployment key."""
+    job = lookup.node.job
+    parameters = (*job.secrets.items(), *job.inputs.items())
+    passed = [(name, key) for key, text in parameters for name in find_secrets(text.text, lookup)]
+    keys = {name for name, key in passed if any(map(_names_deployment_key, (name, key)))}
+    return frozenset(name for name, _ in passed) - keys
+
+
+def _names_deployment_key(name: str) -> bool:
+    """Return whether a name shows production or a platform. SSH does not count, because it also downloads code."""
+    name = re.sub(r"(?i)ssh", "", name)
+    platform = secret_names.platform_of_variable(name) or secret_names.platform_of_name(name)
+    is_login = secret_names.names_database_login(name) or secret_names.names_secret_manager(name)
+    return bool(platform) or is_login or names_production(name) or _PLATFORM.search(name) is not None
 
 
 def list_cloud_logins(actions: Actions, path: str) -> list[CloudLogin]:
@@ -73,6 +96,8 @@ def add_access(touch: Touch, steps: StepCredentials, runner: Runner) -> Touch:
     if not reaches and touch.credential and is_key:
         credentials = [_as_key(Received(touch.credential, "", "job", "", touch.at))]  # for a workflow that was not read
     for credential in sorted(credentials, key=lambda item: item.kind != "key"):
+        if credential.name in runner.possible_keys:
+            access[credential.name] = replace(credential, kind="secret", platform=secret_names.POSSIBLE_KEY)
         access.setdefault(credential.name, credential)
     return replace(touch, access=list(access.values()))
 
@@ -268,6 +293,9 @@ def find_authentication(
     ):
         doubt = _find_other_key(actions, changes)
         return (None, (doubt, _WITHOUT_KEY)) if doubt else ("identity", ("", ""))
+    if possible := [item.name for touch in changes for item in touch.access or () if item.name in runner.possible_keys]:
+        reason = f"It is unknown whether the called workflow logs in with an OIDC role or with `{possible[0]}`."
+        return None, (reason, "Add the repository of the called workflow to the audit.")
     known = [touch.credential for touch in changes if not touch.unread]
     if any(name and not secret_names.gives_no_access(name) for name in known):
         return "secret", ("", "")

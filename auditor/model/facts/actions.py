@@ -68,7 +68,7 @@ class Credential(Record, frozen=True, kw_only=True):
     """Name of the secret, or the role as written."""
     platform: str = ""
     """Platform of a key, such as `aws`, `kubernetes` or `ssh`, or `secret manager` for a `secret` that is the token of
-    one. Empty if it is not known."""
+    one. `possible key`: a `secret` that an unread workflow receives beside an OIDC token. Empty if it is not known."""
     at: At
 
 
@@ -90,7 +90,8 @@ class ProductionCredential(Record, frozen=True, kw_only=True):
     """How the job receives it. `job`: the job refers to it; `workflow`: it is only in `env` of the workflow; `context`:
     with `toJSON(secrets)`; `inherit`: with `secrets: inherit`, for a called workflow that was not read."""
     same: bool | None = True
-    """Always `true`, or `null` if the production environment may have another value with this name."""
+    """Always `true`, or `null` if the production environment may have another value with this name, or if it is unknown
+    whether `used_by` changes production with it."""
     at: At
 
 

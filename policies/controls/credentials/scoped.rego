@@ -13,6 +13,8 @@
 #     not count either.
 #   - The token of a secret manager counts as a key if its values can reach such a step. The password that
 #     publishes an image for production is a production credential too.
+#   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
+#     secret are unknown, unless its name shows production, a deployment or a platform.
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not use this credential for another environment. A secret with the same name in another GitHub
 #     environment is a different secret.
