@@ -18,6 +18,7 @@
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not use this credential for another environment. A secret with the same name in another GitHub
 #     environment is a different secret.
+#   - Tests that run before a deployment must not have its key, even in the production environment.
 #   - A job may use a production credential for a Terraform or Pulumi plan, or for a change outside of
 #     production. This is allowed only within the production pipeline or environment.
 #   - The control fails if a job for pull requests receives all secrets with `toJSON(secrets)`.
@@ -264,6 +265,16 @@ _does_not_need(held) if {
 	count([id | some id in held.job.after; _may_change_production(id)]) == 0
 }
 
+# Tests that a deployment waits for are no smoke tests, even in its environment.
+_does_not_need(held) if {
+	held.credential.authenticates == true
+	held.job.touches == []
+	_only_checks(held.job)
+	_runs_tests(held.job)
+	held.job_id in _before_production
+	count([id | some id in held.job.after; _may_change_production(id)]) == 0
+}
+
 # Environments often share the secrets of the application, such as the key of a map service.
 _does_not_need(held) if {
 	held.credential.authenticates == true
@@ -300,6 +311,11 @@ _other_deployments contains job.pipeline if {
 	not job.pipeline in _reaching_production
 }
 
+_before_production contains id if {
+	some job in data.lib.jobs.production
+	some id in job.after
+}
+
 _reaching_production contains job.pipeline if {
 	some id, job in input.job
 	_may_change_production(id)
@@ -331,6 +347,13 @@ _has_checks(job) if {
 _has_checks(job) if {
 	regex.match(`(^|[^a-z])(tests?|lint|unit|e2e|typecheck)($|[^a-z])`, lower(data.lib.fixes.name(job.name)))
 }
+
+_runs_tests(job) if {
+	some check in job.checks
+	check.of == "tests"
+}
+
+_runs_tests(job) if regex.match(`(^|[^a-z])(tests?|unit|e2e)($|[^a-z])`, lower(data.lib.fixes.name(job.name)))
 
 _production_secrets contains name if {
 	some name in _secret_names

@@ -240,3 +240,14 @@ test_pass_upload_with_the_password_of_the_registry if {
 	count(_other("lint", [], {"touches": [upload]}, password)) == 0
 	count(_other("lint", [], {}, password)) == 1
 }
+
+test_fail_tests_before_the_deployment if {
+	tests := {"checks": [{"of": "tests"}]}
+	every fields in [tests, {"name": "e2e"}] {
+		job := object.union(fields, {"environment": "production", "touches": [], "publishes": [], "uploads": []})
+		doc := _with_key(job, {})
+		waiting := {"job": {"o/r#deploy.yml/deploy": {"after": ["o/r#deploy.yml/look"]}}}
+		count(_failures(doc)) == 0
+		count(_failures(object.union(doc, waiting))) == 1
+	}
+}

@@ -18,7 +18,8 @@
 #   - People without write access can trigger `pull_request_target` and `workflow_run`, as well as events for
 #     issues, discussions and comments. The control fails if a privileged job runs code, text or an artifact
 #     from these people. A job is privileged if it has a secret or a token with write access. A job is also
-#     privileged if it can write to a cache that is later used by a job with credentials.
+#     privileged if it can write to a cache that is later used by a job with credentials, or by a build for
+#     production.
 #   - The result is unknown if such a job passes a secret to an action that `auditor` could not read.
 #   - With `workflow_run`, a job with a production credential must not extract an artifact of the pull request
 #     into its workspace. The artifact could replace scripts and configuration files.
@@ -358,6 +359,20 @@ _cache_readers contains id if {
 	some item in job.inputs
 	item.origin == "cache"
 	count(job.secrets) + count(job.token_writes) > 0
+}
+
+# Jobs that restore a cache and build for production, for which they need no credentials.
+_cache_readers contains id if {
+	some id in _production_builds
+	some item in input.job[id].inputs
+	item.origin == "cache"
+}
+
+_production_builds contains item.source if {
+	some id, job in data.lib.jobs.production
+	some user in array.concat([id], job.after)
+	some item in input.job[user].inputs
+	item.origin == "job"
 }
 
 _access(writes) := "write access to everything" if "*" in writes

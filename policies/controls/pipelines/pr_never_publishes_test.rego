@@ -261,6 +261,15 @@ test_fail_entry_writes_a_cache if {
 	endswith(failure.message, "the caches that `deploy.yml/deploy` restores.")
 }
 
+test_fail_entry_writes_the_cache_of_a_build if {
+	build := {"inputs": [{"origin": "cache"}], "token_writes": [], "secrets": []}
+	deploy := {"inputs": [{"origin": "job", "source": "o/r#deploy.yml/build"}]}
+	writer := data.lib.github_sample_test.testing(_entry("code", "head", {"writes_cache": true}))
+	doc := object.union(writer, {"job": {"o/r#deploy.yml/build": build, "o/r#deploy.yml/deploy": deploy}})
+	some failure in data.controls.pipelines.pr_never_publishes.failures with input as doc
+	endswith(failure.message, "the caches that `deploy.yml/build` restores.")
+}
+
 test_fail_approval_of_a_branch_that_can_move if {
 	gated := object.union(_secret("NPM_TOKEN"), {"gates": ["o/r#environments/forks"]})
 	_entered("code", "head.ref", gated) != ""
