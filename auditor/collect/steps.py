@@ -146,7 +146,9 @@ def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBu
 
         gathered.replace_facts(resolve_branch_users(facts))
         job_settings.add_settings(plan, context, gathered)
-    gathered.replace_facts(resolve.resolve_production_credentials(facts["job"], context.scope, facts["stored_names"]))
+    gathered.replace_facts(
+        resolve.resolve_production_credentials(facts["job"], facts["pipeline"], context.scope, facts["stored_names"])
+    )
     resolve_services(context, gathered, hosting, workers)
 
 

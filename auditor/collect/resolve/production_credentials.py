@@ -24,7 +24,7 @@ from auditor.collect.resolve.image_keys import list_image_keys
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ProductionCredential
-from auditor.model.facts.pipelines import Job
+from auditor.model.facts.pipelines import Job, Pipeline
 from auditor.model.facts.settings import StoredNames, StoreLevel, names_id
 from auditor.model.gap import Gap
 from auditor.model.record import group_by
@@ -48,18 +48,18 @@ class _Use(Struct, frozen=True):
 
 
 def resolve_production_credentials(
-    jobs: Mapping[str, Job], scope: Scope, stored: Mapping[str, StoredNames]
+    jobs: Mapping[str, Job], pipelines: Mapping[str, Pipeline], scope: Scope, stored: Mapping[str, StoredNames]
 ) -> Iterator[tuple[str, Job] | Gap]:
     """Yield the jobs that receive a production credential, and a gap if it may only have the same name. The IDs
     of `jobs` are sorted."""
     holders = with_entries(jobs, "secrets", "cloud_logins", single="all_secrets")
     for _, own in groupby(holders, key=lambda item: item[0].partition("#")[0]):
         for of_product in group_by(own, lambda item: item[1].product).values():
-            yield from _resolve_repository(dict(of_product), scope, stored)
+            yield from _resolve_repository(dict(of_product), pipelines, scope, stored)
 
 
 def _resolve_repository(
-    jobs: Mapping[str, Job], scope: Scope, stored: Mapping[str, StoredNames]
+    jobs: Mapping[str, Job], pipelines: Mapping[str, Pipeline], scope: Scope, stored: Mapping[str, StoredNames]
 ) -> Iterator[tuple[str, Job] | Gap]:
     uses: dict[tuple[str, str], list[_Use]] = {}
     for identity, job in jobs.items():
@@ -76,6 +76,9 @@ def _resolve_repository(
             for candidates in uses.values()
             if (credential := _find_credential(identity, job, candidates, jobs, scope, stored)) is not None
         ]
+        if any(item.same is None for item in found) and _has_no_caller(pipelines.get(job.pipeline)):
+            # A caller in another repository has its own secrets and environments.
+            found = [item for item in found if item.same or jobs[item.used_by].pipeline == job.pipeline]
         if found:
             yield identity, replace(job, production_credentials=found)
         for credential in [credential for credential in found if credential.same is None][:1]:
@@ -86,14 +89,19 @@ def _resolve_repository(
             yield build_gap("job.production_credentials.same", identity, credential.at, reason, hint)
 
 
+def _has_no_caller(pipeline: Pipeline | None) -> bool:
+    """Return whether a pipeline is a reusable workflow that no workflow of its repository calls."""
+    return pipeline is not None and {start.cause for start in pipeline.starts or ()} == {"call"}
+
+
 def _explain_doubt(name: str, user: Job, uses: list[_Use]) -> tuple[str, str]:
     """Return why it is unknown whether a job receives a credential of the production job `user`, and what to do."""
     if any(use.job is user and not use.is_certain for use in uses):
-        return (
+        reason = (
             f"The job receives `{name}`. Production job `{user.name}` passes it to a workflow that was not read, which "
-            "may log in with this secret or with an OIDC role.",
-            "Add the repository of the called workflow to the audit, or give this job a separate secret.",
+            "may log in with this secret or with an OIDC role."
         )
+        return reason, "Add the repository of the called workflow to the audit, or give this job a separate secret."
     return (
         f"The job receives `{name}`, but environment `{user.environment}` may have another value with this name.",
         "Give the value in the production environment a name of its own, or remove it from this job.",

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from functools import partial
 
+from msgspec.structs import replace
+
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.parallel_runs import ParallelRuns
 from auditor.collectors.github_actions.workflow import Step
@@ -29,6 +31,18 @@ FAILED = Status(success=known(False), failure=known(True), cancelled=known(False
 def may_run(step: Step, lookup: Lookup) -> bool:
     """Return whether a step can run for the events, whatever happened before it."""
     return step.condition is None or is_possible(step.condition, partial(_read_existing, lookup), ANY_STATUS)
+
+
+def skips_target_requests(lookup: Lookup) -> bool:
+    """Return whether the `if` of a job is false for `pull_request_target`, whose ref is the default branch on github.com."""
+    run, condition = lookup.run, lookup.node.job.condition
+    if condition is None or run.host != "github.com" or not run.default_branch:
+        return False
+    ref = known(f"refs/heads/{run.default_branch}")
+    events = tuple(replace(event, refs=ref) if event.name == "pull_request_target" else event for event in run.events)
+    return events != run.events and not is_possible(
+        condition, replace(lookup, run=replace(run, events=events)), ANY_STATUS
+    )
 
 
 def _read_existing(lookup: Lookup, path: tuple[str, ...]) -> Values:

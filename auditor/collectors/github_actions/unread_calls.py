@@ -23,6 +23,7 @@ from auditor.analysis.steps.implied_images import NAMES_IMAGE_PUSH
 from auditor.analysis.steps.leaked_secrets import is_chat_webhook, is_confidential
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collectors.github_actions import DeclaredAction, known_actions
+from auditor.collectors.github_actions.conditions import skips_target_requests
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.known_actions.step import ActionStep
@@ -60,7 +61,8 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     if _only_reports(file_name, node, job, at):
         return
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
-    context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
+    if has_secrets or not skips_target_requests(lookup):
+        context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
     if NAMES_IMAGE_PUSH.search(file_name):  # the token of the job can be enough
         context.mark_unknown(("publishes",), node.problem, at, node.hint)
     _record_possible_changes(name, node, job, scope, at)
