@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import subprocess
+
 import pytest
 
+from auditor.analysis.steps.leaked_secrets import is_confidential
+from auditor.analysis.steps.secret_names import gives_no_access
 from tests import auditing
 from tests.test_ordinary_deployments import results
 from tests.test_production_jobs import job, step, write
@@ -51,3 +55,84 @@ def test_possible_key_that_another_job_deploys_with(tmp_path):
     write(tmp_path, {"deploy": call("SSH_KEY", permissions=OIDC), "files": copy})
     write(tmp_path, {"lint": job(step("npm run lint", "SSH_KEY"))}, "pull_request", "ci")
     assert results(tmp_path, SCOPED)["lint#SSH_KEY"] == "fail"
+
+
+DEPLOY = step("netlify deploy --prod", "NETLIFY_AUTH_TOKEN")
+
+
+@pytest.mark.parametrize(
+    ("command", "is_before", "status"),
+    [("npx playwright test", True, "fail"), ("npx playwright test", False, "pass"), ("npm run lint", True, "pass")],
+)
+def test_tests_in_the_production_environment(tmp_path, command, is_before, status):
+    check = job(step(command, "NETLIFY_AUTH_TOKEN"), environment="production", needs=[] if is_before else ["deploy"])
+    write(tmp_path, {"check": check, "deploy": job(DEPLOY, environment="production", needs=["check"] * is_before)})
+    assert results(tmp_path, SCOPED)["check#NETLIFY_AUTH_TOKEN"] == status
+
+
+@pytest.mark.parametrize(
+    ("cache", "mode", "needs", "status"),
+    [
+        ({}, "write", ["build"], "fail"),
+        ({"cache": False}, "write", ["build"], "pass"),
+        ({}, "read", ["build"], "pass"),
+        ({}, "write", [], "pass"),
+    ],
+)
+def test_cache_of_a_build_without_credentials(tmp_path, cache, mode, needs, status):
+    read = {"permissions": {"contents": "read"}}
+    upload = step("actions/upload-artifact@v4", "", **{"with": {"name": "bin", "path": "bin"}})
+    build = job(step("actions/setup-go@v5", "", **{"with": cache}), step("go build -o bin/", ""), upload, **read)
+    download = [step("actions/download-artifact@v4", "", **{"with": {"name": "bin"}})] if needs else []
+    write(tmp_path, {"build": build, "deploy": job(*download, DEPLOY, needs=needs, **read)})
+    checkout = step("actions/checkout@v4.2.2", "", **{"with": {"ref": "${{ github.event.pull_request.head.sha }}"}})
+    unit = job(checkout, step("go test ./...", ""), **read, **{"cache-mode": mode})
+    write(tmp_path, {"unit": unit}, "pull_request_target", "ci")
+    assert results(tmp_path, REQUESTS)["unit"] == status
+
+
+@pytest.mark.parametrize(
+    ("on", "status"), [(["workflow_call"], None), (["workflow_call", "workflow_dispatch"], "unknown")]
+)
+def test_reusable_workflow_without_a_caller(tmp_path, on, status):
+    write(tmp_path, {"deploy": job(DEPLOY, environment="production")})
+    unit = job(step("npm test", "NETLIFY_AUTH_TOKEN"), environment="${{ vars.TARGET }}")
+    write(tmp_path, {"unit": unit}, on, "unit")
+    assert results(tmp_path, SCOPED).get("unit#NETLIFY_AUTH_TOKEN") == status
+
+
+@pytest.mark.parametrize(
+    ("on", "host", "operator", "status"),
+    [
+        ("pull_request_target", "github.com", "!=", "fail"),
+        ("pull_request_target", "github.com", "==", "unknown"),
+        ("pull_request_target", "git.example", "!=", "unknown"),
+        ("pull_request", "github.com", "!=", "unknown"),
+    ],
+)
+def test_ref_of_an_unread_check(tmp_path, on, host, operator, status):
+    for command in (
+        "init -q -b main",
+        f"remote add origin https://{host}/my-org/shop.git",
+        "symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/main",
+    ):
+        subprocess.run(["git", *command.split()], cwd=tmp_path, check=True)
+    write(tmp_path, {"deploy": job(DEPLOY)})
+    check = {"uses": "other/ci/.github/workflows/check.yml@v1", "if": f"github.ref {operator} 'refs/heads/main'"}
+    write(tmp_path, {"check": check}, on, "ci")
+    write(tmp_path, {"unit": job(step("npm test", ""))}, "pull_request", "unit")
+    assert set(results(tmp_path, "pipelines.pr_validates").values()) == {status}
+
+
+@pytest.mark.parametrize("name", ["STORE_USE_HTTPS", "ENABLE_SEARCH", "SkipMigrations", "APP_DEBUG", "SEARCH_DISABLED"])
+def test_switches_give_no_access(name):
+    assert not is_confidential(name)
+    assert gives_no_access(name)
+
+
+@pytest.mark.parametrize(
+    "name", ["USE_TOKEN", "SINGLE_USE_PIN", "SKIP_WAF_SECRET", "FORCE_DEPLOY_URL", "DEBUG_PASSWORD"]
+)
+def test_keys_are_not_switches(name):
+    assert is_confidential(name)
+    assert not gives_no_access(name)

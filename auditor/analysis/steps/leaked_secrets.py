@@ -52,6 +52,10 @@ _KEY = compile_lazily(
     r"KEY|PASS|PWD|SECRET|TOKEN|CRED|CERT|CONFIG|CONN|JSON|HOOK|SIGN|PRIVATE|BASE64|AUTH(?!_?UR)"
     r"|(?<![A-Z])(?:B64|CODE|DSN|ENV|JWT|PAT|PEM|PW|SAS?|SSH)(?![A-Z])|(?:DB|DATABASE|MONGO|MQ|POSTGRES|REDIS|SQL).*UR[IL]"
 )
+_SWITCH = compile_lazily(
+    r"^(?!.*(?:BYPASS|OTP|PIN|SALT|SEED|UR[IL]))"
+    r"(?:(?:.*_)?(?:USE|ENABLE|DISABLE|SKIP)_[A-Z0-9_]+|(?:.*_)?(?:DEBUG|DISABLED|DRY_RUN|ENABLED))$"
+)
 # `ENV` is either the name of an environment or a file with all its keys. Only the use shows which.
 _ENVIRONMENT = compile_lazily(r"(?<![A-Z])ENV(?![A-Z])")
 _EXPRESSION = compile_lazily(r"\$\{\{(?:[^{}]|\{\d\})*\}\}")
@@ -79,7 +83,14 @@ def is_public_name(name: str) -> bool:
 def is_confidential(name: str) -> bool:
     """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
     words = _CAMEL_CASE.sub("_", name).upper()
-    return not (is_public_name(name) or _RESOURCE.search(name) or (_SETTING.search(words) and not _KEY.search(words)))
+    is_setting = names_switch(name) or (_SETTING.search(words) and not _KEY.search(words))
+    return not (is_public_name(name) or _RESOURCE.search(name) or is_setting)
+
+
+def names_switch(name: str) -> bool:
+    """Return whether a secret is named like a Boolean, such as `USE_HTTPS`."""
+    words = _CAMEL_CASE.sub("_", name).upper()
+    return _SWITCH.match(words) is not None and _KEY.search(words) is None
 
 
 def is_chat_webhook(name: str) -> bool:

@@ -10,7 +10,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.analysis.production.access import may_deploy_with
-from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.analysis.steps.leaked_secrets import is_public_name, names_switch
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import load_table
 
@@ -86,7 +86,8 @@ def _names_setting(name: str) -> bool:
     name = re.sub(r"_(?:PROD|PRD|PRODUCTION|LIVE|\d+)$", "", _normalize(name))
     if _is_secret_url(name):
         return False
-    return is_public_name(name) or re.search(rf"(?:^|_){_any_of(_table().settings)}$", name) is not None
+    is_setting = re.search(rf"(?:^|_){_any_of(_table().settings)}$", name) is not None
+    return is_setting or is_public_name(name) or names_switch(name)
 
 
 @lru_cache(maxsize=_CACHED_NAMES)

@@ -132,9 +132,11 @@ _interval(number) := sprintf("%v or more", [number.least]) if {
 	number.most == number.least + 1
 } else := sprintf("between %v and %v", [number.least, number.most])
 
-_fix(fixes) := concat(" ", array.concat([fix.text | some fix in fixes], [outcome])) if {
+_fix(fixes) := concat(" ", array.concat(texts, [outcome])) if {
 	count(fixes) > 0
-	outcome := sprintf("After %v, %v.", [_these(count(fixes)), _outcome(fixes[count(fixes) - 1])])
+	all_texts := [fix.text | some fix in fixes]
+	texts := [text | some index, text in all_texts; not text in array.slice(all_texts, 0, index)]
+	outcome := sprintf("After %v, %v.", [_these(count(texts)), _outcome(fixes[count(fixes) - 1])])
 } else := ""
 
 _these(number) := "this fix" if number == 1

@@ -43,8 +43,14 @@ test_fail_interval_below_the_minimum if {
 }
 
 test_fail_fix_that_is_not_sufficient if {
-	some failure in _failures(_document(1, 1, [_fix(1, 1), _fix(2, 2)]), 3)
+	first := object.union(_fix(1, 1), {"text": "Add a gate."})
+	some failure in _failures(_document(1, 1, [first, _fix(2, 2)]), 3)
 	endswith(failure.fix, "After these 2 fixes, 2 people are enough, which is still fewer than 3.")
+}
+
+test_fail_equal_fixes_appear_once if {
+	some failure in _failures(_document(1, 1, [_fix(1, 1), _fix(2, 2)]), 2)
+	failure.fix == "Remove the bypass. After this fix, a change needs 2 people."
 }
 
 test_fail_fix_with_a_lower_bound if {
