@@ -70,6 +70,20 @@ def test_tests_in_the_production_environment(tmp_path, command, is_before, statu
     assert results(tmp_path, SCOPED)["check#NETLIFY_AUTH_TOKEN"] == status
 
 
+@pytest.mark.parametrize(("needs", "status"), [([], "fail"), (["deploy"], "pass")])
+def test_tests_of_their_own_build(tmp_path, needs, status):
+    check = job(step("go build ./...\ngo test ./...", "NETLIFY_AUTH_TOKEN"), environment="production", needs=needs)
+    write(tmp_path, {"check": check, "deploy": job(DEPLOY, environment="production")})
+    assert results(tmp_path, SCOPED)["check#NETLIFY_AUTH_TOKEN"] == status
+
+
+def test_tests_before_a_deployment_that_ignores_them(tmp_path):
+    check = job(step("npm test", "NETLIFY_AUTH_TOKEN"), environment="production")
+    deploy = job(DEPLOY, environment="production", needs=["check"], **{"if": "always()"})
+    write(tmp_path, {"check": check, "deploy": deploy})
+    assert results(tmp_path, SCOPED)["check#NETLIFY_AUTH_TOKEN"] == "fail"
+
+
 @pytest.mark.parametrize(
     ("cache", "mode", "needs", "status"),
     [

@@ -18,7 +18,8 @@
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not use this credential for another environment. A secret with the same name in another GitHub
 #     environment is a different secret.
-#   - Tests that run before a deployment must not have its key, even in the production environment.
+#   - Tests before a deployment, or of their own build, must not have the deployment key. This also applies
+#     in the production environment.
 #   - A job may use a production credential for a Terraform or Pulumi plan, or for a change outside of
 #     production. This is allowed only within the production pipeline or environment.
 #   - The control fails if a job for pull requests receives all secrets with `toJSON(secrets)`.
@@ -265,14 +266,14 @@ _does_not_need(held) if {
 	count([id | some id in held.job.after; _may_change_production(id)]) == 0
 }
 
-# Tests that a deployment waits for are no smoke tests, even in its environment.
+# Tests before a deployment, and tests of their own build, are no smoke tests in any environment.
 _does_not_need(held) if {
 	held.credential.authenticates == true
 	held.job.touches == []
 	_only_checks(held.job)
 	_runs_tests(held.job)
-	held.job_id in _before_production
-	count([id | some id in held.job.after; _may_change_production(id)]) == 0
+	_tests_undeployed_code(held)
+	count([id | some id in _earlier(held.job); _may_change_production(id)]) == 0
 }
 
 # Environments often share the secrets of the application, such as the key of a map service.
@@ -311,10 +312,20 @@ _other_deployments contains job.pipeline if {
 	not job.pipeline in _reaching_production
 }
 
+_tests_undeployed_code(held) if held.job_id in _before_production
+
+_tests_undeployed_code(held) if {
+	held.job.pipeline in _reaching_production
+	some check in held.job.checks
+	check.of == "build"
+}
+
 _before_production contains id if {
 	some job in data.lib.jobs.production
-	some id in job.after
+	some id in _earlier(job)
 }
+
+_earlier(job) := array.concat(job.after, object.get(job, "ignored_failures", []))
 
 _reaching_production contains job.pipeline if {
 	some id, job in input.job

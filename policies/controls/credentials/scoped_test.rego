@@ -251,3 +251,9 @@ test_fail_tests_before_the_deployment if {
 		count(_failures(object.union(doc, waiting))) == 1
 	}
 }
+
+test_fail_tests_of_their_own_build if {
+	checks := [{"of": "build"}, {"of": "tests"}]
+	job := {"environment": "production", "touches": [], "publishes": [], "uploads": [], "checks": checks}
+	count(_failures(_with_key(job, {}))) == 1
+}
