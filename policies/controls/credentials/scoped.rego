@@ -13,9 +13,13 @@
 #     not count either.
 #   - The token of a secret manager counts as a key if its values can reach such a step. The password that
 #     publishes an image for production is a production credential too.
+#   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
+#     secret are unknown, unless its name shows production, a deployment or a platform.
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not use this credential for another environment. A secret with the same name in another GitHub
 #     environment is a different secret.
+#   - Tests before a deployment, or of their own build, must not have the deployment key. This also applies
+#     in the production environment.
 #   - A job may use a production credential for a Terraform or Pulumi plan, or for a change outside of
 #     production. This is allowed only within the production pipeline or environment.
 #   - The control fails if a job for pull requests receives all secrets with `toJSON(secrets)`.
@@ -262,6 +266,16 @@ _does_not_need(held) if {
 	count([id | some id in held.job.after; _may_change_production(id)]) == 0
 }
 
+# Tests before a deployment, and tests of their own build, are no smoke tests in any environment.
+_does_not_need(held) if {
+	held.credential.authenticates == true
+	held.job.touches == []
+	_only_checks(held.job)
+	_runs_tests(held.job)
+	_tests_undeployed_code(held)
+	count([id | some id in _earlier(held.job); _may_change_production(id)]) == 0
+}
+
 # Environments often share the secrets of the application, such as the key of a map service.
 _does_not_need(held) if {
 	held.credential.authenticates == true
@@ -298,6 +312,21 @@ _other_deployments contains job.pipeline if {
 	not job.pipeline in _reaching_production
 }
 
+_tests_undeployed_code(held) if held.job_id in _before_production
+
+_tests_undeployed_code(held) if {
+	held.job.pipeline in _reaching_production
+	some check in held.job.checks
+	check.of == "build"
+}
+
+_before_production contains id if {
+	some job in data.lib.jobs.production
+	some id in _earlier(job)
+}
+
+_earlier(job) := array.concat(job.after, object.get(job, "ignored_failures", []))
+
 _reaching_production contains job.pipeline if {
 	some id, job in input.job
 	_may_change_production(id)
@@ -329,6 +358,13 @@ _has_checks(job) if {
 _has_checks(job) if {
 	regex.match(`(^|[^a-z])(tests?|lint|unit|e2e|typecheck)($|[^a-z])`, lower(data.lib.fixes.name(job.name)))
 }
+
+_runs_tests(job) if {
+	some check in job.checks
+	check.of == "tests"
+}
+
+_runs_tests(job) if regex.match(`(^|[^a-z])(tests?|unit|e2e)($|[^a-z])`, lower(data.lib.fixes.name(job.name)))
 
 _production_secrets contains name if {
 	some name in _secret_names
