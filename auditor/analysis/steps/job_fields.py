@@ -101,8 +101,8 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
         yield job_gap(identity, "touches.command", reason, hint, script.at)
     sent = next((touch for touch in actions.touches if touch.fails is None), None)
     if sent is not None:
-        reason = "it is unknown whether the job tests the result of the migration on the server"
-        hint = "Check that a failed migration stops the job before it deploys, and add a waiver."
+        reason = "it is unknown whether a failed migration stops the job before it deploys"
+        hint = "Check that the job tests the result of the migration, and add a waiver."
         yield job_gap(identity, "touches.fails", reason, hint, sent.at)
     uncertain = next((smoke for smoke in actions.smokes if smoke.elsewhere is None), None)
     if uncertain is not None:

@@ -14,10 +14,11 @@ from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.commands.checks import record_named_checks, record_script_checks
+from auditor.analysis.steps.commands.indirect_migrations import record_titled_migration
 from auditor.analysis.steps.commands.platforms import note_waiting_inputs
 from auditor.analysis.steps.commands.servers import note_recipe
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME, record_named_step, record_unread_test
-from auditor.analysis.steps.context import Actions, Clues, JobContext
+from auditor.analysis.steps.context import Actions, Clues, JobContext, remove_marks
 from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.implied_images import find_input_images, may_push_image
 from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
@@ -254,7 +255,11 @@ class StepReader(Struct, kw_only=True):
         actions.files = {name: text for name, text in actions.files.items() if name not in {OUTPUTS, ENVIRONMENT}}
         tags = self.context.variables.get(TAGS_VARIABLE, ("",))[0]
         text = expand_tag_loops(expand_tag_options(lookup.fill(script.text), tags), self.context.variables)
-        unknown_count, check_count = len(actions.unknown_effects), len(actions.checks)
+        unknown_count, check_count, touch_count = (
+            len(actions.unknown_effects),
+            len(actions.checks),
+            len(actions.touches),
+        )
         self.values.allow_defaults(script.text, lookup)
         may_be_replaced = self.values.may_be_replaced or bool(actions.unknown_effects)
         state = run_script(
@@ -270,6 +275,11 @@ class StepReader(Struct, kw_only=True):
         )
         lookup.run.budget.spend(len(state.commands) // 2)
         unknown = {effect.at for effect in actions.unknown_effects[unknown_count:]}
+        texts = {effect.command for effect in actions.unknown_effects[unknown_count:]}
+        unread = [
+            each for each in state.commands if each.at in unknown and remove_marks(clip(" ".join(each.words))) in texts
+        ]
+        record_titled_migration(step.name, unread, self.context, since=touch_count)
         unknown -= {command.at for command in state.commands if command.name in HARMLESS}
         record_script_checks(step.name, state, unknown, self.context, since=check_count)
         if actions.unreadable_reason:  # the effects of other steps are still known
@@ -391,6 +401,11 @@ class StepReader(Struct, kw_only=True):
             record_unread_test(action.command(names), self.context, step.inputs)
             if step.name:
                 record_named_checks(step.name, action.command([action.tool]), self.context, since=check_count)
+            if not is_declared:
+                since = len(self.context.actions.touches)
+                record_titled_migration(
+                    step.name, [action.command([action.tool], at=uses.at)], self.context, since=since
+                )
             note_recipe(action.name, uses.at, self.context)
             note_waiting_inputs({name: action.value(name) for name in action.inputs}, uses.at, self.context)
             if images := find_input_images(action.command([]), action.inputs, self.context):

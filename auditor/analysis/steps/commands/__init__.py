@@ -249,6 +249,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         and "/" not in command.words[0].replace("node_modules/.bin/", "")
     ):
         checks.record_unknown_check(command, context)
+        indirect_migrations.record_unknown_migration(command, context)
     script = "".join(command.words[1:2]) if name in _INTERPRETERS else command.words[0]
     if "/" in script or (name in _INTERPRETERS and "." in script):
         checks.record_named_checks(script.rpartition("/")[2], command, context, since=len(context.actions.checks))

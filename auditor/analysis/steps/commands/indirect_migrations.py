@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
-from auditor.analysis.steps.commands import launchers, local_databases, migrations, nested
+from auditor.analysis.steps.commands import launchers, local_databases, migration_names, migrations, nested
 from auditor.analysis.steps.commands.migration_libraries import only_migrates_forward
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.readers.shell.state import Command
@@ -17,9 +17,6 @@ from auditor.words import clip
 
 _LISTS = WordLists(__file__, "migrations.yaml")
 _RUNNERS = _LISTS.words("script_runners")
-_FORWARD = _LISTS.words("forward_words")
-_MIGRATE = frozenset({"migrate", "migration", "migrations"})
-_WORD = compile_lazily(r"[a-z]+")
 _SUFFIX = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php|go|sh)\Z|/main\.go\Z")
 _JOB_OPTIONS = frozenset({"--image", "--project", "--region"})
 _SENT = "`aws ssm send-command` does not wait for the script"
@@ -33,24 +30,67 @@ def record_named_migration(command: Command, context: JobContext, *, is_local: b
     if command.name == "gcloud":
         _record_cloud_job(command, context)
     elif _names_migration(command) and not context.actions.is_migration_task:
-        context.actions.migration_scripts.add(remove_marks(clip(" ".join(command.words))))
+        if migration_names.names_only_migration(_find_script_name(command)):  # other words can name a deployment
+            context.actions.migration_scripts.add(remove_marks(clip(" ".join(command.words))))
+        first = len(context.actions.touches)
         is_forward = is_local and only_migrates_forward(command.words[-1], context)
         migrations.record_change(command.name, command, context, " ".join(command.words), "up" if is_forward else None)
+        _mark_unknown_order(_find_script_name(command), first, context)
+
+
+def record_unknown_migration(command: Command, context: JobContext) -> None:
+    """Record an unknown program whose subcommand applies migrations, as in `TOOL migrate up`."""
+    operands = " ".join(word for word in command.words[1:] if not word.startswith("-"))
+    if migration_names.names_only_migration(operands) and not _names_migration(command):
+        _record_possible_script(command, context)
+
+
+def record_titled_migration(title: str, commands: Sequence[Command], context: JobContext, *, since: int) -> None:
+    """Record the last of the unknown commands of a step that is named like a migration. `since`: the position of the
+    step in `Actions.touches`. A migration that was recognized there takes precedence."""
+    if not migration_names.is_migration_title(title):
+        return
+    if all(touch.verb != "migrate" for touch in context.actions.touches[since:]):
+        candidates = [each for each in commands if not migration_names.names_other_work(" ".join(each.words[:3]))]
+        for command in candidates[-1:]:
+            _record_possible_script(command, context)
+        _mark_unknown_order(title, since, context)
+
+
+def _mark_unknown_order(name: str, first: int, context: JobContext) -> None:
+    """Mark it as unknown whether the migrations from the position `first` stop a deployment by the same command."""
+    touches = context.actions.touches
+    if migration_names.also_names_deployment(name):
+        touches[first:] = [
+            replace(each, fails=None) if each.command is None and each.fails else each for each in touches[first:]
+        ]
+
+
+def _record_possible_script(command: Command, context: JobContext) -> None:
+    """Record a migration by a command that may also deploy."""
+    if migrations.REPORTS_ONLY.isdisjoint(command.words) and not context.actions.is_migration_task:
+        migrations.record_change(command.name, command, context, " ".join(command.words), None)
 
 
 def _names_migration(command: Command) -> bool:
-    """Return whether the name and the arguments of a script say only that it applies migrations."""
+    """Return whether the name and the arguments of a script indicate that it applies migrations."""
+    name = _find_script_name(command)
+    return migration_names.names_migration(name) and not any(map(migrations.names_reverting_script, name.split()[:1]))
+
+
+def _find_script_name(command: Command) -> str:
+    """Return the name of a script or task with its operands. Return "" if the name does not mention migrations, or an
+    option prevents them."""
     words = command.words
     if command.name in _RUNNERS:
         words = [word for word in launchers.own_arguments(command) if word != "run"]
     elif not (len(words) == 1 if command.name == "migrate" else "/" in words[0]):  # golang-migrate has arguments
-        return False
+        return ""
     operands = [word for word in words if not word.startswith("-")]
     if not operands or not migrations.REPORTS_ONLY.isdisjoint(words):
-        return False
-    name = set(_WORD.findall(_SUFFIX.sub("", operands[0]).rpartition("/")[2].lower()))
-    others = {*name, *operands[1:]} - _MIGRATE
-    return bool(name & _MIGRATE) and others <= _FORWARD
+        return ""
+    name = _SUFFIX.sub("", operands[0]).rpartition("/")[2]
+    return " ".join([name, *operands[1:]]) if migration_names.mentions_migration(name) else ""
 
 
 def find_cloud_job(command: Command) -> str:
@@ -65,7 +105,7 @@ def _record_cloud_job(command: Command, context: JobContext) -> None:
     words = [word for word in arguments.positional if word not in {"alpha", "beta"}]
     waits = arguments.is_on("--wait")
     starts = words[2:3] == ["execute"] or waits or arguments.is_on("--execute-now")
-    if starts and _MIGRATE.intersection(_WORD.findall(find_cloud_job(command).lower())):
+    if starts and migration_names.mentions_migration(find_cloud_job(command)):
         if not waits and command.fails:
             command = replace(command, fails=False, why="`gcloud run jobs` does not wait without `--wait`")
         migrations.record_change(command.name, command, context, " ".join(command.words), None)

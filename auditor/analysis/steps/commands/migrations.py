@@ -185,6 +185,11 @@ def _is_backward_target(word: str) -> bool:
     return re.fullmatch(r"-\d+|0", word) is not None
 
 
+def names_reverting_script(name: str) -> bool:
+    """Return whether the name of a script indicates that it reverts migrations, such as `db:migrate:undo`."""
+    return _SCRIPT.fullmatch(name) is not None
+
+
 def _record_build_tool(tool: str, command: Command, context: JobContext) -> None:
     """Record Maven goals and Gradle tasks that run migrations, and scripts whose names say that they revert one."""
     for word in command.words[1:]:

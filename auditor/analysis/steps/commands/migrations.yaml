@@ -29,7 +29,17 @@ script_runners: [bun, deno, go, just, make, node, npm, php, pnpm, python, python
 
 # Words beside `migrate` in the name or the arguments of a script that applies migrations. Add only words that cannot
 # mean that the script creates, checks or reverts a migration.
-forward_words: [apply, database, db, deploy, latest, prod, production, run, schema, up]
+forward_words: [all, any, apply, applying, cd, ci, deploy, exec, execute, for, in, latest, live, "on", perform, prod,
+  production, remote, run, running, script, scripts, the, to, up, upgrade]
+
+# Words for a database. Beside `migrate`, they indicate a migration even if the name has unknown words.
+database_words: [alembic, database, databases, db, django, drizzle, ef, flyway, knex, liquibase, mongo, mongodb,
+  mysql, pg, postgres, postgresql, prisma, rails, schema, sequelize, sql, supabase, typeorm]
+
+# Words beside `migrate` that mean that no migration is applied. Add such a word.
+other_work: [add, build, bundle, check, compile, copy, create, detect, diff, download, dry, executed, generate, help,
+  history, info, init, install, lint, list, make, new, notify, pending, plan, preview, report, show, status, test, tests,
+  upload, validate, verify, version, wait]
 
 # Package for Node.js -> its function that only applies the pending migrations.
 forward_calls:

@@ -1,0 +1,53 @@
+"""Determine from its name whether an unread script or step applies migrations."""
+
+from __future__ import annotations
+
+from auditor.analysis.production.purposes import names_deployment
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+
+MAX_NAME = 200
+_LISTS = WordLists(__file__, "migrations.yaml")
+_FORWARD = _LISTS.words("forward_words")
+_DATABASE = _LISTS.words("database_words")
+_OTHER_WORK = _LISTS.words("other_work")
+_MIGRATE = frozenset({"migrate", "migrating", "migration", "migrations", "migrator"})
+_WORD = compile_lazily(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+_CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:and|then)(?![a-z])|[,&+]")
+_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+")
+
+
+def _split(name: str) -> set[str]:
+    return {word.lower() for word in _WORD.findall(_EXPRESSION.sub("", name[:MAX_NAME]))}
+
+
+def mentions_migration(name: str) -> bool:
+    """Return whether a name contains a word for migrations."""
+    return not _MIGRATE.isdisjoint(_split(name))
+
+
+def names_other_work(name: str) -> bool:
+    """Return whether a name indicates that migrations are only created, listed or checked."""
+    return not _OTHER_WORK.isdisjoint(_split(name))
+
+
+def names_only_migration(name: str) -> bool:
+    """Return whether all words of a name indicate that migrations are applied."""
+    return mentions_migration(name) and _split(name) <= _MIGRATE | _FORWARD | _DATABASE
+
+
+def names_migration(name: str) -> bool:
+    """Return whether a name indicates that migrations are applied. Unknown words require a word for databases, because
+    `migrate-images` changes no schema."""
+    is_about_database = mentions_migration(name) and not _DATABASE.isdisjoint(_split(name))
+    return names_only_migration(name) or (is_about_database and not names_other_work(name))
+
+
+def is_migration_title(title: str) -> bool:
+    """Return whether a part of the name of a step indicates a migration, as in "Back up and migrate"."""
+    return any(map(names_migration, _CONJUNCTION.split(title[:MAX_NAME])))
+
+
+def also_names_deployment(name: str) -> bool:
+    """Return whether a name lists a deployment beside the migration, as in "Migrate and deploy"."""
+    return any(names_deployment(part) and not mentions_migration(part) for part in _CONJUNCTION.split(name[:MAX_NAME]))
