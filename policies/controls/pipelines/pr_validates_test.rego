@@ -277,3 +277,9 @@ test_unknown_general_script_may_run_checks if {
 	jobs := {"o/r#pr/all": {"pipeline": "o/r#pr", "checks": [], "unread": [script]}}
 	"unread checks" in _absent(object.union(object.remove(_sound, ["job"]), {"job": jobs}))
 }
+
+test_unknown_unread_action_may_scan_for_secrets if {
+	action := {"command": "o/secret-scan@v1", "message": "", "at": data.lib.sample_test.at}
+	jobs := {"o/r#pr/all": {"pipeline": "o/r#pr", "checks": [], "unread": [action]}}
+	"unread checks" in _absent(object.union(object.remove(_sound, ["job"]), {"job": jobs}))
+}

@@ -155,6 +155,8 @@ def interpret(command: Command, context: JobContext) -> None:
             return  # otherwise, an unknown launcher may run a harmless command on a server
     uploading.record_package_upload(command, context, launchers.own_arguments(command))
     checks.record_check_command(command, context)
+    if name in {"pre-commit", "pre_commit", "prek"}:
+        record_hooks(command, context)
     migrations.record_supabase_migration(command, context)
     indirect_migrations.record_named_migration(command, context)
     handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
@@ -168,6 +170,13 @@ def interpret(command: Command, context: JobContext) -> None:
         or checks.record_check(command, context)
     ):
         _run_other_program(command, context)
+
+
+def record_hooks(command: Command, context: JobContext) -> None:
+    """Record the checks of `pre-commit run`."""
+    from auditor.analysis.steps.commands import pre_commit
+
+    pre_commit.record_hooks(command, context, TOOLS)
 
 
 def _count_effects(context: JobContext) -> int:

@@ -158,7 +158,7 @@ harmless_build_tools:
 # programs with the command `lint`, `test` or `build` need no entry. Add a command that lints.
 lint_commands: [
   astro check, dart analyze, dprint check, flutter analyze, helm lint, lefthook run, mix credo, mix dialyzer,
-  nix --fail-on-change fmt, php-cs-fixer --dry-run, php-cs-fixer check, pint --test, pre-commit run, prek run,
+  nix --fail-on-change fmt, php-cs-fixer --dry-run, php-cs-fixer check, pint --test,
   terraform fmt -check, terraform validate, tofu fmt -check, tofu validate, ty check,
 ]
 

@@ -6,7 +6,7 @@ from typing import Literal
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands import interpret
+from auditor.analysis.steps.commands import interpret, record_hooks
 from auditor.analysis.steps.commands.checks import find_action_checks
 from auditor.analysis.steps.digest_origin import NOTHING
 from auditor.analysis.steps.ineffective_checks import parse_settings
@@ -143,6 +143,12 @@ def lint(step: ActionStep) -> None:
     _record_check(step, "lint")
 
 
+def run_hooks(step: ActionStep) -> None:
+    """Record an action that runs the hooks of pre-commit."""
+    arguments = split_words(step.value("extra_args") or step.value("extra-args", "--all-files"))
+    record_hooks(step.command(["pre-commit", "run", *arguments]), step.context)
+
+
 def run_super_linter(step: ActionStep) -> None:
     """Record Super-Linter. It also runs Gitleaks, unless a variable disables it or selects only other linters."""
     lint(step)
@@ -208,15 +214,8 @@ ACTIONS = {
         run_super_linter,
     ),
     "psf/black": run_program("black {options:--check}"),
+    **dict.fromkeys(("pre-commit/action", "j178/prek-action", "tox-dev/action-pre-commit-uv"), run_hooks),
     **dict.fromkeys(
-        (
-            "pre-commit/action",
-            "clowdhaus/terraform-composite-actions/pre-commit",
-            "j178/prek-action",
-            "erzz/dockle-action",
-            "oxsecurity/megalinter",
-            "tox-dev/action-pre-commit-uv",
-        ),
-        lint,
+        ("clowdhaus/terraform-composite-actions/pre-commit", "erzz/dockle-action", "oxsecurity/megalinter"), lint
     ),
 }

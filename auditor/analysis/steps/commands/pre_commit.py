@@ -1,0 +1,112 @@
+"""Record the linters, scans and tests that `pre-commit run` starts as hooks."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+
+from msgspec.structs import replace
+
+from auditor.analysis.steps import exit_codes, options
+from auditor.analysis.steps.commands import checks, launchers, scanning
+from auditor.analysis.steps.context import JobContext, UnknownValue, hint_for
+from auditor.analysis.steps.scan_exclusions import settings_file
+from auditor.model.facts.actions import Check
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.references import split_words
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+from auditor.readers.text.yaml import Node
+from auditor.words import clip
+
+Handlers = Mapping[str, Callable[[Command, JobContext], None]]
+MAX_HOOKS = 200
+_LISTS = WordLists(__file__, "pre_commit.yaml")
+_COMMANDS = _LISTS.mapping("commands")
+_WITHOUT_LINTER = _LISTS.words("without_linter")
+_FILES = (".pre-commit-config.yaml", ".pre-commit-config.yml")
+_SELECTING = ("--files", "--from-ref", "--source", "-s", "--directory", "-d")
+_OPTIONS = frozenset(
+    {*_SELECTING, "--color", "--config", "--hook-stage", "--origin", "--skip", "--stage", "--to-ref", "-c", "-o"}
+)
+_FINDS_SECRETS = compile_lazily(r"(?i)secret|gitleaks|trufflehog|ggshield|talisman")
+_ONLY_STAGED = "without `--all-files`, the hooks check only uncommitted changes, and a pipeline has none"
+
+
+def record_hooks(command: Command, context: JobContext, handlers: Handlers) -> None:
+    """Record the checks of the hooks that a command selects. `handlers`: program -> the function that records it."""
+    arguments = options.parse(command.words[1:], _OPTIONS)
+    if arguments.verb != "run" or exit_codes.idle_argument(command):
+        return
+    path = arguments.last("--config", "-c")
+    try:
+        if "$" in path:
+            raise UnknownValue("`--config`")
+        settings = settings_file(context, [path] if path else _FILES, command.files)
+        hooks = list(_select_hooks(settings, arguments, command)) if settings is not None else []
+        if len(hooks) > MAX_HOOKS:
+            raise Unreadable(f"`{command.name}` runs more than {MAX_HOOKS} hooks")
+    except Unreadable as trouble:
+        context.mark_unknown(("checks",), trouble.reason, command.at, hint_for(trouble))
+        return
+    has_files = arguments.has("--all-files", "-a", "--last-commit", *_SELECTING) or any(
+        "$" in word for word in command.words
+    )
+    staged = command if has_files or command.weakness else replace(command, fails=False, why=_ONLY_STAGED)
+    if settings is None:  # prek also reads other files
+        _record_linter(staged, context)
+        return
+    for hook in hooks:
+        runner = command if hook.boolean_at("always_run") else staged
+        _record_hook(hook, hook.text_at("files") or settings.text_at("files"), runner, context, handlers)
+
+
+def _select_hooks(settings: Node, arguments: options.Options, command: Command) -> Iterator[Node]:
+    """Yield the hooks that the stage, the operands and `SKIP` select. Raises UnknownValue."""
+    stage = arguments.last("--hook-stage", "--stage") or "commit"
+    skipped = ",".join([command.variable("SKIP"), *arguments.all("--skip")])
+    operands = [] if arguments.has("--files") else arguments.positional[1:]
+    if "$" in "".join([stage, skipped, *operands]):
+        raise UnknownValue("the selection of hooks")
+    excluded = {name.strip() for name in skipped.split(",")}
+    for repository in settings.children("repos"):
+        for hook in repository.children("hooks"):
+            names = {hook.text_at("id"), hook.text_at("alias")} - {""}
+            stages = hook.texts_at("stages") or settings.texts_at("default_stages") or [stage]
+            is_in_stage = stage.removeprefix("pre-") in {each.removeprefix("pre-") for each in stages}
+            if is_in_stage and names.isdisjoint(excluded) and not (operands and names.isdisjoint(operands)):
+                yield hook
+
+
+def _record_hook(hook: Node, files: str, runner: Command, context: JobContext, handlers: Handlers) -> None:
+    """Record the check of a hook. `files`: the pattern that limits its files, "" for all files."""
+    name = hook.text_at("id")
+    words = split_words(hook.text_at("entry") or _COMMANDS.get(name, "")) or [name or "-"]
+    command = replace(runner, words=[*words, *hook.texts_at("args")])
+    command = launchers.started_program(command) or command
+    handler = handlers.get(command.name) if hook.text_at("entry") or name in _COMMANDS else None
+    if handler is scanning.secrets:
+        why = command.weakness or _find_limit(command, files)
+        handler(replace(command, fails=False, why=why) if why else command, context)
+    elif handler is scanning.record_other_scan:
+        handler(command, context)
+    elif _FINDS_SECRETS.search(f"{name} {command.name}"):
+        reason = f"it is unknown whether the hook `{clip(name)}` scans the repository for secrets"
+        context.add_unknown_effect(reason, runner.at, f"{runner.name} secret scan")
+    elif command.name in checks.TESTERS:
+        checks.record_check(command, context)
+    elif name not in _WITHOUT_LINTER:
+        _record_linter(runner, context)
+
+
+def _find_limit(scan: Command, files: str) -> str:
+    """Return why a hook does not scan all changes for secrets, "" if it does."""
+    if options.parse(scan.words[1:], frozenset({"--since-commit"})).last("--since-commit") == "HEAD":
+        return "it scans only uncommitted changes, and a pipeline has none"
+    return "" if files.strip("^$") in {"", ".", ".*", ".+"} else f"its hook runs only for the files `{clip(files)}`"
+
+
+def _record_linter(runner: Command, context: JobContext) -> None:
+    check = Check(of="lint", blocks=not runner.weakness, why=runner.weakness, at=runner.at)
+    if check not in context.actions.checks[-MAX_HOOKS:]:
+        context.actions.checks.append(check)
