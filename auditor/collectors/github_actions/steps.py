@@ -54,12 +54,13 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep, Sta
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
+from auditor.collectors.github_actions.read_outputs import find_tested_commands, is_output_tested
 from auditor.collectors.github_actions.references import step_key
 from auditor.collectors.github_actions.step_credentials import StepCredentials, count_effects
 from auditor.collectors.github_actions.step_outcomes import is_failure_raised, list_handled_steps
 from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, StepValues
 from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_outputs, step_outputs_key
-from auditor.collectors.github_actions.weakening import count_actions, weaken
+from auditor.collectors.github_actions.weakening import count_actions, mark_tested_outputs, weaken
 from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Script, Step, local_path, split_reference
 from auditor.model.facts.actions import JobImage, Trace
 from auditor.model.facts.pipelines import Notification
@@ -187,6 +188,7 @@ class StepReader(Struct, kw_only=True):
             del actions.fetched.verifications[verified:]
         if why:
             weaken(actions, counts, why)
+        mark_tested_outputs(actions, counts["touches"], lambda _: is_output_tested(step, later_steps, lookup))
         if not level:
             self._note_tests(step, lookup, counts)
         if step.condition is not None and self._reacts_to_failure(step, lookup):
@@ -274,6 +276,8 @@ class StepReader(Struct, kw_only=True):
             note_work=lookup.run.budget.evaluate,
         )
         lookup.run.budget.spend(len(state.commands) // 2)
+        tested = find_tested_commands(script.text, state.commands)
+        mark_tested_outputs(actions, touch_count, lambda touch: touch.at in tested)
         unknown = {effect.at for effect in actions.unknown_effects[unknown_count:]}
         texts = {effect.command for effect in actions.unknown_effects[unknown_count:]}
         unread = [

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 
 import msgspec
 
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.job_fields import ACTIONS
+from auditor.model.facts.actions import Touch
 
 
 def count_actions(actions: Actions) -> dict[str, int]:
@@ -25,3 +26,11 @@ def weaken(actions: Actions, counts: Mapping[str, int], why: str) -> None:
             if changes:
                 reason = {key: value for key, value in (("why", why), ("cause", msgspec.UNSET)) if key in fields}
                 items[index] = msgspec.structs.replace(items[index], **changes, **reason)
+
+
+def mark_tested_outputs(actions: Actions, first: int, is_tested: Callable[[Touch], bool]) -> None:
+    """Mark the deployments and waiting commands from the position `first` whose exit code is ignored, but whose output
+    can fail the job."""
+    for index, touch in enumerate(actions.touches[first:], first):
+        if touch.fails is False and touch.verb in {"deploy", "observe"} and is_tested(touch):
+            actions.touches[index] = msgspec.structs.replace(touch, cause="output_tested")

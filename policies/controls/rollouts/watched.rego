@@ -16,7 +16,8 @@
 #     deployed to.
 #   - `get rollout --watch` does not count, because it does not stop when a rollout degrades. `--watch=false`
 #     does not count, because it does not wait.
-#   - A command does not count if its error is ignored, or if the job has no kubeconfig.
+#   - A command does not count if its error is ignored, or if the job has no kubeconfig. If a later
+#     step reads its output and can fail, the result is unknown.
 #   - In GitHub Actions, a command does not count if `cancel-in-progress` stops it when the next run starts.
 #     This also applies to a deployment command that waits by itself, except on a hosting platform.
 #   - A command needs no timeout. It can wait until the job times out.
@@ -164,8 +165,24 @@ failures contains {
 	some watch in _watches[deployment]
 	watch.touch.fails == false
 	count(_sound(deployment)) == 0
+	count(_with_tested_output(deployment)) == 0
 	at := watch.touch.at
 	message := data.lib.reasons.added(_weakness(watch.touch), watch.touch.why)
+}
+
+failures contains {"subject": deployment.job, "message": message, "at": at, "absent": ["unread waiting"]} if {
+	some deployment in _untested
+	some watch in _with_tested_output(deployment)
+	count(_sound(deployment)) == 0
+	at := watch.touch.at
+	message := sprintf("Job `%v` ignores the exit code of %v, and it is unknown whether %v.", [
+		data.lib.fixes.name(watch.job), _program(watch), "a later test of its output detects a failed rollout",
+	])
+}
+
+_with_tested_output(deployment) := {watch |
+	some watch in _watches[deployment]
+	watch.touch.cause == "output_tested"
 }
 
 failures contains {"subject": deployment.job, "message": message, "at": at, "absent": _absent} if {

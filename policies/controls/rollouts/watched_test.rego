@@ -224,3 +224,13 @@ test_fail_next_run_cancels_the_restart_and_its_smoke_test if {
 	some failure in data.controls.rollouts.watched.failures with input as doc
 	startswith(failure.message, "The job can end before the rollout")
 }
+
+test_unknown_later_step_tests_the_output if {
+	deploy := data.lib.sample_test.deploy("prod", data.lib.sample_test.built)
+	touch := object.union(deploy, {
+		"tool": "netlify", "waits": "deployment", "fails": false, "why": "a pipe", "cause": "output_tested",
+	})
+	doc := data.lib.github_sample_test.deploying({"touches": [touch]})
+	failures := data.controls.rollouts.watched.failures with input as doc
+	{failure.absent | some failure in failures} == {["unread waiting"]}
+}
