@@ -7,8 +7,8 @@
 #     pushes to new branches, because pull requests show their results.
 #   - An action, script or step that cannot be read counts if its name indicates a linter, tests or a build.
 #     A Terraform plan counts as a build. If the name indicates a secret scan, the result is unknown.
-#   - `pre-commit run` counts as the hooks that it selects. The default hooks of Gitleaks and TruffleHog do not
-#     count, because they scan only uncommitted changes.
+#   - `pre-commit run` counts as the hooks that it selects. The default hooks of Gitleaks and TruffleHog do
+#     not count, because they scan only uncommitted changes.
 #   - A check does not count if its failure is ignored, for example with exit code 0, `|| true` or
 #     `continue-on-error: true`. CodeQL does not count, because its alerts never fail the job.
 #   - The control fails if a pipeline runs only for changes to certain paths, and no other pipeline covers the
@@ -278,24 +278,27 @@ _absent := _own if not count(input.repository) > 0
 # A script such as `bin/ci` can run these checks.
 _unread(kind) := ["unread checks"] if {
 	kind in {"lint", "tests", "build"}
-	_runs_unread(`(/|^(node|python3?|ruby) )(ci|checks?|verify|validate)(\.[a-z]+)?( |$)`)
+	some command in _unread_commands
+	regex.match(`(/|^(node|python3?|ruby) )(ci|checks?|verify|validate)(\.[a-z]+)?( |$)`, command)
 } else := _unread_scan(kind)
 
-# An unread action, script or hook is named like a secret scan.
 _unread_scan(kind) := ["unread checks"] if {
 	kind == "secrets"
-	_runs_unread(concat("|", [
-		`(?i)gitleaks|trufflehog|ggshield|gitguardian|talisman|seekret|ripsecrets`,
-		`(check|detect|git|scan)([-_]for)?[-_:]?secret|secrets?[-_: ]?(check|detect|lint|scan)`,
-	]))
+	some command in _unread_commands
+	_names_secret_scan(lower(command))
 } else := []
 
-_runs_unread(pattern) if {
+_names_secret_scan(command) if {
+	regex.match(`gitleaks|trufflehog|ggshield|gitguardian|talisman|seekret|ripsecrets`, command)
+} else if {
+	regex.match(`(check|detect|git|scan)([-_]for)?[-_:]?secret|secrets?[-_: ]?(check|detect|lint|scan)`, command)
+}
+
+_unread_commands contains effect.command if {
 	some job in input.job
 	data.lib.pipelines.validating[job.pipeline]
 	is_array(job.unread)
 	some effect in job.unread
-	regex.match(pattern, effect.command)
 }
 
 _nouns := {
