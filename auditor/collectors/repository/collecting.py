@@ -7,6 +7,7 @@ import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
+from itertools import filterfalse
 from pathlib import Path
 
 from msgspec import UNSET, Struct, structs
@@ -14,7 +15,7 @@ from msgspec import UNSET, Struct, structs
 from auditor.analysis.migrations import MADE
 from auditor.analysis.migrations.collecting import facts
 from auditor.analysis.migrations.declared import Declaration, Declarations, resolve
-from auditor.analysis.migrations.finding import NOT_RUN
+from auditor.analysis.migrations.finding import NOT_RUN, is_home
 from auditor.collectors import pipeline_folders
 from auditor.collectors.repository import KINDS, Config, Part
 from auditor.collectors.repository.build_tools import find_build_tools
@@ -348,7 +349,7 @@ def _risk_path_facts(
             context.document(
                 tree.repository.root / path, within=tree.repository.root
             )  # to record its hash, because its text made it a risk path
-    for hit in (*path_hits, *by_content.hits):
+    for hit in filterfalse(_has_no_migrations, (*path_hits, *by_content.hits)):
         at = context.mention(tree.repository.root / hit.path)
         identity = f"{name}/{hit.name}"
         ownerships: list[Ownership] | None = None
@@ -359,6 +360,12 @@ def _risk_path_facts(
                 kind="risk_path.ownerships", path=identity, reason=sentence(error.reason), source=owned.location.source
             )
         yield identity, RiskPath(at=at, patterns=hit.patterns, ownerships=ownerships)
+
+
+def _has_no_migrations(hit: Hit) -> bool:
+    """Return whether a general glob matches a folder for migrations that is only an empty Python package."""
+    is_general = all(pattern.startswith("**/") for pattern in hit.patterns)
+    return is_general and is_home(hit.path) and hit.files == [f"{hit.path}/__init__.py"]
 
 
 def _find_ownerships(tree: _RepositoryFiles, owned: RepositoryOwners, hit: Hit) -> list[Ownership]:

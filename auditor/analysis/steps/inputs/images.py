@@ -106,8 +106,13 @@ def _trace_setting(image: ImageSetting, run: Run, depth: int = 0) -> Iterator[In
         yield Input(type="image", name=trace.text, origin="pinned", at=at)
     elif _is_shown(image):
         text = run.expand(trace.text)
-        if image.form == "tag":  # Kamal builds the image itself if it gets no tag
-            yield from _trace_tag("image", "", text, run, at, depth) if text or image.key != "--version" else ()
+        if image.form == "tag" and not text and image.key == "--version":
+            return
+        if image.form == "tag" and not text:  # Kamal uses the commit as the tag
+            built = (each.image for each in run.contexts[run.job].actions.builds if each.at == at)
+            yield Input(type="image", name=next(built, "") or image.key, origin="registry", at=at)
+        elif image.form == "tag":
+            yield from _trace_tag("image", "", text, run, at, depth)
         elif image.form == "digest" and "@" not in text:
             yield from _trace_digest("image", text, trace.kind, run, at, depth)
         else:
