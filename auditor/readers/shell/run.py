@@ -36,6 +36,8 @@ MAX_TESTS = 6
 _CHANGES_NUMBER = compile_lazily(r"\+\+|--|=")
 _UNPACKERS = frozenset({"apt-key", "gpg", "gunzip", "tar"})
 PIPED = "only the last command of a pipe can fail the script"
+_NO_OUTPUT = frozenset({"$(true)", "$(:)"})
+"""References to commands that print nothing, so that `COMMAND || true` has the output of the command."""
 SUBSTITUTED = "failures in a command substitution are ignored"
 
 
@@ -142,7 +144,8 @@ def _run_item(item: Item, context: Context, state: State) -> str:
             earlier = Item(item.pipes[:index], item.operators[: index - 1])
             truth = conditions.evaluate_item(earlier, state) if index <= MAX_TESTS else conditions.EITHER
             fork = branches.Fork(state, state.locate(_find_line(item)))
-            printed = fork.run(run_pipe, occurs=runs in truth.occurring) if runs in truth.possible else printed
+            output = fork.run(run_pipe, occurs=runs in truth.occurring) if runs in truth.possible else printed
+            printed = printed if output in _NO_OUTPUT else output
             fork.run(str, occurs=(not runs) in truth.occurring)
             fork.finish()
         if ranges:

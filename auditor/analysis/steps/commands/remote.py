@@ -6,10 +6,11 @@ import re
 from typing import Any
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options, terraform_images, terraform_variables
-from auditor.analysis.steps.commands import indirect_migrations, platforms, server_files, servers
+from auditor.analysis.steps.commands import dokku, indirect_migrations, platforms, server_files, servers
 from auditor.analysis.steps.commands.nested import SSH_OPTIONS, STARTED_TASK, ssh_commands, ssm_commands
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images, with_default_tag
@@ -83,6 +84,8 @@ def ssh(command: Command, context: JobContext) -> None:
         server_files.record_copy_command(command, context)
     files = server_files.ServerFiles(arguments.verb, context, sent=command.stdin)
     commands = ssh_commands(command, context, files.find_script) if command.name == "ssh" else []
+    if dokku.is_login(arguments):
+        commands = [replace(each, words=["dokku", *each.words]) if ":" in each.name else each for each in commands]
     servers.record_commands(commands, command.at, context, record)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any, Literal
 
 from auditor.analysis.steps import manifests, options
-from auditor.analysis.steps.commands import compose, inspections, server_checks
+from auditor.analysis.steps.commands import compose, dokku, inspections, server_checks
 from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
 from auditor.analysis.steps.commands.nested import DETACHED, UNREAD, skip_options
 from auditor.analysis.steps.context import Clues, JobContext
@@ -176,6 +176,8 @@ def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict
     details, end = dict[str, Any](), 0
     for number, command in enumerate(commands, 1):
         words = command.words[1:]
+        if release := dokku.describe_deployment(command, context):
+            return release, number
         if command.name in _CONTAINER_TOOLS and not _starts_application(command):
             continue
         if command.name == "docker-compose" or (command.name in {"docker", "podman"} and words[:1] == ["compose"]):

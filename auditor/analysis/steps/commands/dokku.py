@@ -1,0 +1,33 @@
+"""Recognize the commands of Dokku that release a new version. They return after its health checks."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.deployments import referenced_images, with_default_tag
+from auditor.readers.shell.state import Command
+
+_OPTIONS = frozenset({"--archive-type", "--build-dir", "--parallel"})
+_FROM_SOURCE = frozenset({"git:from-archive", "ps:rebuild"})
+
+
+def is_login(arguments: options.Options) -> bool:
+    """Return whether `ssh` logs in as the user whose commands Dokku runs."""
+    return arguments.verb.removeprefix("ssh://").startswith("dokku@") or arguments.last("-l") == "dokku"
+
+
+def describe_deployment(command: Command, context: JobContext) -> dict[str, Any]:
+    """Return the arguments of `record_touch` for a command that deploys. Return none for other commands."""
+    if command.name != "dokku":
+        return {}
+    arguments = options.parse(command.words[1:], _OPTIONS)
+    verb = arguments.verb
+    if verb == "git:from-image":
+        images = referenced_images(command, map(with_default_tag, arguments.positional[2:3]), context)
+        return {"images": images, "platform": "containers" if images else "other", "waits": "deployment"}
+    if verb == "git:load-image":  # the image is in the input
+        return {"platform": "other", "waits": "deployment"}
+    is_built = verb in _FROM_SOURCE or (verb == "git:sync" and arguments.has("--build", "--build-if-changes"))
+    return {"platform": "source", "waits": "deployment"} if is_built else {}

@@ -1,0 +1,38 @@
+"""Deployments with commands of Dokku over SSH."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.test_ordinary_deployments import WATCHED, results
+from tests.test_production_jobs import job, step, write
+
+IMAGE = "ghcr.io/my-org/shop"
+PUSH = f"docker build -t {IMAGE}:latest .\ndocker push {IMAGE}:latest\n"
+LOOKUP = f"""REF="$(\n docker inspect --format='{{{{join .RepoDigests "\\n"}}}}' {IMAGE}:latest \\\n | grep -F {IMAGE} || true\n)"\n"""
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [
+        (f"ssh dokku@shop.example git:from-image shop {IMAGE}:1", "pass"),
+        ("ssh -l dokku shop.example 'ps:rebuild shop'", "pass"),
+        ("ssh root@shop.example dokku git:sync --build shop https://git.example/shop", "pass"),
+        ("ssh dokku@shop.example ps:rebuild shop || true", "fail"),
+        ("ssh -f dokku@shop.example ps:rebuild shop", "fail"),
+        ("ssh dokku@shop.example git:sync shop https://git.example/shop", "unknown"),
+        ("ssh app@shop.example ps:rebuild shop", "unknown"),
+    ],
+)
+def test_dokku_waits_for_the_new_version(tmp_path, command, expected):
+    write(tmp_path, {"deploy": job(step(command, "SSH_KEY"))})
+    assert results(tmp_path, WATCHED) == {"deploy": expected}
+
+
+@pytest.mark.parametrize("login", ["dokku@shop.example", "root@shop.example dokku"])
+@pytest.mark.parametrize(
+    ("before", "reference", "expected"), [(PUSH + LOOKUP, '"$REF"', "pass"), (PUSH, f"{IMAGE}:latest", "fail")]
+)
+def test_the_image_is_traced(tmp_path, login, before, reference, expected):
+    write(tmp_path, {"deploy": job(step(f"{before}ssh {login} git:from-image shop {reference}", "SSH_KEY"))})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"deploy": expected}
