@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.test_ordinary_deployments import WATCHED, results
-from tests.test_production_jobs import job, step, write
+from tests.test_production_jobs import job, read_job, step, write
 
 IMAGE = "ghcr.io/my-org/shop"
 PUSH = f"docker build -t {IMAGE}:latest .\ndocker push {IMAGE}:latest\n"
@@ -36,3 +36,15 @@ def test_dokku_waits_for_the_new_version(tmp_path, command, expected):
 def test_the_image_is_traced(tmp_path, login, before, reference, expected):
     write(tmp_path, {"deploy": job(step(f"{before}ssh {login} git:from-image shop {reference}", "SSH_KEY"))})
     assert results(tmp_path, "digests.deploy_by_digest") == {"deploy": expected}
+
+
+def test_selecting_the_digest_of_an_image_is_no_comparison(tmp_path):
+    assert read_job(tmp_path, PUSH + LOOKUP).digest_checks == []
+
+
+@pytest.mark.parametrize(("source", "expected"), [("shop", "unknown"), (f"{IMAGE}:old", "fail")])
+def test_a_loaded_image_can_be_the_build_of_the_run(tmp_path, source, expected):
+    script = f"docker load -i shop.tar\ndocker tag {source} {IMAGE}:latest\ndocker push {IMAGE}:latest\n{LOOKUP}"
+    deploy = job(step(f'{script}ssh dokku@shop.example git:from-image shop "$REF"', "SSH_KEY"), needs="build")
+    write(tmp_path, {"build": job(step("docker build -t shop .", "")), "deploy": deploy})
+    assert results(tmp_path, "digests.preflight_match") == {"deploy": expected}

@@ -95,7 +95,9 @@ def test_job_does_not_wait_for_a_migration_that_it_sends(tmp_path, wait, fails):
     send = step(f"aws ssm send-command --parameters 'commands=[\"flyway migrate\"]'\n{wait}", "AWS_SECRET_ACCESS_KEY")
     write(tmp_path, {"deploy": job(send, DEPLOY, environment="production")})
     assert ("although the migration has failed" in messages(tmp_path, BEFORE)) == fails
-    assert any("result of the migration" in gap.reason for gap in auditing.audit(tmp_path).gaps) != fails
+    assert (
+        any("unknown whether a failed migration stops" in gap.reason for gap in auditing.audit(tmp_path).gaps) != fails
+    )
 
 
 @pytest.mark.parametrize(

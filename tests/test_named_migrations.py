@@ -79,3 +79,9 @@ def list_jobs(root) -> list[Job]:
     settings = config.from_sources(root, {"github_actions": {"path": ".github/workflows"}}, Scope())
     items = defaults._pipeline_facts(settings, None)
     return [item[1] for item in items if isinstance(item, tuple) and isinstance(item[1], Job)]
+
+
+def test_a_step_that_migrates_the_service_of_a_test_has_no_result(tmp_path):
+    migration = step("someone/zork-action@v1", "", name="Run migrations")
+    write(tmp_path, {"check": job(migration, services={"db": {"image": "postgres"}}), "deploy": job(DEPLOY)})
+    assert results(tmp_path, FORWARD) == {}

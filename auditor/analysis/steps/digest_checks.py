@@ -66,6 +66,8 @@ def _compared_values(command: Command) -> tuple[str, str, bool] | None:
     if command.name in {"cmp", "diff"} and len(arguments) == 2:
         return _file_text(arguments[0], command), _file_text(arguments[1], command), True
     if command.name in {"grep", "fgrep", "egrep"} and arguments:
+        if command.nested and "/" in arguments[0] and {"$", "@", ":"}.isdisjoint(arguments[0]):
+            return None  # it selects the line of one image name
         searched_text = _file_text(arguments[1], command) if len(arguments) > 1 else command.stdin
         return (arguments[0], searched_text, True) if searched_text else None
     return None

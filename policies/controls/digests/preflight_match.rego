@@ -187,7 +187,18 @@ _absent(id, job) := ["job.digest_checks", "unread origins"] if {
 	some earlier in data.lib.jobs.before(job)
 	earlier.publishes == null
 	{setting.trace.kind | some touch in _deployments(job); some setting in touch.images} == {"unknown"}
+} else := ["job.digest_checks", "unread origins"] if {
+	count(data.lib.jobs.before(job)) > 0
+	every touch in _deployments(job) { {_is_local_copy(each.trace) | some each in touch.images} == {true} }
 } else := ["job.digest_checks"]
+
+# The digest belongs to an image without a registry, which a job can load from an artifact of its run.
+_is_local_copy(trace) if {
+	trace.kind == "promotion"
+	is_array(input.job[trace.job].publishes)
+	sources := {publish.source.text | some publish in input.job[trace.job].publishes}
+	{regex.match(`^[a-z0-9_.-]+(:[^/]+)?$`, source) | some source in sources} == {true}
+} else := false
 
 # The job that deploys can read the digest of a build.
 _has_digest(builder, id) if {

@@ -89,3 +89,14 @@ test_fail_workflow_that_builds_the_image_needs_only_its_digest if {
 	some failure in data.controls.digests.preflight_match.failures with input as doc
 	startswith(failure.fix, "Deploy the digest that job `deploy` pushes.")
 }
+
+test_unknown_loaded_image_can_be_the_build_of_the_run if {
+	copied := {"kind": "promotion", "job": "o/r#prod/deploy-prod", "text": "r.example/o/app:1"}
+	every source, is_unknown in {"app": true, "r.example/o/app:0": false} {
+		publish := {"by": "promotion", "source": {"kind": "tag", "job": "", "text": source}}
+		deploy := {"touches": [data.lib.sample_test.deploy("prod", copied)], "publishes": [publish]}
+		doc := object.union(_with_job("prod/preflight", {"digest_checks": []}), {"job": {copied.job: deploy}})
+		count(_said(doc)) == 1
+		("unread origins" in _absent(doc)) == is_unknown
+	}
+}

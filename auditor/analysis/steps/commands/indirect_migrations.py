@@ -67,7 +67,9 @@ def _mark_unknown_order(name: str, first: int, context: JobContext) -> None:
 
 
 def _record_possible_script(command: Command, context: JobContext) -> None:
-    """Record a migration by a command that may also deploy."""
+    """Record a migration by a command that may also deploy. A job with services and without credentials only tests it."""
+    if context.actions.has_services and not (context.environment or context.secrets or context.identity_tokens):
+        return
     if migrations.REPORTS_ONLY.isdisjoint(command.words) and not context.actions.is_migration_task:
         migrations.record_change(command.name, command, context, " ".join(command.words), None)
 
