@@ -275,3 +275,15 @@ def test_an_environment_for_one_job_does_not_hide_a_parallel_deployment(tmp_path
 def test_the_only_call_of_a_workflow_for_deployments_is_assumed_to_deploy(tmp_path):
     write(tmp_path, {"api": call("deploy")})
     assert statuses(tmp_path)["api"] == "assumed"
+
+
+def test_a_job_that_is_named_build_does_not_explain_a_production_environment(tmp_path):
+    write(tmp_path, {"build-workflow": job(step("zork sync", "VAULT_TOKEN"), environment="production")})
+    assert statuses(tmp_path)["build-workflow"] == "unknown"
+
+
+@pytest.mark.parametrize(("app", "expected"), [("shop-staging", "no"), ("shop-prod", "named")])
+def test_the_selected_configuration_of_fly_names_the_target(tmp_path, app, expected):
+    (tmp_path / "web.toml").write_text(f"app = '{app}'\n")
+    write(tmp_path, {"ship": PRODUCTION, "go": job(step("flyctl deploy -c web.toml", "OTHER_TOKEN"))})
+    assert statuses(tmp_path)["go"] == expected

@@ -307,7 +307,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     elif credentials == [""] or any(map(is_for_infrastructure, credentials)) or effect.runs == "hidden":
         is_possible = not any(map(names_other_work, job.telling_names[:2])) or effect.runs == "hidden"
     else:
-        is_possible = _is_unexplained(job) or _is_for_production(effect, job)
+        is_possible = _is_unexplained(job)
+    is_possible = is_possible or (not is_other_work and _is_for_production(effect, job))
     return UnreadStep(effect, credentials, False) if is_possible else None
 
 
@@ -355,7 +356,8 @@ def _is_production_deployment(job: JobSigns) -> bool:
 def _is_for_production(effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether the environment or the settings of a command name production, and its job names no other work."""
     stages = stages_of_name(job.context.environment) or stages_of_arguments(job.clues(effect.at).settings)
-    return "production" in stages and not job.is_for_requests and not names_other_work(job.names[0])
+    name = job.names[0] if job.has_deploying_neighbor else job.names[0].lower().removeprefix("build")
+    return "production" in stages and not job.is_for_requests and not names_other_work(name)
 
 
 def _is_unexplained(job: JobSigns) -> bool:

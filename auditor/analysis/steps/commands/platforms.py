@@ -133,12 +133,13 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
 
 
 def note_default_target(command: Command, context: JobContext) -> None:
-    """Add the app in `fly.toml` to the clues of a deployment that names none."""
-    if command.name in {"fly", "flyctl"} and not options.parse(command.words, _BUILDER_OPTIONS).has(
-        "--app", "-a", "--config", "-c"
-    ):
+    """Add the app in the configuration file of Fly.io to the clues of a deployment that names none."""
+    if command.name not in {"fly", "flyctl"}:
+        return
+    arguments = options.parse(command.words, _BUILDER_OPTIONS)
+    if not arguments.has("--app", "-a"):
         with suppress(Unreadable):
-            names = _FLY_APP.findall(context.read_text("fly.toml", {}) or "")
+            names = _FLY_APP.findall(context.read_text(arguments.last("--config", "-c") or "fly.toml", {}) or "")
             context.actions.clues.setdefault(command.at, Clues()).settings += names
 
 
