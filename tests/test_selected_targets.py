@@ -204,7 +204,7 @@ def test_the_default_of_an_input_selects_the_target_of_an_unread_call(tmp_path):
     passed = {"with": {"environment": "${{ github.event.inputs.environment || 'dev' }}"}, "secrets": "inherit"}
     on = {**MAIN, "workflow_dispatch": {"inputs": {"environment": {"type": "environment"}}}}
     write(tmp_path, {"call": {"uses": "other/ci/.github/workflows/deploy.yml@v1", **passed}}, on)
-    gaps = {gap.path for gap in auditing.collect(tmp_path).gaps if gap.kind == "job.touches"}
+    gaps = {gap.path for gap in auditing.collect(tmp_path).gaps if gap.kind == "job.releases"}
     assert [path.partition("#")[2] for path in gaps] == ["main.yml (workflow_dispatch)/call"]
 
 

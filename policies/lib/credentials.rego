@@ -18,7 +18,7 @@ is_production_secret(name) if {
 _names_setting(name) if regex.match(`(^|_)(ARN|[A-Z]*NAME)$|PGDATABASE$`, name)
 
 _names_setting(name) if {
-	not regex.match(`(^|_)(KEY|KUBECONFIG|PASSWORD|SECRET|TOKEN)_`, name)
+	not regex.match(`(^|_)(CONN[A-Z]*|DSN|KEY|KUBECONFIG|PASS[A-Z]*|PWD|SECRET|TOKEN)_|SQL_SERVER$`, name)
 	_ends_like_setting(name)
 }
 

@@ -43,8 +43,8 @@ class Repository(NamedTuple):
     """The branches whose pushes start a job that is named production. "" stands for the default branch."""
     staging_pipelines: set[str]
     """The pipelines that deploy to another environment."""
-    pipelines: set[str]
-    """The pipelines with a deployment that is named production."""
+    runs: set[tuple[str, str]]
+    """The pipeline and condition of each job with a deployment that is named production."""
     preceding: set[str]
     """The IDs of the jobs that such a deployment waits for."""
 
@@ -61,7 +61,7 @@ def describe_repository(changes: list[Change], *, is_complete: bool) -> Reposito
         },
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
-        pipelines={change.job.pipeline for change in deployments if change.status == "named"},
+        runs={(change.job.pipeline, change.job.condition) for change in deployments if change.status == "named"},
         preceding={name for change in named for name in change.job.context.earlier_jobs},
         staging_pipelines={change.job.pipeline for change in deployments if change.status in {"apart", "other"}},
     )
@@ -129,7 +129,7 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bo
 def _is_parallel(touch: Touch, job: JobSigns, others: Repository) -> bool:
     """Return whether a job deploys in the run of a production job that does not wait for it, as it would for staging."""
     is_plain = touch.verb == "deploy" and not (touch.commits or list_targets(touch) or touch.tool in PAGES_TOOLS)
-    is_beside = job.pipeline in others.pipelines and job.pipeline not in others.staging_pipelines
+    is_beside = (job.pipeline, job.condition) in others.runs and job.pipeline not in others.staging_pipelines
     return is_plain and is_beside and others.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
 
 

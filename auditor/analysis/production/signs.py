@@ -82,6 +82,8 @@ class JobSigns(Struct, kw_only=True):
     selection: Selection | None = None
     environment_stage: Stage | None = None
     """The kind of its environment, if the steps that set the variables for this environment name it."""
+    condition: str = ""
+    """The text of its `if`."""
     has_gate: bool = False
     """Whether the job has an environment of GitHub, or waits for an approval gate."""
     has_deploying_neighbor: bool = False

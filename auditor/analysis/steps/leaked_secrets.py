@@ -53,7 +53,7 @@ _KEY = compile_lazily(
     r"|(?<![A-Z])(?:B64|CODE|DSN|ENV|JWT|PAT|PEM|PW|SAS?|SSH)(?![A-Z])|(?:DB|DATABASE|MONGO|MQ|POSTGRES|REDIS|SQL).*UR[IL]"
 )
 _SWITCH = compile_lazily(
-    r"^(?!.*(?:BYPASS|OTP|PIN|SALT|SEED|UR[IL]))"
+    r"^(?!.*(?:BYPASS|CAPTCHA|HEADER|OTP|PIN|SALT|SEED|UR[IL]))"
     r"(?:(?:.*_)?(?:USE|ENABLE|DISABLE|SKIP)_[A-Z0-9_]+|(?:.*_)?(?:DEBUG|DISABLED|DRY_RUN|ENABLED))$"
 )
 # `ENV` is either the name of an environment or a file with all its keys. Only the use shows which.
@@ -134,7 +134,8 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
     if context.resolves_in_scripts:  # the CI system inserts expressions before the shell reads the quotes
         text = " ".join([text, *(found for found in _EXPRESSION.findall(word[:MAX_WORD]) if found not in text)])
     secrets = secrets_in_word(text, context) if "$" in text else []
-    if "$" in text and "$(" not in text and _TAKES_KEY.fullmatch(words[index - 1]):  # the use outweighs the name
+    is_whole_value = "$" in text and "$(" not in text and "/" not in word
+    if is_whole_value and _TAKES_KEY.fullmatch(words[index - 1]):  # the use outweighs the name
         secrets += [name for name in context.secrets_in(text) if name not in secrets and not _NAMES_KEY.search(name)]
     for secret in secrets:
         before = words[index - 1 : index]

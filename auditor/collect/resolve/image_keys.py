@@ -10,6 +10,7 @@ from auditor.analysis.steps.secret_names import platform_of_tool
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Publish, Touch
 from auditor.model.facts.pipelines import Job
+from auditor.readers.text.images import split
 
 _WITHOUT_IMAGES = frozenset({"cloudflare", "firebase", "gh-pages", "github-pages", "netlify", "vercel"})
 """Platforms and tools that run no image from a registry."""
@@ -24,10 +25,13 @@ def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str
         if any(_may_run_image(touch) and on_production(touch, scope) for touch in job.touches or ())
         for earlier in (identity, *(job.after or ()))
     }
+    deployed = _list_deployed_names(jobs, scope)
     for identity, job in jobs.items() if before_production else ():
         if job.runs_request_code or names_other_environment(job.environment):
             continue
-        images = (each for each in job.publishes or () if identity in before_production or _is_release(each))
+        images = (
+            each for each in job.publishes or () if identity in before_production or _may_be_deployed(each, deployed)
+        )
         names = dict.fromkeys(image.credential for image in images if not image.for_stage)
         yield from ((identity, name) for name in names if isinstance(name, str) and not names_other_environment(name))
 
@@ -38,5 +42,16 @@ def _may_run_image(touch: Touch) -> bool:
     return touch.verb == "deploy" and not touch.builds_image and (bool(touch.images) or not is_source)
 
 
-def _is_release(image: Publish) -> bool:
+def _list_deployed_names(jobs: Mapping[str, Job], scope: Scope) -> set[str] | None:
+    """Return the last part of the name of each image that production runs, None if one is unknown."""
+    touches = [touch for job in jobs.values() for touch in job.touches or () if _may_run_image(touch)]
+    images = [touch.images for touch in touches if on_production(touch, scope)]
+    names = {split(image.trace.text)[0] for each in images for image in each}
+    is_known = all(images) and all("/" in name and "$" not in name for name in names)
+    return {name.rpartition("/")[2] for name in names} if is_known else None
+
+
+def _may_be_deployed(image: Publish, deployed: set[str] | None) -> bool:
+    if deployed is not None and "$" not in image.image and image.image.rpartition("/")[2] not in deployed:
+        return False
     return image.tag_kind == "release" or image.released or image.tag.lower() in {"latest", *PRODUCTION_WORDS}

@@ -64,6 +64,8 @@ def _list_possible_keys(lookup: Lookup) -> frozenset[str]:
     parameters = (*job.secrets.items(), *job.inputs.items())
     passed = [(name, key) for key, text in parameters for name in find_secrets(text.text, lookup)]
     keys = {name for name, key in passed if any(map(_names_deployment_key, (name, key)))}
+    if any("HOST" in key.upper() for key, _ in parameters):  # an SSH key then logs in to this server
+        keys |= {name for name, key in passed if "SSH" in f"{name} {key}".upper()}
     return frozenset(name for name, _ in passed) - keys
 
 

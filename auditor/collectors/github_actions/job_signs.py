@@ -52,6 +52,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         branches=[] if default in branches and not names_stage(default or "") else branches,
         default_branch=branches[0] if branches == [default] else "",
         choices=[target] if target else _list_choices(lookup),
+        condition=lookup.node.job.condition.text if lookup.node.job.condition is not None else "",
         has_gate=lookup.node.job.environment is not None,
         has_deploying_neighbor=any(node is not lookup.node for node in pipeline.graph.select_jobs(_names_deployment)),
         has_own_runner=any("self-hosted" in lookup.fill(text.text) for text in lookup.node.job.runs_on),

@@ -14,7 +14,9 @@ from auditor.readers.text.regex import compile_lazily
 _NAME = compile_lazily(r"[\w-]+(?:\.[\w-]+){0,2}")
 _WRITTEN_FILE = compile_lazily(r"""(?:>|\btee(?: -a)? ) ?["']?(?!/dev/)(?:[^\s>]{0,200}/)?([\w.-]+)""")
 _ASSIGNED = compile_lazily(r"\b(\w+)(?:=|<<)")
-_TESTS = compile_lazily(r"(?m)^(?![ \t]*(?:#|$|(?:cat|echo|printf) (?!.*(?:[|;]|&&)))).|(?:exit|return) [1-9]")
+_TESTS = compile_lazily(
+    r"(?m)^(?![ \t]*(?:#|$|(?:cat|cp|echo|gzip|head|printf|rm|tail) (?!.*(?:[|;]|&&)))).|(?:exit|return) [1-9]"
+)
 """A line of a shell script that does more than print."""
 _EXITS = compile_lazily(r"\bexit (?!0\b)")
 _THROWS = compile_lazily(r"\b(?:assert|exit|exitCode|parse|reject|require|setFailed|throw)\b")

@@ -97,6 +97,7 @@ test_unknown_loaded_image_can_be_the_build_of_the_run if {
 		deploy := {"touches": [data.lib.sample_test.deploy("prod", copied)], "publishes": [publish]}
 		doc := object.union(_with_job("prod/preflight", {"digest_checks": []}), {"job": {copied.job: deploy}})
 		count(_said(doc)) == 1
-		"unread origins" in _absent(doc) == is_unknown
+		is_absent := "unread origins" in _absent(doc)
+		is_absent == is_unknown
 	}
 }

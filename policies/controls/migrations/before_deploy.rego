@@ -77,6 +77,13 @@ subjects contains id if some id, _ in data.lib.migrations.production
 
 subjects contains id if some id in data.lib.jobs.undecided.migrate
 
+# A workflow that was not read can migrate with the secrets that it inherits.
+subjects contains id if {
+	some id, job in data.lib.jobs.production
+	job.releases == null
+	is_object(job.all_secrets)
+}
+
 failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} if {
 	some id, job in data.lib.migrations.production
 	is_array(job.gates)

@@ -185,3 +185,8 @@ test_unknown_if_an_unread_job_may_deploy if {
 	some failure in data.controls.migrations.before_deploy.failures with input as doc
 	failure.absent == ["unread deployments"]
 }
+
+test_unknown_if_an_unread_workflow_inherits_all_secrets if {
+	doc := data.lib.github_sample_test.deploying({"releases": null, "all_secrets": {"name": "inherit"}})
+	data.controls.migrations.before_deploy.subjects == {"o/r#deploy.yml/deploy"} with input as doc
+}

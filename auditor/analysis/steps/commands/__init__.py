@@ -8,6 +8,7 @@ from collections.abc import Callable
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import may_be_deploy_hook
+from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import file_text, messages, sboms, smoke_targets, uploading
 from auditor.analysis.steps.commands import (
     authorized_requests,
@@ -316,7 +317,7 @@ def _record_sent_request(command: Command, text: str, context: JobContext) -> No
         git.record_creation(command, context, command.name, "release")
     elif is_git_host or not secrets or ("webhook" in text and "deploy" not in text):
         context.add_unknown_effect("the effect of the request with `curl` is unknown", command.at, "curl")
-    elif smoke_tests.is_in_test(context):
+    elif smoke_tests.is_in_test(context) and not names_deployment(text):
         smoke_tests.record_probe(command, context, command.name, calls_service=True, is_possible=True)
     else:
         record_touch(context, command.at, "change", "curl", credentials=secrets)

@@ -10,6 +10,8 @@ from auditor.analysis.steps.deployments import referenced_images, with_default_t
 from auditor.readers.shell.state import Command
 
 _OPTIONS = frozenset({"--archive-type", "--build-dir", "--parallel"})
+_WAITS = "dokku waits"
+"""Key in `Actions.current`, set after the job has turned off the health checks."""
 _FROM_SOURCE = frozenset({"git:from-archive", "ps:rebuild"})
 
 
@@ -24,10 +26,13 @@ def describe_deployment(command: Command, context: JobContext) -> dict[str, Any]
         return {}
     arguments = options.parse(command.words[1:], _OPTIONS)
     verb = arguments.verb
+    if verb in {"checks:disable", "checks:skip"}:
+        context.actions.current[_WAITS] = "unknown"
+    waits = context.actions.current.get(_WAITS, "deployment")
     if verb == "git:from-image":
         images = referenced_images(command, map(with_default_tag, arguments.positional[2:3]), context)
-        return {"images": images, "platform": "containers" if images else "other", "waits": "deployment"}
+        return {"images": images, "platform": "containers" if images else "other", "waits": waits}
     if verb == "git:load-image":  # the image is in the input
-        return {"platform": "other", "waits": "deployment"}
+        return {"platform": "other", "waits": waits}
     is_built = verb in _FROM_SOURCE or (verb == "git:sync" and arguments.has("--build", "--build-if-changes"))
-    return {"platform": "source", "waits": "deployment"} if is_built else {}
+    return {"platform": "source", "waits": waits} if is_built else {}

@@ -23,7 +23,9 @@ _HELPERS = compile_lazily(
 )
 _PRUNES_IMAGES = compile_lazily(r"(?:docker|podman) image prune(?: |$)")
 _URL_PATH = compile_lazily(r"^(?:https?://[^/]+|localhost[^/]*|[\d.]+:\d+)(/.*|$)")
-_HEALTH_PATH = compile_lazily(r"(?i)^/?$|health|ready|live|status|ping|version|/up/?$")
+_HEALTH_PATH = compile_lazily(
+    r"(?i)^/?$|health|/_?(?:info|live\w*|login|metrics|ping|read(?:y|iness)\w*|status|up|version)\b"
+)
 _WITHOUT_FILE = compile_lazily(r"--spider|O ?(?:-|/dev/null)")
 _HEALTH = compile_lazily(r"\.Health\b")
 _IS_HEALTHY = compile_lazily(r"""(?:= |-\w*[wx]\w* |\^)["']*healthy\b""")

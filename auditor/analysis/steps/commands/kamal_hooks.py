@@ -16,7 +16,7 @@ _BEFORE = ("pre-connect", "pre-build", "pre-deploy", "pre-app-boot")
 _AFTER = ("post-app-boot", "post-deploy")
 _FOLDER = compile_lazily(r"""(?m)^hooks_path:[ \t]*["']?([\w./-]+)""")
 _OTHER_LANGUAGE = compile_lazily(r"#!(?!.*\b(?:ba|da|z)?sh\b)")
-_MIGRATES = compile_lazily(r"(?im)^[^#\n]*(?:migrat|db:)")
+_MIGRATES = compile_lazily(r"(?im)^(?![ \t]*(?:echo|printf?|puts)\b)[^#\n]*(?:migrat|db:)")
 
 
 def run_with_hooks(command: Command, context: JobContext, record: Callable[[Command, JobContext], None]) -> None:

@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from auditor.analysis.production.purposes import stages_of_arguments
 from auditor.analysis.steps import smoke_targets
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 _STARTS = compile_lazily(
     r"(?:docker|podman)(?:[ -]compose .*\bup| run) .*(?:\bdb\b|database|mariadb|mssql|mysql|postg)"
     r"|(?:service|systemctl)(?=.* (?:re)?start\b).* (?:mariadb|mysql|postgres)|pg_ctl(?:cluster)? .*\bstart\b"
 )
+_STARTS_ALL = compile_lazily(r"(?:docker|podman)[ -]compose up(?: -\S+)*")
+_COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml")
+_IMAGE = compile_lazily(r"(?m)^[ \t]+image:(.*)")
+_ENGINE = compile_lazily(r"mariadb|mssql|mysql|postg")
 _CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
 _PROXY = compile_lazily(r"(?i)proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
 _SETTING = compile_lazily(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGRES|^PG|MYSQL|JDBC")
@@ -29,8 +36,17 @@ def note_start(command: Command, context: JobContext) -> None:
         not is_container and smoke_targets.opens_tunnel(command.words)
     ):
         current[_LOCAL_PORTS] = "elsewhere"
-    elif context.actions.has_temporary_machine and _STARTS.match(text):
+    elif context.actions.has_temporary_machine and (_STARTS.match(text) or _starts_all_services(text, context)):
         current.setdefault(_LOCAL_PORTS, "database")
+
+
+def _starts_all_services(text: str, context: JobContext) -> bool:
+    """Return whether a command starts the default Compose file, which has a database and no proxy."""
+    with suppress(Unreadable):
+        for name in _COMPOSE_FILES if _STARTS_ALL.fullmatch(text) else ():
+            if images := " ".join(_IMAGE.findall(context.read_text(name, {}) or "")):
+                return _ENGINE.search(images) is not None and _PROXY.search(images) is None
+    return False
 
 
 def note_server(context: JobContext) -> None:

@@ -14,11 +14,13 @@ _OTHER_WORK = _LISTS.words("other_work")
 _MIGRATE = frozenset({"migrate", "migrating", "migration", "migrations", "migrator"})
 _WORD = compile_lazily(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:and|then)(?![a-z])|[,&+]")
+_CONTEXT = compile_lazily(r"(?i)(?<![a-z])(?:after|before|for|post|pre)[ _-](?:the |db |database )*migrat.*")
+"""Says only when or why a step does other work, as in "Back up before migration"."""
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+")
 
 
 def _split(name: str) -> set[str]:
-    return {word.lower() for word in _WORD.findall(_EXPRESSION.sub("", name[:MAX_NAME]))}
+    return {word.lower() for word in _WORD.findall(_CONTEXT.sub("", _EXPRESSION.sub("", name[:MAX_NAME])))}
 
 
 def mentions_migration(name: str) -> bool:

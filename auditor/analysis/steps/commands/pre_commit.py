@@ -30,6 +30,7 @@ _OPTIONS = frozenset(
     {*_SELECTING, "--color", "--config", "--hook-stage", "--origin", "--skip", "--stage", "--to-ref", "-c", "-o"}
 )
 _FINDS_SECRETS = compile_lazily(r"(?i)secret|gitleaks|trufflehog|ggshield|talisman")
+_GENERATED = compile_lazily(r"(?i)lock|baseline|go\\?\.sum")
 _ONLY_STAGED = "without `--all-files`, the hooks check only uncommitted changes, and a pipeline has none"
 
 
@@ -58,7 +59,22 @@ def record_hooks(command: Command, context: JobContext, handlers: Handlers) -> N
         return
     for hook in hooks:
         runner = command if hook.boolean_at("always_run") else staged
+        if _may_skip_code(hook, settings, arguments):
+            reason = f"it is unknown whether the hook `{clip(hook.text_at('id'))}` checks all changed files"
+            context.mark_unknown(("checks",), reason, command.at, "Run this check for all files.")
         _record_hook(hook, hook.text_at("files") or settings.text_at("files"), runner, context, handlers)
+
+
+def _may_skip_code(hook: Node, settings: Node, arguments: options.Options) -> bool:
+    """Return whether a scan or test runs only for a part of the files. Excluded lock files and baselines do not count."""
+    name = f"{hook.text_at('id')} {hook.text_at('entry')}"
+    is_scan, is_test = _FINDS_SECRETS.search(name) is not None, not checks.TESTERS.isdisjoint(name.split())
+    if hook.boolean_at("always_run") or not (is_scan or is_test):
+        return False
+    excluded = [part for node in (hook, settings) for part in node.text_at("exclude").split("|") if part.strip()]
+    has_types = is_scan and bool(hook.texts_at("types") or hook.texts_at("types_or"))
+    has_files = (is_test and bool(hook.text_at("files"))) or "$" not in (arguments.last("--files") or "$")
+    return has_types or has_files or not all(map(_GENERATED.search, excluded))
 
 
 def _select_hooks(settings: Node, arguments: options.Options, command: Command) -> Iterator[Node]:
