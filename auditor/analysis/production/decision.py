@@ -3,8 +3,8 @@
 1. `auditor.yaml` declares its target, its credential or its job.
 2. Its environment, namespace, cluster, arguments, step, job or pipeline name production, or another environment.
 3. It deploys for a production branch, a tag, a release or a manual start, and no job is named production, or it shares
-   a credential with such a job, or it has an approval gate, or it deploys with another tool. It is assumed to
-   change production.
+   a credential with such a job, or it has an approval gate, or it deploys in parallel or with another tool. It is
+   assumed to change production.
 4. It deploys, and nothing shows where. This is one question for its job.
 
 `classification.py` applies the first two rules, and `comparison.py` the third.
