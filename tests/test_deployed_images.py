@@ -27,7 +27,7 @@ def kubectl(arguments: str) -> dict:
 def test_a_restart_deploys_the_mutable_tag_that_the_run_pushed(tmp_path, tag, expected):
     restart = job(kubectl("rollout restart deployment/shop -n prod"), needs="build")
     write(tmp_path, {"build": job(push(tag)), "deploy": restart})
-    assert (results(tmp_path, DIGEST).get("deploy"), results(tmp_path, SIGNED).get("build")) == (expected, "fail")
+    assert (results(tmp_path, DIGEST).get("deploy"), results(tmp_path, SIGNED).get("build")) == (expected, expected)
 
 
 @pytest.mark.parametrize(("namespace", "expected"), [("prod", "pass"), ("staging", "fail")])

@@ -45,10 +45,12 @@ _deployed contains image if {
 }
 
 # Any other change of production can also start an image of the run, unless that image has another purpose.
+# The commands of kubectl show whether they do so.
 _deployed contains image if {
 	count(_pushing) > 0
 	some id, job in data.lib.jobs.production
 	not id in _deploying
+	{touch.tool | some touch in job.touches} != {"kubectl"}
 	some image in pushed_before(id)
 	not _is_for_staging(image, {"touch": {"images": []}})
 	not _runs_jobs(image, job.pipeline)

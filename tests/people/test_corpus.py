@@ -48,7 +48,7 @@ def convert(world):
 
 
 @pytest.mark.skipif(not WORLDS, reason="AUDITOR_CORPUS is not set")
-@pytest.mark.parametrize("path", WORLDS, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", WORLDS, ids=[path.stem for path in WORLDS])
 def test_a_world_has_its_known_numbers_and_fixes(path):
     world = yaml.safe_load(path.read_text())
     answer, count = world["answer"], count_people(convert(world))

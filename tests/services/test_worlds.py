@@ -30,7 +30,7 @@ def build_files(world):
 
 
 @pytest.mark.skipif(not WORLDS, reason="AUDITOR_CORPUS is not set")
-@pytest.mark.parametrize("path", WORLDS, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", WORLDS, ids=[path.stem for path in WORLDS])
 def test_world(tmp_path, path):
     world = msgspec.yaml.decode(path.read_bytes())
     files, environments = build_files(world)

@@ -117,7 +117,7 @@ rows:
   - {uses: PyO3/maturin-action@v1, with: {command: upload}, effects: {uploads: [{what: package}]}}
   - {uses: JS-DevTools/npm-publish@v4, with: {token: *secret}, effects: {uploads: [{what: package}]}}
   - {uses: JS-DevTools/npm-publish@v4, with: {token: *secret, dry-run: true}, effects: {}}
-  - {uses: helm/chart-releaser-action@v1, effects: {uploads: [{what: chart}]}}  # Not recorded: a release on GitHub.
+  - {uses: helm/chart-releaser-action@v1, effects: {uploads: [{what: chart}], tag_creations: [{what: release}]}}
   - {uses: stefanprodan/helm-gh-pages@v1.7.0, with: {token: *secret, linting: "off"}, effects: {uploads: [{what: chart}]}}
   - uses: appany/helm-oci-chart-releaser@v0.5.0
     with: {name: shop, repository: my-org, tag: 1.4.0, registry: ghcr.io, registry_username: ci, registry_password: *secret}
