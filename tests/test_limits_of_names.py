@@ -14,7 +14,7 @@ IN_PRODUCTION = {"environment": "production"}
 
 @pytest.mark.parametrize(
     ("limit", "is_known"),
-    [({}, True), ({"exclude": "uv.lock"}, True), ({"exclude": "^src/"}, False), ({"types": ["yaml"]}, False)],
+    [({}, True), ({"exclude": "uv.lock"}, True), ({"exclude": "^src/blocks/"}, False), ({"types": ["yaml"]}, False)],
 )
 def test_a_scan_for_a_part_of_the_files_is_unknown(tmp_path, limit, is_known):
     hooks = {"repos": [{"repo": "https://git.example/hooks", "hooks": [{"id": "detect-secrets", **limit}]}]}
@@ -99,3 +99,23 @@ def test_an_ssh_key_for_a_host_is_a_deployment_key_beside_an_identity(tmp_path):
     write(tmp_path, {"ship": deploy | {"permissions": {"id-token": "write"}}})
     write(tmp_path, {"test": job(step("npm test", "SSH_PRIVATE_KEY"))}, REQUEST, "extra")
     assert "credentials.scoped" in auditing.controls_with(auditing.audit(tmp_path), "fail")
+
+
+@pytest.mark.parametrize(
+    ("url", "changes"), [('"$HOOK"', True), ("shop.example/hooks/1", True), ('"$URL/health"', False)]
+)
+def test_a_request_on_a_server_with_an_unknown_path_can_change_it(tmp_path, url, changes):
+    write(tmp_path, {"go": job(on_server(f"curl -f {url}; docker ps"), **IN_PRODUCTION)})
+    assert (statuses(tmp_path)["go"] != "no") == changes
+
+
+def test_a_saved_response_is_no_smoke_test(tmp_path):
+    request = step('curl -f -H "Key: $API_TOKEN" https://shop.example/reload > reload.log')
+    write(tmp_path, {"go": job(*PRODUCTION["steps"], request)})
+    assert [fact.smokes for fact in auditing.collect(tmp_path).job.values()] == [[]]
+
+
+def test_a_login_does_not_hide_another_request_of_the_command(tmp_path):
+    urls = "https://prod.shop.example/login https://prod.shop.example/reset"
+    write(tmp_path, {"go": job(step(f'curl -d "$API_TOKEN" {urls}'))})
+    assert statuses(tmp_path)["go"] != "no"

@@ -123,6 +123,7 @@ def test_an_unread_migration_has_unknown_gates_and_no_rollout(tmp_path):
     write(tmp_path, {"migrate-production": call("db-migration", "KUBECONFIG"), "deploy": PRODUCTION}, file="deploy")
     unknown = unknown_controls(tmp_path, "migrate-production")
     assert "duties.production_gated" in unknown
+    assert "rollouts.watched" not in unknown
 
 
 def test_a_workflow_for_tags_must_not_test_and_deploy_without_an_approval(tmp_path):

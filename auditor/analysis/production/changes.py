@@ -22,8 +22,8 @@ _DEPLOYING_COMMANDS = WordLists(__file__, "changes.yaml").words("deploying_comma
 PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
 Status = Literal["declared", "named", "assumed", "unnamed", "unexplained", "question", "unlikely", "apart", "other"]
-"""`apart`: it is assumed not to change production, because other jobs do. `unlikely`: the same, but one question
-remains."""
+"""`apart`: it is assumed not to change production, because other jobs do. `unlikely`: it probably does not
+change production, and its job gets one question."""
 
 
 class Change(NamedTuple):

@@ -134,7 +134,7 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> Status:
         if stage != "other" and not (has_target or has_access(touch, job)):
             is_possible = touch.verb != "migrate" and (stage == "production" or is_deployment(touch, job))
             return "question" if is_possible else "other"
-    if touch.tool == "curl" and touch.verb == "change" and any(map(_LOGIN_URL.search, arguments)):
+    if touch.tool == "curl" and touch.verb == "change" and _only_logs_in(arguments):
         return "other"
     if stage == "production" and touch.tool == "curl" and not _requests_deployment(touch, job):
         return "other" if _is_other_work(touch, job) else "question"  # a request can also report an event
@@ -144,6 +144,12 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> Status:
         return "unnamed"
     is_request = touch.tool == "curl" and job.is_releasing and may_deploy_with(touch.credential)
     return "question" if is_request and not _is_other_work(touch, job) else "other"
+
+
+def _only_logs_in(arguments: list[str]) -> bool:
+    """Return whether each URL of a request is that of a login."""
+    urls = [word for word in arguments if word.startswith(("http://", "https://"))]
+    return bool(urls) and all(map(_LOGIN_URL.search, urls))
 
 
 def _is_other_work(touch: Touch, job: JobSigns) -> bool:

@@ -126,18 +126,25 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bo
     )
 
 
+def _has_no_target(touch: Touch) -> bool:
+    """Return whether a change is a direct deployment that names no target and does not use GitHub Pages."""
+    return touch.verb == "deploy" and not (touch.commits or list_targets(touch) or touch.tool in PAGES_TOOLS)
+
+
 def _is_parallel(touch: Touch, job: JobSigns, others: Repository) -> bool:
-    """Return whether a job deploys in the run of a production job that does not wait for it, as it would for staging."""
-    is_plain = touch.verb == "deploy" and not (touch.commits or list_targets(touch) or touch.tool in PAGES_TOOLS)
+    """Return whether a job deploys in parallel with a production job. Production usually waits for staging."""
     is_beside = (job.pipeline, job.condition) in others.runs and job.pipeline not in others.staging_pipelines
-    return is_plain and is_beside and others.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
+    return (
+        _has_no_target(touch)
+        and is_beside
+        and others.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
+    )
 
 
 def _is_other_component(touch: Touch, job: JobSigns, others: Repository) -> bool:
     """Return whether a job deploys beside a production job, with another tool, as for the backend of a website."""
-    is_plain = touch.verb == "deploy" and not (touch.commits or list_targets(touch) or touch.tool in PAGES_TOOLS)
     return (
-        is_plain
+        _has_no_target(touch)
         and bool(others.tools)
         and touch.tool not in others.tools
         and job.pipeline not in others.staging_pipelines

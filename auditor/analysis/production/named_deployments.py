@@ -66,7 +66,7 @@ def _promotes_files(touch: Touch, job: JobSigns) -> bool:
         return False
     target = [word for word in clues.arguments if _BUCKET.match(word)][-1]
     names = [*clues.titles, *job.telling_names, *job.pipeline_names]
-    is_other = any(names_other_work(name) or names_maintenance(name) or names_backup(name) for name in names)
+    is_other = any(names_other_work(name) or names_maintenance(name) for name in names)
     is_site = not _FOLDER_COPIES.isdisjoint(clues.arguments) or target.endswith((".html", ".js", "/"))
     return is_site and not (is_other or names_backup(target)) and job.find_stage(touch.at) == "production"
 

@@ -57,9 +57,9 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
             if names_other_environment(option)
             or ((is_apart or option in siblings) and not _MAY_BE_PRODUCTION.search(option))
         )
-        unnamed = sorted(option for option in selection.others if not names_other_environment(option))
-        if unnamed and not selection.is_elsewhere:
-            value = f"these options are assumed not to be production: {clip(', '.join(unnamed))}"
+        assumed = sorted(option for option in selection.others if not names_other_environment(option))
+        if assumed and not selection.is_elsewhere:
+            value = f"these options are assumed not to be production: {clip(', '.join(assumed))}"
             assumptions.append(Assumed(what=f"other options in {job.identity}", value=value, line=job.setting("jobs")))
     return assumptions
 
@@ -70,7 +70,7 @@ def _list_changed(touch: Touch) -> list[str]:
 
 
 def _is_fixed_production(change: Change, scope: Scope) -> bool:
-    """Return whether a change has a target that nobody chooses, and is named production or made only for releases."""
+    """Return whether a change has a fixed target, and is named production or made only for releases."""
     job, touch = change.job, change.touch
     if job.selection is not None or touch.verb == "observe" or touch.commits or not list_targets(touch):
         return False

@@ -196,7 +196,9 @@ class JobSigns(Struct, kw_only=True):
         clues = self.clues(at)
         credentials = [stages_of_secret(name) for name in clues.credentials]
         doubtful: set[Stage] = {"other"} if has_unknown_value else set()
-        choices = () if self.context.environment in self.choices else self.choices  # the choice was made
+        choices = (
+            () if self.context.environment in self.choices else self.choices
+        )  # its environment is the selected option
         levels = [
             stages_of_arguments(_IMAGE_TAG.sub("", word) for word in clues.arguments) - doubtful,
             _unite(map(stages_of_title, clues.titles)),

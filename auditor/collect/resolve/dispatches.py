@@ -61,7 +61,7 @@ def resolve_dispatches(
         if identity.partition("#")[0] in deploying and not any(_suggests_deployment(job, each[0]) for each in unknown):
             yield build_gap("job.touches.production", identity, dispatch.at, reason, hint)
         else:
-            yield from _mark_unknown(identity, job, *unknown[0])
+            yield from _mark_unknown(identity, job, dispatch, reason, hint)
     for receiver, links in workflows.links.items():
         yield from workflows.add_starts(receiver)
         for identity in workflows.jobs.get(receiver, ()):

@@ -122,7 +122,7 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
                 is_call=True,
                 has_all_secrets=node.job.inherits_secrets,
             )
-        if not (node.job.inherits_secrets or local_path(workflow)):  # these can have production's credentials
+        if not (node.job.inherits_secrets or local_path(workflow)):  # it gets only the listed secrets
             job.doubted = [at]
         context.mark_unknown(("touches",), f"{node.problem}. It receives credentials", at, hint)
 

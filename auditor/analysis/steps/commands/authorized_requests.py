@@ -18,13 +18,13 @@ _GIT_HOST = compile_lazily(r"(?i)github|gitlab|bitbucket")
 
 
 def record_possible_change(request: Command, context: JobContext) -> bool:
-    """Record a request with a secret as a possible change, unless its names indicate a test. Return whether it is
-    one."""
+    """Record a request with a secret as a possible change, unless it saves the response. Return False for a request
+    that can be a smoke test."""
     urls = triggers.list_urls(request)
     addresses = {name for url in urls for name in context.secrets_in(_find_address(url))}
     secrets = [name for name in context.secrets_in(" ".join(request.words)) if name not in addresses]
     secrets = [name for name in secrets if is_confidential(name) and may_deploy_with(name)]
-    if not secrets or not any(map(_may_start_work, urls)) or any(path != "/dev/null" for path in request.writes):
+    if not secrets or not any(map(_may_start_work, urls)):
         return False
     host = smoke_targets.requested_host(request.words)
     is_local = smoke_targets.is_own_host(host) and not context.actions.has_tunnel
@@ -32,7 +32,9 @@ def record_possible_change(request: Command, context: JobContext) -> bool:
         return False
     if messages.is_message(request.words) or smoke_tests.suggests_test(request, urls, context):
         return False
-    record_touch(context, request.at, "change", "curl")  # with a production secret, it would count as certain
+    if any(path != "/dev/null" for path in request.writes):  # a download is neither a change nor a smoke test
+        return True
+    record_touch(context, request.at, "change", "curl")  # no credentials: a production secret would make it certain
     context.actions.clues.setdefault(request.at, Clues()).is_possible = True
     if request.is_output_tested:
         smoke_tests.record_probe(request, context, request.name, host=host, is_possible=True)

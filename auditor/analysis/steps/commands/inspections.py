@@ -49,7 +49,8 @@ def _checks_health(request: Command, text: str) -> bool:
     """Return whether a request calls only a home page or health check. Another path can be a hook or a download."""
     paths = [match[1] for word in request.words if (match := _URL_PATH.search(word))]
     saves = request.name == "wget" and not _WITHOUT_FILE.search(text)
-    return not (saves or names_deployment(text)) and all(map(_HEALTH_PATH.search, paths))
+    is_check = all(map(_HEALTH_PATH.search, paths)) if paths else "health" in text.lower()
+    return is_check and not (saves or names_deployment(text))
 
 
 def requires_health(commands: list[Command]) -> bool:

@@ -30,7 +30,7 @@ _OPTIONS = frozenset(
     {*_SELECTING, "--color", "--config", "--hook-stage", "--origin", "--skip", "--stage", "--to-ref", "-c", "-o"}
 )
 _FINDS_SECRETS = compile_lazily(r"(?i)secret|gitleaks|trufflehog|ggshield|talisman")
-_GENERATED = compile_lazily(r"(?i)lock|baseline|go\\?\.sum")
+_GENERATED = compile_lazily(r"(?i)[._-]lock\b|baseline|go\\?\.sum")
 _ONLY_STAGED = "without `--all-files`, the hooks check only uncommitted changes, and a pipeline has none"
 
 
