@@ -41,6 +41,13 @@ PRODUCTION_JOB = "production job "
 """Start of `Assumed.what` for a job that is assumed to change production, before its ID."""
 
 
+def declare_job(identity: str, key: str) -> str:
+    """Return the line of auditor.yaml that lists a job under a key of `scope.production`."""
+    repository, _, name = identity.partition("#")
+    pattern = (identity if "/" in repository else name).replace("[", "[[]").replace('"', "?")
+    return f'scope: {{production: {{{key}: ["{pattern}"]}}}}'
+
+
 class Assumed(Record, frozen=True, kw_only=True):
     """An assumption that `auditor` made because a setting is missing."""
 

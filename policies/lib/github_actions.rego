@@ -20,7 +20,7 @@ approval_gate(id, job) := {
 	is_string(job.environment)
 } else := {
 	"fix": concat("", [
-		sprintf("Add environment `%v` with required reviewers to job `%v`", [environment, key]),
+		sprintf("Add environment `%v` with required reviewers and a branch rule to job `%v`", [environment, key]),
 		{true: ". ", false: ", and move its secrets there. "}[_move_secrets(id, job) == ""],
 		_protect(id, environment), _change_subject(id, job, environment), _move_secrets(id, job), skip.fix,
 	]),

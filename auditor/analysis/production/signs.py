@@ -20,6 +20,7 @@ from auditor.analysis.production.purposes import (
 )
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.model.configuration import Scope
+from auditor.model.evidence import declare_job
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
@@ -165,9 +166,7 @@ class JobSigns(Struct, kw_only=True):
 
     def setting(self, key: str) -> str:
         """Return the line of auditor.yaml that lists the job under a key of `scope.production`."""
-        repository, _, name = self.identity.partition("#")
-        pattern = (self.identity if "/" in repository else name).replace("[", "[[]").replace('"', "?")
-        return f'scope: {{production: {{{key}: ["{pattern}"]}}}}'
+        return declare_job(self.identity, key)
 
     def ask(self, reason: str, at: At, hint: str = "") -> Question:
         """Return a question about the job, with the lines that answer it."""

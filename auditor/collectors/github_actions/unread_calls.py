@@ -124,7 +124,8 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
             )
         if not (node.job.inherits_secrets or local_path(workflow)):  # it gets only the listed secrets
             job.doubted = [at]
-        context.mark_unknown(("touches",), f"{node.problem}. It receives credentials", at, hint)
+        question = job.ask(f"{node.problem}. It receives credentials", at, hint)
+        context.mark_unknown(("touches",), question.reason, at, question.hint)
 
 
 def apply_call_declaration(

@@ -32,6 +32,12 @@ def has_unknown_target(report: Report, job: Result) -> bool:
     return any(kind.startswith("job.touches") for kind in kinds)
 
 
+def questions(report: Report) -> list[str]:
+    """Return the IDs of the jobs that may change production, and that a declaration in auditor.yaml settles."""
+    paths = {gap.path for gap in report.gaps if "`excluded_jobs`" in gap.hint}
+    return [job.subject for job in deployments(report) if job.subject in paths and has_unknown_target(report, job)]
+
+
 def needs_settings(report: Report) -> bool:
     """Return whether a token for GitHub would show more about the deployments."""
     collectors = {source.collector for source in report.sources.values()}

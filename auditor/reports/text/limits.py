@@ -21,6 +21,8 @@ MOST_CAUSES = 3
 """Maximum number of causes of unknown results."""
 _NAMED_PATHS = 80
 """Number of characters for the names of paths that were not evaluated. If a service fails, it is half of this."""
+_WORKFLOWS = "GitHub Actions"
+"""The only product in `Report.unsupported` that has a source. It is listed if auditor.yaml omits this source."""
 
 _Limit = tuple[str, str]
 """A limit as a count with a noun, and with its names."""
@@ -45,10 +47,12 @@ def parts(report: Report, width: int) -> Iterator[Part]:
 
 def _not_evaluated(report: Report) -> Iterator[_Limit]:
     """Yield what the results do not cover, the most important first."""
-    if report.unsupported:
-        counted = plural(len(report.unsupported), "unsupported product")
-        products = shorten_list([one_line(product.product) for product in report.unsupported], 3)
-        yield counted, f"{products} (not supported)"
+    products = [one_line(entry.product) for entry in report.unsupported]
+    if _WORKFLOWS in products:
+        products.remove(_WORKFLOWS)
+        yield _WORKFLOWS, f"{_WORKFLOWS} (add `github_actions` to `sources` in auditor.yaml)"
+    if products:
+        yield plural(len(products), "unsupported product"), f"{shorten_list(products, 3)} (not supported)"
     rows = services.rows(report)
     if not rows and _finds_no_deployment(report):
         yield "deployments (none found)", "who can change production, because no deployment was found"

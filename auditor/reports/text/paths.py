@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from rich.cells import cell_len
 from rich.text import Text
 
+from auditor.model.evidence import declare_job
 from auditor.model.report import Report, Result, lacks_gate_settings
 from auditor.reports.common import services, unverified, view
 from auditor.reports.common.answer import answer
@@ -22,6 +23,7 @@ _COLUMNS = ("change", "review", "job", "approval")
 _STYLES = {"person": "green", "open": "bold red", "automatic": "", "unknown": "yellow"}
 _SHORT_NAME = 14
 """Width below which the name of a job is not shortened."""
+_ENVIRONMENT_RULES = "An environment needs required reviewers, a branch rule and its own secrets."
 
 
 def parts(report: Report, width: int) -> Iterator[Part]:
@@ -40,6 +42,10 @@ def parts(report: Report, width: int) -> Iterator[Part]:
     if needs_settings:
         yield SPACE
         yield _deployments(report, width)
+    if unverified.jobs(report):
+        yield [(Need.LIMITS, [Line(Text(_ENVIRONMENT_RULES), 2)])]
+    if questions := unverified.questions(report):
+        yield _question(report, questions, width)
 
 
 def headline(report: Report, width: int) -> list[Line]:
@@ -162,6 +168,18 @@ def _deployments(report: Report, width: int) -> Part:
         rows = _deployment_rows(report, jobs[:number], triggers, width)
         part.append((Need.PATHS if number <= 2 else Need.DETAIL, [title, *rows, *end]))
     return part
+
+
+def _question(report: Report, jobs: list[str], width: int) -> Part:
+    """Return the first job that may change production, with the line of auditor.yaml that answers the question."""
+    label = "Open question: " if len(jobs) == 1 else f"Open question (1 of {len(jobs):,}): "
+    text = f"does `{jobs[0].partition('#')[2]}` change production? If so, add this line to auditor.yaml."
+    lines = [
+        Line(Text.assemble((label, "yellow"), one_line(text), " If not, replace `jobs` with `excluded_jobs`."), 2, 2),
+        Line(Text(one_line(declare_job(jobs[0], "jobs")), "bold"), 4, 2),
+    ]
+    is_urgent = not any(service.most for service in report.services.values()) and height(lines, width) <= 5
+    return [(Need.PATHS if is_urgent else Need.DETAIL, lines)]
 
 
 def _deployment_rows(report: Report, jobs: Sequence[Result], triggers: dict[str, str], width: int) -> Iterator[Line]:
