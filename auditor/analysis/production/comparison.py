@@ -14,6 +14,7 @@ from auditor.analysis.production.changes import (
 from auditor.analysis.production.declared import list_targets, on_production
 from auditor.analysis.production.names import (
     PRODUCTION_WORDS,
+    names_other_environment,
 )
 from auditor.analysis.production.other_stages import (
     has_only_side_branches,
@@ -33,6 +34,8 @@ class Repository(NamedTuple):
     """Whether a deployment is known to go to production."""
     credentials: set[str]
     """The credentials of production jobs."""
+    stage_credentials: set[str]
+    """The credentials of jobs with the environment of another stage. Each environment can have its own value."""
     tools: set[str]
     """The tools of deployments that are named production."""
     gated_tools: set[str]
@@ -55,6 +58,12 @@ def describe_repository(changes: list[Change], *, is_complete: bool) -> Reposito
     return Repository(
         has_named=not is_complete or any(is_deployment(change.touch, change.job) for change in named),
         credentials={name for change in named for name in _list_production_credentials(change)},
+        stage_credentials={
+            name
+            for change in changes
+            if names_other_environment(change.job.context.environment)
+            for name in list_credentials(change.touch, change.job)
+        },
         tools={change.touch.tool for change in deployments if change.status == "named"},
         gated_tools={
             change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
@@ -86,9 +95,9 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     has_own_gate = job.has_gate and touch.tool not in PAGES_TOOLS  # GitHub creates the environment of Pages
     if has_own_gate and touch.verb == "deploy" and list_targets(touch) and not job.is_for_requests:
         return "it deploys behind an environment or approval gate that names no other stage"
-    if not job.is_releasing:
+    if not job.is_releasing and "schedule" not in job.causes:
         return ""
-    if shared := sorted(others.credentials & list_credentials(touch, job)):
+    if shared := sorted((others.credentials - others.stage_credentials) & list_credentials(touch, job)):
         return f"it deploys with `{shared[0]}`, like a production job"
     namespaces = scope.production.namespaces
     has_namespaces = bool(touch.namespace and namespaces) and namespaces != Production().namespaces
@@ -112,7 +121,7 @@ def _list_pushed_branches(job: JobSigns) -> set[str]:
 
 def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bool:
     """Return whether a job has a side purpose, deploys each push to an environment of its own while production gets only
-    releases, or has its own credentials and deploys another branch. So does a workflow that nothing calls. If a job for
+    releases, or has its own credentials and deploys another branch. If a job for
     a side branch has a production credential, `credentials.scoped` reports it."""
     is_stage = bool(job.context.environment) and touch.tool in others.gated_tools and others.has_only_releases
     branches = _list_pushed_branches(job)
@@ -121,7 +130,7 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bo
     return (
         is_side_job(job)
         or (touch.tool in PAGES_TOOLS and job.follows_documentation)
-        or (has_only_side_branches(job) and not job.has_gate if is_shared else is_twin or set(job.causes) == {"call"})
+        or (has_only_side_branches(job) and not job.has_gate if is_shared else is_twin)
         or (is_stage and not _EACH_PUSH.isdisjoint(job.causes))
     )
 

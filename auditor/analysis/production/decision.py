@@ -51,12 +51,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.pushed_images import record_pushed_image
-from auditor.analysis.production.side_questions import (
-    ProductionJobs,
-    is_side_question,
-    limit_unread_steps,
-    record_side_question,
-)
+from auditor.analysis.production.questions import ask_about_images, is_likely_change, limit_unread_steps, record_question
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.model.configuration import Scope
@@ -102,7 +97,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         status = "assumed" if reason else status
         if status == "unlikely" or (status in _DOUBTFUL and _is_side_change(change, others, scope)):
             status = "other"
-            record_side_question(job, job.ask(_describe_doubt(touch), touch.at))
+            record_question(job, job.ask(_describe_doubt(touch), touch.at))
         job.context.actions.touches[change.number] = _apply(status, touch, job, scope)
         if touch.unread and on_production(change.touch, scope) and not job.declaration(scope):
             what = f"deployment in {job.identity}"
@@ -111,30 +106,20 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("excluded_jobs")))
     if is_complete:
         _settle_pushed_branches(jobs, changes, scope)
-        _limit_doubts(jobs, changes, scope)
+        deployments = (change.touch for change in changes if change.touch.verb == "deploy")
+        limit_unread_steps(jobs, has_deployment=any(on_production(touch, scope) for touch in deployments))
+        ask_about_images(jobs)
         mark_stage_images(jobs, {job.pipeline for job in jobs if _may_change_production(job, scope)})
     return list(assumptions.values())
 
 
 def _is_side_change(change: Change, others: Repository, scope: Scope) -> bool:
-    """Return whether a change with an unknown target is only a side question. A known deployment is one only for a
-    pull request."""
+    """Return whether a change with an unknown target gives only one question. A known deployment or migration does so
+    only for a pull request."""
     touch, job = change.touch, change.job
     if not others.has_named or touch.commits or on_production(touch, scope) or has_declared_targets(scope):
         return False
-    is_weak = job.is_for_requests or not is_deployment(touch, job)
-    return is_weak and is_side_question(job, [touch.at], ProductionJobs(others.credentials, set()))
-
-
-def _limit_doubts(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> None:
-    """Limit the doubt about unknown commands, if a job is known or assumed to deploy to production."""
-    production = [change for change in changes if change.touch.verb != "observe" and on_production(change.touch, scope)]
-    if any(change.touch.verb == "deploy" for change in production):
-        credentials = {name for change in production for name in list_credentials(change.touch, change.job)}
-        pipelines = {change.job.pipeline for change in production}
-        for job in jobs:
-            if not job.context.production_secrets & job.context.secrets:
-                limit_unread_steps(job, ProductionJobs(credentials, pipelines))
+    return (job.is_for_requests or touch.verb == "change") and not is_likely_change(job, [touch.at])
 
 
 def _may_change_production(job: JobSigns, scope: Scope) -> bool:

@@ -45,13 +45,15 @@ _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package
 """The subcommand with which tools such as Chalice build for a stage."""
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
 _CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
+_HASH = compile_lazily(r"\b[0-9a-f]{12,}\b")
+"""A commit or digest. Its letters can form words such as `cd`."""
 _ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
 """Words that name an environment or an activity."""
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:(?:and|or|then|after|with|without)(?![a-z])|(?=smoke))|[,&+/|]")
-_PRODUCTS = compile_lazily(r"(?i)^azure-dev$|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])")
-"""Names of products that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
+_PRODUCTS = compile_lazily(r"(?i)^azure-dev$|^stage \d+(?=\W+\w)|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])")
+"""Products and numbered steps that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
 _NO_TARGET = compile_lazily(
     r"/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
     r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+|\$\{?(?:\w{1,40}_)?(?:STAGE|stage)(?:_NAME)?\b\}?"
@@ -67,13 +69,13 @@ _PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request\.(?:number|head\.r
 @partial(cache_short_texts, entries=4096, length=200)
 def _words(text: str) -> list[str]:
     """Return the words of a text, without `deployment` where it only describes another noun: "deployment status"."""
-    words = [word.lower() for word in _WORD.findall(_CHANGELOG.sub("changelog", text))]
+    words = [word.lower() for word in _WORD.findall(_HASH.sub("", _CHANGELOG.sub("changelog", text)))]
     pairs = zip_longest(words, words[1:])
     return [word for word, following in pairs if word != "deployment" or following not in _AROUND_DEPLOYMENTS]
 
 
 def _is_deployment_word(word: str) -> bool:
-    return word.startswith("deploy") or word in _DEPLOYMENT
+    return (word.startswith("deploy") and word not in {"deployable", "deployed"}) or word in _DEPLOYMENT
 
 
 def names_deployment(text: str) -> bool:

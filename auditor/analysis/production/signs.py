@@ -28,6 +28,8 @@ TYPED_COMMAND = "a command from an input"
 """The tool of a change whose command the person who starts the job types."""
 _IMAGE_TAG = compile_lazily(r"(?<=[\w}]):\w[\w.-]{0,60}-\$[^/:@]{1,60}$")
 """A tag with a prefix before the commit or version. Copied workflows often keep the prefix of another environment."""
+_COMPARISON = compile_lazily(r"[!=]= *'[\w-]+'")
+"""A test for a stage. It does not show that pull requests reach this stage."""
 _RELEASING = frozenset({"manual", "push", "tag", "upstream", "poll", "dispatch", "release"})
 
 
@@ -78,6 +80,8 @@ class JobSigns(Struct, kw_only=True):
     """The branches whose pushes start the job. Empty if they include the default branch."""
     default_branch: str = ""
     """The default branch, if it is the only branch whose pushes start the job."""
+    is_for_feature_branches: bool = False
+    """Whether pushes to arbitrary branches start the job, but those to the default branch do not."""
     choices: Collection[str] = ()
     """The targets from which the person who starts the job can choose."""
     selection: Selection | None = None
@@ -96,11 +100,13 @@ class JobSigns(Struct, kw_only=True):
     git_tokens: Collection[str] = ()
     """The secrets that the job only passes as a token for GitHub, whatever their names."""
     is_unread_deployment: bool = False
-    """Whether the job calls a workflow that was not read, and is declared or named as a deployment."""
+    """Whether the job calls a workflow that was not read, and is declared or named as a change of production."""
     pushed_branch: str = ""
     """A branch that the job pushes, if the only question about the job is who deploys this branch."""
     doubted: list[At] = []
     """The unknown commands and calls that may deploy, if none is assumed to do so."""
+    possible_push: Question | None = None
+    """Why the job may push an image, although no name says so."""
     question: Question | None = None
     """Set by `decide` if the target of a change is unknown."""
 
@@ -193,19 +199,20 @@ class JobSigns(Struct, kw_only=True):
         `has_unknown_value`: the target can have another value than those in the arguments.
         """
         clues = self.clues(at)
+        arguments = [_COMPARISON.sub("", word) for word in clues.arguments] if self.is_for_requests else clues.arguments
         credentials = [stages_of_secret(name) for name in clues.credentials]
         doubtful: set[Stage] = {"other"} if has_unknown_value else set()
         choices = (
             () if self.context.environment in self.choices else self.choices
         )  # its environment is the selected option
         levels = [
-            stages_of_arguments(_IMAGE_TAG.sub("", word) for word in clues.arguments) - doubtful,
+            stages_of_arguments(_IMAGE_TAG.sub("", word) for word in arguments) - doubtful,
             _unite(map(stages_of_title, clues.titles)),
             _unite(map(stages_of_name, choices)) & {"production"},
             _unite(map(stages_of_title, self.names)),
             stages_of_arguments(clues.settings) - doubtful,
             _unite(map(stages_of_title, self.pipeline_names)),
-            stages_of_arguments(clues.arguments) - doubtful,
+            stages_of_arguments(arguments) - doubtful,
             _agree(list(map(stages_of_name, choices))),
             _agree(list(map(stages_of_name, self.branches))),
             set() if len(_unite(credentials)) > 1 else _agree(credentials),

@@ -48,6 +48,7 @@ _SERVES = compile_lazily(
     rf"|^(?:{'|'.join(sorted(SERVICE_MANAGERS))})(?!.* (?:containerd|docker|mysql|postgres|redis)).* (?:re)?(?:start|load)"
 )
 """Commands that change what a server runs, except for the services that a build needs."""
+_LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
 _RESTART = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
@@ -82,7 +83,8 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
         and not any(step.deploys for step in steps)
     ):
         candidates = steps or [UnreadStep(effect, [""], False) for effect in actions.unknown_effects]
-        return [step._replace(deploys=True) for step in candidates[-1:]]
+        secrets = [name for step in candidates[-1:] for name in step.credentials if name in job.context.secrets]
+        return [UnreadStep(step.effect, secrets or [""], True) for step in candidates[-1:]]
     if declaration == "excluded":
         return []
     if not changes and job.has_own_runner:  # a container that Docker restarts outlives the job
@@ -262,7 +264,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if effect.runs == "push":  # it only publishes an image
         return None
     is_named = _is_named_deployment(effect, job)
-    names_production = "production" in stages_of_arguments(clues.arguments)
+    is_local = not context.actions.has_tunnel and any(map(_LOOPBACK.search, clues.arguments))
+    names_production = "production" in stages_of_arguments(clues.arguments) and not is_local
     if _prepares_image(effect, job) and not (is_named or names_production or effect.runs or declared):
         return None
     is_explained = any(map(names_other_work, clues.titles[:1])) or _builds_for_neighbor(job)
@@ -282,7 +285,10 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         if (job.has_own_runner or job.has_identity) and is_in_deployment:
             return UnreadStep(effect, [""], True)
         credentials = [name for name in sorted(clues.credentials) if _may_be_misnamed(name, effect, job)]
-        return UnreadStep(effect, credentials, False) if credentials and not job.is_elsewhere(effect.at) else None
+        if is_in_deployment and job.is_releasing:  # an earlier step can leave its access to this one
+            credentials = credentials or sorted(filter(may_deploy_with, context.secrets - job.git_credentials))
+        if credentials and not job.is_elsewhere(effect.at):
+            return UnreadStep(effect, credentials, False)
     if not credentials and not is_other_work and _is_production_deployment(job) and not context.actions.touches:
         # The runner can be the server, and a platform can deploy a branch that the token changes.
         return UnreadStep(effect, ["the access of its runner" if is_server else "a token for GitHub"], False)
@@ -346,10 +352,10 @@ def _is_deployment_job(job: JobSigns) -> bool:
 
 
 def _is_production_deployment(job: JobSigns) -> bool:
-    """Return whether a job runs for releases and is named like a deployment, and this name or its environment indicates
+    """Return whether a job runs for releases and is named like a deployment, and a name or its environment indicates
     production."""
     names = (name for name in job.purpose_names if names_deployment(name) and not names_other_work(name))
-    environment = stages_of_name(job.context.environment)
+    environment = stages_of_name(job.context.environment) or job.named_stages
     return job.is_releasing and any((stages_of_title(name) or environment) == {"production"} for name in names)
 
 

@@ -51,6 +51,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         or {"pull_request"},
         branches=[] if default in branches and not names_stage(default or "") else branches,
         default_branch=branches[0] if branches == [default] else "",
+        is_for_feature_branches=_is_for_feature_branches(pipeline),
         choices=[target] if target else _list_choices(lookup),
         condition=lookup.node.job.condition.text if lookup.node.job.condition is not None else "",
         has_gate=lookup.node.job.environment is not None,
@@ -72,6 +73,15 @@ def _list_branches(pipeline: Pipeline, job: str) -> list[str]:
         return []
     branches = {name for event in events for name in event.trigger.branches if not name.startswith("!")}
     return sorted(branches - set(list_excluded_branches(pipeline, job)))
+
+
+def _is_for_feature_branches(pipeline: Pipeline) -> bool:
+    default = pipeline.graph.run.default_branch
+    events = [event for event in pipeline.events if event.cause not in {"manual", "pull_request"}]
+    return bool(events) and all(
+        event.cause == "push" and (default in event.trigger.branches_ignore or f"!{default}" in event.trigger.branches)
+        for event in events
+    )
 
 
 def _list_choices(lookup: Lookup) -> list[str]:

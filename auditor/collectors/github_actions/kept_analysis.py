@@ -16,6 +16,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.mentions import UNDECLARED
 from auditor.analysis.production.unread_steps import find_unread_steps
+from auditor.analysis.steps.context import UnknownList
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.pipelines import Pipeline
 from auditor.evidence.context import CollectContext
@@ -46,6 +47,8 @@ class _Kept(Struct, frozen=True):
     analysis: Analysis
     lists: list[tuple[Struct, str, list[Any], list[Any]]]
     """Each list that building the facts can change: its owner, its field, the list, and its items before."""
+    unknown_lists: list[dict[str, UnknownList]]
+    """`Actions.unknown_lists` of each job before."""
     opened: files.Opened
 
 
@@ -59,7 +62,8 @@ def analyze_once(options: object, context: CollectContext, analyze: Callable[[],
     if context.scope is UNDECLARED:
         with files.track_opened_files() as opened:
             analysis = analyze()
-        memo.keep(key, _Kept(analysis, list(_copy_lists(analysis)), opened), _JOB_BYTES * len(analysis.jobs))
+        unknown = [dict(job.actions.unknown_lists) for job in analysis.jobs]
+        memo.keep(key, _Kept(analysis, list(_copy_lists(analysis)), unknown, opened), _JOB_BYTES * len(analysis.jobs))
         return analysis
     if kept is None or not _restore(kept, context):
         return analyze()
@@ -94,6 +98,8 @@ def _restore(kept: _Kept, context: CollectContext) -> bool:
     for owner, name, value, items in kept.lists:
         value[:] = items
         setattr(owner, name, value)
+    for job, unknown in zip(kept.analysis.jobs, kept.unknown_lists, strict=True):
+        job.actions.unknown_lists = unknown
     return all(_apply_scope(job, context.scope) for job in kept.analysis.jobs)
 
 

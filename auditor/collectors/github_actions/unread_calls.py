@@ -16,9 +16,10 @@ from auditor.analysis.production.purposes import (
     names_other_work,
     stages_of_title,
 )
-from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.production.unread_steps import UnreadStep, limit_question
-from auditor.analysis.steps.context import Clues, JobContext
+from auditor.analysis.steps.context import REGISTRY, Clues, JobContext
+from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.implied_images import NAMES_IMAGE_PUSH
 from auditor.analysis.steps.leaked_secrets import is_chat_webhook, is_confidential
 from auditor.analysis.steps.unknown_effects import suggests_deployment
@@ -43,6 +44,8 @@ _HARMLESS_CALL = re.compile(
 )
 # Names of calls that publish a chart, or deploy it.
 _CHART = re.compile(r"helm|chart", re.IGNORECASE)
+_TASK = re.compile(r"^(?:cmd|command)$|migrat", re.IGNORECASE)
+_BUILDS = re.compile(r"build|publish|release", re.IGNORECASE)
 
 
 def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str, DeclaredAction], scope: Scope) -> None:
@@ -63,9 +66,23 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
     if has_secrets or not skips_target_requests(lookup):
         context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
+    _record_possible_changes(name, node, job, scope, at)
     if NAMES_IMAGE_PUSH.search(file_name):  # the token of the job can be enough
         context.mark_unknown(("publishes",), node.problem, at, node.hint)
-    _record_possible_changes(name, node, job, scope, at)
+    elif job.is_unread_deployment or _BUILDS.search(file_name):
+        _record_possible_push(node, job, at)
+
+
+def _record_possible_push(node: JobNode, job: JobSigns, at: At) -> None:
+    """Record that a call which builds or deploys may push an image, if it can reach a registry."""
+    context = job.context
+    has_registry = permissions_of(node).allows_write("packages") or any(map(REGISTRY.search, context.secrets))
+    if has_registry and "pull_request" in job.causes:
+        context.mark_unknown(("uploads",), node.problem, at, node.hint)
+    may_log_in = job.is_unread_deployment or node.job.inherits_secrets
+    may_push = has_registry or (may_log_in and context.workspace.path("Dockerfile") is not None)
+    if may_push and job.is_releasing and not job.is_elsewhere(at):
+        job.possible_push = Question(node.problem, node.hint, at)
 
 
 def _is_for_deployment(file_name: str, node: JobNode, job: JobSigns) -> bool:
@@ -107,11 +124,14 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
     is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"
+    is_task = job.is_releasing and any(map(_TASK.search, [file_name, *job.names, *node.job.inputs]))
     if job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
         image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)
         context.actions.clues[at] = Clues(credentials=set(context.secrets), images=[image])
         job.is_unread_deployment = True
         context.mark_unknown(("digest_checks", "releases", "smokes"), node.problem, at, hint)
+    elif may_deploy and is_task and job.find_stage(at) == "production" and not job.declaration(scope):
+        _record_task(workflow, job, at)
     elif may_deploy and not (is_for_other_stage or job.declaration(scope)):
         is_deployment = is_named or not (is_other_work or any(map(names_maintenance, names)))
         if is_named or not is_deployment:  # without a telling name, the workflow can do anything
@@ -122,10 +142,22 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
                 is_call=True,
                 has_all_secrets=node.job.inherits_secrets,
             )
-        if not (node.job.inherits_secrets or local_path(workflow)):  # it gets only the listed secrets
+        if not local_path(workflow):
             job.doubted = [at]
         question = job.ask(f"{node.problem}. It receives credentials", at, hint)
         context.mark_unknown(("touches",), question.reason, at, question.hint)
+
+
+def _record_task(workflow: str, job: JobSigns, at: At) -> None:
+    """Record a call that runs a command in production or migrates its database."""
+    context, job.is_unread_deployment = job.context, True
+    context.actions.clues[at] = Clues(credentials=set(context.secrets))
+    context.actions.migration_scripts.update(effect.command for effect in context.actions.unknown_effects)
+    credentials = sorted(filter(may_deploy_with, context.secrets)) or [""]
+    if any("migrat" in name.lower() for name in (workflow, *job.names)):
+        record_touch(context, at, "migrate", workflow, credentials=credentials[:1], command=None)
+    else:
+        record_touch(context, at, "change", workflow, credentials=credentials[:1], unread=True)
 
 
 def apply_call_declaration(

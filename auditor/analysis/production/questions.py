@@ -1,0 +1,66 @@
+"""Limit the doubt about a job that may change production to one question.
+
+The question is a gap of the kind `job.touches.production`. Only the controls that name this field become unknown for
+the job. All controls for deployments are unknown only for a likely deployment, so that none of them passes by mistake.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from auditor.analysis.production.purposes import names_database, names_deployment, names_other_work
+from auditor.analysis.production.signs import JobSigns, Question
+from auditor.analysis.steps.context import UnknownList
+from auditor.model.place import At
+
+
+def is_likely_change(job: JobSigns, places: list[At]) -> bool:
+    """Return whether names connect the commands at `places` with production, a deployment or a database. Pull requests
+    deploy previews, so only a name of production counts for them."""
+    context = job.context
+    if context.production_secrets & context.secrets or any(job.find_stage(at) == "production" for at in places):
+        return True
+    names = [*job.purpose_names, *(title for at in places for title in job.clues(at).titles)]
+    names += [effect.command.rpartition("/")[2] for effect in context.actions.unknown_effects if effect.at in places]
+    is_named = any((names_deployment(name) or names_database(name)) and not names_other_work(name) for name in names)
+    return is_named and not job.is_for_requests
+
+
+def record_question(job: JobSigns, question: Question) -> None:
+    """Record the only question about a job."""
+    job.context.actions.unknown_lists.setdefault(
+        "touches.production", UnknownList(question.reason, question.at, question.hint)
+    )
+
+
+def limit_unread_steps(jobs: Sequence[JobSigns], *, has_deployment: bool) -> None:
+    """Replace the unknown changes of each job by one question, unless they are likely. Without a deployment to
+    production, the most likely job keeps its unknown changes."""
+    doubted = [job for job in jobs if _has_only_doubted_steps(job)]
+    kept = {job.identity for job in doubted if is_likely_change(job, job.doubted)}
+    if doubted and not has_deployment:
+        kept.add(max(doubted, key=lambda job: (_may_deploy(job), job.identity in kept, job.is_releasing)).identity)
+    for job in doubted:
+        if job.identity not in kept:
+            unknown = job.context.actions.unknown_lists
+            unknown["touches.production"] = unknown.pop("touches")
+
+
+def ask_about_images(jobs: Sequence[JobSigns]) -> None:
+    """Mark the images of one job as unknown if it may push the only images, so that the controls for images apply."""
+    if any(job.context.actions.publishes or "publishes" in job.context.actions.unknown_lists for job in jobs):
+        return
+    for job in sorted(jobs, key=lambda job: not job.is_unread_deployment):
+        if (push := job.possible_push) is not None:
+            job.context.mark_unknown(("publishes",), push.reason, push.at, push.hint)
+            return
+
+
+def _has_only_doubted_steps(job: JobSigns) -> bool:
+    unknown = job.context.actions.unknown_lists.get("touches")
+    return unknown is not None and unknown.at in job.doubted
+
+
+def _may_deploy(job: JobSigns) -> bool:
+    changes = job.context.actions.possible_changes
+    return not changes or "deploy" in changes
