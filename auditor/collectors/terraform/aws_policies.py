@@ -74,7 +74,7 @@ def _read_document(document: Resource, folder: Folder, values: Values, depth: in
         if added.type == "dynamic" and added.labels == ["statement"]
         for block in added.body.blocks
     ]
-    if document.repeated or not all(_names_accounts(added, values) for added in open_):
+    if "for_each" in document.body.attributes or not all(_names_accounts(added, values) for added in open_):
         return Unknown(f"{document.address} is generated when Terraform runs")
     result: Statements = []
     for name in ("source_json", "source_policy_documents", "", "override_json", "override_policy_documents"):
