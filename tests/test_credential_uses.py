@@ -148,3 +148,109 @@ def test_a_part_of_an_address_is_no_production_credential(tmp_path):
     copy = step("aws s3 sync dist s3://${{ secrets.OURS }}/www", "AWS_SECRET_ACCESS_KEY")
     write(tmp_path, {"deploy": job(copy)})
     assert set(results(tmp_path, SCOPED)) == {"deploy#AWS_SECRET_ACCESS_KEY"}
+
+
+@pytest.mark.parametrize(
+    ("setting", "key"),
+    [
+        ("GRAFANA_URL", "GRAFANA_DB_URL"),
+        ("BOX_SSH_OPTS", "BOX_SSH_KEY"),
+        ("CF_API", "CF_API_KEY"),
+        ("SHOP_APP_QA", "SERVICE_ACCOUNT_SHOP_APP"),
+        ("UPLOAD_CONTAINER", "SAS_UPLOAD_CONTAINER"),
+    ],
+)
+def test_a_setting_may_be_an_argument(tmp_path, setting, key):
+    write(tmp_path, {name: job(step(f"tool ${name}", name)) for name in (setting, key)})
+    assert results(tmp_path, ARGV) == {setting: "pass", key: "fail"}
+
+
+def test_a_setting_of_production_is_no_production_secret(tmp_path):
+    names = ("PROD_SHOP_API_URL", "PROD_BANNER_MESSAGE", "PROD_KV_URL")
+    write(tmp_path, {"go": job(*(step("true", name) for name in names))})
+    assert results(tmp_path, SCOPED) == {"go#PROD_KV_URL": "fail"}
+
+
+SHIP = step("python3 deploy.py production -v 3", "")
+BOX = "${{ secrets.BOX_KEY }}"
+STORED = log_in(aws_access_key_id="a", aws_secret_access_key="${{ secrets.CLOUD }}")
+
+
+@pytest.mark.parametrize(
+    ("steps", "keys", "secret"),
+    [
+        ([step("openssl enc -d -pass env:BOX_PASS -in a -out b", "BOX_PASS"), SHIP], {}, "BOX_PASS"),
+        ([step("openssl dgst -passin env:BOX_PASS a", "BOX_PASS"), SHIP], {}, ""),
+        ([step("other/git-crypt-unlock@v1", "GIT_CRYPT_KEY"), SHIP], {}, "GIT_CRYPT_KEY"),
+        ([STORED, action("appleboy/ssh-action", host="box", key=BOX, script="./deploy.sh")], {}, "BOX_KEY"),
+        ([log_in(), step("cf auth\ncf push", "CF_PASSWORD")], OIDC, "CF_PASSWORD"),
+        ([action("other/ship", password=BOX)], OIDC, "BOX_KEY"),
+    ],
+)
+def test_the_key_that_reaches_a_deployment_is_named(tmp_path, steps, keys, secret):
+    write(tmp_path, {"deploy": job(*steps, **keys)})
+    found = messages(tmp_path, IDENTITY)
+    assert f"secret `{secret}`" in found if secret else "long-lived" not in found
+
+
+def test_the_id_of_an_access_key_is_not_named(tmp_path):
+    ship = action("other/ship", access_key="${{ secrets.ACCESS_KEY_ID_SHOP }}", secret_key=BOX)
+    write(tmp_path, {"deploy": job(ship)})
+    assert "secret `BOX_KEY`" in messages(tmp_path, IDENTITY)
+
+
+@pytest.mark.parametrize(("secret", "status"), [("", "pass"), ("APIKEY", "fail")])
+def test_a_tool_that_requests_its_own_token(tmp_path, secret, status):
+    write(tmp_path, {"deploy": job(step("nais/deploy/actions/deploy@v2", secret), env={"CLUSTER": "prod"}, **OIDC)})
+    assert results(tmp_path, IDENTITY) == {"deploy": status}
+
+
+@pytest.mark.parametrize("output", ["key", "day"])
+def test_an_encoded_secret_in_the_output_of_a_job(tmp_path, output):
+    script = 'V=$(echo "$BOX_KEY" | base64 | base64)\necho "key=$V" >> $GITHUB_OUTPUT\necho day=1 >> $GITHUB_OUTPUT'
+    first = job(step(script, "BOX_KEY", id="s"), outputs={"v": f"${{{{ steps.s.outputs.{output} }}}}"})
+    write(tmp_path, {"a": first, "deploy": job(SHIP, needs="a", env={"V": "${{ needs.a.outputs.v }}"})})
+    assert ("`BOX_KEY`" in messages(tmp_path, IDENTITY)) == (output == "key")
+
+
+@pytest.mark.parametrize(("command", "status"), [("zork", "fail"), ("Connect-Zork", "unknown")])
+def test_a_secret_in_an_argument_of_powershell(tmp_path, command, status):
+    write(tmp_path, {"go": job(step(f"$out = {command} -Key $env:api_token", shell="pwsh"))})
+    assert results(tmp_path, ARGV) == {"go": status}
+
+
+@pytest.mark.parametrize(("name", "status"), [("issue-labeler", "pass"), ("ai-labeler", "unknown")])
+def test_an_action_that_sorts_issues(tmp_path, name, status):
+    write(tmp_path, {"go": job(action(f"other/{name}", repo_token=BOX))}, "issues")
+    assert results(tmp_path, "pipelines.pr_never_publishes") == {"go": status}
+
+
+def test_a_request_does_not_need_the_key_of_the_workflow(tmp_path):
+    flush = job(step('curl -X POST -H "Key: $CDN_KEY" https://api.fastly.com/purge', "CDN_KEY"), needs="deploy")
+    write(tmp_path, {"deploy": job(step("flyctl deploy -a shop-prod", "")), "purge": flush})
+    path = tmp_path / ".github/workflows/main.yml"
+    path.write_text(json.dumps(json.loads(path.read_text()) | {"env": {"FLY_API_TOKEN": BOX}}, indent=1))
+    found = results(tmp_path, SCOPED)
+    assert (found["deploy#BOX_KEY"], found["purge#BOX_KEY"]) == ("pass", "fail")
+
+
+@pytest.mark.parametrize(("subject", "status"), [('"repo:my-org/*"', "fail"), ("var.subjects[count.index]", "unknown")])
+def test_a_trust_policy_with_an_unknown_count(tmp_path, subject, status):
+    (tmp_path / "main.tf").write_text(f"""
+        resource "aws_iam_role" "ci" {{ assume_role_policy = data.aws_iam_policy_document.ci[0].json }}
+        data "aws_iam_policy_document" "ci" {{
+          count = var.copies
+          statement {{
+            actions = ["sts:AssumeRoleWithWebIdentity"]
+            principals {{
+              type = "Federated"
+              identifiers = ["arn:aws:iam::123456789012:oidc-provider/token.actions.githubusercontent.com"]
+            }}
+            condition {{
+              test = "StringLike"
+              variable = "token.actions.githubusercontent.com:sub"
+              values = [{subject}]
+            }}
+          }}
+        }}""")
+    assert set(results(tmp_path, "credentials.trust_condition").values()) == {status}

@@ -30,6 +30,16 @@ _ends_like_setting(name) if regex.match(`(^|_)((AWS|STORAGE)_ACCOUNT|(MIX|NODE|R
 
 _ends_like_setting(name) if regex.match(`(^|_)(EMAILS?|E?MAIL_(ADDRESS|FROM|SENDER|TO)|SERVER)$`, name)
 
+_ends_like_setting(name) if {
+	regex.match(`_(BRANCH|CONTAINER|DIR|ENABLED|GROUP|IP|MESSAGE|MODE|NAMESPACE|PATH|SCHEMA|VERSION)$`, name)
+	not regex.match(`CRED|HOOK|SAS|UR[IL]`, name)
+}
+
+_ends_like_setting(name) if {
+	regex.match(`_((API|APP|BACKEND|BASE|CDN|FRONTEND|REDIRECT|SITE|VAULT|WEB)_UR[IL]|KV_URI)$`, name)
+	not regex.match(`DATA_?BASE|DB_|DEPLOY|HOOK|MONGO|MQ|POSTGRES|REDIS|SQL`, name)
+}
+
 # What could show that the job receives another value with the same name.
 undecided(credential) := ["job.production_credentials.same" | credential.same == null]
 

@@ -24,7 +24,7 @@ _MODELS_AND_MAIL = compile_lazily(
 )
 _READ_ONLY = compile_lazily(r"(?i)^(?!.*WRITE)(?:.*_)?(?:READ_?ONLY|READ_(?:KEY|TOKEN)|(?:KEY|TOKEN)_READ)(?:_|$)")
 _GIT_HOST = compile_lazily(
-    r"(?i)(?:^|_)(?:GH|GITHUB|GIT|PAT|BOT|RENOVATE)(?:_|$)|PERSONAL_ACCESS|(?:^|_)APP_PRIVATE_KEY$"
+    r"(?i)(?:^|_)(?:GH|GITHUB|GIT(?!_CRYPT)|PAT|BOT|RENOVATE)(?:_|$)|PERSONAL_ACCESS|(?:^|_)APP_PRIVATE_KEY$"
 )
 _CHAT = compile_lazily(r"(?i)SLACK|TEAMS|DISCORD|TELEGRAM|MATTERMOST|ZULIP|DINGTALK|FEISHU|CHAT|NOTIF|ALERT")
 _HOSTING = (

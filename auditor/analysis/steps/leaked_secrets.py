@@ -26,17 +26,20 @@ _PLAIN = compile_lazily(
     r"(?:^|_)(?:USER|USERNAME|USER_NAME|LOGIN|EMAILS?|HOST|HOSTNAME|PORT|REGION|ZONE|REGISTRY|REGISTRY_UR[IL]|NAMESPACE"
     r"|ENDPOINT|BUCKET|ORG|ORGANI[SZ]ATION|OWNER|CHANNEL|DOMAIN|DATABASE|POOL|SERVICENAME)$|_NAME$"
     r"|(?:^|_)(?:DB|FTP|MYSQL|PG|REDIS|SFTP|SMTP|SQL|SSH)(?:DATABASE|HOST|NAME|PORT|USER)$"
-    r"|(?:^|_)(?:(?:AWS|STORAGE)_ACCOUNT|(?:MIX|NODE|RACK|RAILS)_ENV)$",
+    r"|(?:^|_)(?:(?:AWS|STORAGE)_ACCOUNT|(?:MIX|NODE|RACK|RAILS)_ENV|SSH_(?:ARGS|FLAGS|OPTIONS|OPTS))$"
+    r"|^(?!.*(?:ACCOUNT|AUTH|CON[FN]|CRED|ENV|HOOK|KEY|PASS|PAT_|PROFILE|PWD|SAS|SECRET|TOKEN|UR[IL]))(?:.*_)?"
+    r"(?:CONTAINER|LOCALE|MESSAGE|SCHEMA|SKU|TIMEZONE|TITLE)$",
     re.IGNORECASE,
 )
 _IDENTIFIER = compile_lazily(
-    r"(?:CLIENT|TENANT|PROJECT|ACCOUNT|KEY|SUBSCRIPTION|APP|CHAT|TEAM|ORG|SITE|ZONE|ROOM)_?ID$|PUBLIC|^(?:REACT_APP|VITE)_|(?:^|_)PROJECT$|ROLE_ARN$",
+    r"(?:CLIENT|TENANT|PROJECT|ACCOUNT|KEY|SUBSCRIPTION|APP|CHAT|TEAM|ORG|SITE|ZONE|ROOM)_?ID$|PUBLIC|^(?:REACT_APP|VITE)_|(?:^|_)PROJECT$|ROLE_ARN$"
+    r"|^(?!.*SECRET).*ACCESS_KEY_ID_",
     re.IGNORECASE,
 )
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|ACCOUNT|REPOSITORY|SECURITY_GROUPS?|SPACE|TABLE"
-    r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|(?:SITE|BASE|APP)_URL"
+    r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
     r"|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
     r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:IMAGE|LOCATION|PACKAGE|PREFIX|REPO|TAG|(?<=_)ENVIRONMENT|API_URL|(?<=_)ID_[A-Z]+)$",
     re.IGNORECASE,
@@ -45,8 +48,10 @@ _RESOURCE = compile_lazily(
 _SETTING = compile_lazily(
     r"(?<![A-Z])(?:BUCKET|CLUSTER|DOMAIN|ENABLED|HOST(?:NAME)?|NAMESPACE|PORT|REGION|TAG|TIMEOUT|USERNAME|VERIFY|VERSION"
     r"|BACKENDS|COUNT|INTERVAL|LEVEL|LIMIT|MAX|MODE|NAMES|SIZE|TTL"
-    r"|(?:API|APP|AUTH|BACKEND|BASE|CALLBACK|CDN|ENDPOINT|FRONTEND|HEALTH|REDIRECT|SERVER|SITE|SUPABASE|TEST|WEB)"
-    r"_?UR[IL])(?![A-Z])"
+    r"|(?:API|APP|AUTH|BACKEND|BASE|CALLBACK|CDN|ENDPOINT|FRONTEND|HEALTH|REDIRECT|SERVER|SITE|SUPABASE|TEST|WEB"
+    r"|ARGOCD|GRAFANA|ISSUER|JIRA|SENTRY|SONAR|VAULT|WEBSITE|^PROD|^PRODUCTION|^STAGING)_?UR[IL])(?![A-Z])"
+    r"|^(?!.*(?:GITHUB|PROFILE|SERVICE_ACCOUNT|UR[IL]))(?:.*_)?"
+    r"(?:APP|BRANCH|DIRECTORY|FOLDER|GROUP|(?:ACCOUNT|GROUP)_SID|HOSTS|INSTANCE|IPS|SLUG|STACK|TARGETS|TENANT)$"
 )
 _KEY = compile_lazily(
     r"KEY|PASS|PWD|SECRET|TOKEN|CRED|CERT|CONFIG|CONN|JSON|HOOK|SIGN|PRIVATE|BASE64|AUTH(?!_?UR)"
@@ -65,6 +70,9 @@ _OPTIONS = compile_lazily(r"(?i)(?:ARGS|FLAGS|HEADERS?|OPTIONS|OPTS)$")
 _TAKES_KEY = compile_lazily(r"--(?:(?:access-|api-|auth-)?(?:key|token)|password|secret)")
 _NAMES_KEY = compile_lazily(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$|PUBLIC")
 """Secrets that only say where a key is."""
+_STAGE_SUFFIX = compile_lazily(
+    r"(?<!ACCOUNT)(?<!DATABASE)(?<!LOGIN)_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST|UAT)$"
+)
 _CAMEL_CASE = compile_lazily(r"(?<=[a-z])(?=[A-Z])")
 _EXTRACTS_SETTING = compile_lazily(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
 ALL_SECRETS = "toJSON(secrets)"
@@ -82,6 +90,7 @@ def is_public_name(name: str) -> bool:
 
 def is_confidential(name: str) -> bool:
     """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
+    name = name if _KEY.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)
     words = _CAMEL_CASE.sub("_", name).upper()
     is_setting = names_switch(name) or (_SETTING.search(words) and not _KEY.search(words))
     return not (is_public_name(name) or _RESOURCE.search(name) or is_setting)

@@ -98,6 +98,8 @@ def gives_no_access(name: str, variable: str = "") -> bool:
         return False
     if _is_for_other_service(name) or _is_for_other_service(_normalize(variable)) or "PUBLIC" in name.upper():
         return True
+    if "ACCESS_KEY_ID" in name.upper() and "SECRET" not in f"{name} {variable}".upper():
+        return True
     names = (name, variable)
     return any(map(_names_setting, names)) and not any(names_key(text) or _is_secret_url(text) for text in names)
 

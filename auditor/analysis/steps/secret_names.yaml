@@ -11,6 +11,7 @@ settings:
   - CA
   - CERT
   - CERTIFICATE
+  - CF_API
   - CLUSTER
   - DIR
   - DIRECTORY
@@ -39,10 +40,11 @@ settings:
   - SERVER
   - SERVICE
   - SLUG
+  - SPACE
   - STACK
   - SUBSCRIPTION
   - TAG
-  - TARGET
+  - TARGETS?
   - TENANT
   - UR[IL]
   - VERSION
@@ -55,7 +57,7 @@ keys:
   - (?:API|ACCESS|PRIVATE|SSH|DEPLOY)?KEY
   - (?:AUTH|API)?TOKEN
   - (?:KUBE)?CONFIG
-  - (?:PG)?PASS(?:WORD|WD)?
+  - (?:PG)?PASS(?:PHRASE|WORD|WD)?
   - (?:WEB)?HOOK
   - AUTH
   - CREDENTIALS?
@@ -127,6 +129,7 @@ platforms:
     variables:
       - '(?:CONSUL_HTTP|HCLOUD|LINODE|NOMAD|TFE|VAULT)_TOKEN'
       - '(?:DIGITALOCEAN|PULUMI|SUPABASE)_(?:ACCESS_)?TOKEN'
+      - CF_PASSWORD
       - CLI_CONFIG_CREDENTIALS_TOKEN
       - 'RAILWAY_(?:API_)?TOKEN'
       - 'TF_TOKEN_\w+'

@@ -150,6 +150,9 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         keys += [_as_key(secret) for secret in secrets if not platform and _is_passed_as_key(secret, touch)]
     elif all(key.platform == secret_names.DATABASE for key in keys):
         keys += _guess_keys(secrets, touch, reach, runner)
+    elif platform in {"ssh", *_WITHOUT_IDENTITY} and not own:  # the key of a cloud is not enough for this tool
+        passed = [item for item in secrets if item.name == touch.credential or _is_stored_key(item)]
+        keys += _guess_keys(passed, touch, reach, runner)
     proper = {key.platform for key in keys if not names_other_environment(key.name)}
     keys = [key for key in keys if not (names_other_environment(key.name) and key.platform in proper)]
     ignores_variables = bool(keys or roles) and touch.tool in _WITHOUT_VARIABLES
@@ -177,8 +180,11 @@ def _has_fetched_key(login: Login) -> bool:
 
 def _list_fetching_keys(secrets: list[Received]) -> list[Credential]:
     """Return the keys with which earlier steps can have read a secret manager."""
-    earlier = [item for item in secrets if item.origin == "earlier"]
-    return [_as_key(item) for item in earlier if any(map(secret_names.names_key, (item.name, item.variable)))]
+    return [_as_key(item) for item in secrets if _is_stored_key(item)]
+
+
+def _is_stored_key(secret: Received) -> bool:
+    return secret.origin == "earlier" and any(map(secret_names.names_key, (secret.name, secret.variable)))
 
 
 def _list_database_keys(secrets: list[Received], touch: Touch) -> list[Credential]:
@@ -199,6 +205,8 @@ def _is_passed_as_key(secret: Received, touch: Touch) -> bool:
     if secret.is_input and secret_names.names_key(secret.variable):
         return True
     if touch.tool == "curl" and "curl" in secret.usage and secret_names.names_key(secret.name):
+        return True
+    if f"_{touch.tool.upper()}_" in f"_{secret.variable}_{secret.name}" and secret_names.names_key(secret.name):
         return True
     is_for_deployment = secret_names.platform_of_name(f"{secret.variable}_{secret.name}") not in {"", *_LARGE_CLOUDS}
     return bool(touch.unread) and is_for_deployment and secret_names.names_key(secret.name)
@@ -254,7 +262,7 @@ def _guess_keys(secrets: list[Received], touch: Touch, reach: Reach, runner: Run
             (secret.name == touch.credential and not touch.unread)
             or (is_key and (is_named or own == secret_names.OTHER)),
             bool(own) and (is_key or secret.origin == "earlier") and runner.is_hosted,
-            is_key and is_only_way,
+            is_key and (is_only_way or (secret.is_input and secret.origin == "step" and runner.is_hosted)),
             is_only_way,
         )
         rating = len(ratings) - ratings.index(True) if any(ratings) else 0
@@ -278,6 +286,11 @@ def _find_other_key(actions: Actions, changes: list[Touch]) -> str:
     return ""
 
 
+def _requests_token(touch: Touch) -> bool:
+    """Return whether a tool uses the OIDC token of the job without a login step."""
+    return touch.tool in {"deployctl", "nais"} and not (touch.credential or touch.access)
+
+
 def find_authentication(
     actions: Actions, touches: list[Touch] | None, runner: Runner
 ) -> tuple[Authentication | None, tuple[str, str]]:
@@ -290,9 +303,8 @@ def find_authentication(
         return "none", ("", "")
     if any(credential.kind == "key" for touch in changes for credential in touch.access or ()):
         return "secret", ("", "")
-    if runner.has_identity and any(
-        login.method == "identity" and login.target != "registry" for login in actions.logins
-    ):
+    has_role = any(login.method == "identity" and login.target != "registry" for login in actions.logins)
+    if runner.has_identity and (has_role or all(_requests_token(touch) for touch in changes)):
         doubt = _find_other_key(actions, changes)
         return (None, (doubt, _WITHOUT_KEY)) if doubt else ("identity", ("", ""))
     if possible := [item.name for touch in changes for item in touch.access or () if item.name in runner.possible_keys]:

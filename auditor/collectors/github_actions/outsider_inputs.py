@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection
 
 from msgspec import UNSET, Struct
@@ -17,7 +18,7 @@ from auditor.collectors.github_actions.guards import Guards, Visit
 from auditor.collectors.github_actions.job_signs import available_secrets
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
-from auditor.collectors.github_actions.secrets import AUTOMATIC
+from auditor.collectors.github_actions.secrets import AUTOMATIC, list_git_tokens
 from auditor.collectors.github_actions.value_origins import trace
 from auditor.collectors.github_actions.workflow import Step
 from auditor.model.facts.inputs import Input
@@ -96,7 +97,7 @@ class OutsiderInputs(Struct):
                 prompt = Input(type="text", name=f"prompt of {action.name}", origin="event", fixed=True, at=at)
                 marked = (self._mark(replace(prompt, source=name), audience.items()) for name in sorted(events))
                 code.context.actions.inputs += [each for each in marked if each.outsiders]
-        elif not (is_declared or known_actions.is_known(action.name)) and available_secrets(step, lookup) - {AUTOMATIC}:
+        elif not (is_declared or known_actions.is_known(action.name)) and _may_expose_secret(step, action, lookup):
             hint = "Review what the action does with the event, and declare it under `actions` in auditor.yaml."
             self._note_unread(action.name, step.at, hint, audience)
 
@@ -202,6 +203,16 @@ class OutsiderInputs(Struct):
         elif refuses:
             files.audience = {index: why for index, why in files.audience.items() if index not in checked}
             self.guards.fail(step, lookup, checked if len(ref.texts) == 1 else ())
+
+
+def _may_expose_secret(step: Step, action: ActionStep, lookup: Lookup) -> bool:
+    """Return whether an unread action gets a secret, other than a token for GitHub to sort issues or look up members."""
+    secrets = available_secrets(step, lookup) - {AUTOMATIC}
+    words = set(re.split(r"[/_-]", "-".join([action.name.partition("/")[2], *action.inputs])))
+    is_sorting = re.search(r"/.*\b(?:assign|label(?:s|l?er)?|membership|milestone)\b", action.name) is not None
+    if is_sorting and words.isdisjoint({"agent", "ai", "command", "llm", "model", "prompt", "run", "script"}):
+        secrets -= list_git_tokens(lookup)
+    return bool(secrets)
 
 
 def _without_searches(audience: Audience) -> Audience:

@@ -35,8 +35,10 @@ AUTOMATIC = "GITHUB_TOKEN"
 _MARK = "\ue010"
 """Encloses the name of a secret, as a substitute for its value."""
 _NAME = compile_lazily(r"[\w-]+")
-_MAY_BE_SECRET = compile_lazily(r"\b(?:secrets|env|inputs)\b", re.IGNORECASE)
+_MAY_BE_SECRET = compile_lazily(r"\b(?:secrets|env|inputs|needs)\b", re.IGNORECASE)
 _GIT_TOKEN = compile_lazily(r"(?:gh|github|repo)[-_]?(?:token|pat)", re.IGNORECASE)
+_STEP_OUTPUT = compile_lazily(r"steps\.([\w-]+)\.outputs\.([\w-]+)")
+_ENCODES = compile_lazily(r"\|\s*base64\b(?!\s+--?[dD])")
 _WHOLE_CONTEXT = compile_lazily(r"\$\{\{[^}]*toJSON\(\s*secrets\s*\)", re.IGNORECASE)
 
 
@@ -100,7 +102,7 @@ def _evaluate_secrets(body: str, lookup: Lookup) -> list[str]:
     def read_context(path: tuple[str, ...]) -> Values:
         if path[0].lower() == "secrets" and len(path) == 1 and "[" in body:
             seen.append(" ".join(body.split())[:120])
-        names = _resolve(path[0].lower(), path[1], lookup) if len(path) == 2 else []
+        names = _resolve(path[0].lower(), path[1], lookup) if len(path) == 2 else _list_encoded(path, lookup)
         seen.extend(names)
         return known(*(f"{_MARK}{name}{_MARK}" for name in names)) if names else lookup(path)
 
@@ -124,6 +126,25 @@ def _resolve(context: str, name: str, lookup: Lookup) -> list[str]:
     return passed or ([name] if context == "secrets" and is_own else [])
 
 
+def _list_encoded(path: tuple[str, ...], lookup: Lookup) -> list[str]:
+    """Return the secrets that an earlier job encodes in `needs.JOB.outputs.NAME`. GitHub drops only plain secrets."""
+    job = lookup.node.workflow.jobs.get(path[1]) if len(path) == 4 and path[0] == "needs" else None
+    source = _STEP_OUTPUT.search(job.outputs[path[3]].text) if job and path[3] in job.outputs else None
+    step = next((each for each in job.steps if each.id == source[1]), None) if job and source else None
+    if not (job and source and step and step.run):
+        return []
+    lines, assignment = step.run.text.splitlines(), re.compile(rf"\b{source[2]}=")
+    written = set(re.findall(r"\$\{?(\w+)", " ".join(filter(assignment.search, lines))))
+    texts = [
+        line
+        for line in filter(_ENCODES.search, lines)
+        if assignment.search(line) or line.partition("=")[0].strip() in written
+    ]
+    env = {**lookup.node.inherited_env, **job.env, **step.env}
+    texts += [env[name].text for name in re.findall(r"\$\{?(\w+)", " ".join(texts)) if name in env]
+    return [lookup.secret_name(name) for text in texts for name in secret_names(text)]
+
+
 def _texts_with_secrets(
     lookups: Sequence[Lookup], find_action: Callable[[str], Action | None]
 ) -> Iterator[tuple[Text, Lookup]]:
@@ -136,7 +157,7 @@ def _texts_with_secrets(
         *((step, _step_texts((step,), find_action, set(), 0)) for step in job.steps),
     ]
     for step, all_texts in parts:
-        texts = [text for text in all_texts if "secrets" in text.text.lower()]
+        texts = [text for text in all_texts if "secrets" in text.text.lower() or "needs." in text.text]
         for lookup in lookups if texts else ():
             inner = lookup if step is None else replace(lookup, env=(step.env, *lookup.env))
             if step is None or may_run(step, inner):
@@ -152,7 +173,8 @@ def mark_unused_secrets(
     that only publishes does not read the variables that the workflow passes as inputs of actions.
     """
     inherited = lookup.node.inherited_env
-    if not secrets or not inherited or actions.touches or actions.tag_creations or actions.dispatches:
+    may_read = any(touch.tool != "curl" or actions.unknown_effects for touch in actions.touches)
+    if not secrets or not inherited or may_read or actions.tag_creations or actions.dispatches:
         return secrets
     texts = [text.text for text in _own_texts(lookup.node.job, find_action)]
     texts += [step.condition.text for step in lookup.node.job.steps if step.condition is not None]

@@ -13,6 +13,7 @@ from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.steps.context import Actions, Login
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.leaked_secrets import may_be_identifier
+from auditor.analysis.steps.secret_names import names_secret_manager
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.registry_keys import MAX_LOGINS, RegistryLogin, list_registry_logins
 from auditor.collectors.github_actions.secrets import find_secrets
@@ -24,9 +25,14 @@ from auditor.readers.text.regex import compile_lazily
 
 # Commands that keep a value for later steps: in a file, an agent or the configuration of a tool.
 _STORES = compile_lazily(r">\s*(?!&|/dev/null)\S|\b(?:tee|ssh-add|log-?in|auth|config|configure)\b")
+# Commands that leave decrypted or downloaded secrets in files. They can read their key from any variable.
+_DECRYPTS = compile_lazily(
+    r"decrypt|\b(?:git[- ]crypt unlock|git secret reveal|transcrypt|op inject|(?:env|dotenv-vault) pull|secrets download)\b"
+    r"|\b(?:age|gpg2?|openssl|sops)\b[^\n|;]{0,200} -d\b"
+)
 # Actions that do so.
 _STORING_ACTION = compile_lazily(
-    r"log-?in|auth|credential|ssh|kube|k8s|context|secret|vault|setup|config|file|env|doctl|crypt", re.IGNORECASE
+    r"log-?in|auth|credential|ssh|kube|k8s|context|secret|vault|setup|config|file|env|doctl|crypt|sops", re.IGNORECASE
 )
 _PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|registry|oras|crane|npm) login|\.npmrc")
 _REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
@@ -95,6 +101,7 @@ class StepCredentials(Struct):
         touches, unknown = actions.touches[before[0] :], actions.unknown_effects[before[1] :]
         text = step.run.text if step.run is not None else step.uses.text.partition("@")[0] if step.uses else ""
         may_store = (_STORES if step.run is not None else _STORING_ACTION).search(text) is not None
+        may_store = may_store or _DECRYPTS.search(text) is not None or names_secret_manager(text if step.uses else "")
         if not (touches or unknown or may_store):
             return
         own = list(_list_received(step, lookup, text))
@@ -171,4 +178,4 @@ def _is_stored(secret: Received, step: Step) -> bool:
     if secret.origin != "step" or _PACKAGE_LOGIN.search(secret.usage) or _REMOTE_COMMAND.match(secret.usage):
         return False
     script = step.run.text if step.run is not None else ""
-    return not script or "<<" in script or _STORES.search(secret.usage or script) is not None
+    return not script or "<<" in script or any(each.search(secret.usage or script) for each in (_STORES, _DECRYPTS))

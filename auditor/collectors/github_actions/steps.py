@@ -23,7 +23,7 @@ from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.implied_images import find_input_images, may_push_image
 from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
-from auditor.analysis.steps.leaked_secrets import is_confidential
+from auditor.analysis.steps.leaked_secrets import is_confidential, record_arguments
 from auditor.analysis.steps.scripts import read_outputs, read_variables, run_script
 from auditor.analysis.steps.tags import list_commits, list_written_commits
 from auditor.analysis.steps.uploading import record_powershell_uploads
@@ -250,7 +250,7 @@ class StepReader(Struct, kw_only=True):
         if not is_shell:
             translated = powershell.to_shell(script.text) if program in _POWERSHELL else None
             if translated is None:
-                self._run_other_language(script, program)
+                self._run_other_language(script, program, lookup)
                 self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
                 return
             script, errexit, pipefail = replace(script, text=translated), False, False  # the last exit code counts
@@ -298,7 +298,7 @@ class StepReader(Struct, kw_only=True):
         self.values.certain.record_variables(state, is_optional=is_optional)
         self.values.record_variables(script.text, is_optional=is_optional)
 
-    def _run_other_language(self, script: Script, program: str) -> None:
+    def _run_other_language(self, script: Script, program: str, lookup: Lookup) -> None:
         """Record a script that is not evaluated. Each command of PowerShell is an unknown command of its own."""
         record_powershell_downloads(script.text, script.at, self.context)
         record_powershell_uploads(script.text, script.at, self.context)
@@ -308,16 +308,34 @@ class StepReader(Struct, kw_only=True):
             return
         commands = powershell.list_commands(script.text) or [(0, program)]
         counts = Counter(script.locate(line) for line, _ in commands)
-        values = (value for name, each in self.context.variables.items() if name in script.text for value in each)
-        has_secrets = any(map(is_confidential, self.context.secrets_in(" ".join([script.text, *values]))))
-        if has_secrets and any("$" in command for _, command in commands):
-            reason = "a PowerShell script uses a secret, and the arguments of its commands are not evaluated"
-            self.context.mark_unknown(("disclosures",), reason, script.at, "Run the commands with `shell: bash`.")
+        self._check_powershell_arguments(script, lookup)
         for line, command in commands:
             at = script.locate(line)
             self.context.add_unknown_command(clip(command), at, "PowerShell command")
             if counts[at] == 1:  # the arguments of one command do not show the target of another
                 self.context.actions.clues.setdefault(at, Clues()).arguments += split_words(command)[:MAX_ARGUMENTS]
+
+    def _check_powershell_arguments(self, script: Script, lookup: Lookup) -> None:
+        """Record the secrets in the arguments of programs. The variables of the script are not evaluated."""
+        context = self.context
+        variables = {name.upper(): " ".join(values) for name, values in context.variables.items()}
+
+        def expand(text: str) -> str:
+            return powershell.replace_environment(
+                lookup.fill(text), lambda name: variables.get(name.upper(), f"${name}")
+            )
+
+        commands = [(line, command) for line, command in powershell.list_commands(script.text) if "$" in command]
+        for line, command in commands:
+            if powershell.starts_process(command):
+                words = [word.strip("\"'") for word in split_words(expand(command)) if word not in {"`", "&"}]
+                record_arguments(words, script.locate(line), context)
+        named = [variables.get(word, "") for word in set(re.findall(r"\w+", script.text.upper()))]
+        has_secrets = any(map(is_confidential, context.secrets_in(" ".join([expand(script.text), *named]))))
+        is_reported = any(each.where != "webhook" for each in context.actions.disclosures)
+        if commands and has_secrets and not is_reported:
+            reason = "a PowerShell script uses a secret, and its variables are not evaluated"
+            context.mark_unknown(("disclosures",), reason, script.at, "Run the commands with `shell: bash`.")
 
     def _set_outputs(
         self,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from auditor.readers.text.regex import compile_lazily
 
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
@@ -15,6 +17,7 @@ _CMDLET = compile_lazily(
     r"|Install|Invoke|Join|Measure|Move|New|Out|Pop|Publish|Push|Register|Remove|Rename|Resolve|Restart|Select|Send|Set"
     r"|Sort|Split|Start|Stop|Switch|Sync|Test|Update|Wait|Where|Write)-\w+"
 )
+_FUNCTION = compile_lazily(r"[A-Z][a-z]+-[A-Z]\w*|.*\.ps1")
 _MESSAGE = compile_lazily(r"(?i)^(\s*)Write-(?:Host|Output|Information|Verbose|Warning|Debug)\b")
 _LOCAL_CMDLET = compile_lazily(
     r"(?i)(?:Convert\w*|ForEach|Format|Get|Join|Measure|Out|Resolve|Select|Sort|Split|Test|Where|Write)-\w+"
@@ -54,9 +57,21 @@ def to_shell(script: str) -> str | None:
                 return None
             if name.lower().endswith(".exe"):
                 text = text.replace(name, name[:-4], 1)
-        text = _ENVIRONMENT.sub(lambda match: f"${{{match[1] or match[2]}}}", text.replace("\\", "/"))
+        text = replace_environment(text.replace("\\", "/"), lambda name: f"${{{name}}}")
         lines.append(text.replace("\ue000", "\\\n"))
     return "\n".join(lines)
+
+
+def replace_environment(text: str, value_of: Callable[[str], str]) -> str:
+    """Return a text with a value in place of each `$env:NAME`."""
+    return _ENVIRONMENT.sub(lambda match: value_of(match[1] or match[2]), text)
+
+
+def starts_process(command: str) -> bool:
+    """Return whether a command starts a program. Cmdlets and scripts run in the process of PowerShell."""
+    name = command.removeprefix("& ").partition(" ")[0]
+    is_internal = _CMDLET.fullmatch(name) or _FUNCTION.fullmatch(name) or (_ALIASES.fullmatch(name) and name != "curl")
+    return _PROGRAM.fullmatch(name) is not None and not is_internal
 
 
 def list_commands(script: str) -> list[tuple[int, str]]:

@@ -11,6 +11,7 @@
 #     names, user names, and the secrets of chat and error tracking services.
 #   - A token that fetches the deployment key from a secret manager is a stored key. So are the provider keys
 #     in a saved Terraform plan. The result is unknown if an unread command gets both a role and a key.
+#   - The key that decrypts files for a deployment, such as that of git-crypt or SOPS, is a stored key too.
 #   - A job that only sets `cluster` has an unknown result, because only the gocdnext server knows whether the
 #     cluster uses a kubeconfig.
 #   - The database password of a migration and the token or App key of a push are stored keys too. Jobs that

@@ -21,6 +21,7 @@
 #     privileged if it can write to a cache that is later used by a job with credentials, or by a build for
 #     production.
 #   - The result is unknown if such a job passes a secret to an action that `auditor` could not read.
+#     Actions for labels, assignees and team membership may receive a token for GitHub.
 #   - With `workflow_run`, a job with a production credential must not extract an artifact of the pull request
 #     into its workspace. The artifact could replace scripts and configuration files.
 #   - The control accepts a job that runs no code from the pull request, or that waits for an environment with

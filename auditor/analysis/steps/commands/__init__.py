@@ -275,7 +275,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     elif name.startswith("$"):
         context.add_unknown_effect(f"the command `{text}` is a variable", command.at, text, "hidden")
     elif name in _INTERPRETERS and name not in {"npm", "yarn", "pnpm"}:
-        if not {"--version", "-V", "-v"} & set(command.words[1:]) and len(command.words) > 1:
+        if len(command.words) > 1 and command.words[-1] != "--version" and command.words[1:] not in (["-V"], ["-v"]):
             context.add_unknown_command(text, command.at)
             smoke_tests.record_unread_test(command, context)
     elif (name in {"npm", "yarn", "pnpm", "bundle", "cargo", "uv"} and len(command.words) > 2) or name not in HARMLESS:
