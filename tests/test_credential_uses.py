@@ -181,7 +181,7 @@ STORED = log_in(aws_access_key_id="a", aws_secret_access_key="${{ secrets.CLOUD 
     [
         ([step("openssl enc -d -pass env:BOX_PASS -in a -out b", "BOX_PASS"), SHIP], {}, "BOX_PASS"),
         ([step("openssl dgst -passin env:BOX_PASS a", "BOX_PASS"), SHIP], {}, ""),
-        ([step("other/git-crypt-unlock@v1", "GIT_CRYPT_KEY"), SHIP], {}, "GIT_CRYPT_KEY"),
+        ([step("other/git-crypt-unlock@v1", "GIT_CRYPT_KEY"), SHIP], {"runs-on": "large"}, "GIT_CRYPT_KEY"),
         ([STORED, action("appleboy/ssh-action", host="box", key=BOX, script="./deploy.sh")], {}, "BOX_KEY"),
         ([log_in(), step("cf auth\ncf push", "CF_PASSWORD")], OIDC, "CF_PASSWORD"),
         ([action("other/ship", password=BOX)], OIDC, "BOX_KEY"),
