@@ -5,6 +5,7 @@ general_tools:
   - ansible
   - argo-rollouts
   - argocd
+  - cf
   - docker
   - flux
   - helm

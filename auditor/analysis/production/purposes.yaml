@@ -11,7 +11,7 @@ around_deployments: [
 
 # Words that name other work. An unknown command with such a word and no word for a deployment does not deploy.
 other_work: [
-  analysis, analyze, announce, assemble, assign, audit, bench, benchmark, build, bump, cache, changelog, check, checks,
+  analysis, analyze, annotation, announce, assemble, assign, audit, bench, benchmark, build, bump, cache, changelog, check, checks,
   codegen, codeql, comment, compile, configure, coverage, cypress, decrypt, dependabot, dependencies, deps, describe,
   diff, doctor, download, dry, e2e, eslint, fetch, fmt, format, generate, get, health, healthcheck, heartbeat, i18n, init, install,
   issue, issues, jest, label, labeler, lighthouse, lint, list, login, logout, logs, metadata, notification,

@@ -39,6 +39,7 @@
 #   subjects_description: production secrets and roles of each job
 #   reads:
 #     - job.touches
+#     - job.touches.production
 #     - job.signs
 #     - job.attests
 #     - job.unread
@@ -190,7 +191,7 @@ _in_request(held) := {
 	data.lib.pipelines.unreviewed[held.job_id]
 }
 
-_without_need(held) := {"text": text, "absent": []} if {
+_without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	_apart_from_production(held.job)
 	_does_not_need(held)
 	not _uploads_to_registry(held)

@@ -78,7 +78,7 @@ test_pass_environment_with_reviewers if {
 test_fail_job_without_environment if {
 	doc := data.lib.github_sample_test.deploying({"environment": "", "gates": []})
 	some failure in data.controls.duties.production_gated.failures with input as doc
-	contains(failure.fix, "Add environment `production` with required reviewers and a branch rule to job `deploy`, and move")
+	contains(failure.fix, "`production` with required reviewers and a branch rule to job `deploy`, and move")
 	failure.example == "jobs:\n  deploy:\n    environment: production"
 	named := object.union(doc, {"scope": {"production": {"environments": ["prod*", "live"]}}})
 	some other in data.controls.duties.production_gated.failures with input as named

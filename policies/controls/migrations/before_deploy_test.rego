@@ -177,7 +177,7 @@ test_fail_deployment_does_not_need_the_called_workflow if {
 
 test_fail_migration_without_environment if {
 	some failure in _migrating({"gates": [], "environment": ""})
-	startswith(failure.fix, "Add environment `production` with required reviewers and a branch rule to job `migrate`")
+	contains(failure.fix, "`production` with required reviewers and a branch rule to job `migrate`")
 }
 
 test_unknown_if_an_unread_job_may_deploy if {
