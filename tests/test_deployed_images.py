@@ -276,3 +276,104 @@ def test_a_compose_file_in_the_folder_of_the_server(tmp_path):
 def test_a_fix_for_an_image_of_a_job_with_unknown_changes(tmp_path):
     write(tmp_path, {"go": job(push("1.0.0"), step("zork sync", "AWS_SECRET_ACCESS_KEY"))}, ON_TAGS)
     assert results(tmp_path, SIGNED) == {"go": "fail"}
+
+
+@pytest.mark.parametrize(
+    "deployment", [over_ssh("./release.sh"), step("zork deploy"), step("ansible-playbook deploy.yml", "SSH_KEY")]
+)
+@pytest.mark.parametrize(
+    ("output", "expected"),
+    [
+        ("${{ github.sha }}", "fail"),
+        ("${{ steps.a.outputs.digest }}", "unknown"),
+        ("${{ steps.b.outputs.x }}", "unknown"),
+    ],
+)
+def test_a_run_without_a_digest_deploys_a_tag(tmp_path, deployment, output, expected):
+    build = job(push("${{ github.sha }}", id="a"), step("someone/inspect@v1", "", id="b"), outputs={"image": output})
+    write(tmp_path, {"build": build, "deploy": job(deployment, needs="build")})
+    assert results(tmp_path, DIGEST) == {"deploy": expected}
+
+
+REGISTER = "aws ecs register-task-definition"
+UPDATE = "aws ecs update-service --service shop --task-definition shop"
+
+
+@pytest.mark.parametrize(
+    ("steps", "expected"),
+    [
+        ([push("latest"), over_ssh("docker compose pull")], None),
+        ([push("latest"), over_ssh("docker compose pull\nsystemctl restart shop")], "fail"),
+        ([kubectl("create job once --from=cronjob/report -n prod")], None),
+        ([kubectl(f"create job once --image={IMAGE}:1 -n prod")], "fail"),
+        ([step(f"""{REGISTER} --container-definitions '[{{"image": "{IMAGE}:1"}}]'\n{UPDATE}""")], "fail"),
+        ([step(f"IMAGE={IMAGE}:1\n{REGISTER} --cli-input-json file://new.json\n{UPDATE}")], "fail"),
+        ([step(f"IMAGE={IMAGE}@$SUM\n{REGISTER} --cli-input-json file://new.json\n{UPDATE}")], "unknown"),
+    ],
+)
+def test_which_commands_deploy_a_tag(tmp_path, steps, expected):
+    write(tmp_path, {"deploy": job(*steps)})
+    assert results(tmp_path, DIGEST).get("deploy") == expected
+
+
+LOGIN = step("docker/login-action@v3", "", **{"with": {"password": "${{ secrets.REGISTRY_KEY }}"}})
+SETS_TAG = kubectl(f"set image deployment/shop app={IMAGE}:1 -n prod")
+BUILD_INPUTS = {"context": ".", "tags": f"{IMAGE}:1", "push": True}
+
+
+@pytest.mark.parametrize(
+    ("steps", "expected"),
+    [
+        ([over_ssh("docker compose up -d")], "fail"),
+        ([over_ssh("docker build -t shop .\ndocker run -d shop:latest")], "fail"),
+        ([over_ssh("docker build -t tools .\ndocker run -d shop:latest")], None),
+        ([step("flyctl deploy --build-only --push"), SETS_TAG], "fail"),
+        ([step("flyctl deploy --build-only"), SETS_TAG], None),
+        ([LOGIN, step("chartpress --push", ""), SETS_TAG], "fail"),
+        ([step("zork --push", ""), SETS_TAG], None),
+        ([step("someone/oven@v1", "", **{"with": BUILD_INPUTS}), SETS_TAG], "fail"),
+        ([LOGIN, step("someone/oven@v1", "", **{"with": BUILD_INPUTS | {"sign": True}}), SETS_TAG], "unknown"),
+        ([step("someone/oven@v1", "", **{"with": BUILD_INPUTS | {"push": False}}), SETS_TAG], None),
+        ([step("aws codebuild start-build"), SETS_TAG], "fail"),
+        ([step("aws codebuild start-build --buildspec-override sign.yml"), SETS_TAG], "unknown"),
+        ([step("aws codebuild start-build --buildspec-override lint.yml"), SETS_TAG], None),
+    ],
+)
+def test_builds_without_docker_in_the_job(tmp_path, steps, expected):
+    (tmp_path / "compose.yaml").write_text("services:\n  shop:\n    build: .\n  db:\n    image: postgres:18\n")
+    specification = f"phases:\n  build:\n    commands:\n    - docker push {IMAGE}\n"
+    (tmp_path / "buildspec.yml").write_text(specification)
+    (tmp_path / "sign.yml").write_text(f"{specification}    - cosign sign {IMAGE}\n")
+    write(tmp_path, {"deploy": job(*steps)})
+    assert results(tmp_path, SIGNED).get("deploy") == expected
+
+
+def test_an_unknown_build_action_can_export_its_digest(tmp_path):
+    build = step("someone/oven@v1", "", id="a", **{"with": BUILD_INPUTS})
+    write(tmp_path, {"go": job(LOGIN, build, outputs={"digest": "${{ steps.a.outputs.digest }}"})}, ON_TAGS)
+    assert results(tmp_path, "digests.build_exports_digest") == {"go": "unknown"}
+
+
+@pytest.mark.parametrize(
+    ("image", "expected"), [("${aws_ecr_repository.shop.repository_url}:live", "fail"), ("redis:8", None)]
+)
+def test_an_image_of_a_module_without_variables(tmp_path, image, expected):
+    (tmp_path / "main.tf").write_text(f'resource "aws_lambda_function" "shop" {{\n  image_uri = "{image}"\n}}\n')
+    write(tmp_path, {"deploy": job(push("live"), step("terraform apply", "AWS_SECRET_ACCESS_KEY"))})
+    assert results(tmp_path, DIGEST).get("deploy") == expected
+
+
+@pytest.mark.parametrize(("tag", "expected"), [("1.2.3", "fail"), ("edge", "pass")])
+def test_tags_that_a_branch_writes_to_the_environment(tmp_path, tag, expected):
+    names = step(f'if [ -f x ]; then echo "ALL={IMAGE}:{tag}" >> $GITHUB_ENV; fi', "")
+    build = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ env.ALL }}"}})
+    write(tmp_path, {"go": job(names, build)})
+    assert set(results(tmp_path, "pipelines.main_never_releases").values()) == {expected}
+
+
+@pytest.mark.parametrize(("rule", "expected"), [("type=ref,event=branch", None), ("type=raw,value=latest", "fail")])
+def test_the_name_of_a_branch_is_no_release(tmp_path, rule, expected):
+    names = step("docker/metadata-action@v5", "", id="a", **{"with": {"images": IMAGE, "tags": rule}})
+    build = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ steps.a.outputs.tags }}"}})
+    write(tmp_path, {"go": job(names, build)}, MANUAL)
+    assert results(tmp_path, "attestations.promotion_waits").get("go") == expected

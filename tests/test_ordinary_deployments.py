@@ -170,7 +170,10 @@ def test_an_output_with_an_image_keeps_its_name(tmp_path):
     assert "pushes `ghcr.io/my-org/shop`" in messages(tmp_path, "signatures.release_signs_digest")
 
 
-@pytest.mark.parametrize(("condition", "is_unknown"), [({}, False), ({"if": "vars.NAME"}, True)])
+@pytest.mark.parametrize(
+    ("condition", "is_unknown"),
+    [({}, False), ({"if": "vars.NAME"}, False), ({"run": "cat names >> $GITHUB_ENV"}, True)],
+)
 def test_an_action_reads_the_variables_that_earlier_steps_wrote(tmp_path, condition, is_unknown):
     name = step('echo "new-image=ghcr.io/my-org/shop:${{ github.sha }}" >> $GITHUB_ENV', "", **condition)
     build = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ env.new-image }}"}})

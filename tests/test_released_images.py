@@ -90,7 +90,7 @@ def test_an_image_without_a_tag_is_deployed_by_tag(tmp_path):
     ("setting", "expected"),
     [
         (f'image = "{IMAGE}:${{var.release}}"', {"deploy": "fail"}),
-        ("image = var.release", {"deploy": "unknown"}),
+        ("image = var.release", {"deploy": "fail"}),
         ("image = var.release\nlifecycle {\nignore_changes = [template[0].containers[0].image]\n}", {}),
         ('image = "redis:7"', {}),
     ],

@@ -24,11 +24,17 @@ built_by_tools contains {"resource": resource, "at": touch.at, "text": text, "fi
 	touch.builds_image == true
 	data.lib.jobs.on_production(touch)
 	resource := data.lib.releases.resource_of(id, job)
-	text := sprintf("`%v` builds an image and deploys it", [touch.tool])
-	fix := sprintf("First, build and push the image in an earlier step, and pass it to `%v` with `%v`. %v", [
-		touch.tool, object.get({"azd": "--from-package"}, touch.tool, "--image"),
-		"Then run the audit again to get the next fix.",
+	[builder, handover] := _builder(touch.tool)
+	text := sprintf("%v builds an image and deploys it", [builder])
+	fix := sprintf("First, build and push the image in an earlier step, and %v. %v", [
+		handover, "Then run the audit again to get the next fix.",
 	])
+}
+
+_builder(tool) := ["The server", "pull it on the server"] if {
+	tool in {"aws ssm", "ssh"}
+} else := [sprintf("`%v`", [tool]), sprintf("pass it to `%v` with `%v`", [tool, option])] if {
+	option := object.get({"azd": "--from-package"}, tool, "--image")
 }
 
 # The images that a job, and the jobs that it waits for, build and push.

@@ -21,7 +21,7 @@ _TEMPORARY_TAG = compile_lazily(
     r"(?i)(?<![a-z])(?:alpha|beta|build|cache|candidate|edge|next|nightly|pr|pre|rc|snapshot|temp|tmp|unsigned)(?![a-z])"
 )
 _TEST_TAG = compile_lazily(
-    r"(?:.*[-_.])?(?:edge|nightly|snapshot|dev|develop|test|next|stage|staging|preview|main|master|trunk)",
+    r"(?:.*[-_.])?(?:edge|nightly|snapshot|dev|develop|test|next|stage|staging|preview|main|master|trunk|\{\{branch\}\})",
     re.IGNORECASE,
 )
 

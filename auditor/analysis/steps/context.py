@@ -300,6 +300,10 @@ class Actions(Struct):
     used_tokens: set[str] = set()
     """Identity tokens in the arguments of commands."""
     logins: list[Login] = []
+    task_images: list[ImageSetting] = []
+    """The images in the last task definition of Amazon ECS that the job registered."""
+    may_have_digest: bool = False
+    """Whether the definition, files or outputs of the job can contain the digest of an image."""
     possible_pushes: list[At] = []
     """Unknown actions that are named after building and pushing an image."""
     started_containers: list[At] = []

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Literal
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.deployments import assigned_images, image_setting
+from auditor.analysis.steps.digest_origin import exports_digest
 from auditor.analysis.steps.origins import SOUND
 from auditor.analysis.steps.passed_tags import find_passed_tag
-from auditor.model.facts.actions import ImageSetting, Touch, Trace
+from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
@@ -29,6 +31,10 @@ _NAMES_BUILD = compile_lazily(r"(?i)[^/]*/\S*/[^/]*(?:build|package)[^/]*@.*|[^/
 """An action or called workflow whose own name indicates a build."""
 _REGISTRY_INPUT = compile_lazily(r"ecr|passw|push|registry|role|token")
 _MAY_SEND_DIGEST = compile_lazily(r"(?i)digest|sha256|outputs\.|@[\w./$-]+\.json|\$\((?:cat|jq) ")
+_NAMES_DIGEST = compile_lazily(
+    r"(?i)digest|sha256:|outputs\.(?:imageid|metadata)|metadata-file|tojson\((?:needs|steps)"
+)
+_ONLY_PULLS = compile_lazily(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
 _REMOVALS = frozenset({"-destroy", "-refresh-only", "delete", "destroy", "import", "refresh", "state"})
 MAX_INPUT = 8192
 _SEPARATOR = compile_lazily(r"[-_.]")
@@ -59,7 +65,8 @@ def find_input_images(command: Command, inputs: Mapping[str, Text], context: Job
 def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext) -> bool:
     """Return whether an unknown action is named after building an image, and can have access to a registry."""
     name = action.partition("/")[2]
-    if not NAMES_IMAGE_PUSH.search(name) or ("push" in inputs and inputs["push"].text.strip().lower() == "false"):
+    is_build = NAMES_IMAGE_PUSH.search(name) or {"context", "push", "tags"} <= inputs.keys()
+    if not is_build or ("push" in inputs and inputs["push"].text.strip().lower() == "false"):
         return False
     has_login = any(login.target == "registry" for login in context.actions.logins)
     return has_login or "push" in name or "publish" in name or any(map(_REGISTRY_INPUT.search, inputs))
@@ -91,6 +98,70 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
     """Complete the changes that deploy an image of the run: a restart of Pods after the run has pushed a mutable tag, an
     unknown command with the pushed reference in its arguments, and a request or a script for a server without a digest."""
     _add_passed_tags(actions, earlier_jobs)
+    _add_pulled_images(actions, earlier_jobs)
+    _add_only_tag(actions, earlier_jobs)
+
+
+def _add_only_tag(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
+    """Add the pushed tag to deployments that show no image, if no digest of the run can reach them."""
+    deployments = {index: touch for index, touch in enumerate(actions.touches) if touch.verb == "deploy"}
+    if not deployments or any(each.trace.kind != "unknown" for touch in deployments.values() for each in touch.images):
+        return
+    jobs = (*earlier_jobs, actions)
+    publishes = [publish for job in jobs for publish in job.publishes]
+    if (
+        not publishes
+        or any("publishes" in job.unknown_lists for job in earlier_jobs)
+        or any(map(_may_have_digest, jobs))
+    ):
+        return
+    has_local_reader = bool(actions.publishes and actions.unknown_effects[actions.effects_before_build :])
+    for index, touch in deployments.items():
+        commands = actions.clues.get(touch.at, Clues()).server_commands
+        is_local = bool(actions.publishes) and touch.tool not in {"aws", "aws ssm", "ssh"}
+        if _only_pulls(commands):
+            actions.touches[index] = replace(touch, verb="change", platform=UNSET)
+        elif _may_start_image(touch) and not (is_local or has_local_reader):  # Docker has the digest of its last push
+            actions.touches[index] = _with_tag(touch, publishes[-1])
+
+
+def _with_tag(touch: Touch, publish: Publish) -> Touch:
+    trace = Trace(kind="tag", text=publish.tag)
+    return replace(touch, images=[ImageSetting(key=publish.image or "image", form="tag", trace=trace, at=touch.at)])
+
+
+def _only_pulls(commands: list[Command]) -> bool:
+    matches = [_ONLY_PULLS.match(" ".join(command.words)) for command in commands]
+    return all(matches) and any(match and match[1] for match in matches)
+
+
+def _may_start_image(touch: Touch) -> bool:
+    """Return whether a deployment is likely to run the image of its run. Templates and manifests often have none."""
+    if touch.images:
+        return touch.tool != "kubectl" and all(image.form == "reference" for image in touch.images)
+    is_script = bool(touch.unread and not touch.platform) or touch.tool in {"ansible", "ecspresso", "nomad", "ssh"}
+    return is_script and touch.platform != "source" and not touch.builds_image
+
+
+def note_digests(actions: Actions, outputs: Collection[Trace], texts: Iterable[str]) -> None:
+    """Note whether a job refers to a digest, or can export one from an unread program. `texts`: its definition."""
+    written = filter(None, (*actions.files.values(), *actions.edited_texts.values()))
+    has_output = any(origin.kind in {*SOUND, "unknown"} for origin in outputs)
+    has_files = bool(actions.unknown_effects and actions.storage.artifacts)
+    may_export = bool(actions.publishes or actions.possible_pushes) and (has_output or has_files)
+    actions.may_have_digest |= may_export or any(map(_NAMES_DIGEST.search, (*texts, *written)))
+
+
+def _may_have_digest(job: Actions) -> bool:
+    """Return whether a job looks up, exports or refers to a digest, or cannot be read."""
+    texts = [text for clues in job.clues.values() for text in clues.arguments]
+    texts += [word for clues in job.clues.values() for command in clues.server_commands for word in command.words]
+    texts += [image.trace.text for touch in job.touches for image in touch.images]
+    has_digest = job.may_have_digest or job.lookups or job.digest_checks or exports_digest(job)
+    return bool(has_digest or job.unreadable_reason) or any(map(_NAMES_DIGEST.search, texts))
+
+
+def _add_pulled_images(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
     if not any(
         touch.unread or touch.tool in {"curl", "ssh"} or touch.at in actions.fetched.restarts
         for touch in actions.touches
@@ -109,9 +180,7 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
             clues = actions.clues.get(touch.at, Clues())
             text = " ".join([*clues.arguments, *(word for each in clues.server_commands for word in each.words)])
             if not _MAY_SEND_DIGEST.search(text):
-                trace = Trace(kind="tag", text=publishes[-1].tag)
-                image = ImageSetting(key=publishes[-1].image or "image", form="tag", trace=trace, at=touch.at)
-                actions.touches[index] = replace(touch, images=[image])
+                actions.touches[index] = _with_tag(touch, publishes[-1])
         elif touch.verb == "deploy" and touch.unread and not touch.images and touch.at in actions.clues:
             values = _list_values(actions.clues[touch.at])
             traces = [Trace(kind="tag", text=text[:300]) for text in sorted(references & values)]

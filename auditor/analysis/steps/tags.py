@@ -142,7 +142,13 @@ def _reference_kinds(tag: str, context: JobContext) -> set[str]:
 def _contains_commit(name: str, context: JobContext) -> bool:
     """Return whether each value of a variable contains the commit, whatever the name of the variable suggests."""
     values = context.variables.get(name, ())
-    return bool(values) and all(_PRINTS_COMMIT.search(value) and "describe" not in value for value in values)
+    return bool(values) and all(_is_commit(value, context) for value in values)
+
+
+def _is_commit(value: str, context: JobContext) -> bool:
+    outputs = (reference for reference in context.references(value) if reference.form == "output")
+    is_printed = _PRINTS_COMMIT.search(value) is not None and "describe" not in value
+    return is_printed or any(_output_kind(output, context) == "commit" for output in outputs)
 
 
 def _output_kind(output: Reference, context: JobContext) -> TagKind:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from auditor.analysis.steps import file_text
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.deployments import reference_setting
+from auditor.analysis.steps.deployments import reference_setting, referenced_images
 from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -14,6 +14,7 @@ from auditor.readers.text.yaml import TextError, parse
 
 # The assignment of an image in a program of jq, such as `.containerDefinitions[0].image = $image`.
 _ASSIGNMENT = compile_lazily(r"\.image\s*\|?=\s*(?:\$([A-Za-z_]\w*)(?!\w)|\"?([^\s\"|)]+))")
+_IMAGE_NAME = compile_lazily(r"(?i)image(?:_?(?:ref|ur[il]))?$|digest")
 _VARIABLE = compile_lazily(r"\.image\s*\|?=\s*(?:env\.|\$ENV\.|env\[\")([A-Za-z_]\w*)")
 
 
@@ -31,6 +32,21 @@ def find_images(path: str, command: Command, context: JobContext) -> list[ImageS
     return [setting for setting in settings if setting is not None]
 
 
+def find_registered_images(argument: str, command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the images in a file or text for `register-task-definition`. If it is unknown, return the images in the
+    variables of the script, provided that all of them have a tag."""
+    if argument.startswith("file://"):
+        images = find_images(argument.removeprefix("file://"), command, context)
+    else:
+        references = _find_written_images(argument, command) if argument.startswith("$(") else _read_images(argument)
+        images = referenced_images(command, references, context)
+    if images:
+        return images
+    values = [value for name, each in command.variables.items() if _IMAGE_NAME.search(name) for value in each]
+    images = referenced_images(command, values, context)
+    return images if all(image.trace.kind == "tag" for image in images) else []
+
+
 def _find_written_images(text: str, command: Command) -> list[str]:
     """Return the images that jq assigns in a command whose output is the file."""
     words = split_words(text[2:].removesuffix(")"))
@@ -43,11 +59,11 @@ def _find_written_images(text: str, command: Command) -> list[str]:
 def _read_images(text: str) -> list[str]:
     """Return the images of a task definition in JSON, or in the format of `aws ecs describe-task-definition`."""
     try:
-        document = next(iter(parse(text, documents=1)), None)
+        document = next(iter(parse(str(text), documents=1)), None)
     except TextError:
         return []
     if document is None:
         return []
     definitions = document.get("containerDefinitions") or document.get("taskDefinition", "containerDefinitions")
-    images = [container.get("image") for container in (definitions.children() if definitions is not None else ())]
+    images = [container.get("image") for container in (definitions or document).children()]
     return [image.text for image in images if image is not None and image.kind == "scalar"]

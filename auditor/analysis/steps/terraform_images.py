@@ -15,17 +15,20 @@ from auditor.readers.text.regex import compile_lazily
 _IMAGE = compile_lazily(
     r'(?m)^[ \t]{0,80}"?((?:container_|docker_)?image(?:_uri)?)"?[ \t]{0,80}[=:][ \t]{0,80}"?([^"\n]{1,300})'
 )
-_SERVICE = compile_lazily(r"(?i)apprunner|cloud_?run|container|docker|\becs|_ecs_|kubernetes|lambda")
+_SERVICE = compile_lazily(r"(?i)apprunner|cloud_?run|container|docker|\becs|_ecs_|kubernetes|lambda|portMappings")
+_FILE = compile_lazily(r"\.tf$|(?:container|task)[^.]{0,100}\.json$|\.json\.(?:tftpl|tmpl|tpl)$")
+_OWN_IMAGE = compile_lazily(r"\b(?:aws_ecr_|local\.|module\.)|\.dkr\.ecr\.|\.azurecr\.io/|\$\{\w+\}$")
+"""An image from a private registry, or one that the module or a template computes."""
 _IGNORED = compile_lazily(r"ignore_changes\s{0,40}=\s{0,40}(?:all|\[[^=}]{0,500}(?:container|image|task_def|template))")
 
 
 def find_module_images(folder: str, command: Command, context: JobContext) -> list[ImageSetting]:
-    """Return the images that a module takes from variables, if the run has pushed an image or may have done so."""
+    """Return the images that a module computes or takes from a private registry, if the run has pushed an image or may have done so."""
     jobs = [*context.earlier_jobs.values(), context.actions]
     if not any(job.publishes or job.possible_pushes for job in jobs):
         return []
     try:
-        names = [name for name in context.workspace.files(folder) if name.endswith(".tf")][:MAX_MODULE_FILES]
+        names = [name for name in context.workspace.files(folder) if _FILE.search(name)][:MAX_MODULE_FILES]
         texts = [context.workspace.text(full_path(folder, name), {}) or "" for name in names]
     except Unreadable:
         return []
@@ -36,7 +39,8 @@ def find_module_images(folder: str, command: Command, context: JobContext) -> li
     images = []
     for key, value in dict.fromkeys(pair for text in texts if _SERVICE.search(text) for pair in _IMAGE.findall(text)):
         _, tag, digest = split(value)
-        if "var." in (digest or tag or value):
-            trace = Trace(kind="tag" if tag and not (digest or may_have_digest) else "unknown", text=value)
+        if "var." in (digest or tag or value) or _OWN_IMAGE.search(value):
+            is_tag = tag and not digest and not (may_have_digest and "$" in tag)
+            trace = Trace(kind="tag" if is_tag else "unknown", text=value)
             images.append(ImageSetting(key=key, form="reference", trace=trace, at=command.at))
     return images

@@ -8,12 +8,9 @@ from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.names import PRODUCTION_WORDS, names_other_environment
 from auditor.analysis.steps.secret_names import platform_of_tool
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Publish, Touch
+from auditor.model.facts.actions import HOSTS, Publish, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.readers.text.images import split
-
-_WITHOUT_IMAGES = frozenset({"cloudflare", "firebase", "gh-pages", "github-pages", "netlify", "vercel"})
-"""Platforms and tools that run no image from a registry."""
 
 
 def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, str]]:
@@ -38,7 +35,8 @@ def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str
 
 def _may_run_image(touch: Touch) -> bool:
     """Return whether a change can start an image that it does not build itself."""
-    is_source = touch.platform == "source" or not _WITHOUT_IMAGES.isdisjoint((touch.tool, platform_of_tool(touch.tool)))
+    names = {touch.tool, platform_of_tool(touch.tool)} - {"heroku", "sam"}  # these hosts also run images
+    is_source = touch.platform == "source" or "cloudflare" in names or not HOSTS.isdisjoint(names)
     return touch.verb == "deploy" and not touch.builds_image and (bool(touch.images) or not is_source)
 
 

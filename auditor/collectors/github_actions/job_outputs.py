@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps import origins
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.digest_origin import output_origin
+from auditor.analysis.steps.implied_images import note_digests
 from auditor.analysis.steps.origins import Origin
 from auditor.analysis.steps.scripts import name_output
 from auditor.analysis.steps.storage import Storage
@@ -47,9 +48,18 @@ def finish_variant(lookup: Lookup, context: JobContext) -> Variant:
         else:
             outputs[name] = origin
             name_output(name, origin, context)
+    note_digests(actions, outputs.values(), _list_texts(lookup.node))
     variant = Variant(_identify_leg(lookup), outputs, actions.storage, list_commits(values, context))
     actions.files, actions.storage, actions.image_settings, actions.edited_texts = {}, Storage(), [], {}
     return variant
+
+
+def _list_texts(node: JobNode) -> list[str]:
+    """Return the scripts of a job, and the values of its inputs, variables and outputs."""
+    job = node.job
+    tables = [job.inputs, job.env, job.outputs, *(table for step in job.steps for table in (step.inputs, step.env))]
+    scripts = [step.run.text for step in job.steps if step.run is not None]
+    return [*scripts, *(f"{name}={value.text}" for table in tables for name, value in table.items())]
 
 
 def _identify_leg(lookup: Lookup) -> str:

@@ -71,6 +71,12 @@ class StepValues(Struct):
 
         return _VARIABLE.sub(fill, text) if self.written and "env." in text and not self.may_be_replaced else text
 
+    def list_written(self, text: str) -> list[str]:
+        """Return the texts that earlier steps can have written for `${{ env.NAME }}`, [] unless all are known."""
+        match = None if self.may_be_replaced else _VARIABLE.fullmatch(text.strip())
+        values = [_name_commit_in_tag(value) for value in self.written.get(match[1], ())] if match else []
+        return [] if any(map(_SHELL_VALUE.search, values)) else values
+
     def allow_defaults(self, script: str, lookup: Lookup) -> None:
         """Add the empty value to the variables that may not be set, if a script has a default value for them."""
         variables = dict(self.context.variables)

@@ -351,7 +351,8 @@ class StepReader(Struct, kw_only=True):
             key.lower(): Text(self.values.fill_written(lookup.fill_input(value)), value.at, value.literal)
             for key, value in step.inputs.items()
         }
-        if "tags" in inputs and (alternatives := lookup.list_output_texts(inputs["tags"].text)):
+        tags = inputs["tags"].text if "tags" in inputs else ""
+        if tags and (alternatives := lookup.list_output_texts(tags) or self.values.list_written(tags)):
             inputs["tags"] = replace(inputs["tags"], text=",".join(alternatives))  # each of them can be published
         action = ActionStep(
             name.lower(), reference, _major_version(reference), inputs, self.context, step.at, why, _list_starts(lookup)
@@ -399,7 +400,8 @@ class StepReader(Struct, kw_only=True):
         if not known_actions.run_action(action):
             text, pushes = uses.text[:120], may_push_image(action.name, action.inputs, self.context)
             self.context.add_unknown_command(text, uses.at, "action")
-            if pushes and not is_declared:
+            is_build = not (is_declared or step.id) and known_actions.building.record_similar_build(action)
+            if pushes and not (is_declared or is_build):  # a step with an ID can also export a digest
                 self.context.actions.possible_pushes.append(uses.at)
             names = [action.name.partition("/")[2], action.name.partition("/")[0]]
             record_unread_test(action.command(names), self.context, step.inputs)

@@ -18,8 +18,9 @@
 #     not read.
 #   - In GitHub Actions, images of other publishers in manifests are not evaluated.
 #   - Deployments of source code, files or templates without an image are not evaluated. However, if the run
-#     pushes an image first, a template or an unknown tool might deploy that image. The result is then
-#     unknown.
+#     pushes an image first, a template might deploy that image. The result is then unknown.
+#   - If an unknown script or workflow deploys after an image is pushed, `auditor` assumes that it deploys
+#     this image. The control fails if the digest cannot reach it. Otherwise, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

@@ -9,7 +9,8 @@
 #     condition.
 #   - The image must be scanned before it is signed, and signed before a job publishes its release tag.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
-#     a release tag. The control fails if the deployment builds the image itself, as `flyctl deploy` does.
+#     a release tag. The control fails if the deployment builds the image itself, as `flyctl deploy` or
+#     `docker compose up --build` on a server does.
 # related_resources:
 #   - ref: https://docs.sigstore.dev/cosign/signing/signing_with_containers/
 #     description: Signing containers

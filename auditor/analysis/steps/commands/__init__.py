@@ -280,6 +280,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
             smoke_tests.record_unread_test(command, context)
     elif (name in {"npm", "yarn", "pnpm", "bundle", "cargo", "uv"} and len(command.words) > 2) or name not in HARMLESS:
         context.add_unknown_command(text, command.at)
+        builders.record_unknown_push(command, context)
         servers.note_recipe(name, command.at, context)
         smoke_tests.record_unread_test(command, context)
 

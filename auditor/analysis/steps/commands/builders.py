@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import images
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.images import record_builds
+from auditor.analysis.steps.images import UNNAMED_IMAGE, record_builds
 from auditor.readers.shell.state import Command
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
@@ -33,3 +33,11 @@ def build_like_docker(command: Command, context: JobContext) -> None:
         images.docker(replace(command, words=words), context)
     else:
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
+
+
+def record_unknown_push(command: Command, context: JobContext) -> None:
+    """Record the image of an unknown program with `--push` after a login at a registry, such as `earthly --push`."""
+    has_login = any(login.target == "registry" for login in context.actions.logins)
+    if has_login and "--push" in command.words and "--dry-run" not in command.words and not context.actions.builds:
+        has_commit = command.name == "chartpress" and not any(word.startswith("--tag") for word in command.words)
+        record_builds(command, [UNNAMED_IMAGE + ":{{sha}}"] if has_commit else [], context, pushes=True)

@@ -206,6 +206,8 @@ def _effect_and_images(
     if verb == "set" and operands[:1] == ["image"]:
         assignments = operands[2:] if "/" in "".join(operands[1:2]) else operands[3:]  # CONTAINER=IMAGE
         return "deploy", assigned_images(command, assignments, context, any_key=True)
+    if verb == "create" and arguments.has("--from"):  # a Job runs the image that its CronJob already has
+        return "change", []
     if verb == "run" or (verb == "create" and {"deployment", "deploy", "job", "cronjob"} & set(operands[:1])):
         return "deploy", referenced_images(command, arguments.all("--image"), context)
     if verb in {"apply", "replace"} or (verb == "create" and arguments.has("-f", "--filename", "-k", "--kustomize")):

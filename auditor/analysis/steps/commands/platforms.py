@@ -19,6 +19,7 @@ from auditor.model.facts.actions import ImageSetting, Platform, Trace
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import load_table
@@ -35,11 +36,11 @@ _WAITING_INPUT = compile_lazily(
 _PARAMETER = compile_lazily(r"ParameterKey=(\w+),ParameterValue=")
 _KAMAL_IMAGE = compile_lazily(r"""(?m)^image:[ \t]*["']?([\w./:-]+)["']?[ \t]*(?:#.*)?$""")
 _BUILDER_OPTIONS = frozenset({"--access-token", "--app", "--config", "--cwd", "--environment", "-a", "-c", "-e", "-t"})
+_PUSHED_IMAGE = compile_lazily(r'(?m)^[ \t-]*docker push "?([^\s"]+)"?[ \t]*$')
+_MAY_CHECK_IMAGE = compile_lazily(r"attest|cosign|notation|provenance|sbom|\bmake |\.sh\b")
 _FLY_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
 _FLY_APP = compile_lazily(r"""(?m)^app[ \t]*=[ \t]*["']([\w-]+)""")
 _AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
-_REGISTERED = "task definition"
-"""Key in `Actions.current` for the file of the last task definition that the job registered."""
 
 
 class Target(msgspec.Struct, frozen=True):
@@ -95,7 +96,11 @@ def note_polling(command: Command, context: JobContext) -> None:
 
 
 def record_remote_build(command: Command, words: list[str], context: JobContext) -> bool:
-    """Record the image that Cloud Build or Azure Container Registry builds. Return whether the command names one."""
+    """Record the image that a cloud service builds. Return whether the command has no other effect."""
+    if command.name in {"fly", "flyctl"}:
+        return _record_fly_build(command, context)
+    if command.name == "aws" and words[:2] == ["codebuild", "start-build"]:
+        _record_codebuild(command, context)
     if [command.name, *words[:2]] not in (["gcloud", "builds", "submit"], ["az", "acr", "build"]):
         return False
     arguments = options.parse(command.words[1:], frozenset({"--image", "--pack", "--registry", "--tag", "-r", "-t"}))
@@ -109,13 +114,48 @@ def record_remote_build(command: Command, words: list[str], context: JobContext)
     return bool(images)
 
 
+def _record_fly_build(command: Command, context: JobContext) -> bool:
+    """Record `flyctl deploy --build-only`. Return False for other commands."""
+    arguments = options.parse(command.words[1:], _BUILDER_OPTIONS | {"--image-label"})
+    if not arguments.is_on("--build-only"):
+        return False
+    app = arguments.last("--app", "-a") or "".join(_read_fly_apps(arguments, context)[:1]) or "${FLY_APP}"
+    tag = arguments.last("--image-label") or "deployment-${ID}"
+    record_builds(command, [f"registry.fly.io/{app}:{tag}"], context, pushes=arguments.is_on("--push"))
+    return True
+
+
+def _record_codebuild(command: Command, context: JobContext) -> None:
+    """Record the images that the build specification of AWS CodeBuild pushes. They are unknown if it may check them."""
+    name = options.parse(command.words, frozenset({"--buildspec-override"})).last("--buildspec-override")
+    try:
+        text = context.workspace.text(name or "buildspec.yml", {}) or ""
+    except Unreadable as trouble:
+        context.mark_unknown(("publishes",), trouble.reason, command.at)
+        return
+    images = dict.fromkeys(split(reference)[0] for reference in _PUSHED_IMAGE.findall(text))
+    if images and not _MAY_CHECK_IMAGE.search(text):
+        for image in images:  # the variables in their tags are not evaluated
+            record_build(context, image, [], command.at, pushes=True)
+    elif "docker push" in text or "--push" in text:
+        reason = "AWS CodeBuild can push an image, and its commands are not evaluated"
+        context.mark_unknown(("publishes",), reason, command.at, "Build the image in the pipeline.")
+
+
+def _read_fly_apps(arguments: options.Options, context: JobContext) -> list[str]:
+    with suppress(Unreadable):
+        return _FLY_APP.findall(context.read_text(arguments.last("--config", "-c") or "fly.toml", {}) or "")
+    return []
+
+
 def note_preparation(command: Command, words: list[str], context: JobContext) -> None:
     """Record what a later deployment runs: a task definition of Amazon ECS, or an image for Heroku, Kamal or Lightsail."""
-    arguments = options.parse(command.words[1:], _OPTIONS | {"-a", "--app", "-c", "--image"})
+    arguments = options.parse(command.words[1:], _OPTIONS | {"-a", "--app", "-c", "--container-definitions", "--image"})
     if command.name == "aws" and words[:2] == ["lightsail", "push-container-image"]:
         record_push(command, arguments.last("--image") or UNNAMED_IMAGE, context)
     if command.name == "aws" and words[:2] == ["ecs", "register-task-definition"]:
-        context.actions.current[_REGISTERED] = arguments.last("--cli-input-json").removeprefix("file://")
+        definition = arguments.last("--container-definitions") or arguments.last("--cli-input-json")
+        context.actions.task_images = task_definitions.find_registered_images(definition, command, context)
     if command.name == "heroku" and words[:1] == ["container:push"]:
         image = "/".join(["registry.heroku.com", arguments.last("-a", "--app") or "${HEROKU_APP}", *words[1:2]])
         record_build(context, image, ["latest"], command.at, pushes=True)
@@ -138,9 +178,7 @@ def note_default_target(command: Command, context: JobContext) -> None:
         return
     arguments = options.parse(command.words, _BUILDER_OPTIONS)
     if not arguments.has("--app", "-a"):
-        with suppress(Unreadable):
-            names = _FLY_APP.findall(context.read_text(arguments.last("--config", "-c") or "fly.toml", {}) or "")
-            context.actions.clues.setdefault(command.at, Clues()).settings += names
+        context.actions.clues.setdefault(command.at, Clues()).settings += _read_fly_apps(arguments, context)
 
 
 def builds_image(program: str, words: list[str], context: JobContext) -> bool:
@@ -177,8 +215,8 @@ def find_images(command: Command, words: list[str], target: Target, context: Job
             ImageSetting(key="container:release", form="tag", trace=Trace(kind="tag", text="latest"), at=command.at)
         ]
     if words[:1] == ["ecs"] and (definition := arguments.last("--task-definition", "--cli-input-json")):
-        file = definition if words[1:2] == ["deploy"] else context.actions.current.get(_REGISTERED, "")
-        images = task_definitions.find_images(file, command, context) if file else []
+        is_file = words[1:2] == ["deploy"]
+        images = task_definitions.find_images(definition, command, context) if is_file else context.actions.task_images
         return images or [manifests.unknown_setting(definition, command)]
     if words[:3] == ["run", "services", "replace"]:
         return [manifests.unknown_setting("".join(words[3:4]), command)]

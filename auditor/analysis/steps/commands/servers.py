@@ -5,18 +5,20 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Literal
 
+from auditor.analysis.production.first_party import is_well_known, official_images
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import compose, dokku, inspections, server_checks
 from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
 from auditor.analysis.steps.commands.nested import DETACHED, UNREAD, skip_options
 from auditor.analysis.steps.context import Clues, JobContext
-from auditor.analysis.steps.deployments import referenced_images
+from auditor.analysis.steps.deployments import referenced_images, with_default_tag
 from auditor.analysis.steps.leaked_secrets import BUILTINS, record_arguments
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
@@ -187,14 +189,23 @@ def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict
                     _BUILDS.match(" ".join(each.words)) for each in commands[:number]
                 )
                 images = [] if is_built else _find_compose_images(arguments, commands[:number], context)
-                return _describe(images, "deployment" if arguments.has("--wait") else ""), number
+                waits = "deployment" if arguments.has("--wait") else ""
+                return _describe(images, waits) | {"builds_image": not images}, number
         elif command.name in {"docker", "podman"} and words[:1] == ["run"] and {"-d", "--detach"} & set(words):
-            return _describe(referenced_images(command, skip_options(words[1:])[:1], context), ""), number
+            names = skip_options(words[1:])[:1]
+            if any(_builds(each, name) for each in commands[:number] for name in names):
+                return _describe([], "") | {"builds_image": True}, number
+            return _describe(referenced_images(command, map(with_default_tag, names), context), ""), number
         elif _updates_code(command):
             has_new_code = True
         elif has_new_code and command.name in SERVICE_MANAGERS and {"restart", "reload"} & set(words):
             details, end = {"platform": "source", "waits": "unknown" if "--wait-ready" in words else ""}, number
     return details, end
+
+
+def _builds(command: Command, image: str) -> bool:
+    is_build = command.name in _CONTAINER_TOOLS and "build" in command.words[1:3]
+    return is_build and with_default_tag(image) in map(with_default_tag, command.words)
 
 
 def _starts_application(command: Command) -> bool:
@@ -217,6 +228,11 @@ def _starts_application(command: Command) -> bool:
 
 def _describe(images: list[ImageSetting], waits: str) -> dict[str, Any]:
     return {"images": images, "platform": "containers" if images else "source", "waits": waits}
+
+
+def _is_product(reference: str) -> bool:
+    name = split(reference)[0]
+    return name in official_images() or is_well_known(name)
 
 
 def _is_tagged(reference: str) -> bool:
@@ -244,7 +260,7 @@ def _find_compose_images(
     except Unreadable:
         text = ""
     references = _IMAGE.findall(text)
-    if not references and _BUILD.search(text):  # the server builds the images
+    if _BUILD.search(text) and all(map(_is_product, references)):  # the server builds the images
         return []
     is_plain = not _BUILD.search(text) and all(map(_is_tagged, references))
     images = referenced_images(command, references, context) if is_plain else []
