@@ -46,6 +46,11 @@ WORKSPACE = {
     "apps/api/package.json": package("api", go="./go.sh"),
     "apps/api/go.sh": f"{HELM} api",
 }
+TURBO = WORKSPACE | {"turbo.json": json.dumps({"tasks": {"all": {"dependsOn": ["//#go", "go"]}}})}
+MISE = {
+    "mise.toml": f'[tasks]\nt0 = "{HELM} a"\nt1 = "{HELM} b"\n'
+    + "".join(f't{n + 2} = {{depends = ["t{n}", "t{n + 1}"], run = "ls"}}\n' for n in range(40))
+}
 JUST = {
     "justfile": f"""\
 set positional-arguments
@@ -143,6 +148,10 @@ to-%:
         ("pnpm -r --filter '!api' run go", WORKSPACE, "web"),
         ("yarn workspace @shop/web go", WORKSPACE, "web"),
         ("npm run each", WORKSPACE, "api"),
+        ("turbo run all --filter api", TURBO, "root api"),
+        ("turbo run all --only", TURBO, ""),
+        ("mise run t41", MISE, "b a"),
+        ("mise run --skip-deps t41", MISE, ""),
         ("pnpm turbo go", WORKSPACE, "api web"),
         (
             "composer go",

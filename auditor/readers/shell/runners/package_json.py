@@ -18,6 +18,7 @@ from auditor.readers.shell.runners.task import (
     split_options,
     values_of,
 )
+from auditor.readers.shell.runners.turbo import add_dependencies
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "package_json.yaml")
@@ -53,8 +54,14 @@ def read_tasks(call: Call) -> list[Task] | None:
     packages = _find_packages(call, folder, options)
     if packages is None:
         return None
+    selected = [(package, name) for name in request.names for package in packages]
+    if call.program == "turbo" and "--only" not in options:
+        selected = add_dependencies(call, folder, selected, has_filter=bool(values_of(options, "--filter", "-F")))
+    needed = _Request((), (), options)  # without arguments
     tasks = [
-        task for name in request.names for package in packages for task in _list_tasks(call, package, name, request)
+        task
+        for package, name in selected
+        for task in _list_tasks(call, package, name, request if name in request.names else needed)
     ]
     return tasks if (tasks or "--if-present" in options) and len(tasks) <= MAX_TASKS else None
 

@@ -11,14 +11,14 @@ from typing import Any, Literal
 
 import msgspec
 
-from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, join, quote, split_options, values_of
+from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, join, quote, sort_tasks, split_options, values_of
 from auditor.readers.shell.state import Script
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import load_table
 
 _FOLDER_OPTIONS = ("--cd", "--cwd", "--directory", "--project", "--root", "--working-dir", "-C", "-d", "-p")
 _OPTIONS = (*_FOLDER_OPTIONS, "--env", "--environment", "--jobs", "-E", "-e", "-j")
-_OTHER_TASKS = frozenset({"--config", "--dry-run", "--filter", "--manifest-path", "--recursive", "--skip-deps", "-n"})
+_OTHER_TASKS = frozenset({"--config", "--dry-run", "--filter", "--manifest-path", "--recursive", "-n"})
 """Options with which a runner reads other files, or does not run all commands."""
 _NEEDS = ("dependencies", "depends", "depends-on", "depends_on", "deps", "sequence", "ref")
 _COMMANDS = ("chain", "cmd", "command", "composite", "run", "shell")
@@ -80,6 +80,10 @@ def read_tasks(call: Call) -> list[Task] | None:
     table = _Table(runner, start, folder, _read_definitions(call, runner, folder, environment))
     if name not in table.tasks:
         return None
+    if "--skip-deps" in options:
+        _replace_needs(table, name, [])
+    elif call.program in {"mise", "pixi"}:
+        _remove_repeated_needs(table, name)
     before, after = (prefix + name for prefix in runner.hooks) if runner.hooks else ("", "")
     tasks = []
     for key in filter(table.tasks.__contains__, (before, name, after)):
@@ -90,12 +94,36 @@ def read_tasks(call: Call) -> list[Task] | None:
     return tasks if len(tasks) <= MAX_TASKS else None
 
 
+def _remove_repeated_needs(table: _Table, name: str) -> None:
+    """Let a task start all its indirect dependencies if one is repeated, because the runner starts each only once."""
+
+    def list_needs(key: str) -> list[str]:
+        definition = table.tasks[key][1] if key in table.tasks else None
+        needs = [definition[each] for each in _NEEDS if each in definition] if isinstance(definition, dict) else []
+        lines = _list_lines(table, needs, "tasks")
+        return [key] if lines is None else [line.removeprefix(table.start) for line in lines]  # unknown, like a cycle
+
+    order = sort_tasks([name], list_needs)
+    if sum(len(list_needs(key)) for key in order) >= len(order) > 0:
+        groups = {
+            key for key in order if list_needs(key) and table.tasks[key][1].keys().isdisjoint({*_COMMANDS, "file"})
+        }
+        needs = [f"--skip-deps {key}" if list_needs(key) else key for key in order[:-1] if key not in groups]
+        _replace_needs(table, name, needs)
+
+
+def _replace_needs(table: _Table, name: str, needs: list[str]) -> None:
+    file, definition = table.tasks[name]
+    if isinstance(definition, dict):
+        table.tasks[name] = file, {key: definition[key] for key in definition if key not in _NEEDS} | {"depends": needs}
+
+
 def _read_definitions(call: Call, runner: _Runner, folder: str, environment: str) -> dict[str, tuple[Script, Any]]:
     tasks: dict[str, tuple[Script, Any]] = {}
     for name, paths in runner.tables.items():
         if (file := call.read(folder, [name])) is None:
             continue
-        settings = _parse(name, file.text)
+        settings = parse_settings(name, file.text)
         for path in paths:
             for table in _select(settings, [environment if key == "ENV" else key for key in path.split(".")]):
                 tasks |= {key: (file, None if key in tasks else task) for key, task in table.items()}
@@ -103,7 +131,7 @@ def _read_definitions(call: Call, runner: _Runner, folder: str, environment: str
 
 
 @functools.lru_cache(maxsize=4)
-def _parse(name: str, text: str) -> object:
+def parse_settings(name: str, text: str) -> object:
     """Return the content of a file, None if it is invalid."""
     try:
         if ".json" in name:

@@ -62,6 +62,22 @@ def join(folder: str, path: str) -> str:
     return "" if joined == "." else joined
 
 
+def sort_tasks(names: Sequence[str], list_needs: Callable[[str], list[str]]) -> list[str]:
+    """Return tasks after those that they need, each once. Return [] if there is a cycle, or there are too many."""
+    started, finished = set[str](), dict[str, None]()
+    pending = [(name, False) for name in reversed(names)]
+    while pending:
+        name, is_ready = pending.pop()
+        if is_ready or name in finished:
+            finished[name] = None
+        elif name in started or len(started) > MAX_TASKS * 25:
+            return []
+        else:
+            started.add(name)
+            pending += [(name, True), *((need, False) for need in reversed(list_needs(name)))]
+    return list(finished)
+
+
 def excerpt(file: Script, text: str, first_line: int) -> Script:
     """Return commands that start in a line of a file, counted from 0."""
     return Script(text, lambda line: file.locate(first_line + line))
