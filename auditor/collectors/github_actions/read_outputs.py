@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Iterable
 
 from auditor.collectors.github_actions.conditions import SUCCEEDED, is_possible
@@ -35,12 +36,17 @@ def is_output_tested(step: Step, later_steps: Iterable[Step], lookup: Lookup) ->
     names = {*_WRITTEN_FILE.findall(script), *([f"steps.{step.id}.outputs"] if step.id else [])}
     for name in _ASSIGNED.findall(script) if "GITHUB_ENV" in script else ():
         names |= {name, f"env.{name}", f"process.env.{name}"}
-    return any(not names.isdisjoint(_list_names(later)) and _can_fail(later, lookup) for later in later_steps)
+    return bool(names) and any(_mentions(later, names) and _can_fail(later, lookup) for later in later_steps)
 
 
-def _list_names(step: Step) -> list[str]:
+def _mentions(step: Step, names: set[str]) -> bool:
     texts = (step.run, step.condition, *step.inputs.values(), *step.env.values())
-    return [name for text in texts if text is not None for name in _NAME.findall(text.text)]
+    return any(not names.isdisjoint(_find_names(text.text)) for text in texts if text is not None)
+
+
+@functools.lru_cache(maxsize=2048)
+def _find_names(text: str) -> frozenset[str]:
+    return frozenset(_NAME.findall(text))
 
 
 def _can_fail(step: Step, lookup: Lookup) -> bool:

@@ -188,7 +188,9 @@ class StepReader(Struct, kw_only=True):
             del actions.fetched.verifications[verified:]
         if why:
             weaken(actions, counts, why)
-        mark_tested_outputs(actions, counts["touches"], lambda _: is_output_tested(step, later_steps, lookup))
+        is_ignored = any(touch.fails is False for touch in actions.touches[counts["touches"] :])
+        if is_ignored and is_output_tested(step, later_steps, lookup):
+            mark_tested_outputs(actions, counts["touches"], lambda _: True)
         if not level:
             self._note_tests(step, lookup, counts)
         if step.condition is not None and self._reacts_to_failure(step, lookup):
