@@ -7,12 +7,14 @@ import subprocess
 
 import pytest
 
+from auditor.analysis.migrations.finding import is_marked
 from tests import auditing
 from tests.test_ordinary_deployments import messages, results
-from tests.test_production_jobs import job, step, write
+from tests.test_production_jobs import job, read_job, step, write
 
 BEFORE, FORWARD, TIMEOUTS = "migrations.before_deploy", "migrations.forward_only", "migrations.lock_timeouts"
 DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
+ECS = "aws-actions/amazon-ecs-deploy-task-definition@v2"
 FLYWAY = step("flyway migrate", "PROD_DATABASE_URL")
 
 
@@ -29,6 +31,12 @@ def on_server(script: str) -> dict:
         ("gcloud run jobs execute shop-migrate --wait", True),
         ("supabase db push", True),
         ("npx wrangler d1 migrations apply shop --remote", True),
+        ("aws ecs run-task --task-definition shop-migrate", True),
+        ("az containerapp job start -n shop-migrations", True),
+        ("cf run-task shop 'rake db:migrate'", True),
+        ("cf run-task shop -c 'npm run migrate' --wait", True),
+        ("aws ecs run-task --task-definition shop-mail", False),
+        ("cf run-task shop --name migrations -c 'rake db:migrate:status'", False),
         ("npm run migrate:status", False),
         ("node migrate.js check", False),
         ("node migrate-images.js", False),
@@ -255,3 +263,60 @@ def test_the_generated_model_of_a_migration_is_no_migration(tmp_path):
         (tmp_path / f"Migrations/20300101000000_Add.{suffix}").touch()
     paths = [gap.path for gap in auditing.collect(tmp_path).gaps if gap.kind == "schema_change"]
     assert [path.rpartition("/")[2] for path in paths] == ["20300101000000_Add.cs"]
+
+
+@pytest.mark.parametrize(
+    ("change", "expected"),
+    [
+        (step("zork shop bundle exec rake db:migrate"), [None]),
+        (step("python remote.py 'alembic upgrade head'"), [None]),
+        (step("zork shop rake assets:clean"), []),
+        (step(ECS, name="Migrate", **{"with": {"run-task": "true"}}), [False]),
+        (step(ECS, name="Migrate", **{"with": {"run-task": "true", "wait-for-task-stopped": "true"}}), [True]),
+        (step("echo rake db:migrate"), []),
+        (step("aws ecs run-task --task-definition $ARN", name="Start the migration task"), [False]),
+        (step("aws ecs run-task --task-definition $ARN", name="Check migrations"), []),
+        (step("az containerapp job start -n migrate\naz containerapp job execution list"), [None]),
+    ],
+)
+def test_whether_an_indirect_migration_fails_its_job(tmp_path, change, expected):
+    write(tmp_path, {"deploy": job(change, DEPLOY, environment="production")})
+    assert ("deploy" in results(tmp_path, BEFORE)) == bool(expected)
+    assert ("although the migration" in messages(tmp_path, BEFORE)) == (expected == [False])
+
+
+@pytest.mark.parametrize(("version", "migrates"), [("^3.9.0", True), ("^3.90.0", False)])
+def test_old_wrangler_migrates_the_hosted_database(tmp_path, version, migrates):
+    (tmp_path / "package.json").write_text(f'{{"devDependencies": {{"wrangler": "{version}"}}}}')
+    write(
+        tmp_path,
+        {
+            "deploy": job(
+                DEPLOY, step("wrangler d1 migrations apply shop", "CLOUDFLARE_API_TOKEN"), environment="production"
+            )
+        },
+    )
+    assert ("deploys before it migrates" in messages(tmp_path, BEFORE)) == migrates
+
+
+@pytest.mark.parametrize(("image", "migrates"), [("postgres:18", False), ("redis:8", True)])
+def test_database_of_a_compose_file_is_temporary(tmp_path, image, migrates):
+    (tmp_path / "compose.yaml").write_text(f"services:\n  store: {{image: '{image}'}}")
+    script = "docker compose up -d\nDATABASE_URL=postgres://localhost/shop dbmate up"
+    assert any(touch.verb == "migrate" for touch in read_job(tmp_path, script).touches) == migrates
+
+
+def test_mongock_classes_are_migrations():
+    assert is_marked("src/migrations/AddPrice.kt", b'@ChangeUnit(id = "price") class AddPrice')
+    assert not is_marked("src/migrations/Start.kt", b"@Singleton class Start")
+
+
+def test_settings_and_tasks_of_cloud_foundry_are_no_deployments(tmp_path):
+    touches = read_job(tmp_path, "cf set-env shop A b; cf run-task shop -c date; cf push").touches
+    assert [touch.verb for touch in touches] == ["change", "deploy"]
+
+
+@pytest.mark.parametrize(("later", "status"), [([DEPLOY], "unknown"), ([], "fail")])
+def test_first_deployment_may_prepare_a_wrapped_migration(tmp_path, later, status):
+    write(tmp_path, {"deploy": job(DEPLOY, step("zork rake db:migrate"), *later, environment="production")})
+    assert results(tmp_path, BEFORE) == {"deploy": status}

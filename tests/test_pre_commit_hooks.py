@@ -39,6 +39,9 @@ def configure(root, hooks: list[dict], **keys) -> None:
         ("pre-commit run ruff -a", [LINT, SECRETS], {"lint": True}),
         ("pre-commit run", [LINT, SECRETS], {"lint": False, "secrets": False}),
         (f"{ALL} || true", [SECRETS], {"secrets": False}),
+        ("git reset --soft origin/main; pre-commit run", [LINT], {"lint": True}),
+        ("git reset origin/main; git add -A; pre-commit run", [LINT], {"lint": True}),
+        ("git reset --hard origin/main; git add -A; pre-commit run", [LINT], {"lint": False}),
         ("pre-commit install", [LINT, SECRETS], {}),
     ],
 )
@@ -68,3 +71,11 @@ def test_an_unread_secret_scan_is_not_reported_as_missing(tmp_path, command, hoo
     text = messages(tmp_path, "pipelines.pr_validates")
     assert "No recognized build" in text
     assert ("No recognized secret scan" in text) == is_missing
+
+
+@pytest.mark.parametrize(("program", "expected"), [("prek", ["lint"]), ("pre-commit", [])])
+def test_only_prek_runs_the_hooks_of_subfolders(tmp_path, program, expected):
+    (tmp_path / "api").mkdir()
+    configure(tmp_path, [])
+    configure(tmp_path / "api", [LINT])
+    assert [check.of for check in read_job(tmp_path, f"{program} run -a").checks] == expected

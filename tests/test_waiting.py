@@ -187,3 +187,64 @@ def test_messages_name_what_the_pipeline_runs(tmp_path, deployment, name):
 def test_the_tasks_of_deployer_decide(tmp_path, deployment, task, waits):
     (tmp_path / "deploy.php").write_text(task)
     assert evaluate(tmp_path, {"deploy": job(step(deployment, "SSH_KEY"))})[0] == waits
+
+
+@pytest.mark.parametrize(
+    ("query", "state", "end", "waits"),
+    [
+        ("services[0].deployments[0].rolloutState", "COMPLETED", 1, "pass"),
+        ("length(services[0].deployments)", "1", 1, "pass"),
+        ("services[0].deployments[0].rolloutState", "COMPLETED", 0, "unknown"),
+        ("services[0].runningCount", "1", 1, "unknown"),
+    ],
+)
+def test_loop_that_requires_a_complete_deployment(tmp_path, query, state, end, waits):
+    attempt = f"""S=$(aws ecs describe-services --query '{query}')\n[ "$S" = {state} ] && return 0"""
+    assert evaluate(tmp_path, {"deploy": job(DEPLOY, later(POLL % (attempt, end, "poll")))})[0] == waits
+
+
+@pytest.mark.parametrize(
+    ("name", "condition", "status"),
+    [
+        ("rollback", "failure()", "pass"),
+        ("revert", "always() && needs.deploy.result == 'failure'", "pass"),
+        ("rollback", "always() && needs.deploy.result != 'success'", "pass"),
+        ("retry", "failure()", "fail"),
+        ("rollback", "always()", "fail"),
+    ],
+)
+def test_job_that_deploys_after_a_failure(tmp_path, name, condition, status):
+    jobs = {"deploy": job(DEPLOY, later(f"curl -f {URL}")), name: job(DEPLOY, needs="deploy", **{"if": condition})}
+    assert evaluate(tmp_path, jobs)[1] == status
+
+
+@pytest.mark.parametrize(
+    ("script", "status"),
+    [
+        ("/srv/deploy.sh", "unknown"),
+        ("cd /srv\nbash deploy.sh", "unknown"),
+        ("./pre-deploy.sh\ngit pull\nsystemctl restart shop", "fail"),
+        ("git pull\nsystemctl restart shop\n./prune.sh", "fail"),
+    ],
+)
+def test_script_that_only_the_server_has_may_test(tmp_path, script, status):
+    assert evaluate(tmp_path, {"deploy": job(over_ssh(script))})[1] == status
+
+
+@pytest.mark.parametrize(("program", "is_unread"), [("honeybadger", False), ("zork", True)])
+def test_marker_is_no_deployment(tmp_path, program, is_unread):
+    write(tmp_path, {"deploy": job(step(f"bundle exec {program} deploy -e production"))})
+    assert (NONE in messages(tmp_path, SMOKE)) == is_unread
+
+
+@pytest.mark.parametrize(
+    ("deploy", "fix"),
+    [
+        ({"uses": "acme/ci/.github/workflows/deploy.yml@v1", "secrets": "inherit"}, "a job"),
+        (job(DEPLOY), "a last step"),
+    ],
+)
+def test_notification_for_a_call_needs_its_own_job(tmp_path, deploy, fix):
+    write(tmp_path, {"deploy": deploy})
+    [result] = [each for each in auditing.audit(tmp_path).results if each.control == "pipelines.failure_notified"]
+    assert result.findings[0].fix.startswith(f"Add {fix}")

@@ -214,7 +214,26 @@ _siblings(id, other) := [job_key(parts[level]), job_key(others[level])] if {
 	level := min([number | some number, part in parts; others[number] != part])
 }
 
+# A job that calls a workflow cannot have steps.
 notification(job) := {
+	"fix": sprintf("Add a job that notifies your team if job `%v` fails.", [job.name]),
+	"example": sprintf(
+		`jobs:
+  notify-failure:
+    needs: [%v]
+    if: failure()
+    runs-on: ubuntu-latest
+    permissions: {}
+    steps:
+      - env:
+          WEBHOOK: ${{ secrets.SLACK_WEBHOOK }}
+        run: |
+          curl -fsS --json '{"text": "The deployment failed."}' "$WEBHOOK"`,
+		[job_key(job.name)],
+	),
+} if {
+	job.unknown_environment == true
+} else := {
 	"fix": sprintf("Add a last step to job `%v` that notifies your team if the job fails.", [job.name]),
 	"example": sprintf(
 		`jobs:

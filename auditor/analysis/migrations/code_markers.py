@@ -10,7 +10,10 @@ _SCRIPT = compile_lazily(
     rb"|\b(?:queryInterface|pgm)\s*\.\s*(?:create|drop|add|remove|rename|change|alter)(?:Table|Column)"
     rb"|\bup\b[^\n]{0,120}\n(?:[^\n]{0,200}\n){0,5}?[^\n]{0,80}\b(?:knex|db)\s*\.\s*schema\b"  # Knex, Kysely
 )
-_JVM = compile_lazily(rb"(?:\bextends|\bimplements|:)\s+(?:Base)?JavaMigration\b")  # Flyway
+_JVM = compile_lazily(
+    rb"(?:\bextends|\bimplements|:)\s+(?:Base)?JavaMigration\b"  # Flyway
+    rb"|@Change(?:Unit|Set)\s*\("  # Mongock, Mongobee
+)
 _MARKERS = {
     "cs": (
         "C#",

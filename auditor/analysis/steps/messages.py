@@ -13,6 +13,16 @@ _MAILERS = frozenset({"mail", "mailx", "mutt", "sendmail", "msmtp", "swaks", "ap
 # The body of a message, such as `{"text": "..."}`. Quotes can be escaped.
 _BODY = compile_lazily(r"[{,]\s*\\?[\"']?(?:text|content|attachments|blocks|embeds)\\?[\"']?\s*:")
 _HOOK = compile_lazily(r"\$\{?\{?[^}]*(?:HOOK|SLACK|TEAMS|DISCORD|MATTERMOST|CHAT|NOTIF|ALERT|PAGER)", re.IGNORECASE)
+_MARKER = compile_lazily(
+    r"(?:airbrake|appsignal|honeybadger|rollbar(?:-cli)?) (?:deploys?|notify\S*)(?: |$)|bugsnag-(?:build|cli|source)"
+    r"|rake (?:airbrake|bugsnag|honeybadger|rollbar):deploy(?: \w+=|$)|sentry-cli (?:deploys|releases|sourcemaps) "
+    r"|newrelic (?:apm |entity )?deployments?\b|datadog-ci (?:deployment mark|dora|sourcemaps)\b"
+)
+
+
+def is_deployment_marker(words: list[str]) -> bool:
+    """Return whether a command only reports a deployment to a monitoring service."""
+    return _MARKER.match(" ".join([words[0].rpartition("/")[2], *words[1:3]])) is not None
 
 
 def is_message(words: list[str]) -> bool:

@@ -3,6 +3,10 @@
 # Parts of addresses of chat and monitoring services. A request to them is a message, not a deployment.
 # Add a service to which pipelines send messages.
 messengers:
+  - api.airbrake.io
+  - api.honeybadger.io
+  - api.rollbar.com
+  - build.bugsnag.com
   - chat.googleapis
   - datadog
   - discord
@@ -11,6 +15,7 @@ messengers:
   - newrelic
   - opsgenie
   - pagerduty
+  - push.appsignal.com
   - sentry
   - slack
   - teams

@@ -71,6 +71,7 @@ from auditor.model.record import Fact
 from auditor.readers.text.regex import compile_lazily
 
 _STANDARD_RUNNER = compile_lazily(r"(?:macos|ubuntu|windows)-(?:latest|slim|\d[\d.]*)(?:-\w+)?")
+_RESTORES = compile_lazily(r"(?i)roll(?:ing)?[ _-]?back|revert|restore|previous")
 
 
 def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> list[AnalyzedJob]:
@@ -229,6 +230,8 @@ def job_facts(
     """Yield the facts of all jobs, with the gaps of unknown values."""
     graph, scope = pipeline.graph, repository.scope
     causes = [event.cause for event in pipeline.events]
+    for job in jobs:
+        _convert_rollback_job(job, pipeline)
     across_jobs.mark_released([job.actions for job in jobs], causes, scope)
     by_node: dict[str, list[AnalyzedJob]] = {}
     for job in jobs:
@@ -251,6 +254,20 @@ def job_facts(
         earlier_jobs = preceding[job.node.id]
         yield from _build_job(job, earlier_jobs, by_node, pipeline, identity, repository, publication)
     yield from call_facts(graph, identity)
+
+
+def _convert_rollback_job(job: AnalyzedJob, pipeline: Pipeline) -> None:
+    """Turn the deployments of a job that runs only after a failure into rollbacks. Their names must indicate this,
+    because such a job can also be a second attempt."""
+    touches = job.actions.touches
+    for index, touch in enumerate(touches):
+        is_known = touch.verb == "deploy" and not touch.unread
+        if (
+            is_known
+            and any(map(_RESTORES.search, [*job.signs.names, *job.signs.clues(touch.at).titles]))
+            and pipeline.graph.needs_failure(job.node.id)
+        ):
+            touches[index] = msgspec.structs.replace(touch, verb="rollback", images=[])
 
 
 def _connect_rollbacks(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:

@@ -109,6 +109,11 @@ class JobGraph(Struct, eq=False):
         """Return whether a job can start if one of the preceding jobs has this result."""
         return bool(self._simulate(result)[later] & self._runs[earlier])
 
+    def needs_failure(self, identity: str) -> bool:
+        """Return whether a job can start only if a preceding job has failed."""
+        may_follow = any(self.starts_after(name, "failure", identity) for name in self.preceding_jobs(identity))
+        return may_follow and not Simulation(self, 1, {}, {}).start(self.nodes[identity])
+
     def _simulate(self, result: Result) -> dict[str, Runs]:
         if result not in self._started_after:
             failed, skipped = (self._runs, {}) if result == "failure" else ({}, self._runs)

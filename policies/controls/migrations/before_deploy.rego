@@ -10,7 +10,9 @@
 #   - The control fails if a script deploys before it migrates, or continues after a failed migration.
 #   - Some migration jobs name no environment, namespace or cluster. Such a job counts as a production job if
 #     its pipeline deploys to production.
-#   - A script or Cloud Run job counts as a migration if it is named like one, such as `npm run migrate`.
+#   - A script or cloud task counts as a migration if it is named like one, such as `npm run migrate`.
+#   - A migration tool in the arguments of an unknown program also counts. It is unknown whether its failure
+#     fails the job.
 #   - The control does not check migrations in init containers, or scheduled SQL in a pipeline without
 #     deployments.
 # related_resources:
@@ -108,7 +110,7 @@ failures contains {
 	advice := data.lib.ci.dependency(other, deploy, id, job)
 }
 
-failures contains {"subject": id, "message": message, "at": touch.at} if {
+failures contains {"subject": id, "message": message, "at": touch.at, "absent": _unread_order(job, after)} if {
 	some id, job in data.lib.migrations.production
 	some before, deploy in job.touches
 	deploy.verb == "deploy"
@@ -173,6 +175,14 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ["
 		[data.lib.fixes.name(other_id), job.name],
 	)
 }
+
+# If another deployment follows, the first one may only update the function or task in which the migration runs.
+_unread_order(job, position) := ["unread deployments"] if {
+	job.touches[position].fails == null
+	some later, touch in job.touches
+	later > position
+	touch.verb == "deploy"
+} else := []
 
 # The deployment sets the image of the task that migrates.
 _prepares(touch) if {

@@ -11,6 +11,8 @@
 #   - The control fails if the test calls `localhost` or a service in another namespace. If the address refers
 #     to staging, the result is unknown. All other addresses are accepted.
 #   - An unread step whose names suggest a test also needs a rollback. With one, the result is unknown.
+#   - The result is also unknown if a script such as `deploy.sh` exists only on the server.
+#   - A job that deploys only after a failure counts as a rollback if it or its step is named like one.
 #   - Jobs that only commit to a deployment repository are not evaluated, because they end before the rollout.
 #   - `helm rollback` needs no revision number, because it restores the previous revision by default.
 #   - The control applies on every platform. It skips containers that run only once or on a schedule.

@@ -8,6 +8,7 @@
 #   - On other platforms, the deployment command must wait by itself, as `flyctl deploy` does. Alternatively,
 #     a command such as `aws ecs wait services-stable` must follow. For an unknown tool, the result is
 #     unknown, unless an input such as `wait` or `atomic` decides it.
+#   - A loop counts if it reads the state of a deployment with `aws`, and fails unless it is complete.
 #   - After a restart on a server, a smoke test that can fail its job also counts. On other platforms
 #     except Kubernetes, it must require the new commit or version in the response.
 #   - A job that only copies files to a bucket or server does not need to wait.

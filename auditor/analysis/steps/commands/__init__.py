@@ -125,6 +125,7 @@ def interpret(command: Command, context: JobContext) -> None:
     record_image_verification(command, context)
     context.actions.has_tunnel |= smoke_targets.opens_tunnel(command.words)
     local_databases.note_start(command, context)
+    checks.note_staging(command, context)
     checks.record_format_comparison(command, context)
     if record_manifest_command(command, context):
         return
@@ -251,6 +252,8 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
 def _run_other_program(command: Command, context: JobContext) -> None:
     """Record a request, a smoke test, or a program whose effect is unknown."""
     name, text = command.name, clip(" ".join(command.words))
+    if messages.is_deployment_marker(command.words):
+        return
     if command.is_expanded or (name == "docker-compose" and _run_compose(command, context)):
         return
     if (
@@ -263,6 +266,8 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     script = "".join(command.words[1:2]) if name in _INTERPRETERS else command.words[0]
     if "/" in script or (name in _INTERPRETERS and "." in script):
         checks.record_named_checks(script.rpartition("/")[2], command, context, since=len(context.actions.checks))
+    if name in _INTERPRETERS or not (name in HARMLESS or name in HTTP_CLIENTS):
+        indirect_migrations.record_wrapped_migration(command, context)
     if name in HTTP_CLIENTS:
         _record_request(command, context)
     elif _TESTS.search(name) or (name in _INTERPRETERS and any(map(_TEST_SCRIPT.search, command.words[1:2]))):

@@ -13,7 +13,6 @@ from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
 _ADDRESS = compile_lazily(r"(?:https?://)?[^/?]*")
-_STATE = compile_lazily(r"(?i)(?:^|/)_?(?:alive|info|live|livez|metrics|readiness|ready|readyz|status|up|version)/?$")
 _GIT_HOST = compile_lazily(r"(?i)github|gitlab|bitbucket")
 
 
@@ -49,5 +48,4 @@ def _find_address(url: str) -> str:
 
 def _may_start_work(url: str) -> bool:
     """Return whether a URL names more than the start page or the state of a service."""
-    path = mask_references(url)[len(_find_address(url)) :].removeprefix("/")
-    return bool(path) and _STATE.search(path.partition("?")[0]) is None
+    return not smoke_tests.is_health_path(mask_references(url)[len(_find_address(url)) :])

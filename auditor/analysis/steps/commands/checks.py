@@ -35,6 +35,8 @@ _COMMANDS = {
 _PHRASES = [(kind, text.split()) for kind, texts in _COMMANDS.items() for text in sorted(texts)]
 _KIND_OF_COMMAND = {"lint": "lint", "spec": "tests", "test": "tests", "build": "build"}
 _OTHER_BUILDS = frozenset({"compile", "package"})
+UNCOMMITTED = "uncommitted changes"
+"""Key in `Actions.current`: `staged` or `unstaged`."""
 _MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
 _TASK_OPTIONS = frozenset(
     {"-C", "-F", "-f", "-p", "--base", "--directory", "--exclude", "--file", "--filter", "--projects"}
@@ -325,3 +327,17 @@ def _add_check(kind: str, command: Command, context: JobContext, *, tool: str = 
     context.actions.checks.append(check)
     if kind == "tests":
         smoke_tests.record_probe(command, context, command.name, why)
+
+
+def note_staging(command: Command, context: JobContext) -> None:
+    """Note a command of Git that turns commits into uncommitted changes, which hooks then check."""
+    current, words = context.actions.current, command.words[1:]
+    match words if command.name == "git" else []:
+        case ["reset" | "merge", *rest] if not {"--no-commit", "--soft", "--squash"}.isdisjoint(rest):
+            current[UNCOMMITTED] = "staged"
+        case ["commit" | "reset", *rest] if "--hard" in rest or words[0] == "commit":
+            current.pop(UNCOMMITTED, None)
+        case ["reset", *rest] if rest not in ([], ["HEAD"]):
+            current[UNCOMMITTED] = "unstaged"
+        case ["add", "." | "-A" | "--all", *_] if UNCOMMITTED in current:
+            current[UNCOMMITTED] = "staged"

@@ -7,7 +7,7 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images import record_builds, record_push
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.yaml import TextError, parse
+from auditor.readers.text.yaml import Node, TextError, parse
 
 OPTIONS = frozenset(
     {"-f", "--file", "-p", "--project-name", "--env-file", "--profile", "--project-directory", "--pull"}
@@ -37,6 +37,21 @@ def builds_services(command: Command, context: JobContext) -> bool:
     return is_implicit and "" in _list_built_services(arguments, names, command, context).values()
 
 
+def list_started_images(command: Command, context: JobContext) -> list[str]:
+    """Return the images of the services that `up` selects."""
+    arguments, verb, names = _parse(command)
+    services = _read_services(arguments, command, context) if verb == "up" else []
+    return [service.text_at("image") for name, service in services if not names or name in names]
+
+
+def _read_services(arguments: options.Options, command: Command, context: JobContext) -> list[tuple[str, Node]]:
+    try:
+        texts = [context.read_text(name, command.files) for name in arguments.all("-f", "--file") or FILES]
+        return [pair for text in texts for file in parse(text or "") for pair in file.pairs("services")]
+    except (TextError, Unreadable):
+        return []
+
+
 def _parse(command: Command) -> tuple[options.Options, str, list[str]]:
     """Return the options, the subcommand and the services of a command. The subcommand is "" unless it is Compose."""
     arguments = options.parse(command.words[1:], OPTIONS)
@@ -48,11 +63,7 @@ def _list_built_services(
     arguments: options.Options, names: list[str], command: Command, context: JobContext
 ) -> dict[str, str]:
     """Return the image of each selected service with `build`, "" if it has no name. Later files override earlier ones."""
-    try:
-        texts = [context.read_text(name, command.files) for name in arguments.all("-f", "--file") or FILES]
-        services = [pair for text in texts for file in parse(text or "") for pair in file.pairs("services")]
-    except (TextError, Unreadable):
-        return {}
+    services = _read_services(arguments, command, context)
     images = {name: service.text_at("image") for name, service in services if service.text_at("image")}
     return {
         name: images.get(name, "")

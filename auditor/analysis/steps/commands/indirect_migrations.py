@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import launchers, local_databases, migration_names, migrations, nested
 from auditor.analysis.steps.commands.migration_libraries import only_migrates_forward
+from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
@@ -18,8 +19,17 @@ from auditor.words import clip
 _LISTS = WordLists(__file__, "migrations.yaml")
 _RUNNERS = _LISTS.words("script_runners")
 _SUFFIX = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php|go|sh)\Z|/main\.go\Z")
-_JOB_OPTIONS = frozenset({"--image", "--project", "--region"})
+_JOB_OPTIONS = frozenset({"--image", "--name", "--profile", "--project", "--region", "--task-definition", "-n"})
+_WRAPPED_TOOLS = frozenset({*migrations.CHANGES, "prisma"}) - {"migrate"}
 _SENT = "`aws ssm send-command` does not wait for the script"
+_STARTED_JOB = "`az containerapp job start` does not wait for the job"
+_RESULTS = {
+    **dict.fromkeys(("command-executed", "get-command-invocation", "list-command-invocations", "list-commands"), _SENT),
+    **dict.fromkeys(("task", "tasks"), nested.STARTED_CF_TASK),
+    "describe-tasks": nested.STARTED_TASK,
+    "execution": _STARTED_JOB,
+}
+"""Subcommand that reads the result of a task -> the reason that it puts in doubt."""
 
 
 def record_named_migration(command: Command, context: JobContext, *, is_local: bool = True) -> None:
@@ -27,7 +37,7 @@ def record_named_migration(command: Command, context: JobContext, *, is_local: b
     in the checkout of the job."""
     if command.is_expanded:
         return
-    if command.name == "gcloud":
+    if command.name in {"aws", "az", "cf", "gcloud"}:
         _record_cloud_job(command, context)
     elif _names_migration(command) and not context.actions.is_migration_task:
         if migration_names.names_only_migration(_find_script_name(command)):  # other words can name a deployment
@@ -96,21 +106,54 @@ def _find_script_name(command: Command) -> str:
 
 
 def find_cloud_job(command: Command) -> str:
-    """Return the name of the job in a command `gcloud run jobs`, "" for other commands."""
-    words = [word for word in options.parse(command.words, _JOB_OPTIONS).positional if word not in {"alpha", "beta"}]
+    """Return the name of the job or task in a command of a cloud client, "" for other commands."""
+    arguments = options.parse(command.words, _JOB_OPTIONS)
+    words = [word for word in arguments.positional if word not in {"alpha", "beta"}]
+    if words[1:3] == ["containerapp", "job"] or "run-task" in words[1:3]:
+        return arguments.last("--task-definition", "--name", "-n")
     return "".join(words[4:5]) if words[1:3] == ["run", "jobs"] else ""
 
 
-def _record_cloud_job(command: Command, context: JobContext) -> None:
-    """Record the start of a job of Cloud Run whose name says that it migrates."""
+def _find_task_weakness(command: Command) -> str | None:
+    """Return why a command does not wait for the task that it starts, "" if it waits, None if it starts no task."""
     arguments = options.parse(command.words[1:], _JOB_OPTIONS)
-    words = [word for word in arguments.positional if word not in {"alpha", "beta"}]
-    waits = arguments.is_on("--wait")
-    starts = words[2:3] == ["execute"] or waits or arguments.is_on("--execute-now")
-    if starts and migration_names.mentions_migration(find_cloud_job(command)):
-        if not waits and command.fails:
-            command = replace(command, fails=False, why="`gcloud run jobs` does not wait without `--wait`")
+    waits = arguments.is_on("--wait", "-w")
+    match [word for word in arguments.positional if word not in {"alpha", "beta"}]:
+        case ["run", "jobs", verb, *_] if verb == "execute" or waits or arguments.is_on("--execute-now"):
+            return "" if waits else "`gcloud run jobs` does not wait without `--wait`"
+        case ["run-task", *_]:
+            return "" if waits else nested.STARTED_CF_TASK
+        case ["ecs", "run-task", *_]:
+            return "" if waits else nested.STARTED_TASK  # `--wait` stands for an input of its action
+        case ["containerapp", "job", "start", *_]:
+            return _STARTED_JOB
+    return None
+
+
+def _record_cloud_job(command: Command, context: JobContext) -> None:
+    """Record the start of a task that migrates according to its name, its command or its step. A migration tool in its
+    command takes precedence."""
+    why = _find_task_weakness(command)
+    if why is None or any(each.verb == "migrate" and each.at == command.at for each in context.actions.touches):
+        return
+    inner = [launchers.started_program(each) or each for each in nested.nested_commands(command, context)]
+    title = context.actions.current.get(STEP_NAME, "")
+    is_named = migration_names.mentions_migration(find_cloud_job(command)) or migration_names.is_migration_title(title)
+    if any(map(_names_migration, inner)) or (is_named and all(each.name not in migrations.TOOLS for each in inner)):
+        command = replace(command, fails=False, why=why) if why and command.fails else command
         migrations.record_change(command.name, command, context, " ".join(command.words), None)
+
+
+def record_wrapped_migration(command: Command, context: JobContext) -> None:
+    """Record a migration tool in the arguments of an unknown program, which may ignore its failure."""
+    words = " ".join(command.words[1:]).split()
+    start = next((index for index, word in enumerate(words) if word.rpartition("/")[2] in _WRAPPED_TOOLS), None)
+    touches, first = context.actions.touches, len(context.actions.touches)
+    if start is None or any(each.verb == "migrate" and each.at == command.at for each in touches):
+        return
+    if not migration_names.names_other_work(" ".join([command.name, *words[:start][:1]])):
+        migrations.record_migration(replace(command, words=words[start:]), context)
+        touches[first:] = [replace(each, fails=None) if each.fails else each for each in touches[first:]]
 
 
 def record_server_migrations(commands: Iterable[Command], context: JobContext) -> None:
@@ -136,7 +179,8 @@ def mark_sent_migrations(first: int, context: JobContext) -> None:
             touches[index] = replace(touch, fails=False, why=_SENT)
 
 
-def mark_awaited_migrations(context: JobContext, why: str = _SENT) -> None:
-    """Mark it as unknown whether the sent migrations fail the job, because a command reads their result."""
+def mark_awaited_migrations(words: list[str], context: JobContext) -> None:
+    """Mark it as unknown whether the sent migrations fail the job, if a cloud client reads their result."""
     touches = context.actions.touches
-    touches[:] = [replace(touch, fails=None, why="") if touch.why == why else touch for touch in touches]
+    for why in filter(None, map(_RESULTS.get, words[:3])):
+        touches[:] = [replace(touch, fails=None, why="") if touch.why == why else touch for touch in touches]

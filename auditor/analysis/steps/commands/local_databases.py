@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-
 from auditor.analysis.production.purposes import stages_of_arguments
 from auditor.analysis.steps import smoke_targets
+from auditor.analysis.steps.commands import compose
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
-from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 _STARTS = compile_lazily(
     r"(?:docker|podman)(?:[ -]compose .*\bup| run) .*(?:\bdb\b|database|mariadb|mssql|mysql|postg)"
     r"|(?:service|systemctl)(?=.* (?:re)?start\b).* (?:mariadb|mysql|postgres)|pg_ctl(?:cluster)? .*\bstart\b"
 )
-_STARTS_ALL = compile_lazily(r"(?:docker|podman)[ -]compose up(?: -\S+)*")
-_COMPOSE_FILES = ("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml")
-_IMAGE = compile_lazily(r"(?m)^[ \t]+image:(.*)")
 _ENGINE = compile_lazily(r"mariadb|mssql|mysql|postg")
 _CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
 _PROXY = compile_lazily(r"(?i)proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
@@ -36,17 +31,14 @@ def note_start(command: Command, context: JobContext) -> None:
         not is_container and smoke_targets.opens_tunnel(command.words)
     ):
         current[_LOCAL_PORTS] = "elsewhere"
-    elif context.actions.has_temporary_machine and (_STARTS.match(text) or _starts_all_services(text, context)):
+    elif context.actions.has_temporary_machine and (_STARTS.match(text) or _starts_service(command, context)):
         current.setdefault(_LOCAL_PORTS, "database")
 
 
-def _starts_all_services(text: str, context: JobContext) -> bool:
-    """Return whether a command starts the default Compose file, which has a database and no proxy."""
-    with suppress(Unreadable):
-        for name in _COMPOSE_FILES if _STARTS_ALL.fullmatch(text) else ():
-            if images := " ".join(_IMAGE.findall(context.read_text(name, {}) or "")):
-                return _ENGINE.search(images) is not None and _PROXY.search(images) is None
-    return False
+def _starts_service(command: Command, context: JobContext) -> bool:
+    """Return whether Compose starts a database and no proxy."""
+    images = " ".join(compose.list_started_images(command, context)) if command.name in _CONTAINER_TOOLS else ""
+    return _ENGINE.search(images) is not None and _PROXY.search(images) is None
 
 
 def note_server(context: JobContext) -> None:

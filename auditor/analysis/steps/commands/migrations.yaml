@@ -29,8 +29,8 @@ script_runners: [bun, deno, go, just, make, node, npm, php, pnpm, python, python
 
 # Words beside `migrate` in the name or the arguments of a script that applies migrations. Add only words that cannot
 # mean that the script creates, checks or reverts a migration.
-forward_words: [all, any, apply, applying, cd, ci, deploy, exec, execute, for, in, latest, live, "on", perform, prod,
-  production, remote, run, running, script, scripts, the, to, up, upgrade]
+forward_words: [all, any, apply, applying, cd, ci, deploy, ecs, exec, execute, for, in, job, latest, live, "on",
+  perform, prod, production, remote, run, running, script, scripts, start, task, the, to, up, upgrade]
 
 # Words for a database. Beside `migrate`, they indicate a migration even if the name has unknown words.
 database_words: [alembic, database, databases, db, django, drizzle, ef, flyway, knex, liquibase, mongo, mongodb,

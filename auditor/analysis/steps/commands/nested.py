@@ -35,7 +35,7 @@ _FILE = compile_lazily(r"\$\(cat ([\w./-]+)\)")
 _OPERATORS = frozenset(";|\n")
 MAX_TEXT = 16 * 1024
 UNREAD = "$(script)"
-"""The program of a command that stands for code that cannot be evaluated."""
+"""The program of a command that stands for code that cannot be evaluated. Its argument is the script, if known."""
 DETACHED = "`ssh -f` does not wait for the script"
 STARTED_CF_TASK = "without `--wait`, `cf run-task` does not wait for the task"
 STARTED_TASK = "`aws ecs run-task` does not wait for the task"
@@ -75,7 +75,7 @@ def nested_commands(command: Command, context: JobContext) -> Iterator[Command]:
     elif command.name == "cf" and words[1:2] == ["run-task"]:
         task = options.parse(words[2:], frozenset({"--command", "--name", "-c", "-k", "-m"}))
         client = command if task.has("--wait", "-w") else replace(command, fails=False, why=STARTED_CF_TASK)
-        yield from evaluate_script(client, task.last("--command", "-c"), context)
+        yield from evaluate_script(client, task.last("--command", "-c") or "".join(task.positional[1:2]), context)
     elif command.name in {"su", "runuser"} and "-c" in words[:-1]:
         yield from evaluate_script(command, words[words.index("-c") + 1], context)
 
@@ -169,9 +169,12 @@ def evaluate_script(
         reason = f"the script has more than {MAX_COMMANDS} commands"
         context.mark_unknown(("touches", "smokes"), reason, client.at, "Divide the script into several steps.")
     commands = state.commands
-    unread = [position for position, _ in state.unread_code]
-    for position in reversed(unread if is_complete and (unread or not state.unread) else [*unread, len(commands)]):
-        commands.insert(position, replace(client, words=[UNREAD], on_failure=set()))
+    unread = state.unread_code
+    for position, texts in reversed(
+        unread if is_complete and (unread or not state.unread) else [*unread, (len(commands), [])]
+    ):
+        paths = [path for path in texts[:1] if path.endswith(".sh")]
+        commands.insert(position, replace(client, words=[UNREAD, *paths], on_failure=set()))
     for command in commands:
         command.on_failure |= client.on_failure
         command.conditional |= client.conditional

@@ -28,6 +28,18 @@ _WAITERS = compile_lazily(
     r"services-stable|deployment-successful|environment-updated|function-(?:updated|active)(?:-v2)?"
     r"|stack-(?:create|update)-complete"
 )
+_FINAL_STATES = {
+    "amplify get-job": "SUCCEED",
+    "apprunner list-operations": "SUCCEEDED",
+    "autoscaling describe-instance-refreshes": "Successful",
+    "cloudformation describe-stacks": "UPDATE_COMPLETE",
+    "deploy get-deployment": "Succeeded",
+    "ecs describe-services": "COMPLETED",
+    "lambda get-function": "Successful",
+    "lambda get-function-configuration": "Successful",
+}
+"""Command of `aws` -> the state that it prints only after a successful deployment."""
+_COUNTS_DEPLOYMENTS = compile_lazily(r"length\(services\[0\]\.deployments\)|\.deployments ?\| ?length")
 _WAITING_INPUT = compile_lazily(
     r"atomic|(?:helm[-_])?wait(?:[-_](?:for|until))?"
     r"(?:[-_]?(?:completion|deploy|deployment|finish|healthy|ready|rollout|service[-_]stability|stable|success))?"
@@ -75,6 +87,15 @@ def waits_for_deployment(command: Command, words: list[str]) -> bool:
     if command.name == "aws":
         return words[1:2] == ["wait"] and _WAITERS.fullmatch("".join(words[2:3])) is not None
     return command.name == "az" and "wait" in words[:4] and bool({"--created", "--updated"} & set(command.words))
+
+
+def polls_until_complete(command: Command) -> bool:
+    """Return whether a loop reads the state of a deployment, and fails unless it is complete."""
+    state = _FINAL_STATES.get(" ".join(command.words[1:3]))
+    if state is None or not (command.is_polled and command.is_output_tested):
+        return False
+    is_count = _COUNTS_DEPLOYMENTS.search(" ".join(command.words)) is not None  # as `wait services-stable` does
+    return command.expected_output.rstrip(" ]").endswith(("= 1", "-eq 1", "-ne 1") if is_count else f"= {state}")
 
 
 def note_waiting_inputs(inputs: Mapping[str, str], at: At, context: JobContext) -> None:

@@ -44,7 +44,13 @@ def record_hooks(command: Command, context: JobContext, handlers: Handlers) -> N
         if "$" in path:
             raise UnknownValue("`--config`")
         settings = settings_file(context, [path] if path else _FILES, command.files)
-        hooks = list(_select_hooks(settings, arguments, command)) if settings is not None else []
+        projects = {"": settings} | (_read_nested(context) if command.name == "prek" and not path else {})
+        hooks = [
+            (folder, project, hook)
+            for folder, project in projects.items()
+            if project is not None
+            for hook in _select_hooks(project, arguments, command)
+        ]
         if len(hooks) > MAX_HOOKS:
             raise Unreadable(f"`{command.name}` runs more than {MAX_HOOKS} hooks")
     except Unreadable as trouble:
@@ -53,16 +59,26 @@ def record_hooks(command: Command, context: JobContext, handlers: Handlers) -> N
     has_files = arguments.has("--all-files", "-a", "--last-commit", *_SELECTING) or any(
         "$" in word for word in command.words
     )
+    has_files |= context.actions.current.get(checks.UNCOMMITTED) == "staged"
     staged = command if has_files or command.weakness else replace(command, fails=False, why=_ONLY_STAGED)
     if settings is None:  # prek also reads other files
         _record_linter(staged, context)
-        return
-    for hook in hooks:
+    for folder, project, hook in hooks:
         runner = command if hook.boolean_at("always_run") else staged
-        if _may_skip_code(hook, settings, arguments):
+        if _may_skip_code(hook, project, arguments):
             reason = f"it is unknown whether the hook `{clip(hook.text_at('id'))}` checks all changed files"
             context.mark_unknown(("checks",), reason, command.at, "Run this check for all files.")
-        _record_hook(hook, hook.text_at("files") or settings.text_at("files"), runner, context, handlers)
+        _record_hook(hook, folder or hook.text_at("files") or project.text_at("files"), runner, context, handlers)
+
+
+def _read_nested(context: JobContext) -> dict[str, Node | None]:
+    """Return the settings in each subfolder that is not hidden, because prek also runs their hooks. Raises Unreadable."""
+    paths = (path.rpartition("/") for path in context.workspace.files(context.folder))
+    return {
+        f"{folder}/": settings_file(context, [f"{folder}/{name}"], {})
+        for folder, _, name in paths
+        if folder and name in _FILES and "/." not in f"/{folder}"
+    }
 
 
 def _may_skip_code(hook: Node, settings: Node, arguments: options.Options) -> bool:
@@ -82,7 +98,7 @@ def _select_hooks(settings: Node, arguments: options.Options, command: Command) 
     stage = arguments.last("--hook-stage", "--stage") or "commit"
     skipped = ",".join([command.variable("SKIP"), *arguments.all("--skip")])
     operands = [] if arguments.has("--files") else arguments.positional[1:]
-    if "$" in "".join([stage, skipped, *operands]):
+    if set("$/:") & set("".join([stage, skipped, *operands])):  # `/` and `:` select projects of prek
         raise UnknownValue("the selection of hooks")
     excluded = {name.strip() for name in skipped.split(",")}
     for repository in settings.children("repos"):

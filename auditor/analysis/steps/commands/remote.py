@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options, terraform_images, terraform_variables
 from auditor.analysis.steps.commands import dokku, indirect_migrations, platforms, server_files, servers
-from auditor.analysis.steps.commands.nested import SSH_OPTIONS, STARTED_TASK, ssh_commands, ssm_commands
+from auditor.analysis.steps.commands.nested import SSH_OPTIONS, ssh_commands, ssm_commands
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images, with_default_tag
 from auditor.analysis.steps.digest_origin import locate_file
@@ -34,7 +34,6 @@ _IMAGE_OPTIONS = _LISTS.words("image_options")
 VERCEL_OPTIONS = _LISTS.words("vercel_options")
 _KAMAL = _LISTS.mapping("kamal_effects")
 _BUILDS = frozenset({"cdk synth", "netlify build", "sam build", "serverless package", "sls package"})
-_SSM_RESULTS = frozenset({"command-executed", "get-command-invocation", "list-command-invocations", "list-commands"})
 _VERCEL_LOCAL = frozenset({"build", "dev", "link", "pull", "whoami"})
 
 _SSH = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
@@ -195,13 +194,14 @@ def cloud(command: Command, context: JobContext) -> None:
         return
     if arguments.has("--help"):
         return
-    if words[:2] == ["ecs", "describe-tasks"]:
-        indirect_migrations.mark_awaited_migrations(context, STARTED_TASK)
+    indirect_migrations.mark_awaited_migrations(words, context)
     if platforms.record_remote_build(command, words, context) or _record_ssm_deployment(command, words, context):
         return
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
     known, is_waiter = platforms.find_target(command.name, words), platforms.waits_for_deployment(command, words)
+    if platforms.polls_until_complete(command):  # the test of its output decides, and not its exit code
+        command, is_waiter = replace(command, fails=True, conditional=False), True
     verb = "observe" if is_waiter else "deploy" if known.deploys else cloud_effect(command, words)
     verb = verb or _record_variable_command(command, words, context)
     if not verb and command.name in _HOSTING and words and not _PREPARATION.search(" ".join(words[:2])):
@@ -247,8 +247,6 @@ def cloud(command: Command, context: JobContext) -> None:
 
 def _record_ssm_deployment(command: Command, words: list[str], context: JobContext) -> bool:
     """Record the script of `aws ssm send-command`. Return whether it starts a new version."""
-    if words[:1] == ["ssm"] and not _SSM_RESULTS.isdisjoint(words):
-        indirect_migrations.mark_awaited_migrations(context)
     if words[:2] != ["ssm", "send-command"]:
         return False
     deployments = []
@@ -346,7 +344,7 @@ def cloud_effect(command: Command, words: list[str]) -> str:
         verb = verb or ("deploy" if command.name == "vercel" else "")
         verb = "deploy" if (verb == "change" and "deploy" in words) or "container:release" in words else verb
     if command.name in {"cf", "nomad", "skaffold", "waypoint"} and verb == "change":
-        verb = "deploy"
+        verb = "change" if words[0] in {"run-task", "set-env"} else "deploy"
     return verb
 
 

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
+from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import messages, smoke_targets
 from auditor.analysis.steps.commands import nested, smoke_tests
 from auditor.analysis.steps.context import JobContext
@@ -57,3 +60,14 @@ def record_requests(commands: list[Command], end: int, context: JobContext) -> N
             continue
         host = smoke_targets.requested_host(request.words)
         smoke_tests.record_request(request, context, "" if smoke_targets.is_own_host(host) else host, can_wait=not end)
+
+
+def record_unread_script(commands: list[Command], context: JobContext) -> None:
+    """Record a script for deployments or tests that exists only on the server. It may test and roll back."""
+    for command in reversed(commands):
+        paths = command.words[: 2 if command.name == nested.UNREAD else 1]
+        name = next((str(path).rpartition("/")[2] for path in paths if path.endswith(".sh")), "")
+        if name and (names_deployment(name) or smoke_tests.names_service_test(command, context)):
+            smoke_tests.record_probe(command, context, name, can_wait=False, is_possible=True)
+            context.actions.probes[-1] = replace(context.actions.probes[-1], rolls_back=True)
+            return

@@ -78,6 +78,7 @@ def record_commands(commands: list[Command], at: At, context: JobContext, record
     record(**details)
     record_server_migrations(commands[before:], context)
     server_checks.record_requests(commands, end, context)
+    server_checks.record_unread_script(commands[end or (before if before < len(commands) else 0) :], context)
 
 
 def _record_inspection(commands: list[Command], context: JobContext, record: Callable[..., None]) -> None:

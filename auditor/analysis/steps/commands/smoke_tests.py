@@ -41,6 +41,10 @@ _SUBSTITUTION = compile_lazily(r"\$\((?!git rev-parse).*\)")
 _VERSION = compile_lazily(
     r"(?i)\$[\w{( .-]{0,80}?(?:sha|version|commit|revision|build_?id|rev-parse|ref_name|tag)(?![a-z])"
 )
+_HEALTH_PATH = compile_lazily(
+    r"(?i)/?$|[^?]*(?:health|/_?(?:alive|info|live(?:ness|z)?|login|metrics|ping|readiness|readyz?|status|up|version)"
+    r"(?:\.\w+)?/?(?:\?|$))"
+)
 _TARGET = compile_lazily(r"^deploy(?: (?!and\b|then\b|with\b)\w+)*")
 STEP_NAME = "step name"
 """Key in `Actions.current` for the name of the running step."""
@@ -153,6 +157,11 @@ def suggests_test(request: Command, urls: list[str], context: JobContext) -> boo
         and not (_AROUND_TESTS.search(name) or _OTHER_REQUEST.search(name))
         for name in names
     )
+
+
+def is_health_path(path: str) -> bool:
+    """Return whether the path of a URL names only the start page or the state of a service."""
+    return _HEALTH_PATH.match(path) is not None
 
 
 def is_in_test(context: JobContext) -> bool:

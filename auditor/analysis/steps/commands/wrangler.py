@@ -9,6 +9,7 @@ from auditor.analysis.steps.commands import remote
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
@@ -16,6 +17,7 @@ _LISTS = WordLists(__file__, "remote.yaml")
 _OPTIONS = _LISTS.words("wrangler_options")
 _EFFECTS = _LISTS.mapping("wrangler_effects")
 _LOCAL_BY_DEFAULT = frozenset({"d1 execute", "d1 migrations apply"})
+_OLD_VERSION = compile_lazily(r'"wrangler": *"[~^]?(?:2\.|3\.(?:[12]?\d|3[0-2])\.)')
 _PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request|event\.number|PR_NUMBER")
 
 
@@ -26,7 +28,9 @@ def wrangler(command: Command, context: JobContext) -> None:
     if arguments.is_on("--dry-run", "--local", "--help", "-h"):
         return
     phrase = next((phrase for length in (3, 2, 1) if (phrase := " ".join(words[:length])) in _EFFECTS), "")
-    if phrase in _LOCAL_BY_DEFAULT and not arguments.is_on("--remote"):
+    token = " ".join(map(command.variable, ("CLOUDFLARE_API_TOKEN", "CF_API_TOKEN", "CLOUDFLARE_API_KEY")))
+    credentials = context.secrets_in(token) or remote.cloud_credentials(command, context)
+    if phrase in _LOCAL_BY_DEFAULT and not (arguments.is_on("--remote") or (credentials and _is_old(context))):
         return
     verb = _EFFECTS[phrase] if phrase else remote.cloud_effect(command, words)
     environment = arguments.last("--env") or command.variable("CLOUDFLARE_ENV")
@@ -35,7 +39,6 @@ def wrangler(command: Command, context: JobContext) -> None:
     elif verb == "deploy" and words[0] == "pages":
         environment = pages_environment(arguments.last("--branch"), context)
     if verb:
-        token = " ".join(map(command.variable, ("CLOUDFLARE_API_TOKEN", "CF_API_TOKEN", "CLOUDFLARE_API_KEY")))
         # These changes can affect production without `--env`, so `general_tools` lists them with their command.
         is_general = verb == "change" and bool(phrase) and environment != "preview"
         is_migration = phrase == "d1 migrations apply"
@@ -45,10 +48,18 @@ def wrangler(command: Command, context: JobContext) -> None:
             "migrate" if is_migration else verb,
             f"wrangler {words[0]}" if is_general else "wrangler",
             environment="" if "$" in environment else environment,
-            credentials=context.secrets_in(token) or remote.cloud_credentials(command, context),
+            credentials=credentials,
             command="apply" if is_migration else "",
             why=command.why if (verb == "deploy" or is_migration) and not command.fails else "",
         )
+
+
+def _is_old(context: JobContext) -> bool:
+    """Return whether the project names a Wrangler before 3.33, which changes the hosted database by default."""
+    try:
+        return _OLD_VERSION.search(context.read_text("package.json", {}) or "") is not None
+    except Unreadable:
+        return False
 
 
 def pages_environment(branch: str, context: JobContext) -> str:

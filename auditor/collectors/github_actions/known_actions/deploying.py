@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment, resembles_production
 from auditor.analysis.steps import manifests, task_definitions, terraform_variables
 from auditor.analysis.steps.commands import cluster, nested, server_files, servers
-from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
+from auditor.analysis.steps.commands.indirect_migrations import record_named_migration, record_server_migrations
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.deployments import (
     assigned_images,
@@ -78,6 +78,10 @@ def deploy_to_ecs(step: ActionStep) -> None:
     """Record `amazon-ecs-deploy-task-definition`. Without a service, it only registers the task definition."""
     command = step.command([], at=step.input_location("task-definition"))
     images = task_definitions.find_images(step.value("task-definition"), command, step.context)
+    if step.may_be_enabled("run-task"):  # the task starts before the service is updated
+        words = ["aws", "ecs", "run-task", "--task-definition", step.value("task-definition")]
+        words += ["--wait"] if step.may_be_enabled("wait-for-task-stopped") else []
+        record_named_migration(step.command(words), step.context)
     if service := step.value("service"):
         record_change(
             step,
