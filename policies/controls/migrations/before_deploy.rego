@@ -110,7 +110,7 @@ failures contains {
 	advice := data.lib.ci.dependency(other, deploy, id, job)
 }
 
-failures contains {"subject": id, "message": message, "at": touch.at, "absent": _unread_order(job, after)} if {
+failures contains {"subject": id, "message": message, "at": touch.at, "absent": _doubts(job, after)} if {
 	some id, job in data.lib.migrations.production
 	some before, deploy in job.touches
 	deploy.verb == "deploy"
@@ -176,8 +176,8 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ["
 	)
 }
 
-# If another deployment follows, the first one may only update the function or task in which the migration runs.
-_unread_order(job, position) := ["unread deployments"] if {
+# If another deployment follows, the first one may only update the task in which the migration runs.
+_doubts(job, position) := ["unread deployments"] if {
 	job.touches[position].fails == null
 	some later, touch in job.touches
 	later > position
