@@ -213,7 +213,9 @@ def test_an_encoded_secret_in_the_output_of_a_job(tmp_path, output):
     assert ("`BOX_KEY`" in messages(tmp_path, IDENTITY)) == (output == "key")
 
 
-@pytest.mark.parametrize(("command", "status"), [("zork", "fail"), ("Connect-Zork", "unknown")])
+@pytest.mark.parametrize(
+    ("command", "status"), [("zork", "fail"), ("Connect-Zork", "unknown"), ("Invoke-RestMethod", "pass")]
+)
 def test_a_secret_in_an_argument_of_powershell(tmp_path, command, status):
     write(tmp_path, {"go": job(step(f"$out = {command} -Key $env:api_token", shell="pwsh"))})
     assert results(tmp_path, ARGV) == {"go": status}
@@ -254,3 +256,87 @@ def test_a_trust_policy_with_an_unknown_count(tmp_path, subject, status):
           }}
         }}""")
     assert set(results(tmp_path, "credentials.trust_condition").values()) == {status}
+
+
+APPLY = "kubectl apply -n production -f k8s"
+
+
+@pytest.mark.parametrize(
+    ("steps", "status"),
+    [
+        ([action("other/connect", kube_token=BOX), APPLY], "fail"),
+        ([action("other/setup-kubectl", token=BOX), APPLY], "pass"),
+        ([f"{APPLY} --token {BOX}"], "fail"),
+        ([f"helm upgrade shop . -n production --password {BOX} --set token={BOX}"], "pass"),
+        ([f"az login -u a -p {BOX}", "az webapp deploy -n shop"], "fail"),
+        (["az webapp deploy -n shop"], "unknown"),
+        ([f"cf login -u a -p {BOX}", "cf push"], "fail"),
+        ([f"sshpass -p {BOX} ssh box.example ./deploy.sh"], "fail"),
+        ([f"npx serverless deploy --param key={BOX}"], "pass"),
+    ],
+)
+def test_a_role_does_not_replace_the_key_of_a_tool(tmp_path, steps, status):
+    steps = [step(each, "") if isinstance(each, str) else each for each in steps]
+    write(tmp_path, {"deploy": job(log_in(), *steps, **OIDC)})
+    assert results(tmp_path, IDENTITY) == {"deploy": status}
+
+
+AZURE = {"ARM_USE_OIDC": True, "ARM_CLIENT_ID": "1"}
+
+
+@pytest.mark.parametrize(
+    ("deployment", "status"),
+    [
+        (step("terraform apply", "", env=AZURE), "pass"),
+        (step("terraform apply", "", env=AZURE | {"ARM_USE_OIDC": False}), None),
+        (step("terraform apply", "", env=AZURE | {"ARM_ACCESS_KEY": BOX}), "fail"),
+        (action("other/ship", azure_client_id="1"), "pass"),
+        (action("other/ship", azure_client_id="1", client_secret=BOX), "fail"),
+        (action("other/ship", task_role=ROLE), "unknown"),
+    ],
+)
+def test_a_role_without_a_login_action(tmp_path, deployment, status):
+    write(tmp_path, {"deploy": job(deployment, environment="production", **OIDC)})
+    assert results(tmp_path, IDENTITY).get("deploy") == status
+
+
+@pytest.mark.parametrize("permissions", [OIDC, {}])
+def test_an_unread_workflow_can_use_the_role_in_its_inputs(tmp_path, permissions):
+    write(tmp_path, {"deploy": job(log_in(), SYNC, **OIDC)})
+    call = {"uses": "other/ci/.github/workflows/plan.yml@v1", "with": {"as": ROLE}, **permissions}
+    write(tmp_path, {"plan": call}, "pull_request", file="other")
+    assert ("fail" in results(tmp_path, SCOPED).values()) == bool(permissions)
+
+
+@pytest.mark.parametrize("command", ["merge", "view"])
+def test_the_token_that_merges_a_deployment(tmp_path, command):
+    script = (
+        "git checkout -b new\nyq -i '.image = \"shop:2\"' production/app.yaml\ngit commit -am a\ngit push origin new"
+    )
+    steps = [step(text, "GH_TOKEN") for text in (script, "gh pr create", f"gh pr {command}")]
+    write(
+        tmp_path,
+        {"deploy": job(action("actions/checkout", repository="my-org/gitops"), *steps, environment="production")},
+    )
+    assert ("`GH_TOKEN`" in messages(tmp_path, IDENTITY)) == (command == "merge")
+
+
+def test_a_secret_that_selects_the_key_is_not_the_key(tmp_path):
+    ship = action("other/ship", password="${{ secrets[env.CF_PASSWORD] }}")
+    write(tmp_path, {"deploy": job(ship, env={"CF_PASSWORD": "KEY_${{ secrets.WHICH }}"})})
+    assert "secret `secrets[env.CF_PASSWORD]`" in messages(tmp_path, IDENTITY)
+
+
+@pytest.mark.parametrize("event", [{"schedule": [{"cron": "0 1 * * *"}]}, "pull_request"])
+def test_an_uncertain_dispatch_beside_a_push(tmp_path, event):
+    write(tmp_path, {"deploy": DEPLOY}, MAIN | {"workflow_dispatch": {}})
+    write(tmp_path, {"go": job(step("gh workflow run main.yml", "GH_TOKEN"), environment="bot")}, event, file="other")
+    found = results(tmp_path, "pipelines.pr_never_publishes")
+    assert ("unknown" in found.values()) == (event == "pull_request")
+
+
+def test_a_possible_deployment_does_not_justify_the_key_of_its_neighbor(tmp_path):
+    write(tmp_path, {"deploy": job(step("flyctl deploy -a shop-prod", "FLY_API_TOKEN"))})
+    call = {"uses": "other/ci/.github/workflows/all.yml@v1", "secrets": "inherit"}
+    write(tmp_path, {"all": call, "look": job(step("flyctl status", "FLY_API_TOKEN"))}, file="other")
+    assert results(tmp_path, SCOPED)["look#FLY_API_TOKEN"] != "pass"

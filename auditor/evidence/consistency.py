@@ -20,8 +20,10 @@ from auditor.words import clip
 
 ASPECTS = get_args(Aspect)
 MAX_LINE = 2**31
-_EMPTY_IF_UNKNOWN = frozenset({"job.touches.production", "job.inputs.outsiders", "job.publishes.tag"})
-"""Fields that are empty instead of `null` if they have a gap."""
+_EMPTY_IF_UNKNOWN = frozenset(
+    {"job.touches.production", "job.inputs.outsiders", "job.publishes.tag", "pipeline.starts.sender"}
+)
+"""Fields that are empty or uncertain instead of `null` if they have a gap."""
 _SHARED = frozenset({"access_account", "account_group"})
 """Fact types that all services share. Their IDs are not paths."""
 _GLOB = set("*?")

@@ -45,6 +45,7 @@ _SEPARATE_FIELDS = frozenset(
         "job.touches.command",
         "job.touches.fails",
         "job.touches.production",
+        "pipeline.starts.sender",
         "branch_rule.pushers",
         "code_owners.content",
         "code_owners.pipelines",

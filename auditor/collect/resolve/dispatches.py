@@ -145,13 +145,16 @@ class _Workflows:
         """Yield a pipeline with a trigger for each sender."""
         pipeline = self._pipelines[receiver.partition("#")[0]][receiver]
         starts, unknown = dict[tuple[object, ...], Start](), list[Gap]()
+        on_push = any(start.cause == "push" for start in pipeline.starts or ())
         for link in self._production_links(receiver):
             causes = self._find_causes(link, {receiver})
             gap = self._find_start_gap(receiver, link) if set(causes) - {"manual"} else None
-            unknown += [gap] if gap is not None else []
+            # Beside a push, such a dispatch changes only who can start the pipeline.
+            is_known = gap is None or (on_push and set(causes) <= {"manual", "push", "schedule"})
+            unknown += [replace(gap, kind="pipeline.starts.sender") if is_known else gap] if gap is not None else []
             for cause in causes:
                 start = Start(
-                    cause="manual" if cause == "manual" else None if gap is not None else "dispatch",
+                    cause="manual" if cause == "manual" else "dispatch" if is_known else None,
                     event=link.dispatch.event,
                     sender=link.sender,
                     sender_cause=cause,
@@ -160,7 +163,7 @@ class _Workflows:
                 starts.setdefault((start.cause, start.event, link.sender, cause, start.at.source, start.at.line), start)
         named = {start.event for start in starts.values() if start.cause == "dispatch"}
         kept = [start for start in pipeline.starts or () if start.cause != "dispatch" or start.event not in named]
-        yield from unknown[:1]
+        yield from {gap.kind: gap for gap in reversed(unknown)}.values()
         yield receiver, replace(pipeline, starts=[*kept, *(start for start in starts.values() if start not in kept)])
 
     def _production_links(self, receiver: str) -> list[_Link]:

@@ -15,6 +15,7 @@ from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.steps import secret_names
 from auditor.analysis.steps.context import Actions, Login
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.passed_roles import list_passed_roles
 from auditor.collectors.github_actions.secrets import find_secrets
 from auditor.collectors.github_actions.step_credentials import Reach, Received, StepCredentials
 from auditor.model.facts.actions import Credential, Touch
@@ -37,6 +38,14 @@ _WITHOUT_VARIABLES = frozenset({"aws", "az", "flyctl", "fly", "gcloud", "helm", 
 _WITHOUT_KEY = "Check whether the step logs in with a stored key. If it does, replace the key with an OIDC role."
 _PLATFORM = compile_lazily(r"(?i)CAPROVER|CLUSTER|DIGITALOCEAN|DOKKU|FIREBASE|HELM|PULUMI|RAILWAY|SERVER|TERRAFORM|VPS")
 """Targets of deployments for which `secret_names.yaml` has no words."""
+_VALUE = r"""[= ]+["']?(\$\{\{[^}]*|\$\{?\w+)"""
+_TOKEN_OPTION = compile_lazily(rf" --(?:(?:access|api|auth|deploy|deployment|kube)-)?token{_VALUE}")
+_PASSWORD_OPTION = compile_lazily(rf" (?:-p|--password|--api-key){_VALUE}")
+_SSH_PASSWORD = compile_lazily(rf"sshpass -p{_VALUE}")
+_CLUSTER_KEY = compile_lazily(r"(?i)(?:KUBE|K8S|OPENSHIFT|RANCHER|^CLUSTER)[\w-]{0,40}(?:CONFIG|DATA|TOKEN)")
+_WITH_OTHER_PASSWORDS = frozenset({"docker", "pulumi", "serverless", "terraform"})
+"""Tools that use the role of a cloud, and other passwords for registries, licenses or their state."""
+_OVER_SSH = frozenset({"docker", "fab", "mina", "pm2"})
 _GENERAL_WORDS = frozenset({"api", "app", "key", "prod", "production", "secret", "the", "token"})
 
 
@@ -77,9 +86,12 @@ def _names_deployment_key(name: str) -> bool:
     return bool(platform) or is_login or names_production(name) or _PLATFORM.search(name) is not None
 
 
-def list_cloud_logins(actions: Actions, path: str) -> list[CloudLogin]:
-    """Return the logins with an OIDC token, each once. `path`: the workflow that contains the job."""
+def list_cloud_logins(actions: Actions, lookup: Lookup) -> list[CloudLogin]:
+    """Return the logins with an OIDC token, each once. An unread workflow can assume the roles that it receives."""
     logins = dict.fromkeys(login.cloud for login in actions.logins if login.cloud is not None)
+    job, path = lookup.node.job, lookup.node.workflow.path
+    if lookup.node.problem:
+        logins |= dict.fromkeys(list_passed_roles({**job.inputs, **job.secrets}, lookup))
     return [replace(login, workflow=f".github/workflows/{path.rpartition('/')[2]}") for login in logins]
 
 
@@ -113,6 +125,8 @@ def _list_push_keys(touch: Touch, steps: StepCredentials) -> list[Credential]:
     elif touch.tool == "git" and all(commit.way == "push" and not commit.new_branch for commit in touch.commits):
         names = [use.secret for use in steps.accounts if use.action == "push" and use.at == touch.at]
         names = names or ([touch.credential] if touch.commits else [])
+    elif any(commit.way == "pull request" for commit in touch.commits):
+        names = steps.merge_keys
     return [Credential(kind="key", name=name, platform="github", at=touch.at) for name in dict.fromkeys(names) if name]
 
 
@@ -126,6 +140,8 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
             item for item in reach.secrets if item.name == touch.credential and not is_harmless(item.name)
         ]
     keys = [_as_key(secret) for secret in secrets if _is_read_by(secret, touch, platform)]
+    if reach.logins and touch.verb != "migrate":  # a login at a cloud does not replace the key of the tool
+        keys += [_as_key(secret, platform) for secret in secrets if _is_own_login(secret, touch, platform)]
     own = [key for key in keys if platform and key.platform == platform]
     logins = [] if own else _list_last_logins(reach)
     if own or (logins and (platform or touch.unread)):  # the keys of other clouds are for the application
@@ -140,7 +156,10 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         keys += _list_fetching_keys(secrets)
     clouds = [login.cloud for login in logins if login.cloud is not None and runner.has_identity]
     roles = [Credential(kind="role", name=cloud.role, at=cloud.at) for cloud in clouds if cloud.role]
-    uses_identity = runner.has_identity and any(login.method == "identity" for login in logins)
+    usable = [
+        login for login in logins if platform not in _LARGE_CLOUDS or login.platform not in _LARGE_CLOUDS - {platform}
+    ]
+    uses_identity = runner.has_identity and any(login.method == "identity" for login in usable)
     if touch.verb == "migrate":
         keys += _list_database_keys(secrets, touch)
         keys += [
@@ -212,6 +231,29 @@ def _is_passed_as_key(secret: Received, touch: Touch) -> bool:
     return bool(touch.unread) and is_for_deployment and secret_names.names_key(secret.name)
 
 
+def _is_own_login(secret: Received, touch: Touch, platform: str) -> bool:
+    """Return whether a secret is the key of a tool, according to the command or input that receives it."""
+    tool = re.split(r"[ @]", touch.tool)[0]
+    program = re.compile(rf"(?<![\w-]){re.escape(tool)}\b")
+    for line in filter(program.search, secret.usage.splitlines()):
+        values = _TOKEN_OPTION.findall(line)
+        if f"{tool} login" in line or not (platform or tool in _WITH_OTHER_PASSWORDS):
+            values += _PASSWORD_OPTION.findall(line)
+        if _is_among(secret, values) and tool != "docker":
+            return True
+    stored = secret_names.platform_of_login(secret.usage)
+    if platform in _LARGE_CLOUDS:
+        return stored == platform
+    if stored == "ssh" and not platform:
+        return secret.origin == "earlier" and tool in _OVER_SSH
+    names = [name for name in (secret.variable, secret.name) if secret_names.names_key(name)]
+    is_kept = secret.origin == "earlier" or ">" in secret.usage
+    if platform == "kubernetes":
+        return is_kept and any(map(_CLUSTER_KEY.search, (secret.variable, secret.name)))
+    is_named = any(name.upper().startswith(f"{tool.upper()}_") for name in names)
+    return is_named and not platform and tool not in _WITH_OTHER_PASSWORDS
+
+
 def _list_last_logins(reach: Reach) -> list[Login]:
     """Return the logins that are in effect. A login replaces an earlier one at the same cloud."""
     last: dict[str, Login] = {}
@@ -219,6 +261,10 @@ def _list_last_logins(reach: Reach) -> list[Login]:
         if login.secret or login.cloud is not None:
             last[_platform_of(login)] = login
     return [*last.values(), *(login for login in reach.logins if not login.secret and login.cloud is None)]
+
+
+def _is_among(secret: Received, arguments: list[str]) -> bool:
+    return not {secret.name, secret.variable}.isdisjoint(re.findall(r"\w+", " ".join(arguments)))
 
 
 def _platform_of(login: Login) -> str:
@@ -240,7 +286,11 @@ def _is_read_by(secret: Received, touch: Touch, platform: str) -> bool:
     if read := secret_names.platform_of_variable(secret.variable):
         return touch.verb != "migrate" and (platform in {"", read} or (platform == "kubernetes" and read in _CLOUDS))
     stored = secret_names.platform_of_login(secret.usage)
-    if stored == "kubernetes" or (stored and secret.origin == "earlier"):
+    if (
+        stored == "kubernetes"
+        or (stored == "ssh" and _is_among(secret, _SSH_PASSWORD.findall(secret.usage)))
+        or (stored and secret.origin == "earlier")
+    ):
         return stored == platform or (stored in _CLOUDS and platform in {"", "kubernetes"})
     return False
 
@@ -278,8 +328,12 @@ def _find_other_key(actions: Actions, changes: list[Touch]) -> str:
     if any(map(_has_fetched_key, actions.logins)):
         return "The job also logs in with a key from an earlier step, and it is unknown whether this key expires."
     for touch in changes:
-        if secret_names.platform_of_tool(touch.tool) in _WITHOUT_IDENTITY:
+        if (platform := secret_names.platform_of_tool(touch.tool)) in _WITHOUT_IDENTITY:
             return f"`{touch.tool}` cannot use the OIDC role of the job, and the workflow does not show its key."
+        if platform in _LARGE_CLOUDS and {login.platform for login in actions.logins} <= {"", *_LARGE_CLOUDS} - {
+            platform
+        }:
+            return f"`{touch.tool}` cannot use the role of another cloud, and the workflow does not show its key."
         keys = (item.name for item in touch.access or () if item.kind == "secret" and secret_names.names_key(item.name))
         if touch.unread and (name := next(keys, "")):
             return f"It is unknown whether `{touch.tool}` logs in with the OIDC role of the job or with `{name}`."

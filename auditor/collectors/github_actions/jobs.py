@@ -390,7 +390,7 @@ def _build_job(
             all_secrets=find_all_secrets([job.lookup], repository.find_action),
             accounts=job.reader.accounts.found or msgspec.UNSET,
             id_tokens=[IdentityToken(name="id-token", audiences=[], at=at)] if job.has_identity else [],
-            cloud_logins=list_cloud_logins(actions, node.workflow.path),
+            cloud_logins=list_cloud_logins(actions, job.lookup),
             authentication=authentication,
             unread=actions.unknown_effects,
             **lists,

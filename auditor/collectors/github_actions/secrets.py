@@ -103,6 +103,7 @@ def _evaluate_secrets(body: str, lookup: Lookup) -> list[str]:
         if path[0].lower() == "secrets" and len(path) == 1 and "[" in body:
             seen.append(" ".join(body.split())[:120])
         names = _resolve(path[0].lower(), path[1], lookup) if len(path) == 2 else _list_encoded(path, lookup)
+        names = [" ".join(body.split())[:120] if _MARK in name else name for name in names]  # a secret selects it
         seen.extend(names)
         return known(*(f"{_MARK}{name}{_MARK}" for name in names)) if names else lookup(path)
 

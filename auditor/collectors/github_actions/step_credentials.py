@@ -13,12 +13,14 @@ from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.steps.context import Actions, Login
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.leaked_secrets import may_be_identifier
-from auditor.analysis.steps.secret_names import names_secret_manager
+from auditor.analysis.steps.secret_names import gives_no_access, names_key, names_secret_manager
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.passed_roles import list_passed_roles, list_provider_roles
 from auditor.collectors.github_actions.registry_keys import MAX_LOGINS, RegistryLogin, list_registry_logins
 from auditor.collectors.github_actions.secrets import find_secrets
 from auditor.collectors.github_actions.workflow import Step
 from auditor.model.facts.actions import Touch
+from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
@@ -37,6 +39,8 @@ _STORING_ACTION = compile_lazily(
 _PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|registry|oras|crane|npm) login|\.npmrc")
 _REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
 _VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
+_SELECTOR = compile_lazily(r"secrets\[\s*env\.(\w+)")
+"""A variable that contains only the name of a secret."""
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
 
 
@@ -82,6 +86,8 @@ class StepCredentials(Struct):
     """The credentials for GitHub, with their uses."""
     registries: list[RegistryLogin] = []
     """The logins at container registries, of all variants."""
+    merge_keys: list[str] = []
+    """The stored tokens with which the job merges pull requests."""
     _stored: list[Received] = []
     _planned: list[Received] = []
     """The variables that a saved Terraform plan contains."""
@@ -102,10 +108,18 @@ class StepCredentials(Struct):
         text = step.run.text if step.run is not None else step.uses.text.partition("@")[0] if step.uses else ""
         may_store = (_STORES if step.run is not None else _STORING_ACTION).search(text) is not None
         may_store = may_store or _DECRYPTS.search(text) is not None or names_secret_manager(text if step.uses else "")
+        if "gh pr merge" in text and "--auto" not in text:
+            received = _list_received(step, lookup, text)
+            self.merge_keys += [item.name for item in received if item.variable in {"GH_TOKEN", "GITHUB_TOKEN"}]
         if not (touches or unknown or may_store):
             return
         own = list(_list_received(step, lookup, text))
         self.registries = list(dict.fromkeys([*self.registries, *list_registry_logins(step, lookup)]))[:MAX_LOGINS]
+        is_known_login = len(actions.logins) > before[2]
+        if any(touch.tool in {"pulumi", "terraform"} for touch in touches):
+            self._add_roles(list_provider_roles(lookup), actions)
+        elif step.uses and any(each.at == step.uses.at for each in unknown) and not any(map(_is_key_input, own)):
+            self._add_roles(list_passed_roles(step.inputs, lookup), actions)
         logins = tuple(login for login in actions.logins[self._first_login :] if login.target != "registry")
         verbs = {touch.verb for touch in touches if touch.tool == "terraform"}
         reach = Reach((*own, *self._stored, *(self._planned if verbs else ())), logins, text)
@@ -116,11 +130,17 @@ class StepCredentials(Struct):
         self._by_touch += [(touch, reach) for touch in touches if id(touch) not in known]
         for effect in unknown:
             self._by_command.setdefault(effect.at, {}).setdefault(self._variant, reach)
-        if may_store and len(actions.logins) == before[2]:  # of a known login, only its key remains
+        if may_store and not is_known_login:  # of a known login, only its key remains
             self._stored += [replace(secret, origin="earlier") for secret in own if _is_stored(secret, step)]
         elif unknown and step.uses is not None:  # an unknown action can log in for later steps
-            keys = (secret for secret in own if secret.origin == "step" and is_for_infrastructure(secret.name))
+            keys = (secret for secret in own if secret.origin == "step" and _is_for_infrastructure(secret))
             self._stored += [replace(secret, origin="earlier") for secret in keys]
+
+    def _add_roles(self, roles: Iterator[CloudLogin], actions: Actions) -> None:
+        """Record logins with an OIDC token. After another login at the same cloud, the step can use that instead."""
+        for role in roles:
+            if all(login.platform != role.cloud for login in actions.logins[self._first_login :]):
+                actions.logins.append(Login("cloud", "identity", "", role.at, role, role.cloud))
 
     def list_stored(self) -> set[str]:
         """Return the names of the secrets that the steps so far have kept for later ones."""
@@ -141,6 +161,14 @@ def count_effects(actions: Actions) -> tuple[int, int, int]:
     return len(actions.touches), len(actions.unknown_effects), len(actions.logins)
 
 
+def _is_key_input(secret: Received) -> bool:
+    return secret.is_input and names_key(secret.variable) and not gives_no_access(secret.name, secret.variable)
+
+
+def _is_for_infrastructure(secret: Received) -> bool:
+    return is_for_infrastructure(secret.name) or (_is_key_input(secret) and is_for_infrastructure(secret.variable))
+
+
 def _target(touch: Touch) -> tuple[str, ...]:
     return touch.namespace or "", touch.cluster, touch.environment, touch.name
 
@@ -158,7 +186,8 @@ def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
             variable = re.search(r"([\w-]+)=[\"']?$", line[: match.start()][-100:])
             for name in find_secrets(match[0], lookup):
                 yield Received(name, variable[1] if variable else "", "step", line, step.at)
-    seen: set[str] = set()
+    seen = {name for value in (*step.inputs.values(), *step.env.values()) for name in _SELECTOR.findall(value.text)}
+    seen -= step.env.keys()
     for depth, layer in enumerate(lookup.env):
         outer = replace(lookup, env=lookup.env[depth + 1 :])
         for key, value in layer.items():

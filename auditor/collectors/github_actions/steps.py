@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Iterable, Mapping
 
 import msgspec
@@ -11,7 +10,6 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
-from auditor.analysis.steps.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.commands.checks import record_named_checks, record_script_checks
 from auditor.analysis.steps.commands.indirect_migrations import record_titled_migration
@@ -21,12 +19,10 @@ from auditor.analysis.steps.commands.smoke_tests import STEP_NAME, record_named_
 from auditor.analysis.steps.context import Actions, Clues, JobContext, remove_marks
 from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.implied_images import find_input_images, may_push_image
-from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
+from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
-from auditor.analysis.steps.leaked_secrets import is_confidential, record_arguments
 from auditor.analysis.steps.scripts import read_outputs, read_variables, run_script
 from auditor.analysis.steps.tags import list_commits, list_written_commits
-from auditor.analysis.steps.uploading import record_powershell_uploads
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.account_uses import AccountUses
 from auditor.collectors.github_actions.budget import STEP
@@ -52,6 +48,7 @@ from auditor.collectors.github_actions.known_actions.image_tags import (
 from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup
+from auditor.collectors.github_actions.other_languages import POWERSHELL, record_other_language
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.read_outputs import find_tested_commands, is_output_tested
@@ -68,7 +65,6 @@ from auditor.readers.github_expressions import Prefix
 from auditor.readers.shell import powershell
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
-from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip, sentence
 
@@ -78,7 +74,6 @@ _VERSION = re.compile(r"v?(\d+)(?:\.|$)")
 # The repository of the run, or a fork of it.
 _RUN_REPOSITORY = compile_lazily(r"\$\{\{.*\bgithub\.(?:repository\b|event\.(?!inputs|client_payload))")
 _CHANGES_COMMIT = compile_lazily(r"\bgit (?:checkout|cherry-pick|merge|pull|rebase|reset|switch)\b")
-_POWERSHELL = frozenset({"powershell", "pwsh"})
 _SHELLS = {"": (True, False), "bash": (True, True), "sh": (True, False)}
 """`shell` -> whether the script runs with `errexit` and `pipefail`."""
 
@@ -250,9 +245,9 @@ class StepReader(Struct, kw_only=True):
         may_fail = is_optional or step.continue_on_error is not None
         self.value_inputs.run_script(step, script, lookup, is_shell=is_shell, is_optional=may_fail)
         if not is_shell:
-            translated = powershell.to_shell(script.text) if program in _POWERSHELL else None
+            translated = powershell.to_shell(script.text) if program in POWERSHELL else None
             if translated is None:
-                self._run_other_language(script, program, lookup)
+                record_other_language(script, program, lookup, self.context)
                 self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
                 return
             script, errexit, pipefail = replace(script, text=translated), False, False  # the last exit code counts
@@ -299,45 +294,6 @@ class StepReader(Struct, kw_only=True):
             self.values.record_outputs(step.id, script.text, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
         self.values.record_variables(script.text, is_optional=is_optional)
-
-    def _run_other_language(self, script: Script, program: str, lookup: Lookup) -> None:
-        """Record a script that is not evaluated. Each command of PowerShell is an unknown command of its own."""
-        record_powershell_downloads(script.text, script.at, self.context)
-        record_powershell_uploads(script.text, script.at, self.context)
-        if program not in _POWERSHELL:
-            first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
-            self.context.add_unknown_command(first[:60], script.at, f"{program[:40]} script")
-            return
-        commands = powershell.list_commands(script.text) or [(0, program)]
-        counts = Counter(script.locate(line) for line, _ in commands)
-        self._check_powershell_arguments(script, lookup)
-        for line, command in commands:
-            at = script.locate(line)
-            self.context.add_unknown_command(clip(command), at, "PowerShell command")
-            if counts[at] == 1:  # the arguments of one command do not show the target of another
-                self.context.actions.clues.setdefault(at, Clues()).arguments += split_words(command)[:MAX_ARGUMENTS]
-
-    def _check_powershell_arguments(self, script: Script, lookup: Lookup) -> None:
-        """Record the secrets in the arguments of programs. The variables of the script are not evaluated."""
-        context = self.context
-        variables = {name.upper(): " ".join(values) for name, values in context.variables.items()}
-
-        def expand(text: str) -> str:
-            return powershell.replace_environment(
-                lookup.fill(text), lambda name: variables.get(name.upper(), f"${name}")
-            )
-
-        commands = [(line, command) for line, command in powershell.list_commands(script.text) if "$" in command]
-        for line, command in commands:
-            if powershell.starts_process(command):
-                words = [word.strip("\"'") for word in split_words(expand(command)) if word not in {"`", "&"}]
-                record_arguments(words, script.locate(line), context)
-        named = [variables.get(word, "") for word in set(re.findall(r"\w+", script.text.upper()))]
-        has_secrets = any(map(is_confidential, context.secrets_in(" ".join([expand(script.text), *named]))))
-        is_reported = any(each.where != "webhook" for each in context.actions.disclosures)
-        if commands and has_secrets and not is_reported:
-            reason = "a PowerShell script uses a secret, and its variables are not evaluated"
-            context.mark_unknown(("disclosures",), reason, script.at, "Run the commands with `shell: bash`.")
 
     def _set_outputs(
         self,

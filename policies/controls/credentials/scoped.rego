@@ -15,6 +15,7 @@
 #     publishes an image for production is a production credential too.
 #   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
 #     secret are unknown, unless its name shows production, a deployment or a platform.
+#   - An unread workflow with `id-token: write` can use the roles in its inputs.
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not use this credential for another environment. A secret with the same name in another GitHub
 #     environment is a different secret.
@@ -39,7 +40,7 @@
 #   subjects_description: production secrets and roles of each job
 #   reads:
 #     - job.touches
-#     - job.touches.production
+#     - absent job.touches.production
 #     - job.signs
 #     - job.attests
 #     - job.unread
@@ -196,6 +197,21 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	_does_not_need(held)
 	not _uploads_to_registry(held)
 	text := sprintf("%v change production%v, but can use", [_certainty(held), _events(held.job)])
+} else := {"text": "is not known to change production, but can use", "absent": ["job.touches"]} if {
+	# The job needs the key only if an unread job of its pipeline changes production.
+	_apart_from_production(held.job)
+	_only_holds_key(held)
+	not _uploads_to_registry(held)
+	not held.job.pipeline in _changing_production
+}
+
+_changing_production contains job.pipeline if some job in data.lib.jobs.production
+
+_only_holds_key(held) if {
+	held.credential.authenticates == true
+	held.credential.through != "inherit"
+	[held.job.publishes, held.job.uploads] == [[], []]
+	not data.lib.scope.production_environment(held.job.environment)
 }
 
 # A registry also stores other files, such as charts.
@@ -241,10 +257,7 @@ _does_not_need(held) if {
 
 # A job of another pipeline that publishes nothing, whatever else it does with the key.
 _does_not_need(held) if {
-	held.credential.authenticates == true
-	held.credential.through != "inherit"
-	[held.job.publishes, held.job.uploads] == [[], []]
-	not data.lib.scope.production_environment(held.job.environment)
+	_only_holds_key(held)
 	not held.job.pipeline in _reaching_production
 }
 

@@ -2,7 +2,8 @@
 # title: Production deployments do not use stored keys or kubeconfigs
 # description: |
 #   - The control passes if a job authenticates with an identity token. In gocdnext, the job needs
-#     `id_tokens`. In GitHub Actions, it needs `id-token: write` and a login action with a role.
+#     `id_tokens`. In GitHub Actions, it needs `id-token: write` and an action that receives a role,
+#     or `ARM_USE_OIDC`.
 #   - In gocdnext, the control also accepts a registered cluster that uses its own token or no token.
 #   - The control fails if a job receives a kubeconfig or key as a secret, even through a template. An
 #     additional, unused identity token does not change this.
@@ -15,7 +16,7 @@
 #   - A job that only sets `cluster` has an unknown result, because only the gocdnext server knows whether the
 #     cluster uses a kubeconfig.
 #   - The database password of a migration and the token or App key of a push are stored keys too. Jobs that
-#     only open a pull request are not evaluated.
+#     open a pull request without merging it are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/id-tokens/
 #     description: Identity tokens
@@ -129,9 +130,20 @@ _access(touch) := access if {
 	is_array(access)
 } else := []
 
+# The keys of other targets are named only if no change of production shows a key.
+_with_keys(job) := touches if {
+	touches := {touch |
+		some touch in job.touches
+		data.lib.jobs.on_production(touch)
+		some key in _access(touch)
+		key.kind == "key"
+	}
+	count(touches) > 0
+} else := job.touches
+
 # The stored keys of each step that changes something, for each platform.
 _keys(job) := {keys |
-	some touch in job.touches
+	some touch in _with_keys(job)
 	some first in _access(touch)
 	first.kind == "key"
 	keys := [key | some key in _access(touch); key.kind == "key"; key.platform == first.platform]

@@ -25,7 +25,11 @@
 #   aspects: [design]
 #   subjects: [job.pipeline]
 #   subjects_description: production jobs that wait for an approval gate
-#   looks_up: [gate.required, absent gate.author_excluded, absent pipeline.starts]
+#   looks_up:
+#     - gate.required
+#     - absent gate.author_excluded
+#     - absent pipeline.starts
+#     - absent pipeline.starts.sender
 #   reads: [job.gates, absent job.approved, job.touches.namespace]
 #   per: repository
 #   parameters:
@@ -138,6 +142,7 @@ _unread(job) := [field |
 		["gate.author_excluded" | some gate in data.lib.jobs.gates(job); not is_boolean(gate.author_excluded)],
 		["pipeline.starts" | not is_array(input.pipeline[job.pipeline].starts)],
 		["pipeline.starts" | some start in _starts(job); start.cause == null],
+		["pipeline.starts.sender" | count(data.lib.gates.senders(job)) > 0],
 		data.lib.gates.undecided(job),
 		["the calling workflow" | data.lib.pipelines.starts_by(input.pipeline[job.pipeline], "call")],
 	]

@@ -86,6 +86,8 @@ def _list_runs(item: SelectedJob, repository: Repository) -> Iterator[_Run]:
         run = _Run(default, describe_trigger(start), start.cause in _BY_PEOPLE and not is_sent, is_sent)
         if start.cause is None:
             run = replace(run, unread=repository.audit.gaps_around(job.pipeline, "pipeline.starts.cause"))
+        elif is_sent:
+            run = replace(run, unread=repository.audit.gaps_around(job.pipeline, "pipeline.starts.sender"))
         if start.cause == "push":
             names = [name for name in start.branches if not name.startswith("!") and name not in {"*", "**"}]
             running = [name for name in names if name not in job.excluded_branches]
