@@ -142,7 +142,7 @@ _unread(job) := [field |
 		["gate.author_excluded" | some gate in data.lib.jobs.gates(job); not is_boolean(gate.author_excluded)],
 		["pipeline.starts" | not is_array(input.pipeline[job.pipeline].starts)],
 		["pipeline.starts" | some start in _starts(job); start.cause == null],
-		["pipeline.starts.sender" | count(data.lib.gates.senders(job)) > 0],
+		["pipeline.starts.sender" | some start in _starts(job); start.cause == "dispatch"],
 		data.lib.gates.undecided(job),
 		["the calling workflow" | data.lib.pipelines.starts_by(input.pipeline[job.pipeline], "call")],
 	]
