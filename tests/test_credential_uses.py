@@ -337,6 +337,6 @@ def test_an_uncertain_dispatch_beside_a_push(tmp_path, event):
 
 def test_a_possible_deployment_does_not_justify_the_key_of_its_neighbor(tmp_path):
     write(tmp_path, {"deploy": job(step("flyctl deploy -a shop-prod", "FLY_API_TOKEN"))})
-    other = job(step("zork deploy", "ZORK_TOKEN"), environment="blue")
-    write(tmp_path, {"deploy": other, "look": job(step("flyctl status", "FLY_API_TOKEN"))}, file="other")
+    other = {"uses": "other/ci/.github/workflows/deploy.yml@v1", "secrets": "inherit"}
+    write(tmp_path, {"go": other, "look": job(step("flyctl status", "FLY_API_TOKEN"))}, "issues", file="other")
     assert results(tmp_path, SCOPED)["look#FLY_API_TOKEN"] != "pass"
