@@ -19,7 +19,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.steps.options import Options
 from auditor.collectors.helm.action_charts import find_action_arguments
-from auditor.collectors.helm.defaults import is_production_name
+from auditor.collectors.helm.defaults import find_production_values, has_value, is_production_name
 from auditor.collectors.helm.gitops import Delivery
 from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST, UNREAD_VALUES
 from auditor.discovery.base import File
@@ -56,9 +56,16 @@ _COMMIT = compile_lazily(
 )
 _REFERENCE = compile_lazily(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+|<[\w-]+>")
 _DIGEST = compile_lazily(r"digest|sha256", re.IGNORECASE)
-_TAG = compile_lazily(r"tag|version|(?<!256)\bsha\b|github\.sha|commit|ref|run_|build|release|revision", re.IGNORECASE)
+_TAG = compile_lazily(
+    r"tag|version|(?<!256)\bsha\b|(?:git|github|head|short)[._]sha|commit|ref|run_|build|release|revision",
+    re.IGNORECASE,
+)
 _IMAGE_KEY = compile_lazily(r"image|tag|digest|sha\b|version|registry|repository", re.IGNORECASE)
 _REPOSITORY_KEY = compile_lazily(r"(?:repository|registry|repo|name)$", re.IGNORECASE)
+_IMAGE_NAME_KEY = compile_lazily(r"image[._]?(?:repository|repo|name)$", re.IGNORECASE)
+_PARENTS = compile_lazily(r"^(?:\.{0,2}(?:/|$))+")
+_ASSIGNMENT = compile_lazily(r"(?<![\w.-])([A-Z][A-Z0-9_]*+)(?:: +|\+?=)(?=[\"']?([^\s\"']{0,300}))")
+_VALUES_VARIABLE = compile_lazily(r"( (?:-f|--values)[ =]\"?)\$(?:\{(?:env\.)?(\w+)\}|(\w+))")
 _REUSED = ("--reuse-values", "--reset-then-reuse-values", "--post-renderer", "--set-file", "--set-json")
 
 
@@ -90,6 +97,7 @@ def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:
     text = _CONTINUATION.sub(" ", data.decode("utf-8", "replace"))
     is_beside_tests = _LOCAL_CLUSTER.search(text) is not None
     text = _EXPRESSION.sub(lambda match: "${" + re.sub(r"\s+", "", match[1]) + "}", text)
+    text = _fill_values_variables(text)
     commands = [command for line in _COMMAND.findall(text) if (command := _parse_command(line, path)) is not None]
     yield from (replace(command, is_beside_tests=is_beside_tests) for command in commands)
     actions = find_action_arguments(data)
@@ -99,6 +107,16 @@ def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:
         yield ChartCommand(_REFERENCE.sub("*", chart), path, options, is_beside_tests)
     if commands and not _COMMIT.search(text):  # otherwise, the repository contains the changed values
         yield from (ChartCommand(_REFERENCE.sub("*", file), path, None) for file in _find_edited_values(text))
+
+
+def _fill_values_variables(text: str) -> str:
+    """Replace the variables after `--values` to which the file assigns only one path."""
+    paths: dict[str, str] = {}
+    for name, value in _ASSIGNMENT.findall(text) if _VALUES_VARIABLE.search(text) else ():
+        paths[name] = value if paths.get(name, value) == value and value.endswith((".yaml", ".yml")) else ""
+    return _VALUES_VARIABLE.sub(
+        lambda match: match[1] + path if (path := paths.get(match[2] or match[3])) else match[0], text
+    )
 
 
 def _find_edited_values(text: str) -> Iterator[str]:
@@ -140,7 +158,7 @@ def build_deliveries(chart: Path, commands: Iterable[ChartCommand], root: Path) 
 
 def _matches(command: ChartCommand, path: str) -> bool:
     """Return whether a path as written in a command can be this path. It can be relative to any parent folder."""
-    written = normpath(command.chart).lstrip("./")
+    written = _PARENTS.sub("", normpath(command.chart))
     if command.options is None:  # a values file in or beside the chart
         folder = path.removesuffix("/*")
         return fnmatchcase(f"{folder}/values.yaml", f"*{written}") or fnmatchcase(written, f"*{folder}/*")
@@ -157,12 +175,17 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
     if production is None and (command.is_beside_tests or names_other_environment(file.stem)):
         production = False
     values = [value.removeprefix("./") for value in options.all("-f", "--values")]
+    values = [_choose_production_file(value, chart, root) for value in values]
+    folder = _working_folder(chart, command, values, root)
+    files = [path for name in values if (path := Path(normpath(folder / name))).is_relative_to(root)]
     settings: dict[str, str] = {}
     is_unknown = is_edited or options.has(*_REUSED) or any(_REFERENCE.search(value) for value in values)
     for part in (part for text in options.all("--set", "--set-string") for part in helm_settings.split_settings(text)):
         key, _, value = part.partition("=")
         if _REPOSITORY_KEY.search(key) and _REFERENCE.search(value):
-            continue  # the repository of the chart's own values stands for it
+            if _IMAGE_NAME_KEY.search(key) and not has_value(key.strip(), [chart / "values.yaml", *files]):
+                settings[key.strip()] = _REFERENCE.sub("image", value)
+            continue  # otherwise, the repository of the chart's own values stands for it
         known = _known_value(key, value)
         is_unknown = is_unknown or (known is None and _IMAGE_KEY.search(key) is not None)
         if known is not None and not redact.is_secret_setting(key, known):
@@ -171,7 +194,7 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
         values = [f"{UNREAD_VALUES}{file.name}, which sets them when it runs"]
     return Delivery(
         chart,
-        _working_folder(chart, command, values, root),
+        folder,
         values,
         settings,
         "" if _REFERENCE.search(release) else release,
@@ -179,6 +202,16 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
         file,
         production,
     )
+
+
+def _choose_production_file(path: str, chart: Path, root: Path) -> str:
+    """Return the only values file for production that a path such as `values-$STAGE.yaml` matches, otherwise the path."""
+    pattern, count = _REFERENCE.subn("*", path)
+    if count != 1 or not pattern.endswith((".yaml", ".yml")):
+        return path
+    names = [file.relative_to(root).as_posix() for file in find_production_values(chart, root)]
+    matching = [name for name in names if fnmatchcase(name, pattern) and name.count("/") == pattern.count("/")]
+    return matching[0] if len(matching) == 1 else path
 
 
 def _working_folder(chart: Path, command: ChartCommand, values: list[str], root: Path) -> Path:

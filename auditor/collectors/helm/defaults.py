@@ -135,6 +135,13 @@ def find_production_values(chart: Path, root: Path) -> list[Path]:
     return files
 
 
+def has_value(key: str, values_files: Iterable[Path]) -> bool:
+    """Return whether the last of these files with a key, such as `image.repository`, gives it a value."""
+    found = [document.get(*key.split(".")) for file in values_files for document in _parse_file(file)[:1]]
+    last = next((node for node in reversed(found) if node is not None), None)
+    return last is not None and not last.is_null and bool(last.text)
+
+
 def _find_values_files(folder: Path) -> Iterator[Path]:
     """Yield the files in a folder whose names, or whose folders' names, indicate values for an environment."""
     for path in _list_folder(folder):
