@@ -24,6 +24,7 @@
 #   subjects_description: jobs that deploy to production
 #   reads: [job.after, job.digest_checks, job.touches.namespace]
 #   looks_up:
+#     - absent job.pipeline
 #     - absent job.digest_checks
 #     - absent job.builds
 #     - absent job.publishes
@@ -190,6 +191,11 @@ _absent(id, job) := ["job.digest_checks", "unread origins"] if {
 } else := ["job.digest_checks", "unread origins"] if {
 	count(data.lib.jobs.before(job)) > 0
 	every touch in _deployments(job) { {_is_local_copy(each.trace) | some each in touch.images} == {true} }
+} else := _unread_checks(id)
+
+# Only the job and those that it waits for can make the check.  `job.pipeline` stands for missing jobs.
+_unread_checks(id) := ["job.pipeline"] if {
+	every other in data.lib.jobs.up_to(id) { is_array(input.job[other].digest_checks) }
 } else := ["job.digest_checks"]
 
 # The digest belongs to an image without a registry, which a job can load from an artifact of its run.

@@ -39,7 +39,7 @@ test_fail_not_compared if {
 	messages := _said(doc)
 	messages == {"Job `deploy-prod` deploys to production without a check of the release digest."}
 	absent := _absent(doc)
-	absent == {"job.digest_checks"}
+	absent == {"job.pipeline"}
 }
 
 test_fail_compared_afterwards if {

@@ -25,7 +25,7 @@
 #   subjects: [job.touches]
 #   subjects_description: production jobs
 #   reads: [job.pipeline, absent job.gates, absent job.approved]
-#   looks_up: [pipeline.starts, job.pipeline, job.tag_creations.what, job.publishes]
+#   looks_up: [pipeline.starts, job.pipeline, absent job.tag_creations.what, absent job.publishes]
 #   in_pipeline: true
 #   per: repository
 #   frameworks:
@@ -102,6 +102,38 @@ failures contains {"subject": id, "message": message, "at": start.at, "fix": fix
 		data.lib.fixes.name(id), start.sender,
 	])
 	fix := sprintf("Move the dispatch in job `%v` to a workflow that no pull request starts.", [start.sender])
+}
+
+failures contains {"subject": id, "message": message, "at": job.at, "absent": absent} if {
+	some pipeline in _possible_releases
+	some id, job in data.lib.pipelines.production_jobs(pipeline)
+	not _may_share_pipeline(job)
+	absent := ["job.publishes", "job.tag_creations.what", "unread releases"]
+	message := sprintf("The pipeline of production job `%v` may also publish a release.", [
+		data.lib.fixes.name(id),
+	])
+}
+
+_possible_releases contains job.pipeline if {
+	some job in input.job
+	null in [job.publishes, job.tag_creations]
+}
+
+# A variable contains the whole reference, so the tag is unknown.
+_possible_releases contains job.pipeline if {
+	some job in input.job
+	is_array(job.publishes)
+	some publish in job.publishes
+	publish.tag == ""
+	regex.match(`\$|\{\{`, publish.image)
+}
+
+_may_share_pipeline(job) if {
+	data.lib.ci.is_github(job)
+	data.lib.pipelines.starts_only_by(input.pipeline[job.pipeline], "manual")
+} else if {
+	data.lib.ci.is_github(job)
+	data.lib.gates.reviewed(job)
 }
 
 _request(id) := "The merge queue" if {

@@ -65,7 +65,9 @@ test_fail_pipeline_that_publishes_a_release if {
 }
 
 test_unknown_what_else_it_does_unread if {
-	_failures(["manual"], {"publishes": null, "tag_creations": null}) == 0
+	doc := _document(["manual"], {"publishes": null, "tag_creations": null})
+	failures := data.controls.duties.only_production_pipeline_deploys.failures with input as doc
+	{("unread releases" in object.get(failure, "absent", [])) | some failure in failures} == {true}
 }
 
 test_unknown_starts_unread if {
