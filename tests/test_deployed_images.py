@@ -377,3 +377,39 @@ def test_the_name_of_a_branch_is_no_release(tmp_path, rule, expected):
     build = step("docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ steps.a.outputs.tags }}"}})
     write(tmp_path, {"go": job(names, build)}, MANUAL)
     assert results(tmp_path, "attestations.promotion_waits").get("go") == expected
+
+
+@pytest.mark.parametrize(("on", "expected"), [(MANUAL, "pass"), (ON_TAGS, "unknown")])
+def test_an_unread_push_does_not_matter_in_a_manual_workflow(tmp_path, on, expected):
+    deploy = job(kubectl(f"set image deployment/shop app={IMAGE}:1 -n prod"), needs="image")
+    write(tmp_path, {"image": job(step("my-org/push-image@v1", "")), "deploy": deploy}, on)
+    assert results(tmp_path, "duties.only_production_pipeline_deploys") == {"deploy": expected}
+
+
+@pytest.mark.parametrize(("needs", "expected"), [({}, "fail"), ({"needs": "deploy-prod"}, "unknown")])
+def test_only_an_earlier_unread_job_can_check_the_digest(tmp_path, needs, expected):
+    call = {"uses": "my-org/ci/.github/workflows/deploy.yml@v1", "secrets": "inherit"}
+    deploy = job(kubectl(f"set image deployment/shop app={IMAGE}:1 -n prod"), **needs)
+    write(tmp_path, {"deploy-prod": call, "shop": deploy})
+    assert results(tmp_path, "digests.preflight_match")["shop"] == expected
+
+
+@pytest.mark.parametrize(("kind", "is_evaluated"), [("KafkaTopic", False), ("KafkaConnect", True)])
+def test_a_topic_has_no_image(tmp_path, kind, is_evaluated):
+    (tmp_path / "orders.yaml").write_text(f"kind: {kind}\n")
+    write(tmp_path, {"go": job(step("actions/checkout@v4", ""), kubectl("apply -f orders.yaml -n prod"))})
+    assert ("go" in results(tmp_path, DIGEST)) == is_evaluated
+
+
+@pytest.mark.parametrize(("value", "expected"), [("true", {"image": "unknown"}), ("false", {})])
+def test_an_unread_action_with_an_input_for_a_scanner_may_scan(tmp_path, value, expected):
+    write(tmp_path, {"image": job(step("my-org/push-image@v1", "", **{"with": {"run-trivy": value}}))})
+    assert results(tmp_path, "pipelines.scan_blocks") == expected
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"), [("", "pass"), ("--exit-on deploy-start", "fail"), ("-e deploy-start", "fail")]
+)
+def test_clever_cloud_waits_by_default(tmp_path, options, expected):
+    write(tmp_path, {"deploy": job(step(f"clever deploy {options}", "CLEVER_TOKEN"), environment="production")})
+    assert results(tmp_path, "rollouts.watched") == {"deploy": expected}

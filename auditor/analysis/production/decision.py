@@ -22,7 +22,6 @@ from auditor.analysis.production.changes import (
     Change,
     Status,
     has_declared_targets,
-    is_deployment,
     list_credentials,
 )
 from auditor.analysis.production.classification import classify_job
@@ -51,7 +50,12 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.pushed_images import record_pushed_image
-from auditor.analysis.production.questions import ask_about_images, is_likely_change, limit_unread_steps, record_question
+from auditor.analysis.production.questions import (
+    ask_about_images,
+    is_likely_change,
+    limit_unread_steps,
+    record_question,
+)
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.model.configuration import Scope

@@ -30,6 +30,7 @@ NAMES_IMAGE_PUSH = compile_lazily(
 _NAMES_BUILD = compile_lazily(r"(?i)[^/]*/\S*/[^/]*(?:build|package)[^/]*@.*|[^/]*/[^/]*build[^/]*@.*")
 """An action or called workflow whose own name indicates a build."""
 _REGISTRY_INPUT = compile_lazily(r"ecr|passw|push|registry|role|token")
+_SCANNER_INPUT = compile_lazily(r"(?:(?:enable|run)[-_])?(?:anchore|grype|scan|snyk|trivy)(?![a-z])")
 _MAY_SEND_DIGEST = compile_lazily(r"(?i)digest|sha256|outputs\.|@[\w./$-]+\.json|\$\((?:cat|jq) ")
 _NAMES_DIGEST = compile_lazily(
     r"(?i)digest|sha256:|outputs\.(?:imageid|metadata)|metadata-file|tojson\((?:needs|steps)"
@@ -70,6 +71,14 @@ def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext)
         return False
     has_login = any(login.target == "registry" for login in context.actions.logins)
     return has_login or "push" in name or "publish" in name or any(map(_REGISTRY_INPUT.search, inputs))
+
+
+def note_possible_scan(uses: Text, inputs: Mapping[str, Text], context: JobContext) -> None:
+    """Record that an unknown action may scan the image that it builds, if it has an input for a scanner."""
+    enabled = (name for name, value in inputs.items() if value.text.strip().lower() not in {"", "false"})
+    if not context.actions.scans and any(map(_SCANNER_INPUT.match, enabled)):
+        reason = f"`{uses.text[:120]}` may scan the image, and it is unknown whether this can fail the job"
+        context.mark_unknown(("scans",), reason, uses.at, "Run the scanner directly in the workflow.")
 
 
 def note_unread_pushes(actions: Actions, earlier_jobs: Collection[Actions]) -> None:

@@ -4,10 +4,14 @@
 # containers.
 kinds_without_pods:
   - APIService
+  - Alert
   - AlertmanagerConfig
   - AnalysisTemplate
+  - ApiToken
   - AuthorizationPolicy
+  - AzureAdApplication
   - BackendConfig
+  - BigQueryDataset
   - Certificate
   - CiliumNetworkPolicy
   - ClusterIssuer
@@ -25,13 +29,18 @@ kinds_without_pods:
   - GRPCRoute
   - Gateway
   - GatewayClass
+  - GrafanaDashboard
   - HTTPRoute
   - HorizontalPodAutoscaler
+  - IAMPolicyMember
+  - IAMServiceAccount
   - ImageStream
   - Ingress
   - IngressClass
   - IngressRoute
   - Issuer
+  - KafkaTopic
+  - KafkaUser
   - LimitRange
   - ManagedCertificate
   - Middleware
@@ -44,9 +53,13 @@ kinds_without_pods:
   - PersistentVolumeClaim
   - PodDisruptionBudget
   - PodMonitor
+  - PodMonitoring
   - PriorityClass
   - PrometheusRule
+  - PubSubSubscription
+  - PubSubTopic
   - ReferenceGrant
+  - RequestAuthentication
   - ResourceQuota
   - Role
   - RoleBinding
@@ -61,12 +74,17 @@ kinds_without_pods:
   - ServiceAccount
   - ServiceEntry
   - ServiceMonitor
+  - StorageBucket
   - StorageClass
+  - TCPRoute
+  - TLSRoute
   - TestRun
+  - Topic
   - TriggerAuthentication
   - ValidatingAdmissionPolicy
   - ValidatingAdmissionPolicyBinding
   - ValidatingWebhookConfiguration
+  - VaultStaticSecret
   - VerticalPodAutoscaler
   - VirtualService
   - VolumeSnapshotClass

@@ -20,7 +20,7 @@ from auditor.analysis.steps.commands.servers import note_recipe
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME, record_named_step, record_unread_test
 from auditor.analysis.steps.context import Actions, Clues, JobContext, remove_marks
 from auditor.analysis.steps.digest_origin import output_origin
-from auditor.analysis.steps.implied_images import find_input_images, may_push_image
+from auditor.analysis.steps.implied_images import find_input_images, may_push_image, note_possible_scan
 from auditor.analysis.steps.inputs.downloads import finish_downloads, record_powershell_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.leaked_secrets import is_confidential, record_arguments
@@ -423,6 +423,8 @@ class StepReader(Struct, kw_only=True):
             is_build = not (is_declared or step.id) and known_actions.building.record_similar_build(action)
             if pushes and not (is_declared or is_build):  # a step with an ID can also export a digest
                 self.context.actions.possible_pushes.append(uses.at)
+            if pushes and not is_declared:
+                note_possible_scan(uses, action.inputs, self.context)
             names = [action.name.partition("/")[2], action.name.partition("/")[0]]
             record_unread_test(action.command(names), self.context, step.inputs)
             if step.name:

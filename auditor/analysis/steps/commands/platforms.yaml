@@ -39,6 +39,7 @@ beanstalk: {platform: other, waits: unless wait_for_deployment=false}
 cdk: {platform: other, waits: always}
 cdn: {platform: source, waits: always}
 cf: {platform: source, waits: unless --no-wait}
+clever deploy: {platform: source, waits: unless --exit-on=deploy-start -e=deploy-start}
 copilot: {platform: source, waits: unless --detach}
 curl: {platform: other, waits: never}
 docker: {platform: other, waits: with --wait}
