@@ -184,7 +184,7 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
         key, _, value = part.partition("=")
         if _REPOSITORY_KEY.search(key) and _REFERENCE.search(value):
             if _IMAGE_NAME_KEY.search(key) and not has_value(key.strip(), [chart / "values.yaml", *files]):
-                settings[key.strip()] = _REFERENCE.sub("image", value)
+                settings[key.strip()] = "IMAGE"  # a valid name could count as that of another publisher
             continue  # otherwise, the repository of the chart's own values stands for it
         known = _known_value(key, value)
         is_unknown = is_unknown or (known is None and _IMAGE_KEY.search(key) is not None)

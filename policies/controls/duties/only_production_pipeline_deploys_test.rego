@@ -67,7 +67,8 @@ test_fail_pipeline_that_publishes_a_release if {
 test_unknown_what_else_it_does_unread if {
 	doc := _document(["manual"], {"publishes": null, "tag_creations": null})
 	failures := data.controls.duties.only_production_pipeline_deploys.failures with input as doc
-	{("unread releases" in object.get(failure, "absent", [])) | some failure in failures} == {true}
+	count(failures) == 1
+	every failure in failures { "unread releases" in failure.absent }
 }
 
 test_unknown_starts_unread if {
