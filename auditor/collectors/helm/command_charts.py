@@ -153,7 +153,10 @@ def build_deliveries(chart: Path, commands: Iterable[ChartCommand], root: Path) 
         for command in commands
         if command.options is not None and _matches(command, relative)
     ]
-    return [delivery for delivery in deliveries if delivery.production is not False]
+    deliveries = [delivery for delivery in deliveries if delivery.production is not False]
+    # A second name for the same values would report each workload twice.
+    releases = {tuple(each.values): each.release for each in deliveries if each.release}
+    return [replace(each, release=each.release or releases.get(tuple(each.values), "")) for each in deliveries]
 
 
 def _matches(command: ChartCommand, path: str) -> bool:

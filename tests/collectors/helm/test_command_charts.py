@@ -44,3 +44,10 @@ def test_an_example_replaces_only_a_missing_image_name(tmp_path: Path, own: str,
 def test_a_commit_is_a_tag(tmp_path: Path, name: str, expected: str | None) -> None:
     delivery = deliver(tmp_path, f"helm upgrade shop .ops/shop --set image.tag=${name}")
     assert delivery.settings.get("image.tag") == expected
+
+
+@pytest.mark.parametrize(("file", "expected"), [("a.yaml", "shop"), ("b.yaml", "")])
+def test_an_unknown_release_has_the_name_of_one_with_the_same_values(tmp_path: Path, file: str, expected: str) -> None:
+    script = f"helm upgrade shop chart -f a.yaml\nhelm upgrade $NAME chart -f {file}"
+    commands = list(find_commands(script.encode(), tmp_path / "ship.sh"))
+    assert build_deliveries(tmp_path / "chart", commands, tmp_path)[1].release == expected
