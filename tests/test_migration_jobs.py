@@ -320,3 +320,31 @@ def test_settings_and_tasks_of_cloud_foundry_are_no_deployments(tmp_path):
 def test_first_deployment_may_prepare_a_wrapped_migration(tmp_path, later, status):
     write(tmp_path, {"deploy": job(DEPLOY, step("zork rake db:migrate"), *later, environment="production")})
     assert results(tmp_path, BEFORE) == {"deploy": status}
+
+
+@pytest.mark.parametrize(
+    ("more", "staging"),
+    [("true", {}), ("node db/migrate.js", {"staging": "unknown"}), ("flyway undo", {"staging": "fail"})],
+)
+def test_shared_unread_script_is_reported_for_production(tmp_path, more, staging):
+    (tmp_path / "package.json").write_text('{"scripts": {"go": "node migrate.js"}}')
+    jobs = {
+        "live": job(step("npm run go", "PROD_DATABASE_URL"), DEPLOY, environment="production"),
+        "staging": job(step(f"npm run go\n{more}", "STAGING_DATABASE_URL"), environment="staging"),
+    }
+    write(tmp_path, jobs)
+    assert results(tmp_path, FORWARD) == {"live": "unknown", **staging}
+
+
+@pytest.mark.parametrize(
+    ("path", "dependency", "status"),
+    [("sprites", "flask", "not_applicable"), ("sprites", "psycopg", "unknown"), ("api", "flask", "unknown")],
+)
+def test_submodule_needs_a_sign_of_a_database(tmp_path, path, dependency, status):
+    write(tmp_path, {"deploy": job(DEPLOY)})
+    subprocess.run(["git", "init", "-q", tmp_path], check=True)
+    (tmp_path / ".gitmodules").write_text(f'[submodule "x"]\n\tpath = {path}\n\turl = ../other\n')
+    (tmp_path / "requirements.txt").write_text(dependency)
+    (tmp_path / path).mkdir()
+    found = auditing.audit(tmp_path).results
+    assert {each.status for each in found if each.control == "migrations.expand_contract"} == {status}

@@ -15,7 +15,8 @@ from msgspec import UNSET, Struct, structs
 from auditor.analysis.migrations import MADE
 from auditor.analysis.migrations.collecting import facts
 from auditor.analysis.migrations.declared import Declaration, Declarations, resolve
-from auditor.analysis.migrations.finding import NOT_RUN, is_home
+from auditor.analysis.migrations.finding import is_home
+from auditor.analysis.migrations.submodules import select_possible
 from auditor.collectors import pipeline_folders
 from auditor.collectors.repository import KINDS, Config, Part
 from auditor.collectors.repository.build_tools import find_build_tools
@@ -43,10 +44,6 @@ _HINT_READABLE = "Make it readable for the user who runs the audit."
 _NOT_DEPLOYED = compile_lazily(
     r"^(?:docs?|\.github)/|^auditor\.yaml$|(?:^|/)(?:CODEOWNERS|LICENSE|NOTICE|\.gitignore)$|\.(?:md|rst)$"
 )
-_WITHOUT_SCHEMA = compile_lazily(
-    r"(?i)^docs?(?:/|$)|(?:^|/)(?:profiles?|themes?)(?:/|$)|(?:^|[/_-])(?:configs?|secrets?|themes?|ya?ml)$"
-)
-"""Paths of submodules with documentation, settings or themes."""
 _NEW_FILE = "new.yaml"
 """Stands for a file that a change adds."""
 _HINT_REVIEW = "Review these pipelines manually. To accept the unknown results, use `allow_unknown` in auditor.yaml."
@@ -123,11 +120,7 @@ def _migration_facts(
     """Yield the migrations of a repository, and whether it contains those that the entries configure."""
     declarations = [declaration for entry in entries.values() for declaration in entry]
     declared = resolve(declarations, tree.files)
-    missing = {
-        path: why
-        for path, why in tree.empty_submodules.items()
-        if NOT_RUN.isdisjoint(path.split("/")) and not _WITHOUT_SCHEMA.search(path)
-    }
+    missing = select_possible(tree.empty_submodules, tree.repository.root, tree.files, is_declared=bool(declarations))
     unreadable = tree.unreadable | missing
     is_deployed = partial(context.deploys_each_merge, tree.repository.name)
     yield from facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared, is_deployed)

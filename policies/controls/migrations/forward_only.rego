@@ -7,7 +7,8 @@
 #     Gradle. The control also fails if `psql` runs a down migration.
 #   - `helm rollback` is allowed, because it reverts a deployment and not a migration.
 #   - Down sections of migration files are allowed if no job runs them. Comments are ignored.
-#   - The result is unknown for a migration script in a programming language, or on a server.
+#   - The result is unknown for a migration script in a programming language, or on a server. If a
+#     production job runs the same line, the jobs outside of production do not repeat this result.
 #   - Migrations that run in Helm hooks, in init containers or in the application are not checked.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/
@@ -57,7 +58,12 @@
 #   added_in: "0.1.0"
 package controls.migrations.forward_only
 
-subjects contains id if some id, _ in data.lib.migrations.migrating
+import future.keywords.not
+
+subjects contains id if {
+	some id, job in data.lib.migrations.migrating
+	not _repeats_production(job)
+}
 
 subjects contains id if some id in data.lib.jobs.undecided.migrate
 
@@ -76,4 +82,21 @@ failures contains {"subject": id, "message": message, "at": touch.at} if {
 		"Job `%v` runs `%v %v`, which can revert migrations, change their history or delete data.",
 		[data.lib.fixes.name(id), touch.tool, touch.command],
 	)
+}
+
+# The job migrates only with unread scripts, which already make the result of a production job unknown.
+_repeats_production(job) if {
+	is_array(job.releases)
+	every touch in [each | some each in job.touches; each.verb == "migrate"] {
+		touch.command == null
+		not data.lib.jobs.on_production(touch)
+		touch.at in _unread_in_production
+	}
+}
+
+_unread_in_production contains touch.at if {
+	some job in data.lib.migrations.migrating
+	some touch in job.touches
+	touch.command == null
+	data.lib.jobs.on_production(touch)
 }

@@ -1,0 +1,50 @@
+"""Determine which submodules that are not checked out may contain migrations."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from auditor.analysis.migrations.finding import NOT_RUN
+from auditor.readers.text import files
+from auditor.readers.text.regex import compile_lazily
+
+MAX_FILES = 100
+_WITHOUT_SCHEMA = compile_lazily(
+    r"(?i)^docs?(?:/|$)|(?:^|/)(?:profiles?|themes?)(?:/|$)|(?:^|[/_-])(?:configs?|secrets?|themes?|ya?ml)$"
+)
+"""Paths of submodules with documentation, settings or themes."""
+_SERVICE = compile_lazily(r"(?i)api|app|back|core|model|schema|serv|stor")
+_DATABASE = compile_lazily(
+    r"(?i)sql|db\b|\bdb_|dbc|database|migrat|postg|\bpg|pg\b|psycopg|lib/pq|(?<!f)orm\b|alembic|cassandra|clickhouse|diesel"
+    r"|django|doctrine|drizzle|entityframework|flyway|hibernate|jpa|knex|laravel|liquibase|mongo|oracle|prisma|rails"
+    r"|sequel|supabase"
+)
+_DEPENDENCIES = compile_lazily(
+    r"(?:^|/)(?:Cargo\.toml|Gemfile|Pipfile|build\.gradle(?:\.kts)?|(?:composer|package)\.json|go\.mod|mix\.exs|pom\.xml"
+    r"|pyproject\.toml|requirements[^/]*\.txt)$|\.csproj$"
+)
+_SETTINGS = compile_lazily(
+    r"(?:^|/)(?:(?:docker-)?compose[^/]*\.ya?ml|\.gitmodules)$|^\.(?:github/workflows|gocdnext)/"
+)
+
+
+def select_possible(
+    submodules: Mapping[str, str], root: Path, paths: Sequence[str], *, is_declared: bool
+) -> dict[str, str]:
+    """Return the submodules that may contain migrations. `is_declared`: auditor.yaml declares migrations."""
+    names = [name for name in submodules if NOT_RUN.isdisjoint(name.split("/")) and not _WITHOUT_SCHEMA.search(name)]
+    has_database = bool(names) and (is_declared or _may_use_database(root, [*paths, *names]))
+    return {name: submodules[name] for name in names if has_database or _SERVICE.search(name)}
+
+
+def _may_use_database(root: Path, paths: Sequence[str]) -> bool:
+    """Return False if a repository lists its dependencies, and no dependency, pipeline or path names a database."""
+    lists = list(filter(_DEPENDENCIES.search, paths))
+    sources = [*lists, *filter(_SETTINGS.search, paths)]
+    if not lists or len(sources) > MAX_FILES or any(map(_DATABASE.search, paths)):
+        return True
+    try:
+        return any(_DATABASE.search(files.read(root / path, root=root).decode(errors="replace")) for path in sources)
+    except files.Unreadable:
+        return True
