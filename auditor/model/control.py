@@ -125,6 +125,8 @@ class Metadata(Record, frozen=True, kw_only=True):
     in_pipeline: bool = False
     """Whether each resource is a job or belongs to one, and the jobs in `looks_up` are in its pipeline. An unread field
     of any other job then does not affect the result."""
+    in_later_jobs: list[str] = []
+    """With `in_pipeline`, the fields in `looks_up` that matter only in the job itself and in those that run after it."""
     follows: list[str] | None = None
     """Fields with the ID, or the end of the ID, of facts that the control reads in clusters. Empty if it reads none
     there, null if it may read any."""

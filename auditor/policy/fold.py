@@ -16,16 +16,19 @@ Each resource has exactly one status. If facts are replaced by gaps, no addition
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from functools import cached_property
 
 from msgspec import Struct
 
 from auditor.model.control import ABSENT, Control, Status
+from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap, contains_kind
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, container_finder, prefixes
+from auditor.readers.text.regex import compile_lazily
 
+_LEG = compile_lazily(r" \([^()]*\)$")
 EVERYWHERE = "*"
 ALL_REPOSITORIES = "**"
 OPTIONAL_KEYS = frozenset({"absent", "risk", "fix", "example"})
@@ -99,7 +102,14 @@ class SubjectResult(Struct, frozen=True, gc=False):
 class EvidenceIndex:
     """The containers and gaps of the evidence, and the fact types that the configured sources read."""
 
-    def __init__(self, containers: dict[str, str], gaps: Iterable[tuple[int, Gap]], readable: Iterable[str]) -> None:
+    def __init__(
+        self,
+        containers: dict[str, str],
+        gaps: Iterable[tuple[int, Gap]],
+        readable: Iterable[str],
+        jobs: Mapping[str, Job] | None = None,
+    ) -> None:
+        self.jobs = jobs or {}
         self.containers = containers
         self._find_container = container_finder(containers)
         self.readable = frozenset(readable)
@@ -133,6 +143,25 @@ class EvidenceIndex:
         for path, number in self.unapplied.items():
             numbers.setdefault(self.container(path), []).append(number)
         return numbers
+
+    def find_jobs_up_to(self, identity: str) -> set[str]:
+        """Return a job and those that end before it starts, with success or failure."""
+        found, pending = {identity}, [identity]
+        while pending:
+            if (job := self.jobs.get(pending.pop())) is not None:
+                legs = [leg for name in job.needs or () for leg in self._legs.get(_LEG.sub("", name), ())]
+                earlier = {*legs, *(job.after or ())} - found
+                found |= earlier
+                pending += earlier
+        return found
+
+    @cached_property
+    def _legs(self) -> dict[str, list[str]]:
+        """Return the jobs by their ID without parentheses, because `needs` does not name the legs of a matrix."""
+        legs: dict[str, list[str]] = {}
+        for identity in self.jobs:
+            legs.setdefault(_LEG.sub("", identity), []).append(identity)
+        return legs
 
     def container_type(self, container: str) -> str:
         """Return `repository`, `cluster` or `organization`."""
@@ -208,9 +237,11 @@ def _affecting_gaps(control: Control, subjects: set[str], index: EvidenceIndex) 
             subjects_and_parents = {parent for subject in subjects for parent in prefixes(subject)}
         for number, path in gaps:
             if control.in_pipeline and kind.startswith("job.") and "#" in path:
-                for subject in by_job.get(path, ()) if read else ():
+                is_ordered = kind in control.in_later_jobs and path in index.jobs
+                jobs = index.find_jobs_up_to(path) if is_ordered else {path} if read else set()
+                for subject in (subject for job in jobs for subject in by_job.get(job, ())):
                     affecting.by_subject[subject][number] = kind
-                if looked_up:
+                if looked_up and not is_ordered:
                     affecting.by_pipeline[_find_pipeline(path)][number] = kind
                 continue
             containing = [parent for parent in prefixes(path) if parent in subjects] if read else []

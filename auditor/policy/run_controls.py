@@ -201,7 +201,7 @@ def _evidence_index(evidence: Evidence, origin: str, without: Collection[int] = 
         for number, gap in enumerate(evidence.gaps)
         if number not in without and concerns_origin(gap, evidence, origin)
     ]
-    return EvidenceIndex(evidence.containers, gaps, evidence.readable)
+    return EvidenceIndex(evidence.containers, gaps, evidence.readable, evidence.job)
 
 
 def _change_authors(evidence: Evidence) -> waive.Accounts:
