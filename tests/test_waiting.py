@@ -248,3 +248,54 @@ def test_notification_for_a_call_needs_its_own_job(tmp_path, deploy, fix):
     write(tmp_path, {"deploy": deploy})
     [result] = [each for each in auditing.audit(tmp_path).results if each.control == "pipelines.failure_notified"]
     assert result.findings[0].fix.startswith(f"Add {fix}")
+
+
+@pytest.mark.parametrize(
+    ("command", "waits"),
+    [
+        ("clever deploy --force", "pass"),
+        ("clever deploy --exit-on deploy-start", "fail"),
+        ("scalingo --app shop deploy shop.tgz", "pass"),
+        ("scalingo --app=shop deploy --no-follow shop.tgz", "fail"),
+        ("render deploys create shop --wait", "pass"),
+        ("render deploys create shop", "fail"),
+        ("koyeb service redeploy shop/web", "fail"),
+        ("kn service update shop", "pass"),
+        ("octo deploy-release --progress", "pass"),
+        ("vendor/bin/vapor deploy production", "pass"),
+        ("digitalocean/app_action/deploy@v2", "pass"),
+        ("jbrooksuk/laravel-forge-action@v1", "fail"),
+        ("someone/app_action/deploy@v2", "unknown"),
+        ("zork --app shop deploy", "unknown"),
+    ],
+)
+def test_waiting_of_hosting_clients(tmp_path, command, waits):
+    assert evaluate(tmp_path, {"deploy": job(step(command), environment="production")})[0] == waits
+
+
+@pytest.mark.parametrize("matrix", [False, True])
+@pytest.mark.parametrize(
+    ("keys", "status"),
+    [
+        ({}, "fail"),
+        ({"needs": "deploy"}, "unknown"),
+        *(({"needs": name, "if": "failure()"}, "unknown") for name in ("deploy", "pause")),
+    ],
+)
+def test_only_a_later_unread_job_may_wait_or_test(tmp_path, keys, status, matrix):
+    legs = {"environment": "${{ matrix.to }}", "strategy": {"matrix": {"to": ["staging", "production"]}}}
+    jobs = {
+        "deploy": job(DEPLOY, **(legs if matrix else {"environment": "production"})),
+        "pause": job(later("sleep 1"), needs="deploy"),
+        "other": job(step("zork", "SSH_KEY"), **keys),
+    }
+    write(tmp_path, jobs)
+    found = [each for each in auditing.audit(tmp_path).results if each.control in {WATCHED, SMOKE}]
+    assert {each.status for each in found if "/deploy" in each.subject} == {status}
+
+
+@pytest.mark.parametrize(("last", "after", "message"), [(3, "", ROLLBACK), (4, "", HIDDEN), (3, " || true", HIDDEN)])
+def test_function_that_fails_in_its_last_attempt(tmp_path, last, after, message):
+    attempt = f'if "$@"; then return 0; fi\nif [ $i -eq {last} ]; then return 1; fi'
+    script = f"again() {{\nfor i in 1 2 3; do\n{attempt}\ndone\n}}\nup() {{ curl {URL} | grep ok; }}\nagain up{after}"
+    assert message in evaluate(tmp_path, {"deploy": job(RESTART, later(script))})[2]

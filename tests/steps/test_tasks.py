@@ -227,3 +227,27 @@ def test_the_name_of_a_task_only_counts_for_unknown_commands(actions, name, text
 def test_unknown_commands_that_may_deploy_stay_unknown(actions, name, text, expected):
     found = actions(f"npm run {name}", {"package.json": package(**{name: text})})
     assert [effect.command for effect in found.unknown_effects] == expected
+
+
+@pytest.mark.parametrize(
+    ("first", "rest", "blocks"),
+    [
+        ("pytest --cov", "else\npytest", True),
+        ("pytest", "elif [ -f b ]; then\npytest", False),
+        ("pytest", "else\npytest || true", False),
+        ("pytest", "else\n[ -f b ] && pytest", False),
+        ("pytest", "else\nruff check", False),
+        ("pytest", "else\npytest --collect-only", False),
+        ("ruff check", "else\nruff check --exit-zero", False),
+    ],
+)
+def test_check_in_every_branch_always_runs(actions, first, rest, blocks):
+    found = actions(f"if [ -f a ]; then\n{first}\n{rest}\nfi", {})
+    assert any(check.blocks for check in found.checks) == blocks
+
+
+@pytest.mark.parametrize(
+    ("option", "pushes"), [("/t:PublishContainer", True), ("-p:PublishProfile=DefaultContainer", True), ("", False)]
+)
+def test_dotnet_may_push_an_image(actions, option, pushes):
+    assert any(each.runs == "push" for each in actions(f"dotnet publish {option}", {}).unknown_effects) == pushes

@@ -15,7 +15,8 @@ from auditor.analysis.production.names import names_other_environment, names_pro
 from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.model.facts.actions import Touch
-from auditor.readers.shell.state import Arm, Choice, Command
+from auditor.model.place import At
+from auditor.readers.shell.state import SOMETIMES, Arm, Choice, Command
 
 LISTS = ("touches", "publishes", "uploads", "tag_creations")
 Added = Mapping[Command, Mapping[str, Sequence[int]]]
@@ -63,6 +64,21 @@ def mark_possible_effects(choices: Sequence[Choice], added: Added, context: JobC
             names = [name for name in targets if name not in written] if targets else inserted
             if any(value in name for name in names for value in actions.possible_targets):
                 _clear_target(actions, index, context.environment)
+
+
+def mark_certain_checks(alternatives: Sequence[Sequence[Sequence[Command]]], actions: Actions) -> None:
+    """Let a kind of check block the job if each branch of an `if` runs it."""
+    checks, by_place = actions.checks, dict[At, list[int]]()
+    for index, check in enumerate(checks if alternatives else ()):
+        if check.why == SOMETIMES and check.of in {"build", "lint", "tests"}:
+            by_place.setdefault(check.at, []).append(index)
+    for arms in alternatives:
+        found = [{index for command in arm for index in by_place.get(command.at, ())} for arm in arms]
+        indexes = set[int]().union(*found)
+        kinds = [{checks[index].of for index in arm} for arm in found]
+        for index in indexes if len(indexes) == sum(map(len, found)) else ():  # branches can share a line
+            if all(checks[index].of in each for each in kinds):
+                checks[index] = replace(checks[index], blocks=True, why="")
 
 
 def _mark_touches(choice: Choice, added: Added, context: JobContext) -> None:

@@ -111,6 +111,7 @@ def _interpret_commands(state: State, context: JobContext) -> None:
 
     tasks.interpret_commands(state.commands, context, interpret)
     possible_effects.mark_possible_effects(state.choices, added, context)
+    possible_effects.mark_certain_checks(state.alternatives, actions)
 
 
 def _mark_unreadable(context: JobContext, reason: str, at: At) -> None:

@@ -433,7 +433,9 @@ class StepReader(Struct, kw_only=True):
                     step.name, [action.command([action.tool], at=uses.at)], self.context, since=since
                 )
             note_recipe(action.name, uses.at, self.context)
-            note_waiting_inputs({name: action.value(name) for name in action.inputs}, uses.at, self.context)
+            note_waiting_inputs(
+                action.name, {name: action.value(name) for name in action.inputs}, uses.at, self.context
+            )
             if images := find_input_images(action.command([]), action.inputs, self.context):
                 self.context.actions.clues.setdefault(uses.at, Clues()).images += images
             self._note_scan(uses)

@@ -148,7 +148,7 @@ def count_exits(items: tuple[Item, ...]) -> int:
 def mark_attempts(commands: Iterable[Command]) -> None:
     """Mark the commands whose success leaves a loop that fails in its last round."""
     for command in commands:
-        if command.ends_loop or command.ends_script:
+        if command.ends_loop or command.ends_script or command.ends_function:
             command.fails, command.why = True, ""
 
 

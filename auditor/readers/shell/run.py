@@ -442,10 +442,21 @@ def _run_if(node: If, context: Context, state: State) -> str:
     printed.append(fork.run(partial(_run_items, node.otherwise, context.as_conditional(), state), occurs=occurs[-1]))
     fork.finish()
     other_commands, other_flags = state.commands[start:], set(state.assigned_variables[assigned:])
+    if node.otherwise and not (context.conditional or state.may_end):
+        arms = [(body, branch.body) for (_, body), branch in zip(node.branches, evaluated, strict=True)]
+        state.alternatives.append([_list_certain(*arm, state) for arm in (*arms, (node.otherwise, other_commands))])
     for branch in reversed(evaluated):
         outcome.mark_branch(branch, other_commands, other_flags, state)
         other_commands = [*branch.conditions, *branch.body, *other_commands]
     return "\n".join(text for text in printed if text)
+
+
+def _list_certain(body: tuple[Item, ...], commands: list[Command], state: State) -> list[Command]:
+    """Return the commands that are written in a branch, none if it contains further conditions."""
+    if any(item.operators or not isinstance(item.pipes[0].parts[0].node, SimpleCommand) for item in body):
+        return []
+    places = {state.locate(_find_line(item)) for item in body}
+    return [command for command in commands if command.at in places and not command.nested]
 
 
 def _run_branch(

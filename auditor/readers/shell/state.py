@@ -297,6 +297,8 @@ class State(Struct):
     """The text of the scripts that are being evaluated, to detect cycles."""
     ended: str = ""
     """`exit`, `return`, `break` or `continue` if it has ended the current commands, otherwise ""."""
+    alternatives: list[list[list[Command]]] = []
+    """For each `if` with an `else` that always runs, the commands that each of its branches always runs."""
     may_end: Literal["", "exit", "return"] = ""
     """How a branch may have ended the script or function with success, "" if none has."""
     hides_failures: bool = False

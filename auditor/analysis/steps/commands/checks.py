@@ -71,6 +71,9 @@ _DEPLOYS = compile_lazily(r"deploy|prod(?!uct)|release|promote|rollout|ship", re
 _MAVEN_CHECKS = frozenset({"package", "install", "verify", "deploy"})
 _MAVEN_LINTER = compile_lazily(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
 _MAVEN_DEPLOYMENT = compile_lazily(r"(?!deploy:|nexus|site:|spotless:)\w[\w-]*:(?:apply|(?:re)?deploy\w*)")
+_IMAGE_TASKS = frozenset(
+    {"jib", "build-image", "bootBuildImage", "PublishContainer", "PublishProfile=DefaultContainer"}
+)
 _JIB_IMAGE = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _GRADLE = frozenset({"gradle", "gradlew"})
 _GRADLE_OPTIONS = frozenset({"-x", "--exclude-task", "-p", "--project-dir", "--tests", "-P", "-D"})
@@ -132,10 +135,7 @@ def record_check(command: Command, context: JobContext) -> bool:
     kinds = _check_kinds(name, launchers.own_arguments(command))
     if name in _GRADLE and "lint" not in kinds and _runs_gradle_linter(command, context):
         kinds.append("lint")
-    if any(
-        word.rsplit(":", 1)[-1] in {"jib", "build-image", "bootBuildImage"} or word.startswith("jib:build")
-        for word in words
-    ):
+    if any(word.rsplit(":", 1)[-1] in _IMAGE_TASKS or word.startswith("jib:build") for word in words):
         _record_plugin_image(command, context)
     has_task = name in _GRADLE and kinds and any(word.rsplit(":", 1)[-1].startswith("deploy") for word in words)
     if has_task or (name in {"mvn", "mvnw"} and any(map(_MAVEN_DEPLOYMENT.fullmatch, words))):
@@ -154,7 +154,7 @@ def record_check(command: Command, context: JobContext) -> bool:
 
 
 def _record_plugin_image(command: Command, context: JobContext) -> None:
-    """Record the image that a plugin of Maven or Gradle pushes. Only Jib's option shows its name."""
+    """Record the image that .NET or a plugin of Maven or Gradle pushes. Only Jib's option shows its name."""
     if images := [match[1] for word in command.words if (match := _JIB_IMAGE.fullmatch(word))]:
         record_builds(command, images[-1:], context, pushes=True)
         return
@@ -318,10 +318,13 @@ def _kinds(word: str) -> list[str]:
 
 
 def _add_check(kind: str, command: Command, context: JobContext, *, tool: str = "") -> None:
-    why = command.weakness or ineffective_checks.ineffective_reason(tool or kind, command, context)
+    why = ("" if command.fails else command.why) or ineffective_checks.ineffective_reason(
+        tool or kind, command, context
+    )
     if kind == "lint" and (reason := exit_codes.formatter_reason(command) or _gradle_formatter_reason(command)):
         context.actions.has_formatted = True
         why = why or reason
+    why = why or command.weakness  # last, because other branches can make up for it
     context.actions.has_formatted |= command.name == "gofmt"  # scripts also test the output of `gofmt -d`
     check = Check(of=kind, blocks=not why, why=why, at=command.at)  # type: ignore[arg-type]
     context.actions.checks.append(check)

@@ -77,8 +77,15 @@ def _targets() -> dict[str, Target]:
 
 
 def find_target(program: str, words: list[str]) -> Target:
-    """Return what is known about a command or action. `words`: its positional arguments."""
-    words = [program, *(word for word in words if word not in {"alpha", "beta"})]
+    """Return what is known about a command or action. `words`: its arguments. Options before the subcommand are
+    assumed to have a value."""
+    first = 0
+    while first < len(words) and words[first].startswith("-"):
+        first += 1 if "=" in words[first] else 2
+    words = [
+        program.removeprefix("./vendor/bin/").removeprefix("vendor/bin/"),
+        *(word for word in words[first:] if word not in {"alpha", "beta"}),
+    ]
     phrases = (" ".join(words[:length]) for length in range(4, 0, -1))
     return next((_targets()[phrase] for phrase in phrases if phrase in _targets()), Target())
 
@@ -99,13 +106,15 @@ def polls_until_complete(command: Command) -> bool:
     return command.expected_output.rstrip(" ]").endswith(("= 1", "-eq 1", "-ne 1") if is_count else f"= {state}")
 
 
-def note_waiting_inputs(inputs: Mapping[str, str], at: At, context: JobContext) -> None:
-    """Note whether an unknown action waits, if it has an input such as `wait` or `atomic`."""
+def note_waiting_inputs(action: str, inputs: Mapping[str, str], at: At, context: JobContext) -> None:
+    """Note whether an unknown action waits, if it has a row in platforms.yaml or an input such as `wait` or `atomic`."""
     values = {value.lower() for name, value in inputs.items() if _WAITING_INPUT.fullmatch(name)}
     if "true" in values and not may_have_rollouts(context.workspace):
         context.actions.clues.setdefault(at, Clues()).waits = "deployment"
     elif values == {"false"} and "atomic" not in inputs:
         context.actions.clues.setdefault(at, Clues()).waits = ""
+    elif not values and (waits := find_target(action.lower(), []).waiting([])) != "unknown":
+        context.actions.clues.setdefault(at, Clues()).waits = waits
 
 
 def note_polling(command: Command, context: JobContext) -> None:

@@ -2,7 +2,7 @@
 # words applies. For a command without a row, both are unknown. Keep the rows sorted.
 #
 # A row without a command also applies to unknown actions that are named after it. Their inputs are options in the
-# form `NAME=VALUE`.
+# form `NAME=VALUE`. A row with the full name of an action only determines whether it waits.
 #
 # platform: as in `Touch.platform`. An option such as `--image` also sets an image on the platform `source`.
 # waits:    `always`, `never`, `unless OPTION...` or `with OPTION...`. Omit it if the command does not determine this.
@@ -39,8 +39,11 @@ beanstalk: {platform: other, waits: unless wait_for_deployment=false}
 cdk: {platform: other, waits: always}
 cdn: {platform: source, waits: always}
 cf: {platform: source, waits: unless --no-wait}
+clever deploy: {platform: source, waits: unless --exit-on=deploy-start -e=deploy-start}
+clever restart: {platform: source, waits: unless --exit-on=deploy-start -e=deploy-start}
 copilot: {platform: source, waits: unless --detach}
 curl: {platform: other, waits: never}
+digitalocean/app_action/deploy: {waits: always}
 docker: {platform: other, waits: with --wait}
 doctl apps create-deployment: {platform: other, waits: with --wait, deploys: "true"}
 dokku: {platform: source, waits: always}
@@ -57,17 +60,26 @@ gcloud run jobs: {platform: task}
 gcloud run services replace: {platform: other, waits: unless --async, deploys: "true"}
 gh-pages: {platform: source, waits: always}
 git push: {platform: other, waits: never}
+hatchbox: {platform: source, waits: never}
 heroku: {platform: source, waits: always}
 "heroku container:release": {platform: containers, waits: never}
+jbrooksuk/laravel-forge-action: {waits: never}
 kamal: {platform: containers, waits: always}
+kn service: {platform: other, waits: unless --no-wait --wait=false}
+koyeb service: {platform: other, waits: with --wait}
+koyeb services: {platform: other, waits: with --wait}
 netlify: {platform: source, waits: always}
 nomad: {platform: other, waits: unless -detach --detach}
+octo deploy-release: {platform: other, waits: with --progress --waitForDeployment --waitfordeployment}
+octo promote-release: {platform: other, waits: with --progress --waitForDeployment --waitfordeployment}
 pm2: {platform: other, waits: with --wait-ready}
 railway redeploy: {platform: other, waits: never}
 railway up: {platform: source, waits: never}  # in CI, it ends with the build
 render: {platform: other, waits: with wait-for-success=true wait_deploy=true}
+render deploys create: {platform: other, waits: with --wait}
 s3: {platform: source, waits: always}
 sam: {platform: other, waits: always}
+scalingo deploy: {platform: source, waits: unless --no-follow}
 serverless: {platform: source, waits: always}
 service: {platform: other, waits: never}
 sftp: {platform: source, waits: always}
@@ -80,5 +92,8 @@ supervisorctl: {platform: other, waits: never}
 surge: {platform: source, waits: always}
 swa: {platform: source, waits: always}
 systemctl: {platform: other, waits: never}
+vapor deploy: {platform: source, waits: unless --without-waiting}
 vercel: {platform: source, waits: unless --no-wait}
 zappa: {platform: source, waits: always}
+zcli service deploy: {platform: source, waits: unless --no-wait}
+zcli service push: {platform: source, waits: unless --no-wait}
