@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from auditor.analysis.production.changes import (
     PAGES_TOOLS,
     Change,
@@ -15,6 +17,7 @@ from auditor.analysis.production.declared import list_targets, on_production
 from auditor.analysis.production.names import (
     PRODUCTION_WORDS,
     names_other_environment,
+    names_production,
 )
 from auditor.analysis.production.other_stages import (
     has_only_side_branches,
@@ -82,6 +85,8 @@ def compare_with_production(change: Change, others: Repository) -> Status:
     if change.status == "unexplained":
         has_other_key = bool(others.credentials) and others.credentials.isdisjoint(list_credentials(touch, job))
         return "apart" if others.has_named and has_other_key else "question"
+    if change.status == "named" and _precedes_production(touch, job, others):
+        return "question"
     is_apart = change.status == "unnamed" and others.has_named and _is_beside_production(touch, job, others)
     return "apart" if is_apart else change.status
 
@@ -90,7 +95,8 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     """Return why a deployment without a named target is assumed to change production, "" if it is not."""
     if touch.commits and not touch.environment:
         return ""
-    if job.context.environment and touch.tool in others.gated_tools:  # usually another stage, with its own secrets
+    is_same_push = job.identity not in others.preceding and not _list_pushed_branches(job).isdisjoint(others.branches)
+    if job.context.environment and touch.tool in others.gated_tools and not is_same_push:  # usually another stage
         return ""
     has_own_gate = job.has_gate and touch.tool not in PAGES_TOOLS  # GitHub creates the environment of Pages
     if has_own_gate and touch.verb == "deploy" and list_targets(touch) and not job.is_for_requests:
@@ -108,6 +114,15 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     if others.has_named or (has_namespaces and not on_production(touch, scope)):
         return ""
     return "it deploys, and no job of the repository names production"
+
+
+def _precedes_production(touch: Touch, job: JobSigns, others: Repository) -> bool:
+    """Return whether a job deploys to another environment before production, and only its pipeline names production."""
+    if not job.context.environment or touch.tool not in others.gated_tools or job.identity not in others.preceding:
+        return False
+    return not any(map(names_production, list_targets(touch))) and not replace(job, pipeline_names=[]).find_stage(
+        touch.at
+    )
 
 
 def _list_production_credentials(change: Change) -> set[str]:

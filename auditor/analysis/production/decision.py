@@ -52,8 +52,8 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.pushed_images import record_pushed_image
 from auditor.analysis.production.questions import (
     ask_about_images,
-    is_likely_change,
     limit_unread_steps,
+    points_to_production,
     record_question,
 )
 from auditor.analysis.production.signs import JobSigns
@@ -61,8 +61,10 @@ from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.model.configuration import Scope
 from auditor.model.evidence import PRODUCTION_JOB, Assumed
 from auditor.model.facts.actions import Touch
+from auditor.readers.text.regex import compile_lazily
 
 _DOUBTFUL = frozenset({"unnamed", "question"})
+_PHASE = compile_lazily(r"(?i)(?<! to)(?<! on) stage$")
 
 
 def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) -> list[Assumed]:
@@ -79,6 +81,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         for change in classify_job(job, scope)
     ]
     if is_complete and not has_declared_targets(scope) and all(change.status == "other" for change in changes):
+        changes = [change for job in jobs for change in _classify_as_phase(job, scope)]
         changes = [change._replace(status=_reconsider(change, scope)) for change in changes]
     if is_complete and not has_declared_targets(scope) and not any(_may_deploy(change) for change in changes):
         changes += [Change(job, number, "unnamed") for job in jobs for number in record_pushed_image(job, scope)]
@@ -99,7 +102,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
             what = PRODUCTION_JOB + job.identity
             assumptions.setdefault(what, Assumed(what=what, value=reason, line=job.setting("excluded_jobs")))
         status = "assumed" if reason else status
-        if status == "unlikely" or (status in _DOUBTFUL and _is_side_change(change, others, scope)):
+        if status == "unlikely" or (status in _DOUBTFUL and _is_one_question(change, others, scope)):
             status = "other"
             record_question(job, job.ask(_describe_doubt(touch), touch.at))
         job.context.actions.touches[change.number] = _apply(status, touch, job, scope)
@@ -117,13 +120,18 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     return list(assumptions.values())
 
 
-def _is_side_change(change: Change, others: Repository, scope: Scope) -> bool:
-    """Return whether a change with an unknown target gives only one question. A known deployment or migration does so
-    only for a pull request."""
+def _is_one_question(change: Change, others: Repository, scope: Scope) -> bool:
+    """Return whether a change with an unknown target gives only one question, because other jobs are named production.
+    A release to a namespace that the files do not show can still be one of them."""
     touch, job = change.touch, change.job
     if not others.has_named or touch.commits or on_production(touch, scope) or has_declared_targets(scope):
         return False
-    return (job.is_for_requests or touch.verb == "change") and not is_likely_change(job, [touch.at])
+    is_hidden = (
+        touch.namespace is None or "$" in touch.environment or any(map(resembles_production, list_targets(touch)))
+    )
+    if (is_hidden or touch.verb == "migrate") and touch.verb != "change" and not job.is_for_requests:
+        return False
+    return bool(job.context.environment) or not points_to_production(job, [touch.at])
 
 
 def _may_change_production(job: JobSigns, scope: Scope) -> bool:
@@ -145,12 +153,18 @@ def _may_deploy(change: Change) -> bool:
     return change.touch.verb == "deploy" or change.status != "other"
 
 
+def _classify_as_phase(job: JobSigns, scope: Scope) -> list[Change]:
+    """Return the changes of a job if a title such as "Deploy Stage" names a phase of the pipeline, and not staging."""
+    renamed = replace(job, names=[_PHASE.sub("", name) for name in job.names])
+    return [change._replace(job=job) for change in classify_job(renamed, scope)]
+
+
 def _reconsider(change: Change, scope: Scope) -> Status:
     """Return the status of a change in a repository without production. The name of a target, such as `demo`, can also
     be that of a product, and the only environment can be named after the default branch."""
     touch, job = change.touch, change.job
-    if touch.verb != "deploy" or not job.is_releasing or job.declaration(scope):
-        return "other"
+    if change.status != "other" or touch.verb != "deploy" or not job.is_releasing or job.declaration(scope):
+        return change.status
     if touch.environment == job.default_branch and stages_of_arguments(job.clues(touch.at).settings) == {"production"}:
         return "assumed"
     names = list(filter(stages_of_name, list_targets(touch)))

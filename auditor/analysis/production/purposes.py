@@ -52,8 +52,13 @@ _ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "revie
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:(?:and|or|then|after|with|without)(?![a-z])|(?=smoke))|[,&+/|]")
-_PRODUCTS = compile_lazily(r"(?i)^azure-dev$|^stage \d+(?=\W+\w)|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])")
+_PRODUCTS = compile_lazily(
+    r"(?i)^azure-dev$|^stage \d+(?=\W+\w)|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])"
+)
 """Products and numbered steps that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
+_PREVIEW = compile_lazily(
+    r"(?i)(?<![a-z])(?:review[ _-]?apps?|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
+)
 _NO_TARGET = compile_lazily(
     r"/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
     r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+|\$\{?(?:\w{1,40}_)?(?:STAGE|stage)(?:_NAME)?\b\}?"
@@ -63,7 +68,9 @@ _NO_TARGET = compile_lazily(
 _FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})")
 _IGNORED_OPTION = compile_lazily(r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode)[\w-]*")
 _STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
-_PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER")
+_PULL_REQUEST = compile_lazily(
+    r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER|(?<![a-z])pr[_-](?:id|name|num)"
+)
 
 
 @partial(cache_short_texts, entries=4096, length=200)
@@ -192,7 +199,7 @@ def stages_of_title(title: str) -> set[Stage]:
     """Return what the name of a step, job or workflow indicates. A word such as `test` counts only after a word for a
     deployment: "Deploy to test"."""
     stages: set[Stage] = set()
-    for part in _CONJUNCTION.split(_PRODUCTS.sub("", title)):
+    for part in _CONJUNCTION.split(_PREVIEW.sub("preview", _PRODUCTS.sub("", title))):
         words = _words(part)
         starts = (index for index, word in enumerate(words) if _is_deployment_word(word) or word == "apply")
         start = next(starts, len(words))

@@ -8,22 +8,30 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from auditor.analysis.production.purposes import names_database, names_deployment, names_other_work
+from auditor.analysis.production.purposes import names_deployment, names_other_work
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.steps.context import UnknownList
 from auditor.model.place import At
 
 
-def is_likely_change(job: JobSigns, places: list[At]) -> bool:
-    """Return whether names connect the commands at `places` with production, a deployment or a database. Pull requests
-    deploy previews, so only a name of production counts for them."""
-    context = job.context
-    if context.production_secrets & context.secrets or any(job.find_stage(at) == "production" for at in places):
-        return True
+def points_to_production(job: JobSigns, places: list[At]) -> bool:
+    """Return whether a job has a declared production secret, or the names around its commands indicate production."""
+    return bool(job.context.production_secrets & job.context.secrets) or "production" in map(job.find_stage, places)
+
+
+def _is_likely_change(job: JobSigns) -> bool:
+    """Return whether names connect the unknown commands of a job with production, a deployment or a migration. Pull
+    requests deploy previews, so only a name of production counts for them."""
+    effects, places = job.context.actions.unknown_effects, job.doubted
     names = [*job.purpose_names, *(title for at in places for title in job.clues(at).titles)]
-    names += [effect.command.rpartition("/")[2] for effect in context.actions.unknown_effects if effect.at in places]
-    is_named = any((names_deployment(name) or names_database(name)) and not names_other_work(name) for name in names)
-    return is_named and not job.is_for_requests
+    names += [effect.command.rpartition("/")[2] for effect in effects if effect.at in places]
+    is_named = any(
+        (names_deployment(name) or "migrat" in name.lower()) and not names_other_work(name) for name in names
+    )
+    if is_named and not job.is_for_requests:
+        return True
+    is_explained = any(map(names_other_work, job.telling_names)) and not job.context.production_secrets
+    return points_to_production(job, places) and not is_explained
 
 
 def record_question(job: JobSigns, question: Question) -> None:
@@ -37,7 +45,7 @@ def limit_unread_steps(jobs: Sequence[JobSigns], *, has_deployment: bool) -> Non
     """Replace the unknown changes of each job by one question, unless they are likely. Without a deployment to
     production, the most likely job keeps its unknown changes."""
     doubted = [job for job in jobs if _has_only_doubted_steps(job)]
-    kept = {job.identity for job in doubted if is_likely_change(job, job.doubted)}
+    kept = {job.identity for job in doubted if _is_likely_change(job)}
     if doubted and not has_deployment:
         kept.add(max(doubted, key=lambda job: (_may_deploy(job), job.identity in kept, job.is_releasing)).identity)
     for job in doubted:
