@@ -1,0 +1,75 @@
+"""The stage of a job follows from its events and its neighbors if its names are missing or misleading."""
+
+import pytest
+
+from tests import auditing
+from tests.test_production_jobs import MAIN, job, statuses, step, write
+from tests.test_side_jobs import call, unknown_controls
+
+DEPLOY = step("zork deploy", "ZORK_TOKEN")
+PRODUCTION = job(DEPLOY, environment="production")
+NIGHTLY = {"schedule": [{"cron": "0 3 * * *"}]}
+
+
+@pytest.mark.parametrize(
+    ("only", "on", "expected"),
+    [
+        (job(DEPLOY, name="Deploy Stage"), MAIN, "assumed"),
+        (job(DEPLOY, name="Deploy to Stage"), MAIN, "no"),
+        (job(step("zork deploy -d staging"), name="Deploy Stage"), MAIN, "no"),
+        (job(DEPLOY | {"name": "Stage 2: deploy"}), MAIN, "assumed"),
+        (job(step("flyctl deploy")), NIGHTLY, "assumed"),
+        (job(step("zork --bind 127.0.0.1:80 -e production")), "pull_request", "no"),
+        (job({"uses": "acme/test-results@" + "12cd3" * 8, "env": DEPLOY["env"]}), MAIN, "no"),
+    ],
+)
+def test_the_only_job(tmp_path, only, on, expected):
+    write(tmp_path, {"go": only}, on)
+    assert statuses(tmp_path) == {"go": expected}
+
+
+@pytest.mark.parametrize(
+    ("other", "on", "expected"),
+    [
+        (job(DEPLOY, name="Review app"), "workflow_dispatch", "no"),
+        (job(DEPLOY, name="Shop app"), "workflow_dispatch", "assumed"),
+        (job(DEPLOY), {"push": {"branches-ignore": ["main"]}}, "no"),
+        (job(DEPLOY), {"push": {"branches-ignore": ["wip"]}}, "assumed"),
+        (job(DEPLOY, environment="blog"), MAIN, "assumed"),
+        (job(DEPLOY, environment="blog"), "workflow_dispatch", "unknown"),
+        (call("task", env="production", command="zork frob"), "workflow_dispatch", "named"),
+        (call("task", env="staging", command="zork frob"), "workflow_dispatch", "no"),
+        (job(step("zork deploy \"${{ vars.ZONE != 'prod' }}\"")), "pull_request", "unknown"),
+    ],
+)
+def test_a_job_beside_production(tmp_path, other, on, expected):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {"other": other}, on, "extra")
+    assert statuses(tmp_path)["other"] == expected
+
+
+def test_an_environment_before_production_is_one_question(tmp_path):
+    jobs = {"first": job(step("zork deploy"), environment="mars"), "ship": PRODUCTION | {"needs": "first"}}
+    write(tmp_path, jobs, file="deploy-production")
+    assert unknown_controls(tmp_path, "/first") == {"duties.production_gated"}
+
+
+@pytest.mark.parametrize(("secret", "expected"), [("ZORK_TOKEN", "unknown"), ("OTHER_TOKEN", "assumed")])
+def test_a_secret_of_several_environments_does_not_show_the_target(tmp_path, secret, expected):
+    write(tmp_path, {"ship": PRODUCTION, "try": job(step("zork deploy", secret), environment="staging")})
+    write(tmp_path, {"other": job(DEPLOY)}, "workflow_dispatch", "extra")
+    assert statuses(tmp_path)["other"] == expected
+
+
+def test_without_a_deployment_only_one_job_keeps_all_doubt(tmp_path):
+    write(tmp_path, {"one": call("java"), "two": call("node")})
+    assert "rollouts.watched" in unknown_controls(tmp_path, "/one")
+    assert unknown_controls(tmp_path, "/two") == {"duties.production_gated"}
+
+
+@pytest.mark.parametrize(("file", "expected"), [("Dockerfile", "unknown"), ("index.html", "not_applicable")])
+def test_an_unread_deployment_may_build_the_image(tmp_path, file, expected):
+    write(tmp_path, {"ship": call("deploy")})
+    (tmp_path / file).write_text("FROM scratch\n")
+    results = auditing.audit(tmp_path).results
+    assert {each.status for each in results if each.control == "signatures.release_signs_digest"} == {expected}
