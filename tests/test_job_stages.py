@@ -18,6 +18,9 @@ NIGHTLY = {"schedule": [{"cron": "0 3 * * *"}]}
         (job(DEPLOY, name="Deploy to Stage"), MAIN, "no"),
         (job(step("zork deploy -d staging"), name="Deploy Stage"), MAIN, "no"),
         (job(DEPLOY | {"name": "Stage 2: deploy"}), MAIN, "assumed"),
+        (job(step("go run ./tools -w . live", name="Deploy")), MAIN, "named"),
+        (job(step("dotnet run --project tools", name="Deploy")), MAIN, "assumed"),
+        (job(step("go mod tidy", name="Deploy")), MAIN, "no"),
         (job(step("flyctl deploy")), NIGHTLY, "assumed"),
         (job(step("zork --bind 127.0.0.1:80 -e production")), "pull_request", "no"),
         (job({"uses": "acme/test-results@" + "12cd3" * 8, "env": DEPLOY["env"]}), MAIN, "no"),
@@ -73,3 +76,19 @@ def test_an_unread_deployment_may_build_the_image(tmp_path, file, expected):
     (tmp_path / file).write_text("FROM scratch\n")
     results = auditing.audit(tmp_path).results
     assert {each.status for each in results if each.control == "signatures.release_signs_digest"} == {expected}
+
+
+@pytest.mark.parametrize(
+    ("repository", "title", "expected"),
+    [
+        ("acme/settings", "Deploy to production", {"fail"}),
+        ("acme/settings", "Deploy to staging", set()),
+        ("acme/settings", "Copy", {"unknown"}),
+        ("acme/shop.wiki", "Copy", set()),
+    ],
+)
+def test_names_show_the_target_of_a_commit_with_unknown_files(tmp_path, repository, title, expected):
+    checkout = {"uses": "actions/checkout@v4", "with": {"repository": repository, "token": "${{ secrets.GH_PAT }}"}}
+    write(tmp_path, {"go": job(checkout, step("git commit -am update && git push", ""), name=title)})
+    results = [each for each in auditing.audit(tmp_path).results if each.subject.endswith("/go")]
+    assert {each.status for each in results if each.control == "duties.production_gated"} == expected

@@ -144,7 +144,7 @@ def test_a_deployed_image_needs_a_digest_and_a_signature(tmp_path, script):
 def test_an_unknown_target_of_another_job_is_no_smoke_test(tmp_path):
     site = job(step("actions/deploy-pages@v4", ""), needs="go")
     write(tmp_path, {"go": job(step("flyctl deploy"), environment="production"), "site": site})
-    assert results(tmp_path, SMOKE) == {"go": "fail", "site": "unknown"}
+    assert results(tmp_path, SMOKE) == {"go": "fail"}
 
 
 def test_an_image_for_staging_needs_no_signature(tmp_path):

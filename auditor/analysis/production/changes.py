@@ -75,7 +75,9 @@ def has_access(touch: Touch, job: JobSigns) -> bool:
     if touch.credential or list_credentials(touch, job) or context.login_credentials() or context.identity_tokens:
         return not (touch.verb == "migrate" and context.actions.has_services and not context.environment)
     has_secrets = any(map(may_deploy_with, context.secrets - job.git_credentials))
-    is_possible = job.has_own_runner or job.has_identity or bool(context.environment) or has_secrets
+    is_possible = (
+        job.has_own_runner or (job.has_identity and bool(touch.unread)) or bool(context.environment) or has_secrets
+    )
     return is_possible if touch.verb != "migrate" else _migrates_with_identity(touch, job)
 
 

@@ -33,6 +33,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.deployment_repository import may_be_deployed
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
@@ -123,8 +124,8 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> Status:
     stage = stage or (None if "production" in stages_of_arguments(arguments) else job.environment_stage)
     if stage is None and touch.tool == "wrangler" and "pages" in arguments and job.is_for_requests:
         return "other"  # the default branch of the deployment is that of the pull request
-    if stage is None and touch.commits:  # the manifests show the target, in `collect/resolve/commit_targets.py`
-        return "other" if list_targets(touch) and not job.has_gate else "unnamed"
+    if stage is None and touch.commits:
+        return _classify_commit(touch, job)
     if stage is None and touch.tool in PAGES_TOOLS:  # the site can be the application or its documentation
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(touch.at)
         return "unnamed" if is_possible else "other"
@@ -144,6 +145,20 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> Status:
         return "unnamed"
     is_request = touch.tool == "curl" and job.is_releasing and may_deploy_with(touch.credential)
     return "question" if is_request and not _is_other_work(touch, job) else "other"
+
+
+def _classify_commit(touch: Touch, job: JobSigns) -> Status:
+    """Classify a commit by the names of its job. Manifests can correct this, in `collect/resolve/commit_targets.py`."""
+    commit = touch.commits[0]
+    if (list_targets(touch) and not job.has_gate) or commit.repository.endswith(".wiki"):
+        return "other"
+    names = [*job.clues(touch.at).titles, *job.names, *job.pipeline_names]
+    is_named = any(map(names_deployment, names))
+    if len(job.named_stages) == 1 and (is_named or touch.images) and not job.has_gate:
+        return "named" if job.named_stages == {"production"} else "other" if job.is_elsewhere(touch.at) else "unnamed"
+    has_manifests = touch.images or any(file.endswith((".yaml", ".yml")) for file in commit.files)
+    may_deploy = is_named or has_manifests or job.has_gate or may_be_deployed(commit.repository)
+    return "unnamed" if may_deploy or "production" in job.named_stages else "unlikely"
 
 
 def _only_logs_in(arguments: list[str]) -> bool:

@@ -47,6 +47,8 @@ class Repository(NamedTuple):
     """Whether no push starts a job that is named production."""
     branches: set[str]
     """The branches whose pushes start a job that is named production. "" stands for the default branch."""
+    pipelines: set[str]
+    """The pipelines with a job that is named production."""
     staging_pipelines: set[str]
     """The pipelines that deploy to another environment."""
     runs: set[tuple[str, str]]
@@ -74,6 +76,7 @@ def describe_repository(changes: list[Change], *, is_complete: bool) -> Reposito
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
         runs={(change.job.pipeline, change.job.condition) for change in deployments if change.status == "named"},
+        pipelines={change.job.pipeline for change in named},
         preceding={name for change in named for name in change.job.context.earlier_jobs},
         staging_pipelines={change.job.pipeline for change in deployments if change.status in {"apart", "other"}},
     )
@@ -95,7 +98,7 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     """Return why a deployment without a named target is assumed to change production, "" if it is not."""
     if touch.commits and not touch.environment:
         return ""
-    is_same_push = job.identity not in others.preceding and not _list_pushed_branches(job).isdisjoint(others.branches)
+    is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
     if job.context.environment and touch.tool in others.gated_tools and not is_same_push:  # usually another stage
         return ""
     has_own_gate = job.has_gate and touch.tool not in PAGES_TOOLS  # GitHub creates the environment of Pages
@@ -136,7 +139,7 @@ def _list_pushed_branches(job: JobSigns) -> set[str]:
 
 def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bool:
     """Return whether a job has a side purpose, deploys each push to an environment of its own while production gets only
-    releases, or has its own credentials and deploys another branch. If a job for
+    releases, or has its own credentials and deploys another branch. So does a workflow that nothing calls. If a job for
     a side branch has a production credential, `credentials.scoped` reports it."""
     is_stage = bool(job.context.environment) and touch.tool in others.gated_tools and others.has_only_releases
     branches = _list_pushed_branches(job)
@@ -145,7 +148,7 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bo
     return (
         is_side_job(job)
         or (touch.tool in PAGES_TOOLS and job.follows_documentation)
-        or (has_only_side_branches(job) and not job.has_gate if is_shared else is_twin)
+        or (has_only_side_branches(job) and not job.has_gate if is_shared else is_twin or set(job.causes) == {"call"})
         or (is_stage and not _EACH_PUSH.isdisjoint(job.causes))
     )
 

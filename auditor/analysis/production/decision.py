@@ -124,7 +124,7 @@ def _is_one_question(change: Change, others: Repository, scope: Scope) -> bool:
     """Return whether a change with an unknown target gives only one question, because other jobs are named production.
     A release to a namespace that the files do not show can still be one of them."""
     touch, job = change.touch, change.job
-    if not others.has_named or touch.commits or on_production(touch, scope) or has_declared_targets(scope):
+    if not others.has_named or job.has_commits or on_production(touch, scope) or has_declared_targets(scope):
         return False
     is_hidden = (
         touch.namespace is None or "$" in touch.environment or any(map(resembles_production, list_targets(touch)))
@@ -204,6 +204,8 @@ def _describe_doubt(touch: Touch) -> str:
     targets = list_targets(touch)
     if touch.namespace is None:
         return "The namespace is set by a value that the files do not contain."
+    if touch.commits and touch.commits[0].repository:
+        return f"It is unknown whether the commit to {touch.commits[0].repository} changes production."
     if touch.tool in PAGES_TOOLS:
         return "It is unknown whether the site on GitHub Pages is production or only documentation."
     if name := next(filter(resembles_production, targets), ""):

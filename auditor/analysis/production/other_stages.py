@@ -31,15 +31,14 @@ _MAIN_SITE = "production"
 
 
 def is_side_job(job: JobSigns) -> bool:
-    """Return whether a job publishes documentation, runs for an early stage or only for branches of developers, or has
-    no caller. Such a job is production only if no other one is."""
+    """Return whether a job publishes documentation, or runs for an early stage or only for branches of developers. Such
+    a job is production only if no other one is."""
     names = [job.context.environment] if job.context.environment else [*job.branches, *job.pipeline_names]
     return (
         any(map(_EARLY_STAGE.search, names))
         or _is_for_documentation(job)
         or job.is_for_feature_branches
         or (has_only_side_branches(job) and all("*" in name for name in job.branches))
-        or set(job.causes) == {"call"}
         or (not job.context.environment and names_other_environment(job.default_branch))
     )
 

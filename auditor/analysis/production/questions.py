@@ -45,7 +45,7 @@ def limit_unread_steps(jobs: Sequence[JobSigns], *, has_deployment: bool) -> Non
     """Replace the unknown changes of each job by one question, unless they are likely. Without a deployment to
     production, the most likely job keeps its unknown changes."""
     doubted = [job for job in jobs if _has_only_doubted_steps(job)]
-    kept = {job.identity for job in doubted if _is_likely_change(job)}
+    kept = {job.identity for job in doubted if job.has_commits or _is_likely_change(job)}
     if doubted and not has_deployment:
         kept.add(max(doubted, key=lambda job: (_may_deploy(job), job.identity in kept, job.is_releasing)).identity)
     for job in doubted:

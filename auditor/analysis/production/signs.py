@@ -137,6 +137,11 @@ class JobSigns(Struct, kw_only=True):
         return [name for name in self.names if name.lower() != "build" or self.has_deploying_neighbor]
 
     @property
+    def has_commits(self) -> bool:
+        """Whether the job commits manifests. Their review is a gate only if the job makes no other change."""
+        return any(touch.commits for touch in self.context.actions.touches)
+
+    @property
     def git_credentials(self) -> set[str]:
         """The secrets with which the job pushes commits or calls GitHub."""
         return {*self.git_tokens, *(touch.credential for touch in self.context.actions.touches if touch.commits)}

@@ -46,6 +46,11 @@ def repository_name(written: str, context: JobContext) -> str:
     return "" if name in _OWN or name.lower() == own.lower() else remove_marks(name)[:200]
 
 
+def may_be_deployed(repository: str) -> bool:
+    """Return whether the name of a repository is unknown, or suggests that it contains manifests."""
+    return not repository or "$" in repository or _DEPLOYED.search(repository) is not None
+
+
 def branch_name(ref: str) -> str:
     """Return the name of a branch, "" for the branch of the run."""
     return "" if ref in _OWN_REFS else remove_marks(ref).removeprefix("refs/heads/")[:200]

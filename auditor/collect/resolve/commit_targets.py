@@ -16,7 +16,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.production.purposes import names_deployment, stages_of_title
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.gaps import GapIndex, build_gap
 from auditor.model.configuration import Scope
@@ -58,8 +57,6 @@ def resolve_commit_targets(
                         resolved, namespace=None, environment="", cluster="", credential="", production=UNSET
                     )
                     unknown = _other_branch_gap(identity, touch, target)
-                elif _is_neutral(resolved) and not changed and _is_named_for_production(identity):
-                    resolved = replace(resolved, namespace="", production="named")
                 elif _is_neutral(resolved):
                     unknown = _unknown_files_gap(identity, touch, target)
             touches.append(resolved)
@@ -121,13 +118,6 @@ def _with_target(touch: Touch, commit: Commit, namespaces: list[str], scope: Sco
 def _is_neutral(touch: Touch) -> bool:
     """Return whether nothing indicates the target of a change."""
     return touch.namespace is None and not touch.environment
-
-
-def _is_named_for_production(job: str) -> bool:
-    """Return whether the names of a job and its pipeline indicate a deployment to production, and no other target."""
-    names = job.partition("#")[2].split("/")
-    stages = {stage for name in names for stage in stages_of_title(name)}
-    return stages == {"production"} and any(map(names_deployment, names))
 
 
 def _in_production(touch: Touch, scope: Scope) -> Touch:

@@ -76,7 +76,7 @@ def _list_branches(pipeline: Pipeline, job: str) -> list[str]:
 
 
 def _is_for_feature_branches(pipeline: Pipeline) -> bool:
-    default = pipeline.graph.run.default_branch
+    default = pipeline.graph.run.default_branch or "main"
     events = [event for event in pipeline.events if event.cause not in {"manual", "pull_request"}]
     return bool(events) and all(
         event.cause == "push" and (default in event.trigger.branches_ignore or f"!{default}" in event.trigger.branches)

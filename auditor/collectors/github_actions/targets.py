@@ -5,6 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.purposes import stages_of_name
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
@@ -37,13 +38,14 @@ def find_target_input(lookup: Lookup) -> str:
 
 
 def find_target(lookup: Lookup) -> str:
-    """Return the target that the caller of the workflow specifies, "" if there is none."""
+    """Return the target that the caller of the workflow specifies, "" if there is none. Production counts if it is one
+    of several targets."""
     node = lookup.node
     while node.caller is not None:
         passed = {name.lower() for name in node.caller.job.inputs}
-        for name in TARGET_INPUTS:
+        for name in (*TARGET_INPUTS, *sorted(filter(names_environment_input, passed))):
             texts = replace(lookup, node=node, call=None)(("inputs", name)).texts if name in passed else None
-            if texts and any(texts):  # production counts if it is one of several targets
+            if texts and any(texts if name in TARGET_INPUTS else map(stages_of_name, texts)):
                 return next(filter(names_production, texts), texts[0]).strip()
         node = node.caller
     return ""

@@ -44,7 +44,7 @@ _HARMLESS_CALL = re.compile(
 )
 # Names of calls that publish a chart, or deploy it.
 _CHART = re.compile(r"helm|chart", re.IGNORECASE)
-_TASK = re.compile(r"^(?:cmd|command)$|migrat", re.IGNORECASE)
+_TASK = re.compile(r"migrat|run[ _-]task", re.IGNORECASE)
 _BUILDS = re.compile(r"build|publish|release", re.IGNORECASE)
 
 
@@ -124,14 +124,15 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
     is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"
-    is_task = job.is_releasing and any(map(_TASK.search, [file_name, *job.names, *node.job.inputs]))
-    if job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
+    has_task = any(map(_TASK.search, [file_name, *job.names])) or "command" in map(str.lower, node.job.inputs)
+    is_task = has_task and job.is_releasing and not is_named
+    if may_deploy and is_task and job.find_stage(at) == "production" and not job.declaration(scope):
+        _record_task(workflow, job, at)
+    elif job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
         image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)
         context.actions.clues[at] = Clues(credentials=set(context.secrets), images=[image])
         job.is_unread_deployment = True
         context.mark_unknown(("digest_checks", "releases", "smokes"), node.problem, at, hint)
-    elif may_deploy and is_task and job.find_stage(at) == "production" and not job.declaration(scope):
-        _record_task(workflow, job, at)
     elif may_deploy and not (is_for_other_stage or job.declaration(scope)):
         is_deployment = is_named or not (is_other_work or any(map(names_maintenance, names)))
         if is_named or not is_deployment:  # without a telling name, the workflow can do anything

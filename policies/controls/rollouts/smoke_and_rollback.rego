@@ -84,7 +84,11 @@ import future.keywords.not
 _absent := ["job.touches", "job.touches.production", "job.smokes", "job.after"]
 
 # The unknown target of another job cannot add a smoke test.
-_no_test := ["job.touches.verb", "job.touches.production", "job.smokes", "job.after"]
+_no_test(job) := array.concat(["job.touches.verb", "job.smokes", "job.after"], ["job.touches.production" |
+	job.pipeline in _with_unread_commands
+])
+
+_with_unread_commands := {job.pipeline | some job in input.job; job.unread != []}
 
 subjects contains deployment.job if some deployment in data.lib.rollouts.deployments
 
@@ -92,7 +96,7 @@ subjects contains id if some id in data.lib.jobs.undecided.deploy
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": _no_test, "fix": _fix(deployment), "example": _job(deployment),
+	"absent": _no_test(input.job[deployment.job]), "fix": _fix(deployment), "example": _job(deployment),
 } if {
 	some deployment in data.lib.rollouts.deployments
 	at := deployment.touch.at

@@ -105,6 +105,7 @@ TOOLS: dict[str, Handler] = {
 HARMLESS = _LISTS.words("harmless")
 _INTERPRETERS = _LISTS.words("interpreters")
 _AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
+_PACKAGE_MANAGERS = frozenset({"bundle", "cargo", "npm", "pnpm", "uv", "yarn"})
 _RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
 _TASKS_OR_PROGRAMS = frozenset({"hatch", "pdm", "pipenv", "pixi", "rye"})
 _TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
@@ -283,7 +284,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         if len(command.words) > 1 and command.words[-1] != "--version" and command.words[1:] not in (["-V"], ["-v"]):
             context.add_unknown_command(text, command.at)
             smoke_tests.record_unread_test(command, context)
-    elif (name in {"npm", "yarn", "pnpm", "bundle", "cargo", "uv"} and len(command.words) > 2) or name not in HARMLESS:
+    elif name not in HARMLESS or (name in _PACKAGE_MANAGERS and command.words[2:]) or checks.runs_own_program(command):
         context.add_unknown_command(text, command.at)
         builders.record_unknown_push(command, context)
         servers.note_recipe(name, command.at, context)

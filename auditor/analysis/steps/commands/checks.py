@@ -150,7 +150,12 @@ def record_check(command: Command, context: JobContext) -> bool:
         map(_DEPLOYS.search, tasks)
     ):
         return False
-    return bool(kinds) or name in _HARMLESS_BUILDS
+    return bool(kinds) or (name in _HARMLESS_BUILDS and not runs_own_program(command))
+
+
+def runs_own_program(command: Command) -> bool:
+    """Return whether a compiler starts the program that it builds, which can do anything."""
+    return command.name in {"cargo", "dotnet", "go"} and command.words[1:2] == ["run"]
 
 
 def _record_plugin_image(command: Command, context: JobContext) -> None:
