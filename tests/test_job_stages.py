@@ -3,7 +3,7 @@
 import pytest
 
 from tests import auditing
-from tests.test_production_jobs import MAIN, job, statuses, step, write
+from tests.test_production_jobs import MAIN, SERVER, job, statuses, step, write
 from tests.test_side_jobs import call, unknown_controls
 
 DEPLOY = step("zork deploy", "ZORK_TOKEN")
@@ -21,6 +21,20 @@ NIGHTLY = {"schedule": [{"cron": "0 3 * * *"}]}
         (job(step("go run ./tools -w . live", name="Deploy")), MAIN, "named"),
         (job(step("dotnet run --project tools", name="Deploy")), MAIN, "assumed"),
         (job(step("go mod tidy", name="Deploy")), MAIN, "no"),
+        (job(step("for app in shop shop-staging; do\nflyctl deploy -a $app\ndone")), MAIN, "assumed"),
+        (job(step("for app in shop-dev shop-staging; do\nflyctl deploy -a $app\ndone")), MAIN, "no"),
+        (job(step("flyctl deploy -a dev-portal")), MAIN, "unknown"),
+        (job(step("heroku pipelines:promote -a shop-staging")), MAIN, "assumed"),
+        (job(step("zork up", "SSH_KEY")), MAIN, "assumed"),
+        (job(step("zork up", "ZORK_KEY")), MAIN, "unknown"),
+        (job(step("ko apply -f config", "KUBECONFIG")), MAIN, "assumed"),
+        (job(step("./gradlew test zorkDeploy")), MAIN, "assumed"),
+        (job(step("turbo run build deploy")), MAIN, "assumed"),
+        (job(step("zork", name="Desplegar a producción")), MAIN, "named"),
+        (job(step("zork", name="개발 서버 배포")), MAIN, "no"),
+        (job(step("cp -r dist /var/www/shop", ""), name="Deploy", **SERVER), MAIN, "assumed"),
+        (job(step("cp -r dist /var/www/shop", ""), **SERVER), MAIN, "unknown"),
+        (job(step("cp -r dist /var/www/shop", ""), name="Deploy"), MAIN, "no"),
         (job(step("flyctl deploy")), NIGHTLY, "assumed"),
         (job(step("zork --bind 127.0.0.1:80 -e production")), "pull_request", "no"),
         (job({"uses": "acme/test-results@" + "12cd3" * 8, "env": DEPLOY["env"]}), MAIN, "no"),

@@ -32,3 +32,4 @@ deploying_commands:
   - send-command
   - ssh
   - start-instance-refresh
+  - update-container

@@ -23,6 +23,7 @@ from auditor.analysis.production.other_stages import (
     has_only_side_branches,
     is_side_job,
 )
+from auditor.analysis.production.purposes import names_backup
 from auditor.analysis.production.signs import JobSigns
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch
@@ -59,9 +60,10 @@ class Repository(NamedTuple):
 
 def describe_repository(changes: list[Change], *, is_complete: bool) -> Repository:
     named = [change for change in changes if change.status in {"declared", "named"}]
+    releases = [change for change in named if change.touch.verb == "deploy" or not _is_backup(change.job)]
     deployments = [change for change in changes if is_deployment(change.touch, change.job) and not change.touch.commits]
     return Repository(
-        has_named=not is_complete or any(is_deployment(change.touch, change.job) for change in named),
+        has_named=not is_complete or any(is_deployment(change.touch, change.job) for change in releases),
         credentials={name for change in named for name in _list_production_credentials(change)},
         stage_credentials={
             name
@@ -80,6 +82,10 @@ def describe_repository(changes: list[Change], *, is_complete: bool) -> Reposito
         preceding={name for change in named for name in change.job.context.earlier_jobs},
         staging_pipelines={change.job.pipeline for change in deployments if change.status in {"apart", "other"}},
     )
+
+
+def _is_backup(job: JobSigns) -> bool:
+    return any(map(names_backup, [*job.names, *job.pipeline_names]))
 
 
 def compare_with_production(change: Change, others: Repository) -> Status:

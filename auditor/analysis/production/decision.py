@@ -33,6 +33,7 @@ from auditor.analysis.production.comparison import (
 )
 from auditor.analysis.production.declared import list_targets, on_production
 from auditor.analysis.production.names import (
+    ends_with_other_environment,
     is_platform_namespace,
     may_be_product_name,
     resembles_production,
@@ -64,6 +65,7 @@ from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
 
 _DOUBTFUL = frozenset({"unnamed", "question"})
+_NAME = compile_lazily(r"\w[\w-]*")
 _PHASE = compile_lazily(r"(?i)(?<! to)(?<! on) stage$")
 
 
@@ -168,7 +170,13 @@ def _reconsider(change: Change, scope: Scope) -> Status:
     if touch.environment == job.default_branch and stages_of_arguments(job.clues(touch.at).settings) == {"production"}:
         return "assumed"
     names = list(filter(stages_of_name, list_targets(touch)))
-    return "question" if names and all(map(may_be_product_name, names)) and not touch.environment else "other"
+    is_product = bool(names) and all(map(may_be_product_name, names))
+    if not names and "other" not in {stage for name in job.pipeline_names for stage in stages_of_title(name)}:
+        words = [word for word in job.clues(touch.at).arguments if stages_of_arguments([word])]
+        is_product = bool(words) and all(
+            _NAME.fullmatch(word) and not ends_with_other_environment(word) for word in words
+        )
+    return "question" if is_product and not touch.environment else "other"
 
 
 def _prefer_pipeline_names(changes: list[Change], scope: Scope) -> list[Change]:

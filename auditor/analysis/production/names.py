@@ -17,6 +17,7 @@ import re
 from collections.abc import Collection
 from functools import partial
 
+from auditor.analysis.production.translations import translate
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 from auditor.readers.text.word_lists import WordLists
@@ -57,7 +58,7 @@ ENVIRONMENT_PARENTS = frozenset(
 @partial(cache_short_texts, entries=4096, length=100)
 def _find_environment_words(name: str) -> list[bool]:
     """Return for each word that indicates an environment whether it indicates production."""
-    words = [word.lower() for word in _WORD.findall(name)]
+    words = [word.lower() for word in _WORD.findall(translate(name))]
     results = []
     for before, word, after in zip(["", *words], words, [*words[1:], ""], strict=False):
         if word in PRODUCTION_WORDS:

@@ -18,6 +18,7 @@ other_environments:
   - homologacao
   - int
   - integration
+  - loadtest
   - nonprd
   - nonprod
   - nonproduction
@@ -34,6 +35,7 @@ other_environments:
   - review
   - sandbox
   - sbx
+  - sepolia
   - stage
   - staging
   - stg

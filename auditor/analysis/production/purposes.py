@@ -16,6 +16,7 @@ from auditor.analysis.production.names import (
     names_other_environment,
     names_production,
 )
+from auditor.analysis.production.translations import translate
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 from auditor.readers.text.word_lists import WordLists
@@ -36,11 +37,13 @@ _LAUNCHERS = _LISTS.words("launchers")
 _AROUND_TOOLS = _LISTS.words("around_tools")
 
 _WORD = compile_lazily(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
-_SOURCE_SLOT = frozenset({"--slot", "-s", "-SourceSlotName"})
-"""Options with the source of a swap in Azure App Service. Its target is production by default."""
+_SOURCE_SLOT = frozenset({"--app", "--slot", "-a", "-s", "-SourceSlotName"})
+"""Options with the source of a swap in Azure App Service or a promotion on Heroku. The default target is production."""
+_PROMOTIONS = frozenset({"Switch-AzWebAppSlot", "pipelines:promote"})
 _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
+_TRIAL = compile_lazily(r"--dry-run|can-i-deploy|deploy validate")
 _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
 """The subcommand with which tools such as Chalice build for a stage."""
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
@@ -69,14 +72,14 @@ _FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})")
 _IGNORED_OPTION = compile_lazily(r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode)[\w-]*")
 _STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
 _PULL_REQUEST = compile_lazily(
-    r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER|(?<![a-z])pr[_-](?:id|name|num)"
+    r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.(?:issue\.)?number|PR_NUMBER|(?<![a-z])pr[_-](?:id|name|num)"
 )
 
 
 @partial(cache_short_texts, entries=4096, length=200)
 def _words(text: str) -> list[str]:
     """Return the words of a text, without `deployment` where it only describes another noun: "deployment status"."""
-    words = [word.lower() for word in _WORD.findall(_HASH.sub("", _CHANGELOG.sub("changelog", text)))]
+    words = [word.lower() for word in _WORD.findall(_HASH.sub("", _CHANGELOG.sub("changelog", translate(text))))]
     pairs = zip_longest(words, words[1:])
     return [word for word, following in pairs if word != "deployment" or following not in _AROUND_DEPLOYMENTS]
 
@@ -101,7 +104,7 @@ def names_start_of_deployment(title: str) -> bool:
 def names_other_work(text: str) -> bool:
     """Return whether a command or title names only other work: "Build", "Verify deployment", but not "Build and
     deploy"."""
-    if "--dry-run" in text or (_PACKAGING.match(text) and not names_deployment(text)):
+    if _TRIAL.search(text) or (_PACKAGING.match(text) and not names_deployment(text)):
         return True
     text = _FOR_DEPLOYMENT.sub("", text)
     parts = [_words(part) for part in _CONJUNCTION.split(re.sub(r"(?<!\S)-\S+", "", text))]
@@ -224,7 +227,7 @@ def _list_values(arguments: Iterable[str]) -> Iterator[str]:
     previous, is_swap, is_retag = "", False, False
     for argument in arguments:
         option = argument.partition("=")[0]
-        is_swap = is_swap or (previous, argument) == ("slot", "swap") or argument == "Switch-AzWebAppSlot"
+        is_swap = is_swap or (previous, argument) == ("slot", "swap") or argument in _PROMOTIONS
         is_source_image = is_retag and ":" in argument
         is_retag = (is_retag and not is_source_image) or (previous, argument) == ("oc", "tag")
         if is_source_image or (is_swap and not _SOURCE_SLOT.isdisjoint({option, previous})):

@@ -8,6 +8,7 @@ from typing import Literal, NamedTuple
 from msgspec import Struct
 
 from auditor.analysis.production.declared import matches_any
+from auditor.analysis.production.names import production_counterparts
 from auditor.analysis.production.purposes import (
     Stage,
     names_documentation,
@@ -206,7 +207,7 @@ class JobSigns(Struct, kw_only=True):
         clues = self.clues(at)
         arguments = [_COMPARISON.sub("", word) for word in clues.arguments] if self.is_for_requests else clues.arguments
         credentials = [stages_of_secret(name) for name in clues.credentials]
-        doubtful: set[Stage] = {"other"} if has_unknown_value else set()
+        doubtful: set[Stage] = {"other"} if has_unknown_value or _has_counterpart(clues.variants) else set()
         choices = (
             () if self.context.environment in self.choices else self.choices
         )  # its environment is the selected option
@@ -224,6 +225,13 @@ class JobSigns(Struct, kw_only=True):
         ]
         decided = next((stages for stages in levels if len(stages) == 1), None)
         return min(decided) if decided else "production" if any(levels) else None
+
+
+def _has_counterpart(variants: list[list[str]]) -> bool:
+    """Return whether a command also runs without the name of another environment: for `shop` and `shop-staging`."""
+    if len(variants) < 2 or all(map(stages_of_arguments, variants)):
+        return False
+    return any(production_counterparts(set(words)) for words in zip(*variants, strict=False))
 
 
 def _list_texts(actions: Actions) -> list[str]:

@@ -54,9 +54,11 @@ _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _IMAGES = compile_lazily(r"(?i)docker|container|image")
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
+_DEPLOYING_TOOL = compile_lazily(r"ansible-playbook|caprover|clever-cloud|dokku|heroku|lambda|railway|s?ftp")
 _WORKFLOWS = "/.github/workflows/"
 """What precedes this in a call is the name of a repository, such as `ci-cd`, which shows no purpose."""
 _MAX_CREDENTIALS = 3
+_RUNNER = "the access of its runner"
 _IDENTITY = "an OIDC token"
 
 
@@ -90,12 +92,23 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     if not changes and job.has_own_runner:  # a container that Docker restarts outlives the job
         started = [at for at in actions.started_containers if _is_deployment_job(job) or _restarts(job.clues(at))]
         steps += [UnreadStep(UnknownCommand(message="", at=at, command="docker"), [""], True) for at in started]
+        if job.is_releasing and not any(step.deploys for step in steps):
+            steps += _find_local_deployment(job)
     if changes:  # a migration script that was not read explains only its own command
         known = [touch for touch in changes if touch.command is not None]
         steps = [step for step in steps if step.effect.command not in actions.migration_scripts]
         steps = [step for step in steps if not known or _adds_to(known, step, job, scope)]
     deploying = _select_deployments([step for step in steps if step.deploys], job)
     return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))
+
+
+def _find_local_deployment(job: JobSigns) -> list[UnreadStep]:
+    """Return the last command that replaces files or starts a service on a runner which may be the server."""
+    is_named = _is_deployment_job(job)
+    if not is_named and any(map(names_other_work, job.telling_names)):
+        return []
+    changes = [each for each in job.context.actions.local_changes if is_named or each.command != "git"]
+    return [UnreadStep(effect, ["" if is_named else _RUNNER], is_named) for effect in changes[-1:]]
 
 
 def _skip_secret_reading(effects: list[UnknownCommand], job: JobSigns) -> list[UnknownCommand]:
@@ -291,7 +304,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
             return UnreadStep(effect, credentials, False)
     if not credentials and not is_other_work and _is_production_deployment(job) and not context.actions.touches:
         # The runner can be the server, and a platform can deploy a branch that the token changes.
-        return UnreadStep(effect, ["the access of its runner" if is_server else "a token for GitHub"], False)
+        return UnreadStep(effect, [_RUNNER if is_server else "a token for GitHub"], False)
     if not credentials:
         hooks = [name for name in sorted(clues.credentials) if may_be_deploy_hook(name)]
         may_deploy = is_in_deployment or (job.is_releasing and bool(context.actions.publishes))
@@ -300,7 +313,9 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if effect.runs == "deployment":  # another system deploys, and may have its own approval gate
         return None if job.is_elsewhere(effect.at) else UnreadStep(effect, credentials, False)
     is_typed = _is_typed(effect) and any(map(is_for_infrastructure, credentials))
-    if not is_other_work and (is_named or is_in_deployment or names_production or is_typed):
+    if not is_other_work and (
+        is_named or is_in_deployment or names_production or is_typed or _applies(effect, credentials, job)
+    ):
         return UnreadStep(effect, credentials, not clues.is_possible)
     if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
         return UnreadStep(effect, credentials, False)
@@ -316,6 +331,19 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         is_possible = _is_unexplained(job)
     is_possible = is_possible or (not is_other_work and _is_for_production(effect, job))
     return UnreadStep(effect, credentials, False) if is_possible else None
+
+
+def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
+    """Return whether a job for releases gives the key of a server or cloud to a command such as `zork up`, or to an
+    action that is named after a deployment tool."""
+    actions = job.context.actions
+    is_explained = actions.uploads or actions.tag_creations or any(map(names_other_work, job.telling_names))
+    if not job.is_releasing or is_explained or not any(not name or is_for_infrastructure(name) for name in credentials):
+        return False
+    if _ACTION.fullmatch(effect.command):
+        return _DEPLOYING_TOOL.fullmatch(find_action_tool(effect.command)) is not None
+    verbs = {"apply", "up"} if actions.publishes else {"apply", "publish", "push", "up"}
+    return not verbs.isdisjoint(effect.command.split()[1:4])
 
 
 def _runs_other_work(command: str, *, is_named: bool) -> bool:

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from itertools import takewhile
 
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
+from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
 MAX_ARGUMENTS = 200
+_BUILD_TOOLS = frozenset({"gradle", "gradlew", "mvn", "mvnw", "nix", "sbt", "turbo"})
 _TARGET_VARIABLE = compile_lazily(
     r"(?i)(?!(?:NODE|RAILS|RACK|MIX|BABEL|GITHUB)_)(?:\w+_)?(?:ENV|ENVIRONMENT|STAGE|TARGET|DESTINATION|HOST|WORKSPACE|STACK|APP)"
     r"(?:_NAME)?"
@@ -18,6 +21,9 @@ _TARGET_VARIABLE = compile_lazily(
 _STARTS_CONTAINERS = compile_lazily(
     r"(?:docker|podman)(?:[ -]compose .*\bup\b| stack deploy| run .*(?<= )(?:-d|--detach)\b)"
 )
+_CHANGES_SERVER = compile_lazily(
+    r"(?:cp|ln|mv|rsync|tar|unzip) .* /(?:opt|srv|usr/share/nginx|var/www|www)/\S*$|robocopy |git (?:pull|reset --hard)"
+)
 
 
 def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
@@ -25,23 +31,32 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
     actions = context.actions
     commands = list(commands)
     actions.started_containers += [each.at for each in commands if _STARTS_CONTAINERS.match(" ".join(each.words))]
+    actions.local_changes += [
+        UnknownCommand(message=f"`{each.name}` may change what the runner serves", at=each.at, command=each.name)
+        for each in commands
+        if not actions.has_temporary_machine and _CHANGES_SERVER.match(" ".join(each.words))
+    ]
     places = (
-        {*actions.started_containers}
+        {*actions.started_containers, *(effect.at for effect in actions.local_changes)}
         | {effect.at for effect in actions.touches}
         | {effect.at for effect in actions.unknown_effects}
     )
     for command in (command for command in commands if command.at in places and command.name not in {"echo", "printf"}):
         clues = actions.clues.setdefault(command.at, Clues())
         if len(clues.arguments) < MAX_ARGUMENTS:
-            clues.arguments += map(remove_marks, _skip_nix(command.words)[:MAX_ARGUMENTS])
+            clues.variants.append(list(map(remove_marks, _skip_tasks(command.words)[:MAX_ARGUMENTS])))
+            clues.arguments += clues.variants[-1]
             prefix = {name: (value,) for name, value in command.prefix.items()}
             clues.settings += list_settings(context.variables | prefix)
             clues.settings += map(remove_marks, command.launcher_arguments)
 
 
-def _skip_nix(words: list[str]) -> list[str]:
-    """Return the words without `nix develop`, which names no environment."""
-    return words[2:] if words[:2] == ["nix", "develop"] else words
+def _skip_tasks(words: list[str]) -> list[str]:
+    """Return the words without the tasks of a build tool that resemble environments, as in `nix develop`."""
+    if _BUILD_TOOLS.isdisjoint(word.removeprefix("./") for word in words[:2]):
+        return words
+    tasks = list(takewhile(lambda word: not word.startswith("-"), words))
+    return [word for word in tasks if word not in {"develop", "stage", "test"}] + words[len(tasks) :]
 
 
 def list_settings(variables: Mapping[str, tuple[str, ...]]) -> list[str]:

@@ -193,6 +193,8 @@ class Clues(Struct):
 
     arguments: list[str] = []
     """The words of the command, or the inputs of the action."""
+    variants: list[list[str]] = []
+    """These words for each time that the command runs, such as for each leg of a matrix or each value of a variable."""
     assignments: list[str] = []
     """The variables of its own step, and the parameters in the inputs of the action, as `NAME=VALUE`."""
     switches: list[str] = []
@@ -308,6 +310,8 @@ class Actions(Struct):
     """Unknown actions that are named after building and pushing an image."""
     started_containers: list[At] = []
     """Commands that leave containers running on the machine of the job."""
+    local_changes: list[UnknownCommand] = []
+    """Commands that deploy if the machine of the job is a server."""
     clues: dict[At, Clues] = {}
     """Location of a change or unknown command -> what surrounds it."""
     migration_scripts: set[str] = set()

@@ -68,9 +68,12 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
     ),
 )
 _DEPLOYS = compile_lazily(r"deploy|prod(?!uct)|release|promote|rollout|ship", re.IGNORECASE)
+_DEPLOY_TASK = compile_lazily(r"(?:[\w:-]*:(?<!test:)(?<!build:))?(?:deploy\w*|[a-z]\w*Deploy)")
 _MAVEN_CHECKS = frozenset({"package", "install", "verify", "deploy"})
 _MAVEN_LINTER = compile_lazily(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
-_MAVEN_DEPLOYMENT = compile_lazily(r"(?!deploy:|nexus|site:|spotless:)\w[\w-]*:(?:apply|(?:re)?deploy\w*)")
+_MAVEN_DEPLOYMENT = compile_lazily(
+    r"(?!deploy:|nexus|site:|spotless:)\w[\w-]*:(?:apply|(?:re)?deploy\w*)|-D[\w.]*[dD]eploy(?<!skipDeploy)(?:=true)?"
+)
 _IMAGE_TASKS = frozenset(
     {"jib", "build-image", "bootBuildImage", "PublishContainer", "PublishProfile=DefaultContainer"}
 )
@@ -137,7 +140,9 @@ def record_check(command: Command, context: JobContext) -> bool:
         kinds.append("lint")
     if any(word.rsplit(":", 1)[-1] in _IMAGE_TASKS or word.startswith("jib:build") for word in words):
         _record_plugin_image(command, context)
-    has_task = name in _GRADLE and kinds and any(word.rsplit(":", 1)[-1].startswith("deploy") for word in words)
+    has_task = (
+        name in _GRADLE | _MANY_TASKS and kinds and not command.is_expanded and any(map(_DEPLOY_TASK.fullmatch, words))
+    )
     if has_task or (name in {"mvn", "mvnw"} and any(map(_MAVEN_DEPLOYMENT.fullmatch, words))):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     for kind in kinds:

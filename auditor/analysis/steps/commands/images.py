@@ -214,3 +214,5 @@ def ko(command: Command, context: JobContext) -> None:
             context,
             pushes=not (arguments.has("--push") and not arguments.is_on("--push")),
         )
+    if arguments.verb == "apply":
+        context.add_unknown_command("ko apply", command.at)

@@ -9,6 +9,7 @@
 # deploys:  the command is a deployment, although its verb does not indicate this.
 arc: {platform: source, waits: always}
 aws amplify start-deployment: {platform: source, waits: never, deploys: "true"}
+aws amplify start-job: {platform: source, waits: never, deploys: "true"}
 aws apigateway: {platform: source, waits: always}
 aws apprunner: {platform: other, waits: never}
 aws apprunner start-deployment: {platform: other, waits: never, deploys: "true"}

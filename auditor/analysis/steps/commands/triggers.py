@@ -13,7 +13,9 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
-_PLATFORM = compile_lazily(r"(?i)heroku|dokku|scalingo|clever-?cloud|wpengine|azurewebsites|platform\.sh|pantheon|piku")
+_PLATFORM = compile_lazily(
+    r"(?i)heroku|dokku|gigalixir|scalingo|clever-?cloud|wpengine|azurewebsites|platform\.sh|pantheon|piku"
+)
 _VALUE_OPTIONS = frozenset({"--data", "--header", "--json", "--user", "-F", "-H", "-d", "-u"})
 _WAITING = frozenset({"dokku", "heroku"})
 """Platforms that build and release the application before the push returns."""
@@ -24,7 +26,7 @@ _HOOK = compile_lazily(
 _DEPLOY_URL = compile_lazily(r"(?i)(?:^|_)(?:DEPLOY|REDEPLOY|RENDER)_\w{0,60}UR[IL]$")
 _HOOK_URL = compile_lazily(
     r"/v1/webhooks/native$|/api/stacks/webhooks/|//api\.(?:render\.com/deploy|netlify\.com/build_hooks)/"
-    r"|//api\.vercel\.com/v1/integrations/deploy/"
+    r"|//api\.vercel\.com/v1/integrations/deploy/|//api\.render\.com/v1/services/.{1,100}/deploys$"
 )
 _NO_HOOK = compile_lazily(r"(?i)health|/(?:ping|ready|status|version)\b|github|gitlab|/api/v[34]/|bitbucket")
 _CHAT = compile_lazily(r"(?i)SLACK|DISCORD|TEAMS|NOTIF")
