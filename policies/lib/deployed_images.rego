@@ -199,12 +199,15 @@ _pushed contains {"job": id, "pipeline": job.pipeline, "image": publish.image, "
 	job.builds == []
 	is_array(job.publishes)
 	earlier := data.lib.jobs.before(job)
-	pushes := {build.pushes | some other in earlier; is_array(other.builds); some build in other.builds}
-	not true in pushes
+	builds := {build | some other in earlier; is_array(other.builds); some build in other.builds}
 	some publish in job.publishes
-	_is_new(publish, pushes)
+	not publish.image in {build.image | some build in builds; build.pushes == true}
+	_is_new(publish, {build.pushes | some build in builds})
 }
 
 _is_new(publish, earlier_pushes) if {
 	earlier_pushes == {false}
-} else if publish.by == "build"
+} else if {
+	publish.by == "build"
+	earlier_pushes != {true}
+}

@@ -119,3 +119,39 @@ test_the_only_known_image_is_not_meant_if_an_unread_job_can_push_another if {
 	_names(jobs) == {"r/web"}
 	_names(object.union(jobs, {"o/r#ship/unread": _job("o/r#ship", {"publishes": null})})) == set()
 }
+
+test_the_server_builds_the_image_of_a_remote_command if {
+	touch := object.union(_deploy("prod", "", ""), {"tool": "ssh", "images": [], "builds_image": true})
+	doc := _document({"o/r#ship/job": _job("o/r#ship", {"touches": [touch]})})
+	found := data.lib.deployed_images.built_by_tools with input as doc
+	{image.text | some image in found} == {"The server builds an image and deploys it"}
+}
+
+_loaded(builds) := {
+	"o/r#ship/make": _job("o/r#ship", {"builds": builds}),
+	"o/r#ship/job": _job("o/r#ship", {
+		"after": ["o/r#ship/make"], "touches": [_change],
+		"publishes": [{"at": _at, "image": "$IMAGE", "tag": "", "by": "build"}],
+	}),
+}
+
+test_a_loaded_image_is_released_although_its_builder_pushes_another if {
+	pushed := _build("r/web", "abc")
+	_names(_loaded([pushed, object.union(_build("api", "abc"), {"pushes": false})])) == {"r/web", "$IMAGE"}
+	_names(_loaded([pushed])) == {"r/web"}
+}
+
+_versioned(by) := {image.name | some image in found} if {
+	publish := {
+		"at": _at, "image": "r/web", "tag": "1.0.0", "tag_kind": "release", "by": by,
+		"source": {"kind": "tag", "text": "$IMAGE", "job": ""},
+	}
+	jobs := _loaded([object.union(_build("web", "abc"), {"pushes": false})])
+	doc := _document(object.union(jobs, {"o/r#ship/job": {"publishes": [publish]}}))
+	found := data.lib.releases.images with input as doc
+}
+
+test_a_loaded_image_with_a_version_is_listed_once if {
+	_versioned("build") == {"r/web"}
+	_versioned("promotion") == {"r/web:1.0.0"}
+}

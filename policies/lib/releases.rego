@@ -196,7 +196,7 @@ images contains image if {
 images contains image if {
 	some deployed in data.lib.deployed_images.images
 	not building[deployed.job]
-	not deployed.job in _publishing
+	not deployed.job in _promoting
 	image := {
 		"resource": resource_of(deployed.job, input.job[deployed.job]), "pipeline": deployed.pipeline,
 		"origin": deployed.job, "image": deployed.image, "name": deployed.image, "at": deployed.at,
@@ -213,7 +213,10 @@ _renames_own_build(publication) if {
 	publication.publish.source.text == concat(":", [build.image, tag])
 }
 
-_publishing contains publication.id if some publication in publications
+_promoting contains publication.id if {
+	some publication in publications
+	publication.publish.by == "promotion"
+}
 
 _images_of[image.pipeline] contains image if some image in images
 

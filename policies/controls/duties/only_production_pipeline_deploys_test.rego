@@ -209,3 +209,19 @@ test_pass_deployment_command_builds_the_image if {
 		{"job": {"o/r#deploy.yml/deploy": fields}},
 	)) == []
 }
+
+test_unknown_tag_may_be_a_release if {
+	_failures(["manual"], {"publishes": [{"image": "$IMAGE", "tag": ""}]}) == 1
+	_failures(["manual"], {"publishes": [{"image": "r/web", "tag": ""}]}) == 0
+}
+
+_unread := {"job": {"o/r#deploy.yml/deploy": {"publishes": null}}}
+
+test_pass_possible_release_in_a_manual_workflow if {
+	start := data.lib.github_sample_test.start("manual", "workflow_dispatch")
+	_github(object.union(data.lib.github_sample_test.started_by([start]), _unread)) == []
+}
+
+test_pass_possible_release_with_an_approval if {
+	_github(object.union(data.lib.github_sample_test.started_by(_pushed), _unread)) == []
+}
