@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from auditor.analysis.production.first_party import is_other_product
+from auditor.collectors.github_actions.known_actions.image_tags import expand_tag_options
 from tests import auditing
 from tests.test_production_jobs import job, step, write
 
@@ -246,3 +247,84 @@ def test_the_id_of_an_image_counts_only_if_it_is_a_reference(tmp_path, value, ex
     command = step(f'terraform apply -var "web_image_id={value}"', "DEPLOY_KEY")
     write(tmp_path, {"deploy": job(command, environment="production")})
     assert audit(tmp_path, DIGEST) == [expected]
+
+
+PROMOTION = "attestations.promotion_waits"
+
+
+def action(name: str, inputs: dict, **keys) -> dict:
+    return {"uses": f"{name}@v1", "with": inputs, **keys}
+
+
+@pytest.mark.parametrize(("tag", "expected"), [("1.2.3", {"push": "fail"}), ("nightly", {})])
+@pytest.mark.parametrize(
+    "loop",
+    [
+        'echo "${{ needs.name.outputs.list }}" | while read -r each; do docker push $each; done',
+        'while read each; do docker push "$each"; done <<< "$LIST"',
+        'for each in $LIST; do docker push "$each"; done',
+    ],
+)
+def test_tags_are_followed_into_the_loops_of_later_jobs(tmp_path, loop, tag, expected):
+    meta = action("docker/metadata-action", {"images": IMAGE, "tags": f"type=sha\n{tag}"}, id="meta")
+    push = job(step(loop, ""), needs="name", env={"LIST": "${{ needs.name.outputs.list }}"})
+    write(tmp_path, {"name": job(meta, outputs={"list": "${{ steps.meta.outputs.tags }}"}), "push": push})
+    assert audit(tmp_path, PROMOTION) == [expected]
+
+
+@pytest.mark.parametrize("reference", ["${{ vars.REFERENCE }}", f"{IMAGE}:1.2.3"])
+def test_a_loaded_image_for_production_needs_a_signature_whatever_its_tag(tmp_path, reference):
+    make = job(step("docker build -t web .\ndocker build --push -t registry.example/tools:abc .", ""))
+    push = job(step(f"docker load < web.tar\ndocker push {reference}", ""), needs="make")
+    build_and_deploy(tmp_path, push, step("shipit deploy"), make=make)
+    assert audit(tmp_path, SIGNED)[0]["build"] == "fail"
+
+
+@pytest.mark.parametrize(
+    ("name", "inputs", "fails"),
+    [
+        ("image-retag", {"repository": IMAGE, "tag": "rc", "new-tags": "1.2.3"}, True),
+        ("copy-image", {"src": TAGGED, "dst": f"{IMAGE}:1.2.3"}, True),
+        ("docker-build-push", {"image_name": IMAGE, "tag": "1.2.3"}, True),
+        ("docker-build-push", {"image_name": IMAGE, "tag": "1.2.3", "pushImage": False}, False),
+        ("docker-build-push", {"image_name": IMAGE, "tag": "1.2.3", "sign": True}, False),
+        ("update-image-tag", {"image": IMAGE, "tag": "rc", "new-tag": "1.2.3"}, False),
+        ("push-tag", {"repository": "shop/web", "source": "main", "tag": "1.2.3"}, False),
+    ],
+)
+def test_names_and_inputs_show_what_an_unknown_action_publishes(tmp_path, name, inputs, fails):
+    write(tmp_path, {"image": job(action(f"someone/{name}", inputs, id="image"))})
+    assert (audit(tmp_path, PROMOTION) == [{"image": "fail"}]) == fails
+
+
+@pytest.mark.parametrize(("file", "expected"), [("staging", {}), ("image", {"build": "fail"})])
+def test_the_ref_of_a_manual_build_for_staging_is_no_version(tmp_path, file, expected):
+    write(tmp_path, {"build": job(step(PUSH.replace(".sha", ".ref_name"), ""))}, "workflow_dispatch", file)
+    assert audit(tmp_path, PROMOTION) == [expected]
+
+
+@pytest.mark.parametrize(("prefix", "expected"), [("v", {"build": "fail"}), ("b", {})])
+def test_an_output_after_v_is_a_version(tmp_path, prefix, expected):
+    push = step(f"docker build --push -t {IMAGE}:{prefix}${{{{ steps.read.outputs.value }}}} .", "")
+    write(tmp_path, {"build": job(action("someone/read-file", {}, id="read"), push)})
+    assert audit(tmp_path, PROMOTION) == [expected]
+
+
+@pytest.mark.parametrize(("option", "status"), [("-p:ContainerImageTag=abc", "fail"), ("", "unknown")])
+def test_properties_show_the_image_of_dotnet(tmp_path, option, status):
+    command = f"dotnet publish /t:PublishContainer -p:ContainerRegistry=r.example -p:ContainerRepository=web {option}"
+    build_and_deploy(tmp_path, command, step("shipit deploy"))
+    assert audit(tmp_path, SIGNED) == [{"build": status}]
+
+
+@pytest.mark.parametrize(("option", "expected"), [("-p:ContainerRegistry=r.example", {"build": "unknown"}), ("", {})])
+def test_an_unread_script_can_push_an_image(tmp_path, option, expected):
+    script = f"foreach ($app in (Get-ChildItem src)) {{\n  dotnet publish $app /t:PublishContainer {option}\n}}"
+    build_and_deploy(tmp_path, job(step(script, "", shell="pwsh")), step("shipit deploy"))
+    assert audit(tmp_path, SIGNED) == [expected]
+
+
+@pytest.mark.parametrize(("command", "is_first"), [("head -n 1", True), ("tail -n 1", False)])
+def test_a_script_selects_the_first_tag(command, is_first):
+    script = f'$(echo "$DOCKER_METADATA_OUTPUT_TAGS" | {command})'
+    assert expand_tag_options(script, "web:a web:b") == ("web:a" if is_first else script)

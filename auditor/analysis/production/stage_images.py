@@ -12,11 +12,22 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.model.facts.actions import Touch
 
 
+def _mark_branch_tags(job: JobSigns) -> None:
+    """Treat the ref of a manual run as a branch, and not as a version, if the job is named after another environment."""
+    actions = job.context.actions
+    for index, publish in enumerate(actions.publishes):
+        is_ref = "ref_name" in publish.tag.lower()
+        if is_ref and set(job.causes) == {"manual"} and job.named_stages == {"other"}:
+            actions.publishes[index] = replace(publish, for_stage=True)
+
+
 def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> None:
     """Mark the images of jobs and pipelines that deploy only to other environments, if each production pipeline that
     deploys an image publishes its own. A promotion can copy the image of staging, a job can overwrite a tag that
     production also publishes, and a version is a release unless its job is named after another environment.
     `production`: the pipelines that change production or may do so."""
+    for job in jobs:
+        _mark_branch_tags(job)
     own = [job for job in jobs if job.pipeline in production]
     publishing = {job.pipeline for job in own if job.context.actions.publishes}
     deploying = {job.pipeline for job in own if any(touch.images for touch in job.context.actions.touches)}

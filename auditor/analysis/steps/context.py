@@ -304,6 +304,8 @@ class Actions(Struct):
     """The images in the last task definition of Amazon ECS that the job registered."""
     may_have_digest: bool = False
     """Whether the definition, files or outputs of the job can contain the digest of an image."""
+    tag_lists: dict[str, str] = {}
+    """Output -> the image references from `docker/metadata-action` that it contains, separated by blanks."""
     possible_pushes: list[At] = []
     """Unknown actions that are named after building and pushing an image."""
     started_containers: list[At] = []

@@ -51,6 +51,8 @@ def tag_kind(tag: str, context: JobContext) -> TagKind:
     kinds = _reference_kinds(tag, context)
     if kinds == {"other"} and _VERSION.fullmatch(_fill_with_zeros(tag)):  # such as `1.4.${{ github.run_number }}`
         return "release"
+    if kinds == {"other"} and tag.startswith("v$") and ".outputs." in tag and is_reference(tag[1:]):
+        return "release"
     for reference_kind in ("commit", "other", "moving"):
         if reference_kind in kinds:
             return reference_kind

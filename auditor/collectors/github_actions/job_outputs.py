@@ -18,6 +18,7 @@ from auditor.analysis.steps.tags import list_commits
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
+from auditor.collectors.github_actions.known_actions.image_tags import list_passed_tags
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.references import UPSTREAM_RUN, reference_finder
 from auditor.collectors.github_actions.secrets import secret_names
@@ -33,6 +34,7 @@ class Variant(Struct, frozen=True):
     files: Storage
     commits: set[str]
     """The outputs that contain the commit."""
+    tag_lists: dict[str, str]
 
 
 def finish_variant(lookup: Lookup, context: JobContext) -> Variant:
@@ -49,7 +51,13 @@ def finish_variant(lookup: Lookup, context: JobContext) -> Variant:
             outputs[name] = origin
             name_output(name, origin, context)
     note_digests(actions, outputs.values(), _list_texts(lookup.node))
-    variant = Variant(_identify_leg(lookup), outputs, actions.storage, list_commits(values, context))
+    variant = Variant(
+        _identify_leg(lookup),
+        outputs,
+        actions.storage,
+        list_commits(values, context),
+        list_passed_tags(values, context),
+    )
     actions.files, actions.storage, actions.image_settings, actions.edited_texts = {}, Storage(), [], {}
     return variant
 
@@ -100,6 +108,8 @@ def combine_variants(node: JobNode, identity: str, jobs: Sequence[tuple[Actions,
             for actions, _ in jobs:
                 _drop_output(actions, name)
         combined.outputs[name] = origin
+        if len(lists := {variant.tag_lists.get(name, "") for variant in variants}) == 1 and "" not in lists:
+            combined.tag_lists[name] = lists.pop()
     combined.commits = {name for name in combined.outputs if all(name in variant.commits for variant in variants)}
     for actions, _ in jobs:
         combined.possible_pushes += [*actions.possible_pushes, *(publish.at for publish in actions.publishes)]
@@ -159,4 +169,4 @@ def call_outputs(
     outputs = trigger.outputs if trigger is not None else {}
     values = {name: text.text for name, text in outputs.items()}
     passed = {name: output_origin(value, context) for name, value in values.items()}
-    return Actions(outputs=passed, commits=list_commits(values, context))
+    return Actions(outputs=passed, commits=list_commits(values, context), tag_lists=list_passed_tags(values, context))

@@ -19,6 +19,9 @@ from auditor.words import clip
 
 POWERSHELL = frozenset({"powershell", "pwsh"})
 _HAS_VARIABLE = compile_lazily(r"\$| @\w")
+_PUSHES_IMAGE = compile_lazily(
+    r"(?i)(?:& )?(?:dotnet .*[:=](?:Publish|Default)Container|(?:docker|podman) (?:push|.* --push))(?!\S)"
+)
 _REQUEST = compile_lazily(r"(?i)(?:Invoke-(?:RestMethod|WebRequest)|irm|iwr) ")
 """Cmdlets that are known to start no process."""
 
@@ -37,8 +40,16 @@ def record_other_language(script: Script, program: str, lookup: Lookup, context:
     for line, command in commands:
         at = script.locate(line)
         context.add_unknown_command(clip(command), at, "PowerShell command")
+        if _PUSHES_IMAGE.match(command) and _may_have_registry(command, context):
+            context.actions.possible_pushes.append(at)
         if counts[at] == 1:  # the arguments of one command do not show the target of another
             context.actions.clues.setdefault(at, Clues()).arguments += split_words(command)[:MAX_ARGUMENTS]
+
+
+def _may_have_registry(command: str, context: JobContext) -> bool:
+    """Return whether a command can reach a registry. Without one, .NET only stores the image on the runner."""
+    is_named = "ContainerRegistry" in command or "ContainerRegistry" in context.variables
+    return is_named or "dotnet " not in command or any(login.target == "registry" for login in context.actions.logins)
 
 
 def _check_powershell_arguments(script: Script, lookup: Lookup, context: JobContext) -> None:

@@ -44,8 +44,10 @@ from auditor.collectors.github_actions.known_actions.image_tags import (
     TAGS_VARIABLE,
     expand_tag_loops,
     expand_tag_options,
+    find_passed_tags,
 )
 from auditor.collectors.github_actions.known_actions.notifications import is_notification
+from auditor.collectors.github_actions.known_actions.similar_images import record_similar_build, record_similar_copy
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup
 from auditor.collectors.github_actions.other_languages import POWERSHELL, record_other_language
@@ -253,7 +255,7 @@ class StepReader(Struct, kw_only=True):
             script, errexit, pipefail = replace(script, text=translated), False, False  # the last exit code counts
         actions.files = {name: text for name, text in actions.files.items() if name not in {OUTPUTS, ENVIRONMENT}}
         tags = self.context.variables.get(TAGS_VARIABLE, ("",))[0]
-        text = expand_tag_loops(expand_tag_options(lookup.fill(script.text), tags), self.context.variables)
+        text = expand_tag_loops(expand_tag_options(lookup.fill(script.text), tags), self.context)
         unknown_count, check_count, touch_count = (
             len(actions.unknown_effects),
             len(actions.checks),
@@ -330,6 +332,8 @@ class StepReader(Struct, kw_only=True):
         tags = inputs["tags"].text if "tags" in inputs else ""
         if tags and (alternatives := lookup.list_output_texts(tags) or self.values.list_written(tags)):
             inputs["tags"] = replace(inputs["tags"], text=",".join(alternatives))  # each of them can be published
+        elif passed := find_passed_tags(tags, self.context):
+            inputs["tags"] = replace(inputs["tags"], text=passed)
         action = ActionStep(
             name.lower(), reference, _major_version(reference), inputs, self.context, step.at, why, _list_starts(lookup)
         )
@@ -373,11 +377,12 @@ class StepReader(Struct, kw_only=True):
         self.outsiders.add_action(step, locked, lookup, self.value_inputs.code, is_declared=is_declared)
         builds = self.context.actions.builds
         earlier_builds, check_count = len(builds), len(self.context.actions.checks)
-        if not known_actions.run_action(action):
+        if not (known_actions.run_action(action) or (not is_declared and record_similar_copy(action))):
             text, pushes = uses.text[:120], may_push_image(action.name, action.inputs, self.context)
             self.context.add_unknown_command(text, uses.at, "action")
-            is_build = not (is_declared or step.id) and known_actions.building.record_similar_build(action)
-            if pushes and not (is_declared or is_build):  # a step with an ID can also export a digest
+            may_export = step.id and (level or lookup.node.job.outputs)  # an output can contain the digest
+            is_build = not (is_declared or may_export) and record_similar_build(action)
+            if pushes and not (is_declared or is_build):
                 self.context.actions.possible_pushes.append(uses.at)
             if pushes and not is_declared:
                 note_possible_scan(uses, action.inputs, self.context)

@@ -74,6 +74,7 @@ _MAVEN_DEPLOYMENT = compile_lazily(r"(?!deploy:|nexus|site:|spotless:)\w[\w-]*:(
 _IMAGE_TASKS = frozenset(
     {"jib", "build-image", "bootBuildImage", "PublishContainer", "PublishProfile=DefaultContainer"}
 )
+_DOTNET_PROPERTY = compile_lazily(r"(?:[-/]{1,2}p(?:roperty)?:)?Container(\w+)=(.+)")
 _JIB_IMAGE = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _GRADLE = frozenset({"gradle", "gradlew"})
 _GRADLE_OPTIONS = frozenset({"-x", "--exclude-task", "-p", "--project-dir", "--tests", "-P", "-D"})
@@ -154,9 +155,15 @@ def record_check(command: Command, context: JobContext) -> bool:
 
 
 def _record_plugin_image(command: Command, context: JobContext) -> None:
-    """Record the image that .NET or a plugin of Maven or Gradle pushes. Only Jib's option shows its name."""
+    """Record the image that .NET or a plugin of Maven or Gradle pushes. Only options show its name."""
     if images := [match[1] for word in command.words if (match := _JIB_IMAGE.fullmatch(word))]:
         record_builds(command, images[-1:], context, pushes=True)
+        return
+    given = {match[1]: match[2] for word in command.words if (match := _DOTNET_PROPERTY.fullmatch(word))}
+    tags = given.get("ImageTags", given.get("ImageTag", "")).strip('"')
+    if tags and {"Registry", "Repository"} <= given.keys():
+        images = [f"{given['Registry']}/{given['Repository']}:{tag}" for tag in tags.split(";")]
+        record_builds(command, images, context, pushes=True)
         return
     text = clip(" ".join(command.words))
     message = f"the image that `{text}` pushes is not specified in the pipeline"

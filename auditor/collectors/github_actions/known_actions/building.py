@@ -8,7 +8,7 @@ from typing import Literal
 from auditor.analysis.steps import uploading
 from auditor.analysis.steps.commands import images
 from auditor.analysis.steps.context import remove_marks
-from auditor.analysis.steps.images import record_build, record_builds, record_publication
+from auditor.analysis.steps.images import record_build, record_publication
 from auditor.analysis.steps.leaked_secrets import record_disclosure, secrets_in_word
 from auditor.analysis.steps.origins import Origin
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
@@ -49,19 +49,6 @@ def build_and_push(step: ActionStep) -> None:
     if not build.pushes and "type=oci" not in step.value("outputs"):  # a later push creates another manifest
         step.outputs["digest"] = Trace(kind="other", text="digest")
     step.outputs["metadata"] = step.outputs["digest"]
-
-
-def record_similar_build(step: ActionStep) -> bool:
-    """Record an unknown action that pushes with the inputs of `docker/build-push-action`. Return whether it does. Its
-    outputs remain unknown."""
-    tags = step.items("tags")
-    has_source = not {"build-args", "context", "dockerfile", "file", "platforms"}.isdisjoint(step.inputs)
-    if not (has_source and step.is_enabled("push") and tags and all(split(tag)[1] for tag in tags)):
-        return False
-    if any(word in name for name in (step.name, *step.inputs) for word in ("attest", "sbom", "scan", "sign")):
-        return False  # it does more than a build
-    record_builds(step.command([], at=step.input_location("tags")), tags, step.context, pushes=True)
-    return True
 
 
 def _record_build_arguments(step: ActionStep) -> None:

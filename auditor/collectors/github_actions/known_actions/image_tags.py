@@ -13,9 +13,10 @@ from typing import Literal
 
 from msgspec import Struct
 
+from auditor.analysis.steps.context import JobContext
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start, mask_expressions
 from auditor.model.facts.actions import Trace
-from auditor.readers.text.references import split_words
+from auditor.readers.text.references import is_reference, split_words
 from auditor.readers.text.regex import compile_lazily
 
 _TEMPLATE = compile_lazily(r"(?<!\$)\{\{\s*#?/?\s*(\w+)[^{}]*\}\}")
@@ -36,8 +37,17 @@ _VERSION = compile_lazily(r"v?((\d+)\.(\d+)\.(\d+)(-.+)?)")
 
 TAGS_VARIABLE = "DOCKER_METADATA_OUTPUT_TAGS"
 """Variable with the references, which later steps can read."""
-_TAG_LOOP = compile_lazily(
-    r"while (?:IFS= )?read (?:-r )?(\w+)([;\n](?:(?!\bdone\b|\bwhile\b)[\s\S]){1,4000})done *<<< *\"\$\{?(\w+)\}?\""
+_TAG_LIST = "tag list "
+"""Prefix of the keys in `Actions.current` for the references of each metadata action of a job."""
+_READ = r"while (?:IFS= )?read (?:-r )?(?P<name>\w+)(?P<body>[;\n](?:(?!\bdone\b|\bwhile\b)[\s\S]){1,4000})done"
+_TAG_LOOPS = (
+    compile_lazily(_READ + r' *<<< *"(?P<list>[^"\n]{1,4000})"'),
+    compile_lazily(r"""(?:echo|printf ['"]%s\\n['"]) "(?P<list>[^"\n]{1,4000})" *\| *""" + _READ),
+    compile_lazily(r"for (?P<name>\w+) in (?P<list>\$[^;\n]{1,300})(?P<body>[;\n][\s\S]{1,4000}?)\bdone\b"),
+)
+_VARIABLE = compile_lazily(r"\$\{?(\w+)\}?")
+_FIRST_TAG = compile_lazily(
+    rf"""\$\(echo (?:\$\{{?{TAGS_VARIABLE}\}}? *\| *cut -d ?['"] ['"] -f ?1|"\$\{{?{TAGS_VARIABLE}\}}?" *\| *head -n? ?1)\)"""
 )
 _TAG_OPTIONS = compile_lazily(
     r"""\$\(\s*jq\b[^\n]*?map\("(?:-t|--tag) "[^\n]*?(?:DOCKER_METADATA_OUTPUT_JSON|\{"tags": \[[^\n\]]*\])[}"']*\s*\)"""
@@ -72,6 +82,7 @@ def name_images(step: ActionStep) -> None:
         "json": json.dumps({"tags": references}, ensure_ascii=False),
     }
     step.context.variables[TAGS_VARIABLE] = (" ".join(references),)
+    step.context.actions.current[_TAG_LIST + step.values["tags"]] = step.name
     versions = {tag_list[0] for tag_list in tag_lists if tag_list}
     if len(versions) == 1:
         step.values["version"] = versions.pop()
@@ -81,7 +92,10 @@ def name_images(step: ActionStep) -> None:
 
 def expand_tag_options(script: str, tags: str) -> str:
     """Replace the command in Docker's documentation that turns the tags into options of `docker buildx imagetools`:
-    `$(jq -cr '.tags | map("-t " + .) | join(" ")' <<< "$DOCKER_METADATA_OUTPUT_JSON")`."""
+    `$(jq -cr '.tags | map("-t " + .) | join(" ")' <<< "$DOCKER_METADATA_OUTPUT_JSON")`. Also replace a command that
+    selects the first tag."""
+    if tags and TAGS_VARIABLE in script:
+        script = _FIRST_TAG.sub(lambda _: split_words(tags)[0], script)
     if "jq" not in script or not tags:
         return script
     options = " ".join(f"-t {tag}" for tag in split_words(tags))
@@ -90,19 +104,41 @@ def expand_tag_options(script: str, tags: str) -> str:
     return _TAG_OPTIONS.sub(lambda _: options, script)
 
 
-def expand_tag_loops(script: str, variables: Mapping[str, tuple[str, ...]]) -> str:
-    """Replace `while read tag; do ...; done <<< "$TAGS"` by a `for` loop over the tags of the metadata action. They are
-    separated by blanks here, and by line breaks on GitHub."""
-    tags = variables.get(TAGS_VARIABLE, ("",))[0]
+def find_passed_tags(text: str, context: JobContext) -> str:
+    """Return the tags of a metadata action if a text consists of them, or of an output of a job with them. Otherwise ""."""
+    text = text.strip()
+    if _TAG_LIST + text in context.actions.current:
+        return text
+    outputs = list(context.references(text)) if ".outputs." in text and "||" not in text and is_reference(text) else []
+    job = context.earlier_jobs.get(outputs[0].job) if len(outputs) == 1 else None
+    return job.tag_lists.get(outputs[0].name, "") if job is not None else ""
+
+
+def list_passed_tags(outputs: Mapping[str, str], context: JobContext) -> dict[str, str]:
+    """Return the outputs with the tags of a metadata action. GitHub removes outputs that contain a secret."""
+    lists = {name: find_passed_tags(text, context) for name, text in outputs.items()}
+    return {name: tags for name, tags in lists.items() if tags and "secrets." not in tags}
+
+
+def expand_tag_loops(script: str, context: JobContext) -> str:
+    """Replace loops such as `while read tag; do ...; done <<< "$TAGS"` by a `for` loop over the tags of a metadata
+    action. They are separated by blanks here, and by line breaks on GitHub."""
 
     def expand(loop: re.Match[str]) -> str:
-        assigned = re.findall(rf"\b{loop[3]}\+?=(\S*)", script)
-        names = [value.strip('"${}') for value in assigned] or [loop[3]]
-        if any(variables.get(name) != (tags,) for name in names):
-            return loop[0]
-        return f"for {loop[1]} in {' '.join(split_words(tags))}{loop[2]}done"
+        texts = [loop["list"]]
+        if variable := _VARIABLE.fullmatch(loop["list"]):
+            assigned = re.findall(rf"\b{variable[1]}\+?=(\S*)", script)
+            names = [value.strip('"${}') for value in assigned] or [variable[1]]
+            texts = [text for name in names for text in context.variables.get(name, ("",))]
+        tags = find_passed_tags(texts[0], context) if len(set(texts)) == 1 else ""
+        return f"for {loop['name']} in {' '.join(split_words(tags))}{loop['body']}done" if tags else loop[0]
 
-    return _TAG_LOOP.sub(expand, script) if tags and "<<<" in script else script
+    if "done" in script and (
+        TAGS_VARIABLE in context.variables or any(job.tag_lists for job in context.earlier_jobs.values())
+    ):
+        for pattern in _TAG_LOOPS:
+            script = pattern.sub(expand, script)
+    return script
 
 
 def _lines(text: str) -> list[str]:

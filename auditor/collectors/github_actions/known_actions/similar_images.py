@@ -1,0 +1,81 @@
+"""Evaluate unknown actions whose names and inputs show that they build, push, tag or copy an image."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps.images import record_builds, record_copy, record_push
+from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
+from auditor.readers.text.images import split
+from auditor.readers.text.regex import compile_lazily
+
+_SEPARATOR = compile_lazily(r"[-_/]")
+_SUBJECTS = frozenset({"acr", "container", "docker", "ecr", "gcr", "ghcr", "image", "kaniko", "oci", "registry"})
+_COPIES = frozenset({"copy", "mirror", "promote", "retag", "tag"})
+_OTHER_WORK = compile_lazily(r"attest|sbom|scan|sign|dry.?run|(?:no|skip).?push|build.?only")
+_OTHER_PURPOSE = compile_lazily(r"bump|chart|check|clean|delete|deploy|exist|gitops|helm|readme|remove|update")
+_BUILD_INPUTS = ("buildargs", "context", "dockerfile", "file", "platforms")
+_SOURCE_INPUTS = ("source", "src", "from", "sourceimage", "sourcetag", "oldtag")
+_TARGET_INPUTS = ("destination", "dest", "dst", "to", "destinationimage", "targetimage", "targettag")
+_TAG_INPUTS = ("newtags", "newtag", "tags", "tag", "imagetags", "imagetag")
+
+
+def record_similar_copy(step: ActionStep) -> bool:
+    """Record an unknown action that only tags or copies an image. Return whether it does."""
+    words = set(_SEPARATOR.split(step.name.partition("/")[2]))
+    if not (words & _COPIES and words & {*_SUBJECTS, "push"}) or "build" in words or _does_more(step):
+        return False
+    target = _find_input(step, *_TARGET_INPUTS, *_TAG_INPUTS, "target")
+    source = _find_input(step, *_SOURCE_INPUTS, "target", "tag")
+    sources, targets = _list_references(step, source), _list_references(step, target)
+    if source == target or len(sources) != 1 or _find_input(step, *_BUILD_INPUTS):
+        return False
+    if not words & _SUBJECTS and not split(step.value(source))[1]:  # it can be a tag of Git
+        return False
+    for reference in targets:
+        record_copy(step.command([], at=step.input_location(target)), sources[0], reference, step.context)
+    return bool(targets)
+
+
+def record_similar_build(step: ActionStep) -> bool:
+    """Record an unknown action that pushes an image, and usually builds it. Return whether it does. Its outputs remain
+    unknown."""
+    words = set(_SEPARATOR.split(step.name.partition("/")[2]))
+    is_named = bool(words & _SUBJECTS and words & {"publish", "push"})
+    builds = bool(_find_input(step, *_BUILD_INPUTS)) or (is_named and "build" in words)
+    pushes = step.is_enabled(_find_input(step, "push", "pushimage"), default=is_named)
+    if not (pushes and (builds or is_named)) or _does_more(step):
+        return False
+    tags = _find_input(step, *_TAG_INPUTS)
+    references, command = _list_references(step, tags), step.command([], at=step.input_location(tags))
+    if references and (builds or not step.context.actions.builds):
+        record_builds(command, references, step.context, pushes=True)
+        return True
+    for reference in references:
+        step.context.actions.local_images.setdefault(reference, "(built)")
+        record_push(command, reference, step.context)
+    return bool(references)
+
+
+def _does_more(step: ActionStep) -> bool:
+    names = (step.name, *step.inputs)
+    return any(map(_OTHER_WORK.search, names)) or _OTHER_PURPOSE.search(step.name.partition("/")[2]) is not None
+
+
+def _find_input(step: ActionStep, *names: str) -> str:
+    """Return the first of these inputs that is set, with any separators in its name. "" if there is none."""
+    written = {_SEPARATOR.sub("", name): name for name in step.inputs}
+    return next((written[name] for name in names if name in written), "")
+
+
+def _list_references(step: ActionStep, name: str) -> list[str]:
+    """Return the references for an input with tags, digests or references. Empty if the name of an image is missing."""
+    image = step.value(_find_input(step, "image", "imagename", "repository", "repo", "name"))
+    registry, references = step.value("registry").rstrip("/"), []
+    image = f"{registry}/{image}" if image and not image.startswith(registry) else image
+    for item in step.items(name):
+        if ":" in mask_expressions(item).removeprefix("sha256:") or "@" in item:
+            references.append(item)
+        elif image:
+            references.append(f"{image}{'@' if item.startswith('sha256:') or 'digest' in item else ':'}{item}")
+        else:
+            return []
+    return references
