@@ -85,3 +85,15 @@ def test_a_step_that_migrates_the_service_of_a_test_has_no_result(tmp_path):
     migration = step("someone/zork-action@v1", "", name="Run migrations")
     write(tmp_path, {"check": job(migration, services={"db": {"image": "postgres"}}), "deploy": job(DEPLOY)})
     assert results(tmp_path, FORWARD) == {}
+
+
+@pytest.mark.parametrize(
+    ("name", "flags", "migrates"),
+    [("shop-migrate", "--wait", True), ("shop-migrate", "", False), ("shop-mail", "--wait", False)],
+)
+def test_an_action_starts_a_cloud_run_job(tmp_path, name, flags, migrates):
+    inputs = {"job": name, "image": "ghcr.io/my-org/shop:1", "flags": flags}
+    action = step("google-github-actions/deploy-cloudrun@v3", **{"with": inputs})
+    write(tmp_path, {"deploy": job(action, environment="production")})
+    assert results(tmp_path, FORWARD) == ({"deploy": "unknown"} if migrates else {})
+    assert "deploys before" not in messages(tmp_path, BEFORE)

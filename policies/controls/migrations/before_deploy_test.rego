@@ -190,3 +190,23 @@ test_unknown_if_an_unread_workflow_inherits_all_secrets if {
 	doc := data.lib.github_sample_test.deploying({"releases": null, "all_secrets": {"name": "inherit"}})
 	data.controls.migrations.before_deploy.subjects == {"o/r#deploy.yml/deploy"} with input as doc
 }
+
+test_pass_update_of_the_migration_task if {
+	touch := object.union(_touch("deploy", "gcloud"), {"platform": "task", "name": "shop-migrate"})
+	doc := _document(_migrate, _job("deploy", [_gate], [touch]), "manual")
+	count(data.controls.migrations.before_deploy.failures) == 0 with input as doc
+}
+
+test_fail_update_of_another_task if {
+	touch := object.union(_touch("deploy", "gcloud"), {"platform": "task", "name": "shop-mail"})
+	doc := _document(_migrate, _job("deploy", [_gate], [touch]), "manual")
+	count(data.controls.migrations.before_deploy.failures) == 1 with input as doc
+}
+
+test_unknown_migration_between_two_deployments if {
+	deploy := _touch("deploy", "aws")
+	touches := [deploy, object.union(_touch("migrate", "aws"), {"fails": null}), deploy]
+	doc := _document(_job("migrate", [_gate], touches), _deploy, "manual")
+	found := data.controls.migrations.before_deploy.failures with input as doc
+	{failure.absent | some failure in found} == {["unread deployments"]}
+}

@@ -48,3 +48,14 @@ test_unknown_workflow_with_all_secrets if {
 	doc := {"scope": {"production": {"repositories": []}}, "job": {"o/r#p/j": job}}
 	count(data.controls.migrations.forward_only.subjects) == 1 with input as doc
 }
+
+_unread(environment) := {"at": _at, "pipeline": "o/r#p", "releases": [], "touches": [{
+	"verb": "migrate", "tool": "make", "command": null, "environment": environment,
+	"namespace": "", "cluster": "", "credential": "", "at": _at,
+}]}
+
+test_unknown_shared_script_only_for_production if {
+	production := {"repositories": [], "environments": ["live"], "namespaces": [], "clusters": [], "secrets": []}
+	doc := {"scope": {"production": production}, "job": {"o/r#p/a": _unread("live"), "o/r#p/b": _unread("qa")}}
+	data.controls.migrations.forward_only.subjects == {"o/r#p/a"} with input as doc
+}

@@ -169,7 +169,7 @@ def record_check_command(command: Command, context: JobContext) -> None:
     for kind, words in _PHRASES:
         if words[0] == name and given.issuperset(words[1:]) and given.isdisjoint({"--version", "version"}):
             _add_check(kind, command, context)
-    if name in {"docker", "docker-compose"} and "up" in given and compose.builds_services(command, context):
+    if name in {"docker", "docker-compose"} and compose.builds_services(command, context):
         _add_check("build", command, context)
     service = options.parse(command.words[1:], _EXIT_CODE_FROM).last(*_EXIT_CODE_FROM) if "up" in given else ""
     if _kinds(service) == ["tests"] or (name in _FRAMEWORKS and any(map(_TEST_TASK.fullmatch, command.words[1:]))):

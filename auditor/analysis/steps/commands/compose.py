@@ -11,7 +11,7 @@ from auditor.readers.text.yaml import Node, TextError, parse
 
 OPTIONS = frozenset(
     {"-f", "--file", "-p", "--project-name", "--env-file", "--profile", "--project-directory", "--pull"}
-    | {"--build-arg", "--exit-code-from", "--wait-timeout"}
+    | {"--build-arg", "--exit-code-from", "--wait-timeout", "-e", "--env", "--entrypoint", "-u", "--user"}
 )
 FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
 
@@ -31,9 +31,10 @@ def record_images(command: Command, context: JobContext) -> bool:
 
 
 def builds_services(command: Command, context: JobContext) -> bool:
-    """Return whether `up` starts a service that only a build can provide."""
+    """Return whether `up` or `run` starts a service that only a build can provide."""
     arguments, verb, names = _parse(command)
-    is_implicit = verb == "up" and not arguments.has("--build", "--no-build")
+    is_implicit = verb in {"run", "up"} and not arguments.has("--build", "--no-build")
+    names = names[:1] if verb == "run" else names
     return is_implicit and "" in _list_built_services(arguments, names, command, context).values()
 
 

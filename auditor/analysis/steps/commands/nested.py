@@ -155,7 +155,12 @@ def evaluate_script(
         return [replace(client, words=[UNREAD])]
 
     def read_script(path: str) -> Script | None:
-        return find_script(path, state.commands) if find_script is not None else None
+        if find_script is None:
+            return None
+        script = find_script(path, state.commands)
+        if script is None and state.folder and path.lower().endswith(("makefile", ".mk")):  # `find_script` follows `cd`
+            return find_script(path.removeprefix(f"{state.folder}/"), state.commands)
+        return script
 
     state = State(lambda _: client.at, read_script, str, errexit=errexit, variables=dict(variables or {}))
     state.steps = actions.evaluated_commands

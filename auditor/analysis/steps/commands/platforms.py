@@ -41,6 +41,8 @@ _FINAL_STATES = {
 }
 """Command of `aws` -> the state that it prints only after a successful deployment."""
 _COUNTS_DEPLOYMENTS = compile_lazily(r"length\(services\[0\]\.deployments\)|\.deployments ?\| ?length")
+_STATIC_SITE = compile_lazily(r"(?i)/.*\bstatic-(?:assets|files|(?:web)?site)\b")
+"""Actions that upload files, which are served as soon as they are written."""
 _WAITING_INPUT = compile_lazily(
     r"atomic|(?:helm[-_])?wait(?:[-_](?:for|until))?"
     r"(?:[-_]?(?:completion|deploy|deployment|finish|healthy|ready|rollout|service[-_]stability|stable|success))?"
@@ -113,6 +115,8 @@ def note_waiting_inputs(action: str, inputs: Mapping[str, str], at: At, context:
         context.actions.clues.setdefault(at, Clues()).waits = "deployment"
     elif values == {"false"} and "atomic" not in inputs:
         context.actions.clues.setdefault(at, Clues()).waits = ""
+    elif not values and _STATIC_SITE.search(action):
+        context.actions.clues.setdefault(at, Clues()).waits = "deployment"
     elif not values and (waits := find_target(action.lower(), []).waiting([])) != "unknown":
         context.actions.clues.setdefault(at, Clues()).waits = waits
 

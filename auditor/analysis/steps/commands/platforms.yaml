@@ -79,6 +79,7 @@ render: {platform: other, waits: with wait-for-success=true wait_deploy=true}
 render deploys create: {platform: other, waits: with --wait}
 s3: {platform: source, waits: always}
 sam: {platform: other, waits: always}
+sanity: {platform: source, waits: always}
 scalingo deploy: {platform: source, waits: unless --no-follow}
 serverless: {platform: source, waits: always}
 service: {platform: other, waits: never}

@@ -83,6 +83,7 @@ def ssh(command: Command, context: JobContext) -> None:
         server_files.record_copy_command(command, context)
     files = server_files.ServerFiles(arguments.verb, context, sent=command.stdin)
     commands = ssh_commands(command, context, files.find_script) if command.name == "ssh" else []
+    server_files.record_clones(arguments.verb, commands, context)
     if dokku.is_login(arguments):
         commands = [replace(each, words=["dokku", *each.words]) if ":" in each.name else each for each in commands]
     servers.record_commands(commands, command.at, context, record)

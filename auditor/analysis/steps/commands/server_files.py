@@ -65,7 +65,8 @@ class ServerFiles:
         """Return the script at a path on the server, after the commands `earlier`."""
         if self._sent == f"$(cat {path})":
             return self._context.find_script(path)
-        self._follow(earlier[self._followed :])
+        clones, self._folder = _find_clones(self._folder, earlier[self._followed :])
+        self._copies += [ServerCopy("", clone, ".") for clone in clones]
         self._followed, path = len(earlier), _resolve(self._folder, path)
         for copy in reversed(self._copies[-_MAX_COPIES:]):
             if path == copy.target or path.startswith(f"{copy.target}/"):
@@ -74,17 +75,27 @@ class ServerFiles:
                     return script
         return None
 
-    def _follow(self, commands: Iterable[Command]) -> None:
-        for command in commands:
-            if command.name in {"cd", "pushd", "popd"}:
-                self._folder = _resolve(self._folder, command.words[-1] if command.words[1:] else "~")
-            elif command.name == "git":
-                arguments = options.parse(command.words[1:], _GIT_OPTIONS)
-                folder = _resolve(self._folder, arguments.last("-C"))
-                if arguments.verb == "clone" and len(arguments.positional) == 3:
-                    self._copies.append(ServerCopy("", _resolve(folder, arguments.positional[2]), "."))
-                elif arguments.verb in {"checkout", "pull", "reset"}:
-                    self._copies.append(ServerCopy("", folder, "."))
+
+def record_clones(host: str, commands: Iterable[Command], context: JobContext) -> None:
+    """Record the clones that a script updates, for later scripts on the same server."""
+    for clone in _find_clones("~", commands)[0]:
+        record_copy(host, clone, ".", context)
+
+
+def _find_clones(folder: str, commands: Iterable[Command]) -> tuple[list[str], str]:
+    """Return the clones that commands update if they start in `folder`, and the folder in which they end."""
+    clones = []
+    for command in commands:
+        if command.name in {"cd", "pushd", "popd"}:
+            folder = _resolve(folder, command.words[-1] if command.words[1:] else "~")
+        elif command.name == "git":
+            arguments = options.parse(command.words[1:], _GIT_OPTIONS)
+            own = _resolve(folder, arguments.last("-C"))
+            if arguments.verb == "clone" and len(arguments.positional) == 3:
+                clones.append(_resolve(own, arguments.positional[2]))
+            elif arguments.verb in {"checkout", "pull", "reset"}:
+                clones.append(own)
+    return clones, folder
 
 
 def _remove_user(host: str) -> str:

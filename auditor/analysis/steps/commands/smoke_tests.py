@@ -29,7 +29,8 @@ _SERVICE_TEST = compile_lazily(
 )
 """Words that name a test of a running service."""
 _POSSIBLE_TEST = compile_lazily(
-    r"\b(?:ping|verif\w+|validat\w+|check|checks|tests?|probe|sanity|wait|poll|heartbeat|is active|lighthouse|lhci|monitor)\b"
+    r"\b(?:ping|verif\w+|validat\w+|check|checks|tests?|probe|sanity(?! (?:deploy|studio|graphql|build|schema))"
+    r"|wait|poll|heartbeat|is active|lighthouse|lhci|monitor)\b"
 )
 _AROUND_TESTS = compile_lazily(
     r"\b(?:install|setup|set up|cache|upload|download|report|results?|notify|notification|slack|comment|summary|seed"

@@ -113,6 +113,9 @@ def deploy_to_cloud_run(step: ActionStep) -> None:
         return
     waits = "deployment" if (service or file) and "--async" not in step.value("flags").split() else ""
     platform = "task" if job and not service else "source"
+    if platform == "task":
+        flags = [*step.items("flags"), *(["--wait"] if step.is_enabled("wait") else [])]
+        record_named_migration(step.command(["gcloud", "run", "jobs", "deploy", job, *flags]), step.context)
     details: dict[str, Any] = {"waits": waits, "platform": platform, "builds_image": bool(step.value("source"))}
     record_change(step, "gcloud", cluster=project, name=service or job, images=images, **details)
 
@@ -193,6 +196,7 @@ def run_over_ssh(step: ActionStep) -> None:
             record_change(own, _COPYING_TOOLS[step.tool], *keys, verb=verb, cluster=cluster)
         record_change(own, tool, *keys, cluster=cluster, **{"verb": "deploy" if details else verb, **details})
 
+    server_files.record_clones(host, commands, step.context)
     servers.record_commands(commands, step.at, step.context, record)
 
 
