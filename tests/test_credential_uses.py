@@ -288,7 +288,7 @@ AZURE = {"ARM_USE_OIDC": True, "ARM_CLIENT_ID": "1"}
     ("deployment", "status"),
     [
         (step("terraform apply", "", env=AZURE), "pass"),
-        (step("terraform apply", "", env=AZURE | {"ARM_USE_OIDC": False}), None),
+        (step("terraform apply", "", env=AZURE | {"ARM_USE_OIDC": False}), "unknown"),
         (step("terraform apply", "", env=AZURE | {"ARM_ACCESS_KEY": BOX}), "fail"),
         (action("other/ship", azure_client_id="1"), "pass"),
         (action("other/ship", azure_client_id="1", client_secret=BOX), "fail"),

@@ -150,3 +150,28 @@ def test_switches_give_no_access(name):
 def test_keys_are_not_switches(name):
     assert is_confidential(name)
     assert not gives_no_access(name)
+
+
+@pytest.mark.parametrize(("permissions", "expected"), [(OIDC, ["unknown"]), ({}, ["fail", "fail"])])
+def test_a_possible_key_has_one_result(tmp_path, permissions, expected):
+    write(tmp_path, {"deploy": call("FILTER_TOKEN", permissions=permissions)})
+    write(tmp_path, dict.fromkeys(("lint", "unit"), job(step("npm test", "FILTER_TOKEN"))), "pull_request", "ci")
+    assert [status for name, status in results(tmp_path, SCOPED).items() if "deploy" not in name] == expected
+
+
+@pytest.mark.parametrize(("value", "status"), [("needs.login.outputs.key", "unknown"), ("secrets.KEY", "fail")])
+def test_an_output_is_no_stored_secret(tmp_path, value, status):
+    deploy = job(step("terraform apply", "AWS_SECRET_ACCESS_KEY"), environment="production")
+    write(tmp_path, {"apply": deploy}, {"workflow_call": {"secrets": {"AWS_SECRET_ACCESS_KEY": {}}}}, "apply")
+    caller = {"uses": "./.github/workflows/apply.yml", "secrets": {"AWS_SECRET_ACCESS_KEY": f"${{{{ {value} }}}}"}}
+    login = job(step("zork", "", id="a"), outputs={"key": "${{ steps.a.outputs.key }}"})
+    write(tmp_path, {"login": login, "deploy": caller | {"needs": ["login"]}})
+    assert results(tmp_path, "credentials.workload_identity")["apply"] == status
+
+
+@pytest.mark.parametrize(
+    ("name", "is_public"),
+    [("MAIL_BCC", True), ("ROOT_CA_CERT", True), ("MAIL_TOKEN", False), ("CA_KEY", False), ("SERVER_PEM", False)],
+)
+def test_recipients_and_authorities_are_public(name, is_public):
+    assert is_confidential(name) != is_public

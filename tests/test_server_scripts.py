@@ -121,3 +121,47 @@ def test_nested_scripts_share_the_limit_of_their_script(tmp_path, client):
     script = f"{client} 'f() {{ {'true; ' * 50}}}; {'f; ' * 50}'\n"
     write(tmp_path, {"deploy": job(step(script * 2, "SSH_KEY"))})
     assert any(f"more than {MAX_COMMANDS} commands" in gap.reason for gap in auditing.audit(tmp_path).gaps)
+
+
+@pytest.mark.parametrize(("folder", "status"), [("shop", "pass"), ("other", "unknown")])
+def test_a_clone_remains_for_later_steps(tmp_path, folder, status):
+    (tmp_path / "Makefile").write_text("migrate:\n\tpython manage.py migrate\n")
+    steps = over_ssh(f"cd {folder}\ngit pull"), over_ssh(f"cd shop\nmake migrate\n{UP}")
+    write(tmp_path, {"deploy": job(*steps, environment="production")})
+    assert results(tmp_path, "migrations.forward_only") == {"deploy": status}
+
+
+@pytest.mark.parametrize(
+    ("command", "waits", "smoke"),
+    [
+        ("npx sanity deploy", "pass", "fail"),
+        ("someone/deploy-static-site-to-aws@v1", "pass", "fail"),
+        ("someone/deploy-server-to-aws@v1", "unknown", "fail"),
+    ],
+)
+def test_uploads_of_static_sites(tmp_path, command, waits, smoke):
+    write(tmp_path, {"deploy": job(step(command))})
+    assert (results(tmp_path, WATCHED), results(tmp_path, SMOKE)) == ({"deploy": waits}, {"deploy": smoke})
+
+
+def test_a_sanity_script_may_be_a_smoke_test(tmp_path):
+    write(tmp_path, {"deploy": job(step("flyctl deploy"), step("node sanity.js", ""))})
+    assert "may test the deployment" in messages(tmp_path, SMOKE)
+
+
+@pytest.mark.parametrize(("command", "is_key"), [("appleboy/ssh-action@v1", False), ("someone/write-env@v1", True)])
+def test_a_file_on_a_server_is_no_login_of_the_job(tmp_path, command, is_key):
+    script = 'echo "DB_PASSWORD=${{ secrets.DB_PASSWORD }}" >> .env'
+    settings = step(command, "", **{"with": {"key": "${{ secrets.SSH_KEY }}", "script": script}})
+    write(tmp_path, {"deploy": job(settings, over_ssh(f"python manage.py migrate\n{UP}"), environment="production")})
+    assert ("secret `DB_PASSWORD`" in messages(tmp_path, "credentials.workload_identity")) == is_key
+
+
+@pytest.mark.parametrize(("service", "builds"), [("web", True), ("db", False)])
+def test_compose_builds_the_service_that_it_runs(tmp_path, service, builds):
+    (tmp_path / "compose.yaml").write_text("services: {web: {build: .}, db: {image: postgres}}")
+    write(tmp_path, {"deploy": job(step("flyctl deploy"))})
+    write(
+        tmp_path, {"unit": job(step(f"docker compose run --rm -e A=1 {service} pytest web", ""))}, "pull_request", "ci"
+    )
+    assert ("No recognized build" not in messages(tmp_path, "pipelines.pr_validates")) == builds

@@ -166,3 +166,8 @@ test_custom_controls_recognize_a_smoke_test_of_another_service if {
 	data.lib.rollouts.asks_another({"elsewhere": "another namespace"})
 	not data.lib.rollouts.asks_another({"elsewhere": ""})
 }
+
+test_notification_for_a_calling_job if {
+	advice := data.lib.github_actions.notification({"name": "ship", "unknown_environment": true})
+	contains(advice.example, "needs: [ship]")
+}

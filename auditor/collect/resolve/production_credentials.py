@@ -81,11 +81,12 @@ def _resolve_repository(
             found = [item for item in found if item.same or jobs[item.used_by].pipeline == job.pipeline]
         if found:
             yield identity, replace(job, production_credentials=found)
-        for credential in [credential for credential in found if credential.same is None][:1]:
-            user = jobs[credential.used_by]
+        if doubtful := [credential for credential in found if credential.same is None]:
+            credential, user = doubtful[0], jobs[doubtful[0].used_by]
             reason, hint = _explain_doubt(
                 credential.name, user, uses[credential.kind, _normalize(credential.name, job)]
             )
+            reason += " Other credentials of the job may also be those of production." if doubtful[1:] else ""
             yield build_gap("job.production_credentials.same", identity, credential.at, reason, hint)
 
 

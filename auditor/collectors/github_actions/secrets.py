@@ -38,6 +38,7 @@ _NAME = compile_lazily(r"[\w-]+")
 _MAY_BE_SECRET = compile_lazily(r"\b(?:secrets|env|inputs|needs)\b", re.IGNORECASE)
 _GIT_TOKEN = compile_lazily(r"(?:gh|github|repo)[-_]?(?:token|pat)", re.IGNORECASE)
 _STEP_OUTPUT = compile_lazily(r"steps\.([\w-]+)\.outputs\.([\w-]+)")
+_JOB_OUTPUT = compile_lazily(r"\$\{\{\s*needs\.[\w.-]+\s*\}\}")
 _ENCODES = compile_lazily(r"\|\s*base64\b(?!\s+--?[dD])")
 _WHOLE_CONTEXT = compile_lazily(r"\$\{\{[^}]*toJSON\(\s*secrets\s*\)", re.IGNORECASE)
 
@@ -123,7 +124,8 @@ def _resolve(context: str, name: str, lookup: Lookup) -> list[str]:
         return []
     source = lookup.find_source(context, name)
     passed = find_secrets(source[0].text, source[1]) if source is not None else []
-    is_own = lookup.node.caller is None or lookup.node.job.environment is not None
+    is_output = source is not None and _JOB_OUTPUT.fullmatch(source[0].text.strip()) is not None
+    is_own = lookup.node.caller is None or (lookup.node.job.environment is not None and not is_output)
     return passed or ([name] if context == "secrets" and is_own else [])
 
 

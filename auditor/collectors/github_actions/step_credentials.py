@@ -206,5 +206,7 @@ def _is_stored(secret: Received, step: Step) -> bool:
     """Return whether a step that stores something can store this secret."""
     if secret.origin != "step" or _PACKAGE_LOGIN.search(secret.usage) or _REMOTE_COMMAND.match(secret.usage):
         return False
+    if "ssh" in secret.usage and "script" in step.inputs and secret.at == step.inputs["script"].at:
+        return False  # the script runs on a server
     script = step.run.text if step.run is not None else ""
     return not script or "<<" in script or any(each.search(secret.usage or script) for each in (_STORES, _DECRYPTS))

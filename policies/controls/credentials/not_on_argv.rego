@@ -12,6 +12,7 @@
 #     a host, image name, ARN, path or application name is an identifier, unless it is named like a key.
 #   - Webhook URLs such as `curl "$SLACK_WEBHOOK"` are allowed, because they can only send messages. To report
 #     them too, set the parameter `webhooks` to true.
+#   - `GITHUB_TOKEN` is not reported, because it expires when the job ends.
 #   - Only shell scripts and the programs that PowerShell starts are checked.
 #   - GitHub Actions inserts `${{ secrets.NAME }}` into the command before it runs, so the secret is visible.
 # related_resources:

@@ -14,7 +14,8 @@
 #   - The token of a secret manager counts as a key if its values can reach such a step. The password that
 #     publishes an image for production is a production credential too.
 #   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
-#     secret are unknown, unless its name shows production, a deployment or a platform.
+#     secret are unknown, unless its name shows production, a deployment or a platform. If jobs for pull
+#     requests receive it, only the first of them has such a result.
 #   - An unread workflow with `id-token: write` can use the roles in its inputs.
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not use this credential for another environment. A secret with the same name in another GitHub
@@ -148,7 +149,27 @@ _shared[id] := {"job": job, "job_id": job_id, "credential": credential} if {
 	some credential in data.lib.credentials.of(job)
 	data.lib.scope.production_repository(job_id)
 	not _is_own_role(job_id, credential)
+	not _repeats_doubt(job_id, credential)
 	id := concat("#", [job_id, _key(credential)])
+}
+
+_repeats_doubt(job_id, credential) if {
+	credential.same == null
+	job_id != _first_with_possible_key[[credential.used_by, credential.name]]
+}
+
+_first_with_possible_key[key] := min([id | some [other, id] in _possible_keys; other == key]) if {
+	some key in {pair[0] | some pair in _possible_keys}
+}
+
+# The secrets of jobs for pull requests with which an unread workflow may log in.
+_possible_keys contains [[credential.used_by, credential.name], id] if {
+	some id, job in data.lib.pipelines.unreviewed
+	some credential in data.lib.credentials.of(job)
+	credential.same == null
+	some touch in input.job[credential.used_by].touches
+	some access in touch.access
+	[access.name, access.platform] == [credential.name, "possible key"]
 }
 
 # `credentials.trust_condition` evaluates the role of a production job.

@@ -91,6 +91,15 @@ subjects contains id if {
 	credential.kind != "secret"
 }
 
+# Infrastructure cannot be changed without a login, even if the workflow shows none.
+subjects contains id if {
+	some id, job in data.lib.jobs.production
+	job.authentication == null
+	some touch in job.touches
+	touch.tool in {"pulumi", "terraform"}
+	touch.verb != "observe"
+}
+
 failures contains {
 	"subject": id, "message": message, "at": key.at,
 	"fix": data.lib.stored_keys.fix(key),

@@ -73,3 +73,10 @@ test_fail_several_possible_keys_once if {
 	[failure] := _with_keys("deploy", [_key("A", ""), _key("B", "")])
 	endswith(failure.message, "at least one of the long-lived secrets `A` and `B`.")
 }
+
+test_unknown_login_of_terraform if {
+	deploy := data.lib.sample_test.sound.job["o/r#prod/deploy-prod"].touches[0]
+	touch := object.union(deploy, {"tool": "terraform", "verb": "change"})
+	doc := data.lib.sample_test.with_job("prod/deploy-prod", {"authentication": null, "touches": [touch]})
+	"o/r#prod/deploy-prod" in data.controls.credentials.workload_identity.subjects with input as doc
+}

@@ -327,7 +327,7 @@ _advice := {
 		"text": "lets people without write access inject commands through `%v`", "prefix": "",
 		"fix": concat(" ", [
 			"Pass the text in `env`, and use it only as a quoted argument, such as `\"$TEXT\"`, or as",
-			"`process.env.TEXT`. Do not pass it to `eval` or write it to `GITHUB_ENV`.",
+			"`process.env.TEXT`. Do not pass it to `eval`. Write it to `GITHUB_ENV` only with a random delimiter.",
 		]),
 		"example": "",
 	},

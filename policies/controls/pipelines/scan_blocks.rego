@@ -59,7 +59,7 @@
 #     nis2-2024-2690: [6.2.2(d), 6.10.1]
 #     cra-2024-2847: [I(2)(a), II(1), II(3)]
 #   remediation: |
-#     Make the scan fail the job, and scan the digest of the image that was built.
+#     Make the scan cover the whole change and fail the job. For an image, scan the digest that was built.
 #   remediation_examples:
 #     gocdnext: |
 #       jobs:

@@ -165,7 +165,7 @@ def add_input_paths(
             action=write.action,
             actor=write.actor,
             origin=write.use.input.origin,
-            fix=fix or write.fix,
+            fix=fix or _choose_fix(write, own),
             entered=write.use.input.entered or write.use.input.at,
             at=use.input.at,
         )
@@ -187,6 +187,16 @@ def add_input_paths(
                 paths.add(owned)
         paths.effort.paths = len(paths.jobs)
         paths.effort.indirect_paths += 0 if write.use.job is own.job else len(paths.jobs) - count
+
+
+def _choose_fix(write: Write, own: Use) -> Fix:
+    """Return how to close a path. A change of the workflow that builds a fork is not enough, because the fork can add
+    a workflow with the same name."""
+    job, source = write.use.job, write.use.input
+    is_other_run = job is not None and own.job is not None and job.pipeline != own.job.pipeline
+    if is_other_run and source.outsiders and source.type == "code" and own.input.origin == "job" and not write.through:
+        return own.fix("Do not use artifacts of pull requests in a job that has a production credential.")
+    return write.fix
 
 
 def _describe_input(write: Write, own: Use) -> str:
