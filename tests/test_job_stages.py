@@ -35,6 +35,8 @@ NIGHTLY = {"schedule": [{"cron": "0 3 * * *"}]}
         (job(step("cp -r dist /var/www/shop", ""), name="Deploy", **SERVER), MAIN, "assumed"),
         (job(step("cp -r dist /var/www/shop", ""), **SERVER), MAIN, "unknown"),
         (job(step("cp -r dist /var/www/shop", ""), name="Deploy"), MAIN, "no"),
+        (job(DEPLOY | {"if": "env.GO == 'true'"}, env={"GO": "${{ github.event_name == 'push' }}"}), MAIN, "assumed"),
+        (job(DEPLOY | {"if": "env.GO == 'true'"}, env={"GO": False}), MAIN, "no"),
         (job(step("flyctl deploy")), NIGHTLY, "assumed"),
         (job(step("zork --bind 127.0.0.1:80 -e production")), "pull_request", "no"),
         (job({"uses": "acme/test-results@" + "12cd3" * 8, "env": DEPLOY["env"]}), MAIN, "no"),

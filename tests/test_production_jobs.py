@@ -108,7 +108,7 @@ SINGLE_JOBS = [
     ("go", job(step("ssh dev@shop.example /home/dev/up.sh", "SSH_KEY")), "assumed"),
     ("go", job(step("helm upgrade shop repo/shop --set preview.enabled=false", "KUBECONFIG")), "assumed"),
     ("go", job(step("zork build deploy --skip-tests", "DOCKER_HOST_SSH_KEY")), "assumed"),
-    ("build", job(step("zork up", "SSH_KEY")), "unknown"),
+    ("build", job(step("zork frob", "SSH_KEY")), "unknown"),
     ("deploy", job(step('curl -X POST "$WEBHOOK_URL"', "WEBHOOK_URL")), "unknown"),
     ("go", job(step("zork deploy --dry-run")), "no"),
     ("go", job(step("./gradlew build deploy")), "assumed"),
@@ -165,7 +165,7 @@ SINGLE_JOBS = [
     ("deploy", job(step("heroku zork:go -a shop")), "assumed"),
     ("go", job(step("kamal ${{ vars.COMMAND }}", "SSH_KEY")), "unknown"),
     ("go", job(step("aws ssm send-command --document-name up", "AWS_SECRET_ACCESS_KEY")), "assumed"),
-    ("build", job(step("aws amplify start-job --app-id a", "AWS_SECRET_ACCESS_KEY")), "unknown"),
+    ("build", job(step("aws amplify start-job --app-id a", "AWS_SECRET_ACCESS_KEY")), "assumed"),
     ("build", job(step("aws ecr create-repository --repository-name a", "AWS_SECRET_ACCESS_KEY")), "no"),
     ("backup", job(step("aws s3 cp a.zip s3://shop", "AWS_SECRET_ACCESS_KEY")), "no"),
     ("build", job(step("npm test", ""), step("zork up")), "unknown"),
@@ -420,8 +420,8 @@ def test_a_test_script_after_a_deployment_is_a_smoke_test(tmp_path, script, coun
     ("commands", "expected"),
     [
         (["zork cleanup"], ["change"]),
-        (["zork cleanup", "zork up"], ["change", "deploy"]),
-        (["zork up", "zork db upgrade"], ["change", "deploy", "migrate"]),
+        (["zork cleanup", "zork frob"], ["change", "deploy"]),
+        (["zork frob", "zork db upgrade"], ["change", "deploy", "migrate"]),
     ],
 )
 def test_each_unknown_command_adds_possible_changes(tmp_path, commands, expected):

@@ -218,8 +218,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
             return self._dispatch_input(name)
         passed, outer, declared = source
         if passed is not None and self.call is not None:  # the inputs of an action are always texts
-            options = outer.value_of(passed).options
-            return Values(tuple(str(option).lower() if isinstance(option, bool) else option for option in options))
+            return _as_text(outer.value_of(passed))
         if passed is not None:
             return _convert(outer.value_of(passed), declared)
         return known(None) if declared is None else _default_value(declared, outer)
@@ -240,7 +239,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
 
     def _variable(self, name: str) -> Values:
         source = self._variable_source(name)
-        return ANY_TEXT if source is None else source[1].value_of(source[0])  # None: set by an earlier step
+        return ANY_TEXT if source is None else _as_text(source[1].value_of(source[0]))  # None: set by an earlier step
 
     def _variable_source(self, name: str) -> tuple[Text, Lookup] | None:
         for depth, layer in enumerate(self.env):
@@ -381,6 +380,11 @@ def _default_value(declared: Input, outer: Lookup) -> Values:
     if "inputs." in declared.default.text:  # these are not the inputs of the caller
         return UNKNOWN
     return _convert(replace(outer, level=outer.level + 1).value_of(declared.default), declared)
+
+
+def _as_text(values: Values) -> Values:
+    """Return values with `true` and `false` as text, as variables and the inputs of actions contain them."""
+    return Values(tuple(str(option).lower() if isinstance(option, bool) else option for option in values.options))
 
 
 def _convert(values: Values, declared: Input | None) -> Values:
