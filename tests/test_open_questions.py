@@ -43,3 +43,12 @@ def test_a_request_with_an_unknown_target_is_no_deployment(tmp_path):
     unknown = {control for (control, name), status in results(tmp_path).items() if name and status == "unknown"}
     assert "duties.production_gated" in unknown
     assert not [control for control in unknown if control.startswith(("digests.d", "migrations.b", "rollouts.w"))]
+
+
+def test_an_answer_keeps_the_assumptions_about_other_jobs(tmp_path):
+    write(tmp_path, {"ship": job(step("flyctl deploy")), "odd": job(step("zork frob", "ZORK_TOKEN"))})
+    (tmp_path / "auditor.yaml").write_text("scope: {production: {jobs: [main.yml/odd]}}")
+    found = results(tmp_path)
+    assert (
+        found["duties.production_gated", "main.yml/ship"] == found["duties.production_gated", "main.yml/odd"] == "fail"
+    )

@@ -58,9 +58,9 @@ class Repository(NamedTuple):
     """The IDs of the jobs that such a deployment waits for."""
 
 
-def describe_repository(changes: list[Change], *, is_complete: bool) -> Repository:
+def describe_repository(changes: list[Change], scope: Scope, *, is_complete: bool) -> Repository:
     named = [change for change in changes if change.status in {"declared", "named"}]
-    releases = [change for change in named if change.touch.verb == "deploy" or not _is_backup(change.job)]
+    releases = [change for change in named if _ends_assumptions(change, scope)]
     deployments = [change for change in changes if is_deployment(change.touch, change.job) and not change.touch.commits]
     return Repository(
         has_named=not is_complete or any(is_deployment(change.touch, change.job) for change in releases),
@@ -84,8 +84,13 @@ def describe_repository(changes: list[Change], *, is_complete: bool) -> Reposito
     )
 
 
-def _is_backup(job: JobSigns) -> bool:
-    return any(map(names_backup, [*job.names, *job.pipeline_names]))
+def _ends_assumptions(change: Change, scope: Scope) -> bool:
+    """Return whether a change of production shows that the repository names its production jobs. A backup does not, and
+    neither does the answer to the question about one job."""
+    touch, job = change.touch, change.job
+    if job.declaration(scope) and not on_production(touch, scope) and job.find_stage(touch.at) != "production":
+        return False
+    return touch.verb == "deploy" or not any(map(names_backup, [*job.names, *job.pipeline_names]))
 
 
 def compare_with_production(change: Change, others: Repository) -> Status:

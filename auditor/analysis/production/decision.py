@@ -91,7 +91,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         changes = _prefer_pipeline_names(changes, scope)
     assumptions = {item.what: item for item in mark_other_options(changes, scope)}
     changes = list(map(apply_selection, changes))
-    others = describe_repository(changes, is_complete=is_complete)
+    others = describe_repository(changes, scope, is_complete=is_complete)
     for change in changes:
         job, touch, status = change.job, change.touch, compare_with_production(change, others)
         if status == "apart":

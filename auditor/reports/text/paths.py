@@ -45,7 +45,7 @@ def parts(report: Report, width: int) -> Iterator[Part]:
     if unverified.jobs(report):
         yield [(Need.LIMITS, [Line(Text(_ENVIRONMENT_RULES), 2)])]
     if questions := unverified.questions(report):
-        yield _question(report, questions, width)
+        yield _question(questions, width)
 
 
 def headline(report: Report, width: int) -> list[Line]:
@@ -170,7 +170,7 @@ def _deployments(report: Report, width: int) -> Part:
     return part
 
 
-def _question(report: Report, jobs: list[str], width: int) -> Part:
+def _question(jobs: list[str], width: int) -> Part:
     """Return the first job that may change production, with the line of auditor.yaml that answers the question."""
     label = "Open question: " if len(jobs) == 1 else f"Open question (1 of {len(jobs):,}): "
     text = f"does `{jobs[0].partition('#')[2]}` change production? If so, add this line to auditor.yaml."
@@ -178,8 +178,7 @@ def _question(report: Report, jobs: list[str], width: int) -> Part:
         Line(Text.assemble((label, "yellow"), one_line(text), " If not, replace `jobs` with `excluded_jobs`."), 2, 2),
         Line(Text(one_line(declare_job(jobs[0], "jobs")), "bold"), 4, 2),
     ]
-    is_urgent = not any(service.most for service in report.services.values()) and height(lines, width) <= 5
-    return [(Need.PATHS if is_urgent else Need.DETAIL, lines)]
+    return [(Need.LIMITS if height(lines, width) <= 5 else Need.DETAIL, lines)]
 
 
 def _deployment_rows(report: Report, jobs: Sequence[Result], triggers: dict[str, str], width: int) -> Iterator[Line]:
