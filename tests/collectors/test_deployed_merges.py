@@ -10,6 +10,7 @@ from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.configuration import Production, Scope
 from tests import auditing
 
+AFTER = "{workflow_run: {workflows: [%s], %s}}"
 WORKFLOW = "name: %s\non: %s\njobs: {job: {runs-on: ubuntu-24.04, steps: [{run: '%s'}]}}\n"
 MAIN, DEPLOY = "{push: {branches: [main]}}", "kubectl -n prod set image deployment/a web=r/a:1"
 
@@ -19,6 +20,25 @@ MAIN, DEPLOY = "{push: {branches: [main]}}", "kubectl -n prod set image deployme
     [
         ([(MAIN, DEPLOY)], True),
         ([(MAIN, "make test"), ("{workflow_run: {workflows: [w0], types: [completed]}}", DEPLOY)], True),
+        ([("push", "ls"), (AFTER % ("lint, w0", "branches: [main]"), DEPLOY)], True),
+        ([("push", "ls"), (AFTER % ("w0", "branches: [live]"), DEPLOY)], False),
+        ([(MAIN, "ls"), (AFTER % ("w0", "branches-ignore: [main]"), DEPLOY)], False),
+        ([("{push: {branches: [main], tags: [v*]}}", "ls"), (AFTER % ("w0", "branches: [main]"), DEPLOY)], True),
+        ([("{push: {branches: [main], tags: [v*]}}", "ls"), (AFTER % ("w0", "branches: [v*]"), DEPLOY)], False),
+        ([(MAIN, "ls"), (AFTER % ("w0", ""), "ls"), (AFTER % ("w1", ""), DEPLOY)], True),
+        ([(MAIN, "gh workflow run w1.yml"), ("workflow_dispatch", DEPLOY)], True),
+        ([(MAIN, "gh workflow run w1.yml -f environment=staging"), ("workflow_dispatch", DEPLOY)], False),
+        ([(MAIN, "gh workflow run docs.yml"), ("workflow_dispatch", DEPLOY)], False),
+        ([("push", DEPLOY)], True),
+        (
+            [
+                (
+                    "{pull_request: {types: [closed], branches: [main]}}",
+                    DEPLOY + "', if: 'github.event.pull_request.merged",
+                )
+            ],
+            True,
+        ),
         ([("workflow_dispatch", DEPLOY)], False),
         ([("{push: {branches: [production]}}", DEPLOY)], False),
         ([(MAIN, DEPLOY.replace("prod", "staging"))], False),

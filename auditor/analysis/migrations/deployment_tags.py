@@ -15,6 +15,11 @@ _TESTS = _LISTS.words("test_environment_words")
 _COMMIT = compile_lazily(r"(?P<of>(?:.*[^0-9A-Za-z])?)(?P<commit>[0-9a-f]{7,40})")
 _NUMBER = compile_lazily(r"\d+|(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])\d{0,6}[a-f]")
 """A number, or a date with a letter, such as `20260128b` for the second release of a day."""
+_MONTH = (
+    r"(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:t|tember)?|oct(?:ober)?"
+    r"|(?:nov|dec)(?:ember)?)"
+)
+_DATE = compile_lazily(rf"(?i)(?:\d{{1,4}}[._-]?)?(?<![a-z]){_MONTH}[._-]?\d[\d._-]*$")
 _WORD = compile_lazily(r"[a-z]+")
 
 
@@ -38,6 +43,7 @@ def find_other_tags(tags: Collection[str], components: Collection[str]) -> dict[
         if re.search(r"\d", match["commit"]) and _NUMBER.fullmatch(match["commit"]) is None
     }
     other_tags = {}
+    dated = []
     for tag in tags:
         match = commits.get(tag)
         by_commit = match is not None and (match["of"] in series or _NUMBER.fullmatch(match["commit"]) is None)
@@ -45,7 +51,9 @@ def find_other_tags(tags: Collection[str], components: Collection[str]) -> dict[
         words = set(_WORD.findall(prefix))
         if by_commit or words & (_DEPLOYMENTS | _TESTS):
             other_tags[tag] = OtherTag(by_commit, not words & _TESTS and _names_component(prefix, components))
-    return other_tags
+        elif (date := _DATE.search(tag)) and _names_component(tag[: date.start()].lower(), components):
+            dated.append(tag)
+    return other_tags | dict.fromkeys(dated, OtherTag(False, len(dated) > 1))  # one tag shows no release process
 
 
 def names_test_environment(tag: str) -> bool:

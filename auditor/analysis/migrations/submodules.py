@@ -12,8 +12,9 @@ from auditor.readers.text.regex import compile_lazily
 MAX_FILES = 100
 _WITHOUT_SCHEMA = compile_lazily(
     r"(?i)^docs?(?:/|$)|(?:^|/)(?:profiles?|themes?)(?:/|$)|(?:^|[/_-])(?:configs?|secrets?|themes?|ya?ml)$"
+    r"|(?:grafonnet|jsonnet|grafana-dashboards|googletest|forge-std|openzeppelin)[^/]*$|(?:^|[/_-])(?:fonts|icons|locales)$"
 )
-"""Paths of submodules with documentation, settings or themes."""
+"""Paths of submodules with documentation, settings, themes or libraries without a database."""
 _SERVICE = compile_lazily(r"(?i)api|app|back|core|model|schema|serv|stor")
 _DATABASE = compile_lazily(
     r"(?i)sql|db\b|\bdb_|dbc|database|migrat|postg|\bpg|pg\b|psycopg|lib/pq|(?<!f)orm\b|alembic|cassandra|clickhouse|diesel"

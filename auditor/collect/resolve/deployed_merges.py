@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from msgspec.structs import replace
+
 from auditor.analysis.production.declared import on_production
+from auditor.analysis.production.names import names_other_environment
 from auditor.evidence.compressed import candidates
 from auditor.evidence.context import DeployedMerges
 from auditor.model.configuration import Scope
 from auditor.model.facts.pipelines import Job, Pipeline, Start
+from auditor.readers.filter_patterns import is_selected, selects_tag
 
 _WEBSITES = frozenset({"cloudflare-pages", "gh-pages", "github-pages", "netlify"})
 """Hosts of documentation and other sites without a database."""
 _VERBS = ("deploy", "migrate")
+_MAX_CHAIN = 3
 
 
 def find_deployed_merges(
@@ -22,6 +27,10 @@ def find_deployed_merges(
     by_repository: dict[str, list[str]] = {}
     for identity in pipelines:
         by_repository.setdefault(identity.partition("#")[0], []).append(identity)
+    senders: dict[str, list[Job]] = {}
+    for _, job in candidates(jobs, "event", "repository_dispatch", "workflow_dispatch"):
+        if job.dispatches:
+            senders.setdefault(job.pipeline.partition("#")[0], []).append(job)
     merges: dict[str, list[DeployedMerges]] = {}
     by_tag: dict[str, list[DeployedMerges]] = {}
     for _, job in candidates(jobs, "verb", *_VERBS):
@@ -34,6 +43,9 @@ def find_deployed_merges(
             continue
         repository = job.pipeline.partition("#")[0]
         starts = _list_starts(pipelines[job.pipeline], by_repository[repository], pipelines)
+        for sender in senders.get(repository, ()):
+            if sender.pipeline in pipelines and _dispatches(sender, pipelines[job.pipeline], repository):
+                starts += _list_starts(pipelines[sender.pipeline], by_repository[repository], pipelines)
         for start in starts:
             if start.cause == "tag":
                 by_tag.setdefault(repository, []).append(DeployedMerges([], [], start.tags or []))
@@ -43,14 +55,53 @@ def find_deployed_merges(
         is_application = any(touch.images or touch.verb == "migrate" for touch in deployments)
         for start in starts:
             if start.cause == "push" and (is_application or not start.paths):
-                merges.setdefault(repository, []).append(DeployedMerges(start.branches or ["*"], job.excluded_branches))
+                excluded = [*job.excluded_branches, *(name[1:] for name in start.branches if name.startswith("!"))]
+                merges.setdefault(repository, []).append(DeployedMerges(start.branches or ["*"], excluded))
     return merges | {name: found if all(push.tags for push in found) else [] for name, found in by_tag.items()}
+
+
+def _dispatches(sender: Job, pipeline: Pipeline, repository: str) -> bool:
+    """Return whether a job starts a pipeline of its own repository, and names no environment other than production."""
+    return any(
+        request.event == start.event and is_selected(start.types or [pipeline.name, pipeline.title], request.name)
+        for request in sender.dispatches
+        if request.repository in {"", repository} and not names_other_environment(request.environment)
+        for start in pipeline.starts or ()
+    )
 
 
 def _list_starts(pipeline: Pipeline, neighbors: list[str], pipelines: Mapping[str, Pipeline]) -> list[Start]:
     """Return the triggers of a pipeline, and of the pipelines whose end starts it. `neighbors`: the IDs of the
     pipelines of its repository."""
-    sources = {start.source for start in pipeline.starts or () if start.cause == "upstream"}
-    others = [pipelines[identity] for identity in neighbors] if sources else []
-    earlier = [other for other in others if {other.name, other.title} & sources]
-    return [start for other in (pipeline, *earlier) for start in other.starts or ()]
+    starts = _list_own_starts(pipeline)
+    level = starts
+    for _ in range(_MAX_CHAIN):
+        links = {(start.source, tuple(start.source_branches or ())) for start in level if start.cause == "upstream"}
+        level = [
+            selected
+            for source, patterns in sorted(links)
+            for other in map(pipelines.__getitem__, neighbors)
+            if source in {other.name, other.title} or is_selected(source.split(", "), other.title or other.name)
+            for start in _list_own_starts(other)
+            if (selected := _filter_start(start, patterns)) is not None
+        ]
+        starts = [*starts, *level]
+    return starts
+
+
+def _list_own_starts(pipeline: Pipeline) -> list[Start]:
+    """Return the triggers of a pipeline. `on: push` without a filter also runs for tags, but does not wait for one."""
+    starts = pipeline.starts or []
+    unfiltered = {start.at for start in starts if start.cause == "push" and not start.branches}
+    return [start for start in starts if start.cause != "tag" or start.at not in unfiltered]
+
+
+def _filter_start(start: Start, patterns: tuple[str, ...]) -> Start | None:
+    """Return the part of a trigger that the branch filter of a later workflow selects. Wildcards can select tags."""
+    if not patterns or start.cause == "upstream":
+        return start
+    if start.cause == "tag":
+        return start if any("*" in name and "/" not in name for name in patterns) else None
+    branches = [name for name in start.branches if selects_tag(patterns, name)]
+    branches += [name for name in patterns if not start.branches or selects_tag(start.branches, name)]
+    return replace(start, branches=branches) if branches else None

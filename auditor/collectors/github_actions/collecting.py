@@ -288,6 +288,9 @@ def _starts(event: Event, workflow: Workflow) -> Iterator[facts.Start]:
         types=list(trigger.types or ["*"]) if event.name == "repository_dispatch" else [],
         at=trigger.at,
     )
+    if event.cause == "upstream" and (trigger.branches or trigger.branches_ignore):
+        ignored = [f"!{name}" for name in trigger.branches_ignore]
+        start = replace(start, source_branches=[*(trigger.branches or ["**"]), *ignored])
     yield start
     if event.follows_request:
         yield facts.Start(cause="pull_request", event=event.name, source=start.source, at=trigger.at)

@@ -86,6 +86,8 @@ class Start(Record, frozen=True, kw_only=True):
     """For `tag` in GitHub Actions: patterns of the tags. `!` excludes tags. Missing if a condition may select among them."""
     source: str = ""
     """For `upstream`: name of the other pipeline."""
+    source_branches: list[str] | UnsetType = UNSET
+    """For `workflow_run`: patterns of the branches of the other workflow. `!` excludes branches. Missing for all."""
     types: list[str] = []
     """For `repository_dispatch`: the event types, or `*` for all. Empty if they were not recorded."""
     sender: str = ""
