@@ -68,6 +68,8 @@ def _interpret_runner(
     task, separator, arguments = " ".join(runner.words).partition(" -- ")
     if separator and not _DELIVERS.search(task) and any(effect.command.endswith(arguments) for effect in unknown):
         actions.unknown_effects = []  # the command that gets the arguments stands for the task
+    if unknown and "deploy" in unknown[-1].command.split()[1:]:  # so does its last command, as in `TOOL deploy`
+        actions.unknown_effects = []
     effects = dict.fromkeys([*earlier, *filter(may_deploy, actions.unknown_effects), *unknown])
     actions.unknown_effects = list(effects)[:100]
 

@@ -165,6 +165,7 @@ def find_waiting(command: Command, context: JobContext) -> str:
     arguments = options.parse(command.words[1:], _OPTIONS, single_dash=True)
     folder = locate_file(arguments.last("-chdir") or ".", context)
     try:
+        folder = _find_only_module(context) or folder if "$" in folder else folder
         has_module = any(name.endswith(".tf") for name in _list_files(folder, context))
         names = [name for name in context.workspace.files(folder) if name.endswith(".tf")] if has_module else []
         text = "\n".join(context.workspace.text(full_path(folder, name), {}) or "" for name in names[:MAX_MODULE_FILES])
@@ -175,6 +176,13 @@ def find_waiting(command: Command, context: JobContext) -> str:
         return ""
     is_known = 0 < len(names) <= MAX_MODULE_FILES and (services or _WAITING_SERVICE.search(text))
     return "deployment" if is_known else "unknown"
+
+
+def _find_only_module(context: JobContext) -> str:
+    """Return the module whose folder contains all Terraform files, "" if there is none. Raises Unreadable."""
+    folders = {name[: name.rfind("/") + 1] for name in context.workspace.files(".") if name.endswith(".tf")}
+    top = min(folders, key=len, default="")
+    return (top.rstrip("/") or ".") if folders and all(name.startswith(top) for name in folders) else ""
 
 
 def _list_files(folder: str, context: JobContext) -> list[str]:

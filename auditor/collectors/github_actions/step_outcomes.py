@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from msgspec.structs import replace
+
 from auditor.collectors.github_actions.conditions import SUCCEEDED, is_possible
 from auditor.collectors.github_actions.lookup import Lookup
-from auditor.collectors.github_actions.workflow import Step
+from auditor.collectors.github_actions.workflow import Script, Step
 from auditor.readers.github_expressions import ExpressionError, evaluate_condition, parse_condition
 from auditor.readers.shell.run import run
 from auditor.readers.shell.state import Constants, State
@@ -20,6 +22,37 @@ _OUTCOME_VALUE = compile_lazily(r"\$\{\{ *steps\.([\w-]+)\.outcome *\}\}")
 _MAY_SUCCEED = compile_lazily(r"\bexit(?: \"?\$|\s*(?:[\n;]|\Z))")
 _FAILS = compile_lazily(r"(?:\A|[\n;])\s*exit [1-9]\d?\s*\Z")
 _SUCCEEDS = compile_lazily(r"\bexit(?: 0\b| \$|\s*(?:[\n;]|\Z))")
+_SAVED = compile_lazily(r'(?m)^echo "?([\w-]+)=\$\{?(\w+)\}?"? *>> *"?\$\{?GITHUB_OUTPUT')
+_SETS_FAILED = compile_lazily(r"\s*core\.setFailed\(")
+_DELIVERS = compile_lazily(r"(?i)deploy|publish|release|migrat|\b(?:apply|push|ssh|tag|upgrade)\b")
+
+
+def raise_saved_code(identity: str, script: Script, later_steps: Iterable[Step], lookup: Lookup) -> Script:
+    """Return a script that ends with the exit code that it saves as an output, if a later step fails the job for this
+    code before anything is delivered."""
+    saved = next((each for each in _SAVED.findall(script.text)[:20] if f"{each[1]}=$?" in script.text), None)
+    if saved is None or _DELIVERS.search(script.text):
+        return script
+    for step in later_steps:
+        if _fails_for_code(step, f"steps.{identity}.outputs.{saved[0]}", lookup):
+            return replace(script, text=f"{script.text.rstrip()}\nexit ${saved[1]}")
+        if any(_DELIVERS.search(each.text) for each in (step.run, step.uses) if each is not None):
+            break
+    return script
+
+
+def _fails_for_code(step: Step, output: str, lookup: Lookup) -> bool:
+    """Return whether a step fails the job if an output is not 0."""
+    condition = step.condition
+    if condition is None or output not in condition.text or step.continue_on_error is not None:
+        return False
+    if not all(
+        _is_certain(Text(condition.text.replace(output, code), condition.at), lookup) for code in ("'1'", "'2'")
+    ):
+        return False
+    if step.run is not None:
+        return _FAILS.search(step.run.text) is not None and not _SUCCEEDS.search(step.run.text)
+    return "script" in step.inputs and _SETS_FAILED.match(step.inputs["script"].text) is not None
 
 
 def list_handled_steps(step: Step, lookup: Lookup) -> list[str]:

@@ -56,7 +56,7 @@ from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.read_outputs import find_tested_commands, is_output_tested
 from auditor.collectors.github_actions.references import step_key
 from auditor.collectors.github_actions.step_credentials import StepCredentials, count_effects
-from auditor.collectors.github_actions.step_outcomes import is_failure_raised, list_handled_steps
+from auditor.collectors.github_actions.step_outcomes import is_failure_raised, list_handled_steps, raise_saved_code
 from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, StepValues
 from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_outputs, step_outputs_key
 from auditor.collectors.github_actions.weakening import count_actions, mark_tested_outputs, weaken
@@ -173,7 +173,7 @@ class StepReader(Struct, kw_only=True):
         outer_name = actions.current.get(STEP_NAME, "")
         actions.current[STEP_NAME] = step.name or outer_name
         if step.run is not None:
-            self._run_script(step, step.run, lookup)
+            self._run_script(step, raise_saved_code(step.id, step.run, later_steps, lookup), lookup)
         elif step.uses is not None:
             self._run_action(step, step.uses, lookup, level, why)
         if handles_failure:  # the step does not run after a successful deployment

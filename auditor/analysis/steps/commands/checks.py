@@ -82,6 +82,7 @@ _JIB_IMAGE = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _GRADLE = frozenset({"gradle", "gradlew"})
 _GRADLE_OPTIONS = frozenset({"-x", "--exclude-task", "-p", "--project-dir", "--tests", "-P", "-D"})
 _GRADLE_CHECKS = frozenset({"build", "buildDependents", "buildNeeded", "check"})  # tasks that depend on `check`
+_GRADLE_LINTER = compile_lazily(r"(?:checkstyle|detekt|pmd|spotbugs)(?:All|Main|Test)")
 _LINTER_TASK = compile_lazily(r"check|pmd|spotless|spotbugs|detekt|ktlint")
 _LINTER_PLUGIN = compile_lazily(
     r"(?m)^(?![ \t]*//|.{0,200}apply false).{0,80}\b(?:id|plugin:)[ (]{1,3}['\"][\w.]{0,80}"
@@ -273,7 +274,8 @@ def _check_kinds(name: str, words: list[str]) -> list[str]:
     if name in {"mvn", "mvnw", *_GRADLE}:
         tasks = _gradle_tasks(words) if name in _GRADLE else [_maven_goal(word) for word in plain]
         runs_tests = _GRADLE_CHECKS & set(tasks) if name in _GRADLE else _MAVEN_CHECKS & set(plain)
-        kinds = [kind for task in tasks for kind in _kinds(task)]
+        kinds = [kind for task in tasks for kind in (["lint"] if _GRADLE_LINTER.fullmatch(task) else _kinds(task))]
+        kinds += ["build"] if name in _GRADLE and "test" in tasks else []  # it compiles the code
         kinds += ["build"] if name not in _GRADLE and "verify" in plain else []
         return list(dict.fromkeys([*kinds, "tests"] if runs_tests else kinds))
     if (name, words) in (("rake", []), ("npm", ["t"])):  # by convention, the default task of Rake runs the tests

@@ -182,5 +182,7 @@ def mark_sent_migrations(first: int, context: JobContext) -> None:
 def mark_awaited_migrations(words: list[str], context: JobContext) -> None:
     """Mark it as unknown whether the sent migrations fail the job, if a cloud client reads their result."""
     touches = context.actions.touches
+    if words[:1] == ["curl"] and any("/tasks" in word for word in words):  # the API of Cloud Foundry
+        words = ["tasks"]
     for why in filter(None, map(_RESULTS.get, words[:3])):
         touches[:] = [replace(touch, fails=None, why="") if touch.why == why else touch for touch in touches]

@@ -345,7 +345,8 @@ def cloud_effect(command: Command, words: list[str]) -> str:
         verb = verb or ("deploy" if command.name == "vercel" else "")
         verb = "deploy" if (verb == "change" and "deploy" in words) or "container:release" in words else verb
     if command.name in {"cf", "nomad", "skaffold", "waypoint"} and verb == "change":
-        verb = "change" if words[0] in {"run-task", "set-env"} else "deploy"
+        keeps_version = words[0] in {"restart", "run-task", "scale", "set-env", "stop"} or "-service" in words[0]
+        verb = "change" if keeps_version or words[0].startswith("delete") or "--task" in command.words else "deploy"
     return verb
 
 

@@ -22,7 +22,9 @@ def add_dependencies(
     def list_needs(key: str) -> list[str]:
         owner, _, name = key.partition("#")
         definitions = (own.get(owner, {}).get(name) if owner != "//" else None, shared.get(key, shared.get(name)))
-        needs = next((each["dependsOn"] for each in definitions if isinstance(each, dict) and "dependsOn" in each), [])
+        needs: object = next(
+            (each["dependsOn"] for each in definitions if isinstance(each, dict) and "dependsOn" in each), []
+        )
         return (
             [need if "#" in need else f"{owner}#{need}" for need in map(str, needs)] if isinstance(needs, list) else []
         )
