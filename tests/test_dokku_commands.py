@@ -48,3 +48,20 @@ def test_a_loaded_image_can_be_the_build_of_the_run(tmp_path, source, expected):
     deploy = job(step(f'{script}ssh dokku@shop.example git:from-image shop "$REF"', "SSH_KEY"), needs="build")
     write(tmp_path, {"build": job(step("docker build -t shop .", "")), "deploy": deploy})
     assert results(tmp_path, "digests.preflight_match") == {"deploy": expected}
+
+
+@pytest.mark.parametrize(
+    ("make", "inputs", "expected"),
+    [
+        ("docker build -t shop .", {}, "pass"),
+        ("docker pull shop", {}, "unknown"),
+        ("docker build -t shop .", {"run-id": "7", "github-token": "${{ github.token }}"}, "unknown"),
+    ],
+)
+def test_an_artifact_transfers_the_build_of_the_run(tmp_path, make, inputs, expected):
+    upload = {"uses": "actions/upload-artifact@v4", "with": {"name": "shop", "path": "out/shop.tar"}}
+    download = {"uses": "actions/download-artifact@v4", "with": {"name": "shop", **inputs}}
+    script = f"docker load -i shop.tar\ndocker tag shop {IMAGE}:latest\ndocker push {IMAGE}:latest\n{LOOKUP}"
+    deploy = job(download, step(f'{script}ssh dokku@shop.example git:from-image shop "$REF"', "SSH_KEY"), needs="build")
+    write(tmp_path, {"build": job(step(f"{make}\ndocker save -o out/shop.tar shop", ""), upload), "deploy": deploy})
+    assert results(tmp_path, "digests.preflight_match") == {"deploy": expected}

@@ -7,7 +7,7 @@ import pytest
 from auditor.analysis.production.first_party import is_other_product
 from auditor.collectors.github_actions.known_actions.image_tags import expand_tag_options
 from tests import auditing
-from tests.test_production_jobs import job, step, write
+from tests.test_production_jobs import call, job, read_job, step, write
 
 SIGNED, DIGEST, WATCHED = "signatures.release_signs_digest", "digests.deploy_by_digest", "rollouts.watched"
 IMAGE = "registry.example/shop/web"
@@ -328,3 +328,40 @@ def test_an_unread_script_can_push_an_image(tmp_path, option, expected):
 def test_a_script_selects_the_first_tag(command, is_first):
     script = f'$(echo "$DOCKER_METADATA_OUTPUT_TAGS" | {command})'
     assert expand_tag_options(script, "web:a web:b") == ("web:a" if is_first else script)
+
+
+@pytest.mark.parametrize(("target", "expected"), [("test", {}), ("runtime", {"image": "unknown"})])
+def test_an_unknown_push_for_tests_is_no_release(tmp_path, target, expected):
+    write(tmp_path, {"image": call("build-image", **{"with": {"docker-target": target}})})
+    assert audit(tmp_path, SIGNED) == [expected]
+
+
+@pytest.mark.parametrize(("name", "expected"), [("staging", None), ("worker", "unknown")])
+def test_an_unknown_push_for_staging_is_no_release(tmp_path, name, expected):
+    build_and_deploy(tmp_path, PUSH, step("shipit deploy"))
+    write(tmp_path, {name: call("build-image")}, file=name)
+    assert audit(tmp_path, SIGNED)[0].get(name) == expected
+
+
+@pytest.mark.parametrize(("task", "expected"), [("publish", {"build": "unknown"}), ("publishLocal", {})])
+def test_sbt_makes_an_unknown_push(tmp_path, task, expected):
+    build_and_deploy(tmp_path, f"sbt web/Docker/{task}", step("shipit deploy"))
+    assert audit(tmp_path, SIGNED) == [expected]
+
+
+def test_an_unknown_push_does_not_affect_keyless_signing(tmp_path):
+    write(tmp_path, {"build": job(step(f"docker buildx bake --push\ncosign sign --yes {TAGGED}", ""))})
+    assert audit(tmp_path, "signatures.key_custody") == [{"build": "pass"}]
+
+
+@pytest.mark.parametrize(("trim", "tag"), [("#refs/tags/", "${GITHUB_REF_NAME}"), ("", "${GITHUB_REF}")])
+def test_a_ref_without_its_prefix_is_its_name(tmp_path, trim, tag):
+    assert read_job(tmp_path, f"docker push {IMAGE}:${{GITHUB_REF{trim}}}").publishes[0].tag == tag
+
+
+@pytest.mark.parametrize(("field", "expected"), [("tag", {"deploy": "fail"}), ("note", {})])
+def test_a_request_deploys_the_tag_of_another_pipeline(tmp_path, field, expected):
+    write(tmp_path, {"build": job(step(PUSH, ""))}, file="image")
+    request = step(f'curl -u "$API_TOKEN" -d "{field}=${{{{ github.sha }}}}" https://ops.example/deploy', name="Deploy")
+    write(tmp_path, {"deploy": job(request, environment="production")}, "workflow_dispatch")
+    assert audit(tmp_path, DIGEST) == [expected]

@@ -13,7 +13,10 @@ sound(trace) if {
 }
 
 # What it leads to instead, as the end of "identified by ...".  Undefined if it is sound or unread.
-unsound(trace) := _unsound_reasons[trace.kind]
+unsound(trace) := sprintf("the current digest of %v", [_unsound_reasons.tag]) if {
+	trace.kind == "tag"
+	regex.match(`@(sha256:)?\$`, trace.text)
+} else := _unsound_reasons[trace.kind]
 
 unsound(trace) := "a file of a job that does not build, promote or verify the image" if {
 	trace.kind == "artifact"

@@ -50,7 +50,7 @@ from auditor.analysis.production.purposes import (
     stages_of_secret,
     stages_of_title,
 )
-from auditor.analysis.production.pushed_images import record_pushed_image
+from auditor.analysis.production.pushed_images import add_requested_images, record_pushed_image
 from auditor.analysis.production.questions import (
     ask_about_images,
     limit_unread_steps,
@@ -119,6 +119,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         limit_unread_steps(jobs, has_deployment=any(on_production(touch, scope) for touch in deployments))
         ask_about_images(jobs)
         mark_stage_images(jobs, {job.pipeline for job in jobs if _may_change_production(job, scope)})
+        add_requested_images(jobs)
     return list(assumptions.values())
 
 

@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from msgspec.structs import replace
+
 from auditor.analysis.production.names import PRODUCTION_WORDS
 from auditor.analysis.production.purposes import names_publication
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.passed_tags import find_requested_tag
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Trace
 
@@ -30,3 +35,15 @@ def record_pushed_image(job: JobSigns, scope: Scope) -> range:
             context, image.at, "deploy", PULLED_IMAGE, credentials=credentials, images=images, platform="containers"
         )
     return range(first, len(touches))
+
+
+def add_requested_images(jobs: Sequence[JobSigns]) -> None:
+    """Add the image to each deployment request that passes a tag which any pipeline publishes."""
+    tags = {publish.tag for job in jobs for publish in job.context.actions.publishes}
+    for job in jobs:
+        touches = job.context.actions.touches
+        for index, touch in enumerate(touches):
+            is_request = touch.verb == "deploy" and touch.tool == "curl" and not touch.images
+            if is_request and (passed := find_requested_tag(job.clues(touch.at).arguments, tags)):
+                image = ImageSetting(key=passed[0], form="tag", trace=Trace(kind="tag", text=passed[1]), at=touch.at)
+                touches[index] = replace(touch, images=[image])

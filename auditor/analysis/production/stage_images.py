@@ -21,6 +21,13 @@ def _mark_branch_tags(job: JobSigns) -> None:
             actions.publishes[index] = replace(publish, for_stage=True)
 
 
+def _mark_unknown_push(job: JobSigns) -> None:
+    """Treat an unknown push as an upload, which the controls for releases do not read, unless a version starts it."""
+    unknown = job.context.actions.unknown_lists
+    if "publishes" in unknown and {"tag", "release"}.isdisjoint(job.causes):
+        unknown.setdefault("uploads", unknown.pop("publishes"))
+
+
 def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> None:
     """Mark the images of jobs and pipelines that deploy only to other environments, if each production pipeline that
     deploys an image publishes its own. A promotion can copy the image of staging, a job can overwrite a tag that
@@ -50,6 +57,7 @@ def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> 
         is_elsewhere = (stages_of_name(environment) or job.named_stages) == {"other"}
         is_source = is_promoted and any(map(names_stage, [environment, *job.names, *job.pipeline_names]))
         if (is_elsewhere or job.pipeline in deploy_elsewhere) and not is_source and job.pipeline not in production:
+            _mark_unknown_push(job)
             actions.publishes = [
                 publish
                 if (publish.image, publish.tag) in shared or (publish.tag_kind == "release" and not is_elsewhere)

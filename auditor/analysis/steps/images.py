@@ -141,7 +141,7 @@ def record_push(command: Command, reference: str, context: JobContext) -> None:
         record_build(context, name, [tag or "latest"], command.at, pushes=True, defaulted=not tag)
         return
     if not built and origin:
-        source = image_origin(origin, context, command.files)
+        source = context.actions.storage.loaded_builds.get(origin) or image_origin(origin, context, command.files)
         record_publication(context, name, tag or "latest", command.at, by="promotion", defaulted=not tag, source=source)
         return
     image, builds = remove_marks(name), context.actions.builds

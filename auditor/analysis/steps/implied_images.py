@@ -37,6 +37,8 @@ _NAMES_DIGEST = compile_lazily(
 )
 _ONLY_PULLS = compile_lazily(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
 _REMOVALS = frozenset({"-destroy", "-refresh-only", "delete", "destroy", "import", "refresh", "state"})
+_TARGET_INPUT = compile_lazily(r"(?i)(?:build|docker|dockerfile|image)[-_]?(?:stage|target)")
+_TEST_TARGETS = frozenset({"ci", "debug", "dev", "devcontainer", "development", "e2e", "lint", "test", "tests"})
 MAX_INPUT = 8192
 _SEPARATOR = compile_lazily(r"[-_.]")
 
@@ -71,6 +73,11 @@ def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext)
         return False
     has_login = any(login.target == "registry" for login in context.actions.logins)
     return has_login or "push" in name or "publish" in name or any(map(_REGISTRY_INPUT.search, inputs))
+
+
+def builds_for_tests(inputs: Mapping[str, Text]) -> bool:
+    """Return whether the inputs of a call select a stage of the Dockerfile for tests or development."""
+    return any(_TARGET_INPUT.fullmatch(name) and value.text.lower() in _TEST_TARGETS for name, value in inputs.items())
 
 
 def note_possible_scan(uses: Text, inputs: Mapping[str, Text], context: JobContext) -> None:

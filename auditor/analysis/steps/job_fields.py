@@ -34,7 +34,7 @@ ACTIONS = (
     "uploads",
 )
 Publication = Literal["release", "preview", "stage"]
-"""What an image of a job can be: a release, the preview of a pull request, or a build for another environment."""
+"""What an image of a job can be: a release, a preview or test image, or a build for another environment."""
 _get_lists = attrgetter(*ACTIONS)
 _PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|(?:docker|image)(?!_)", re.IGNORECASE)
 

@@ -11,6 +11,8 @@ from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
 _TAG_KEY = compile_lazily(r"(?i)-{0,2}(?:[\w.:-]{0,60}(?:container|docker|image)[-_.]?)?tag")
+_TAG_FIELD = compile_lazily(r'(?i)\b(\w{0,60}tag)(?:=|" ?: ?")(\$[^"&]{1,200})')
+_REF_NAMES = ("${{ github.ref_name }}", "${GITHUB_REF_NAME}", "${{ github.event.release.tag_name }}")
 _DIGEST = compile_lazily(r"(?i)digest|sha256|@")
 
 
@@ -35,3 +37,12 @@ def find_passed_tag(
         if is_certain or is_only_link:
             return key[:100], value[:300]
     return None
+
+
+def find_requested_tag(arguments: list[str], tags: Collection[str]) -> tuple[str, str] | None:
+    """Return the field of a form, query or JSON body that contains one of the tags. None if a digest may be sent."""
+    if any(map(_DIGEST.search, arguments)):
+        return None
+    refs = _REF_NAMES if any(name in tags for name in _REF_NAMES) else ()
+    fields = (field for word in arguments for field in _TAG_FIELD.findall(word))
+    return next(((key, value) for key, value in fields if value in tags or value in refs), None)

@@ -65,6 +65,8 @@ class Artifact(Struct, frozen=True, kw_only=True):
     files: list[ArtifactFile]
     is_complete: bool
     """Whether all files are known. Unknown programs can have written others."""
+    archives: dict[str, dict[str, Trace]] = {}
+    """File name -> the images that the job has built and saved."""
     leg: str = ""
     """Identifies the job of a matrix that created the artifact."""
     has_unknown_legs: bool = False
@@ -89,6 +91,12 @@ class Storage(Struct):
     """How many values in files and documents were evaluated. Files can refer to each other."""
     has_loaded_images: bool = False
     """Whether the job loaded images from files. Their tags are not those of a registry."""
+    saved_builds: dict[str, Trace] = {}
+    """Name -> origin of each image that the job has built and saved to a file."""
+    archives: dict[str, dict[str, Trace]] = {}
+    """Full path of a download from this run -> the `saved_builds` of the job that uploaded it."""
+    loaded_builds: dict[str, Trace] = {}
+    """The images in the one of `archives` that the job loaded last."""
     ran_unknown_program: bool = False
     """Whether the last script ran a program with an unknown effect."""
 

@@ -8,10 +8,12 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps import manifests
 from auditor.analysis.steps.commands import helm_images, interpret
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.digest_origin import locate_file, written_origin
+from auditor.analysis.steps.images import UNNAMED_BUILD
 from auditor.analysis.steps.path_patterns import split_path
 from auditor.analysis.steps.storage import JobFile, full_path
+from auditor.model.facts.actions import Trace
 from auditor.readers.shell.state import Command
 
 MAX_FILES = 500
@@ -25,7 +27,8 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
     operands = [word for word in command.words[1:] if not word.startswith("-")]
     if command.name == "cd" and operands and (files.outside_folder or _is_outside(operands[0])):
         files.outside_folder = locate_file(operands[0], context)
-    files.has_loaded_images |= command.name in {"docker", "podman"} and "load" in operands[:2]
+    if command.name in {"docker", "podman"}:
+        _note_archives(operands, context)
     actions.digest_files = {}  # to see the files of this command, which can have the names of earlier ones
     interpret(command, context)
     names = [name for name in command.writes if not name.startswith(_STREAMS) and name != context.output_file]
@@ -45,6 +48,19 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
     written |= {name: JobFile(images=images) for name, images in rendered.items()}
     if len(files.by_path) < MAX_FILES:
         files.by_path |= {locate_file(name, context): file for name, file in written.items()}
+
+
+def _note_archives(operands: list[str], context: JobContext) -> None:
+    """Record which builds of the run a command saves or loads."""
+    actions, files = context.actions, context.actions.storage
+    if "load" in operands[:2]:
+        files.has_loaded_images = True
+        files.loaded_builds = files.archives.get(locate_file(operands[-1], context), {})
+    elif "save" in operands[:2]:
+        for name in operands:
+            is_unnamed = UNNAMED_BUILD in actions.current and "/" not in name and not files.has_loaded_images
+            if actions.local_images.get(name, "(built)" if is_unnamed else "") == "(built)":
+                files.saved_builds[name] = Trace(kind="build", job=context.identity, text=remove_marks(name))
 
 
 def _is_outside(folder: str) -> bool:

@@ -14,7 +14,7 @@ from auditor.analysis.production.unread_steps import find_unread_steps, record_u
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, JobContext
-from auditor.analysis.steps.implied_images import add_pushed_images, note_unread_pushes
+from auditor.analysis.steps.implied_images import add_pushed_images, builds_for_tests, note_unread_pushes
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.third_party_images import mark_third_party
 from auditor.collectors.github_actions import PRODUCT
@@ -413,6 +413,8 @@ def _is_preview(job: AnalyzedJob) -> bool:
 def _classify_publication(job: AnalyzedJob, pipeline: Pipeline) -> Publication:
     """Return what an image of a job can be, in a pipeline without a production job."""
     if all(event.name == "pull_request" and not event.merged for event in pipeline.events):
+        return "preview"
+    if builds_for_tests(job.node.job.inputs) and {"tag", "release"}.isdisjoint(job.signs.causes):
         return "preview"
     if all(event.cause == "call" for event in pipeline.events):  # only a caller can start a release
         return "stage"

@@ -203,6 +203,9 @@ def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, subs
         return value or argument
     if piece.operator in {":+", "+"}:
         return argument
+    is_ref = (value or f"${{{name}}}") == "${GITHUB_REF}"
+    if is_ref and piece.operator == "#" and argument in {"refs/*/", "refs/heads/", "refs/tags/"}:
+        return "${GITHUB_REF_NAME}"
     if not is_set or (not value and name not in chosen and len(possible_values) != 1):
         return f"${{{name}}}"
     if piece.operator in {"#", "##", "%", "%%"}:

@@ -7,6 +7,7 @@
 #   - No comparison is needed if a run deploys the digest that it built, because no tag is involved. However,
 #     if another pipeline has already released the image and deployed it to staging, the run must not build
 #     the image again.
+#   - An image that the run builds and transfers in an artifact counts as its own build.
 #   - Deployments without an image are not evaluated.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/

@@ -32,7 +32,7 @@
 #     - job.signs
 #     - job.attests
 #     - job.pipeline
-#     - job.publishes
+#     - absent job.publishes
 #     - job.tag_creations
 #     - pipeline.name
 #     - pipeline.starts
@@ -105,6 +105,27 @@ failures contains {
 	use.secret != ""
 	use.secret in _of_releases
 	message := sprintf("%v start job `%v`, which signs with the release key `%v`.", [how, job.name, use.secret])
+}
+
+# An unknown push matters only if another pipeline signs with the same stored key.
+failures contains {"subject": id, "message": message, "at": use.at, "absent": ["unread releases"]} if {
+	some id, job in data.lib.jobs.signing
+	not data.lib.pipelines.release[job.pipeline]
+	some cause in ["push", "pull_request"]
+	data.lib.pipelines.starts_by(input.pipeline[job.pipeline], cause)
+	some use in _uses(job)
+	is_string(use.secret)
+	use.secret != ""
+	not use.secret in _of_releases
+	some signer in _signers_by_key[use.secret]
+	input.job[signer].pipeline != job.pipeline
+	input.job[signer].pipeline in _possible_releases
+	message := sprintf("Job `%v` signs with `%v`, which may be the release key.", [job.name, use.secret])
+}
+
+_possible_releases contains job.pipeline if {
+	some job in input.job
+	job.publishes == null
 }
 
 _absent := ["job.publishes", "job.tag_creations"]

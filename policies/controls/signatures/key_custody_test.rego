@@ -171,3 +171,10 @@ test_fail_key_in_the_workflow_or_on_a_shared_runner if {
 	some other in _github({"docker": true}, [])
 	startswith(other.fix, "Run the job on a GitHub-hosted runner")
 }
+
+test_the_key_of_an_unknown_push_may_be_the_release_key if {
+	jobs := {id: {"publishes": null, "tag_creations": []} | some id, _ in _sound.job}
+	doc := object.union(_main_signs, {"job": jobs})
+	found := data.controls.signatures.key_custody.failures with input as doc
+	{each.absent | some each in found; each.subject == "o/r#main/build"} == {["unread releases"]}
+}

@@ -77,6 +77,7 @@ _MAVEN_DEPLOYMENT = compile_lazily(
 _IMAGE_TASKS = frozenset(
     {"jib", "build-image", "bootBuildImage", "PublishContainer", "PublishProfile=DefaultContainer"}
 )
+_IMAGE_GOAL = compile_lazily(r"^jib:build|\b[Dd]ocker ?[/:] ?publish\b|\bdocker(?:BuildAndPush|Push|PushImage)\b")
 _DOTNET_PROPERTY = compile_lazily(r"(?:[-/]{1,2}p(?:roperty)?:)?Container(\w+)=(.+)")
 _JIB_IMAGE = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _GRADLE = frozenset({"gradle", "gradlew"})
@@ -139,7 +140,7 @@ def record_check(command: Command, context: JobContext) -> bool:
     kinds = _check_kinds(name, launchers.own_arguments(command))
     if name in _GRADLE and "lint" not in kinds and _runs_gradle_linter(command, context):
         kinds.append("lint")
-    if any(word.rsplit(":", 1)[-1] in _IMAGE_TASKS or word.startswith("jib:build") for word in words):
+    if any(word.rsplit(":", 1)[-1] in _IMAGE_TASKS or _IMAGE_GOAL.search(word) for word in words):
         _record_plugin_image(command, context)
     has_task = (
         name in _GRADLE | _MANY_TASKS and kinds and not command.is_expanded and any(map(_DEPLOY_TASK.fullmatch, words))
@@ -165,7 +166,7 @@ def runs_own_program(command: Command) -> bool:
 
 
 def _record_plugin_image(command: Command, context: JobContext) -> None:
-    """Record the image that .NET or a plugin of Maven or Gradle pushes. Only options show its name."""
+    """Record the image that .NET or a plugin of Maven, Gradle or sbt pushes. Only options show its name."""
     if images := [match[1] for word in command.words if (match := _JIB_IMAGE.fullmatch(word))]:
         record_builds(command, images[-1:], context, pushes=True)
         return

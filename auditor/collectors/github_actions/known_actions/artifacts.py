@@ -46,6 +46,7 @@ def upload(step: ActionStep) -> None:
         name=step.value("name", "artifact"),
         job=context.identity,
         files=uploaded,
+        archives={step.value("path").rpartition("/")[2]: dict(step.context.actions.storage.saved_builds)},
         is_complete=all(pattern in files for pattern in patterns) or not writes_unknown_files(actions),
         has_unknown_legs=any("matrix." in f"{build.image} {build.tags} {build.platforms}" for build in actions.builds),
     )
@@ -139,6 +140,8 @@ def download_from_run(step: ActionStep) -> None:
 
 def _download(step: ActionStep, run: str) -> None:
     context, folder, name = step.context, full_path("", step.value("path", ".")), step.value("name")
+    if run not in _THIS_RUN:  # the download can replace them
+        context.actions.storage.archives.clear()
     if run not in {*_THIS_RUN, UPSTREAM_RUN}:
         context.actions.storage.unknown_folders.append(folder)
         return
@@ -151,6 +154,9 @@ def _download(step: ActionStep, run: str) -> None:
     targets: dict[str, list[tuple[Artifact, ArtifactFile]]] = {}
     for artifact in artifacts:
         folders = [folder] if is_merged else [full_path(folder, artifact.name), *([folder] if is_single else [])]
+        if run in _THIS_RUN:
+            archives = {full_path(folders[-1], file): images for file, images in artifact.archives.items()}
+            context.actions.storage.archives |= archives
         for file in artifact.files[: MAX_FILES - min(len(targets), MAX_FILES)]:
             path = _attach(file.path, context)
             for target in folders:
