@@ -25,7 +25,12 @@ NIGHTLY = {"schedule": [{"cron": "0 3 * * *"}]}
         (job(step("for app in shop-dev shop-staging; do\nflyctl deploy -a $app\ndone")), MAIN, "no"),
         (job(step("flyctl deploy -a dev-portal")), MAIN, "unknown"),
         (job(step("heroku pipelines:promote -a shop-staging")), MAIN, "assumed"),
-        (job(step("zork up", "SSH_KEY")), MAIN, "assumed"),
+        (job(step("zork up", "RAILWAY_TOKEN")), MAIN, "assumed"),
+        (job(step("zork push", "AWS_SECRET_ACCESS_KEY")), MAIN, "unknown"),
+        (job(step('./deploy.sh "$PR_ID"')), MAIN, "assumed"),
+        (job(step("./gradlew deploy stage")), MAIN, "no"),
+        (job(step("zork", name="部署到非生产环境")), MAIN, "no"),
+        (job(step("git pull\nmvn deploy", "MAVEN_PASSWORD"), name="Deploy", **SERVER), MAIN, "no"),
         (job(step("zork up", "ZORK_KEY")), MAIN, "unknown"),
         (job(step("ko apply -f config", "KUBECONFIG")), MAIN, "assumed"),
         (job(step("./gradlew test zorkDeploy")), MAIN, "assumed"),
@@ -108,3 +113,11 @@ def test_names_show_the_target_of_a_commit_with_unknown_files(tmp_path, reposito
     write(tmp_path, {"go": job(checkout, step("git commit -am update && git push", ""), name=title)})
     results = [each for each in auditing.audit(tmp_path).results if each.subject.endswith("/go")]
     assert {each.status for each in results if each.control == "duties.production_gated"} == expected
+
+
+@pytest.mark.parametrize("on", [NIGHTLY, {"push": {"branches-ignore": ["main"]}}])
+def test_the_application_of_production_is_production_for_each_event(tmp_path, on):
+    write(tmp_path, {"ship": job(step("flyctl deploy -a shop"), environment="production")})
+    write(tmp_path, {name: job(step(f"flyctl deploy -a {name}")) for name in ("shop", "shop-next")}, on, "extra")
+    found = statuses(tmp_path)
+    assert found["shop"] == "assumed" != found["shop-next"]

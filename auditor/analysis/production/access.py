@@ -32,6 +32,7 @@ _HOSTING = (
     r"(?:^|_)(?:FLY|HEROKU|VERCEL|NETLIFY|RAILWAY|CLOUDFLARE|DIGITALOCEAN|CAPROVER|DOKKU"
     r"|BALENA|CLEVER|FASTLY|GIGALIXIR|KOYEB|SCALINGO|SHOPIFY_CLI|UPSUN|SURGE|S?FTP|RCLONE)_(?!.*HOOK)"
 )
+_HOSTING_KEY = compile_lazily(f"(?i){_HOSTING}")
 _SERVER = compile_lazily(
     rf"(?i)SSH|KUBE|SERVER_|AWS_SECRET|{_HOSTING}|(?:SLACK|TEAMS|DISCORD|TELEGRAM)\w*_DEPLOY_(?:TOKEN|KEY|PASSWORD)"
 )
@@ -63,6 +64,11 @@ def may_deploy_with(secret: str) -> bool:
     is_for_other_use = bool(_PUBLISHING.search(secret) or _MODELS_AND_MAIL.search(secret)) or is_for_git_host(secret)
     is_limited = is_harmless(secret) or _READ_ONLY.match(secret) is not None
     return not is_limited and (not is_for_other_use or _SERVER.search(secret) is not None)
+
+
+def is_for_hosting(secret: str) -> bool:
+    """Return whether a secret is named after a hosting platform. Unlike the key of a cloud, it has few other uses."""
+    return _HOSTING_KEY.search(secret) is not None
 
 
 def is_for_infrastructure(secret: str) -> bool:

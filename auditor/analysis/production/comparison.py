@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import NamedTuple
 
 from msgspec.structs import replace
@@ -19,6 +20,7 @@ from auditor.analysis.production.names import (
     names_other_environment,
     names_production,
 )
+from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.other_stages import (
     has_only_side_branches,
     is_side_job,
@@ -48,6 +50,8 @@ class Repository(NamedTuple):
     """Whether no push starts a job that is named production."""
     branches: set[str]
     """The branches whose pushes start a job that is named production. "" stands for the default branch."""
+    applications: set[str]
+    """The names of the applications that only jobs which are named production change."""
     pipelines: set[str]
     """The pipelines with a job that is named production."""
     staging_pipelines: set[str]
@@ -78,10 +82,19 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
         runs={(change.job.pipeline, change.job.condition) for change in deployments if change.status == "named"},
+        applications={_find_application(change.touch, change.job) for change in named} - {""}
+        - {_find_application(change.touch, change.job) for change in changes if change.status == "other"},
         pipelines={change.job.pipeline for change in named},
         preceding={name for change in named for name in change.job.context.earlier_jobs},
         staging_pipelines={change.job.pipeline for change in deployments if change.status in {"apart", "other"}},
     )
+
+
+def _find_application(touch: Touch, job: JobSigns) -> str:
+    """Return the literal name of what a command changes, "" if it has none."""
+    values = (value for option, value in pairwise(job.clues(touch.at).arguments) if option in {"--app", "-a"})
+    name = touch.name or (next(values, "") if touch.verb == "deploy" and touch.tool != "rsync" else "")
+    return "" if "$" in name else name
 
 
 def _ends_assumptions(change: Change, scope: Scope) -> bool:
@@ -101,6 +114,8 @@ def compare_with_production(change: Change, others: Repository) -> Status:
         return "apart" if others.has_named and has_other_key else "question"
     if change.status == "named" and _precedes_production(touch, job, others):
         return "question"
+    if job.is_for_feature_branches and _find_application(touch, job) in others.applications:
+        return change.status
     is_apart = change.status == "unnamed" and others.has_named and _is_beside_production(touch, job, others)
     return "apart" if is_apart else change.status
 
@@ -110,17 +125,20 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     if touch.commits and not touch.environment:
         return ""
     is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
-    if job.context.environment and touch.tool in others.gated_tools and not is_same_push:  # usually another stage
+    is_component = is_same_push and _find_application(touch, job).rpartition("-")[0] not in others.applications
+    if job.context.environment and touch.tool in others.gated_tools and not is_component:  # usually another stage
         return ""
     has_own_gate = job.has_gate and touch.tool not in PAGES_TOOLS  # GitHub creates the environment of Pages
     if has_own_gate and touch.verb == "deploy" and list_targets(touch) and not job.is_for_requests:
         return "it deploys behind an environment or approval gate that names no other stage"
-    if not job.is_releasing and "schedule" not in job.causes:
+    is_same = _find_application(touch, job) in others.applications
+    if not job.is_releasing and ("schedule" not in job.causes or (others.has_named and not is_same)):
         return ""
-    if shared := sorted((others.credentials - others.stage_credentials) & list_credentials(touch, job)):
+    credentials = others.credentials if is_same else others.credentials - others.stage_credentials
+    if shared := sorted(credentials & list_credentials(touch, job)):
         return f"it deploys with `{shared[0]}`, like a production job"
     namespaces = scope.production.namespaces
-    has_namespaces = bool(touch.namespace and namespaces) and namespaces != Production().namespaces
+    has_namespaces = bool(_find_application(touch, job)space and namespaces) and namespaces != Production().namespaces
     if _is_other_component(touch, job, others):
         return "it deploys another component than the production jobs, and its pipeline names no other stage"
     if _is_parallel(touch, job, others):
@@ -134,9 +152,9 @@ def _precedes_production(touch: Touch, job: JobSigns, others: Repository) -> boo
     """Return whether a job deploys to another environment before production, and only its pipeline names production."""
     if not job.context.environment or touch.tool not in others.gated_tools or job.identity not in others.preceding:
         return False
-    return not any(map(names_production, list_targets(touch))) and not replace(job, pipeline_names=[]).find_stage(
-        touch.at
-    )
+    if any(map(names_production, list_targets(touch))) or MAY_BE_PRODUCTION.search(job.context.environment):
+        return False
+    return replace(job, pipeline_names=[]).find_stage(touch.at) is None
 
 
 def _list_production_credentials(change: Change) -> set[str]:

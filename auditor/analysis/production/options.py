@@ -18,7 +18,7 @@ from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-_MAY_BE_PRODUCTION = compile_lazily(
+MAY_BE_PRODUCTION = compile_lazily(
     r"(?i)(?<![a-z])(?:all|both|every\w*|default|main|master|stable|release|public|blue|green|canary|primary|secondary|dr"
     r"|eu|us|uk|ap|emea|apac|europe|asia|(?:north|south|east|west|central)+(?:eu|europe|us|asia)?)(?![a-z])|^$"
 )
@@ -55,7 +55,7 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
             for option in selection.secrets
             if not (is_production(option) or is_settled)
             if names_other_environment(option)
-            or ((is_apart or option in siblings) and not _MAY_BE_PRODUCTION.search(option))
+            or ((is_apart or option in siblings) and not MAY_BE_PRODUCTION.search(option))
         )
         assumed = sorted(option for option in selection.others if not names_other_environment(option))
         if assumed and not selection.is_elsewhere:

@@ -34,11 +34,12 @@ def is_side_job(job: JobSigns) -> bool:
     """Return whether a job publishes documentation, or runs for an early stage or only for branches of developers. Such
     a job is production only if no other one is."""
     names = [job.context.environment] if job.context.environment else [*job.branches, *job.pipeline_names]
+    has_patterns = has_only_side_branches(job) and all("*" in name for name in job.branches)
+    is_for_features = job.is_for_feature_branches or has_patterns
     return (
         any(map(_EARLY_STAGE.search, names))
         or _is_for_documentation(job)
-        or job.is_for_feature_branches
-        or (has_only_side_branches(job) and all("*" in name for name in job.branches))
+        or (is_for_features and not job.has_gate)
         or (not job.context.environment and names_other_environment(job.default_branch))
     )
 

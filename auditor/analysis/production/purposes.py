@@ -43,7 +43,7 @@ _PROMOTIONS = frozenset({"Switch-AzWebAppSlot", "pipelines:promote"})
 _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
-_TRIAL = compile_lazily(r"--dry-run|can-i-deploy|deploy validate")
+_NO_CHANGE = compile_lazily(r"--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation")
 _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
 """The subcommand with which tools such as Chalice build for a stage."""
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
@@ -60,7 +60,7 @@ _PRODUCTS = compile_lazily(
 )
 """Products and numbered steps that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
 _PREVIEW = compile_lazily(
-    r"(?i)(?<![a-z])(?:review[ _-]?apps?|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
+    r"(?i)(?<![a-z])(?<!code[ _-])(?:review[ _-]?apps?|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
 )
 _NO_TARGET = compile_lazily(
     r"/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
@@ -72,7 +72,7 @@ _FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})")
 _IGNORED_OPTION = compile_lazily(r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode)[\w-]*")
 _STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
 _PULL_REQUEST = compile_lazily(
-    r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.(?:issue\.)?number|PR_NUMBER|(?<![a-z])pr[_-](?:id|name|num)"
+    r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER|outputs\.pr[_-]name|(?<![a-z])pr-\$"
 )
 
 
@@ -104,7 +104,7 @@ def names_start_of_deployment(title: str) -> bool:
 def names_other_work(text: str) -> bool:
     """Return whether a command or title names only other work: "Build", "Verify deployment", but not "Build and
     deploy"."""
-    if _TRIAL.search(text) or (_PACKAGING.match(text) and not names_deployment(text)):
+    if _NO_CHANGE.search(text) or (_PACKAGING.match(text) and not names_deployment(text)):
         return True
     text = _FOR_DEPLOYMENT.sub("", text)
     parts = [_words(part) for part in _CONJUNCTION.split(re.sub(r"(?<!\S)-\S+", "", text))]
@@ -128,7 +128,8 @@ def names_test(title: str) -> bool:
 
 def names_maintenance(text: str) -> bool:
     """Return whether a command or title names a change that is no deployment, such as a migration."""
-    return not _MAINTENANCE.isdisjoint(_words(text)) and not names_deployment(text)
+    is_named = not _MAINTENANCE.isdisjoint(_words(text)) or "maintenance mode" in " ".join(_words(text))
+    return is_named and not names_deployment(text)
 
 
 def names_database(text: str) -> bool:

@@ -47,7 +47,7 @@ def limit_unread_steps(jobs: Sequence[JobSigns], *, has_deployment: bool) -> Non
     doubted = [job for job in jobs if _has_only_doubted_steps(job)]
     kept = {job.identity for job in doubted if job.has_commits or _is_likely_change(job)}
     if doubted and not has_deployment:
-        kept.add(max(doubted, key=lambda job: (_may_deploy(job), job.identity in kept, job.is_releasing)).identity)
+        kept.add(max(doubted, key=lambda job: (_can_deploy(job), job.identity in kept, job.is_releasing)).identity)
     for job in doubted:
         if job.identity not in kept:
             unknown = job.context.actions.unknown_lists
@@ -69,6 +69,6 @@ def _has_only_doubted_steps(job: JobSigns) -> bool:
     return unknown is not None and unknown.at in job.doubted
 
 
-def _may_deploy(job: JobSigns) -> bool:
+def _can_deploy(job: JobSigns) -> bool:
     changes = job.context.actions.possible_changes
     return not changes or "deploy" in changes

@@ -6,8 +6,9 @@ from auditor.readers.text.regex import compile_lazily
 
 _WORDS = {
     "deploy": "d[eé]ploiement|déployer|desplegar|despliegue|implantar|деплой|デプロイ|部署|배포",
+    "nonprod": "n[aã]o[ _-]produ[cç][aã]o|非生产|非本番",
     "preprod": "pré-?prod(?:uction|ução)?|pre-?producci[oó]n|预生产|预发布",
-    "production": "producci[oó]n|produ[cç][aã]o|productie|produksjon|produktion|produzione|本番|生产|正式环境|운영(?! ?체제)",
+    "production": "producci[oó]n|produ[cç][aã]o|productie|produksjon|produktion|produzione|本番|生产(?!者)|正式环境|운영(?! ?체제)",
     "staging": "abnahme|homologação|homologation|recette|ステージング|測試環境|测试环境|검증 ?환경|스테이징",
     "development": "desarrollo|desenvolvimento|開発環境|开发环境|개발 ?(?:서버|환경)",
 }

@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 from auditor.analysis.production.access import (
     is_for_git_host,
+    is_for_hosting,
     is_for_infrastructure,
     is_harmless,
     may_be_deploy_hook,
@@ -105,7 +106,7 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
 def _find_local_deployment(job: JobSigns) -> list[UnreadStep]:
     """Return the last command that replaces files or starts a service on a runner which may be the server."""
     is_named = _is_deployment_job(job)
-    if not is_named and any(map(names_other_work, job.telling_names)):
+    if job.context.actions.uploads or (not is_named and any(map(names_other_work, job.telling_names))):
         return []
     changes = [each for each in job.context.actions.local_changes if is_named or each.command != "git"]
     return [UnreadStep(effect, ["" if is_named else _RUNNER], is_named) for effect in changes[-1:]]
@@ -334,7 +335,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
 
 
 def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
-    """Return whether a job for releases gives the key of a server or cloud to a command such as `zork up`, or to an
+    """Return whether a job for releases gives the key of a server or cloud to a command such as `zork apply`, or to an
     action that is named after a deployment tool."""
     actions = job.context.actions
     is_explained = actions.uploads or actions.tag_creations or any(map(names_other_work, job.telling_names))
@@ -342,7 +343,7 @@ def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> b
         return False
     if _ACTION.fullmatch(effect.command):
         return _DEPLOYING_TOOL.fullmatch(find_action_tool(effect.command)) is not None
-    verbs = {"apply", "up"} if actions.publishes else {"apply", "publish", "push", "up"}
+    verbs = {"apply", "publish", "push", "up"} if any(map(is_for_hosting, credentials)) else {"apply"}
     return not verbs.isdisjoint(effect.command.split()[1:4])
 
 

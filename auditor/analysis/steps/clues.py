@@ -22,7 +22,7 @@ _STARTS_CONTAINERS = compile_lazily(
     r"(?:docker|podman)(?:[ -]compose .*\bup\b| stack deploy| run .*(?<= )(?:-d|--detach)\b)"
 )
 _CHANGES_SERVER = compile_lazily(
-    r"(?:cp|ln|mv|rsync|tar|unzip) .* /(?:opt|srv|usr/share/nginx|var/www|www)/\S*$|robocopy |git (?:pull|reset --hard)"
+    r"(?:cp|ln|mv|rsync|tar|unzip) .* /(?:opt/[^/ ]+|srv|usr/share/nginx|var/www|www)/\S*$|robocopy |git (?:pull|reset --hard)"
 )
 
 
@@ -55,7 +55,7 @@ def _skip_tasks(words: list[str]) -> list[str]:
     """Return the words without the tasks of a build tool that resemble environments, as in `nix develop`."""
     if _BUILD_TOOLS.isdisjoint(word.removeprefix("./") for word in words[:2]):
         return words
-    tasks = list(takewhile(lambda word: not word.startswith("-"), words))
+    tasks = list(takewhile(lambda word: not word.startswith("-") and "deploy" not in word.lower(), words))
     return [word for word in tasks if word not in {"develop", "stage", "test"}] + words[len(tasks) :]
 
 

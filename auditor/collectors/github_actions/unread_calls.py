@@ -69,7 +69,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     _record_possible_changes(name, node, job, scope, at)
     if NAMES_IMAGE_PUSH.search(file_name):  # the token of the job can be enough
         context.mark_unknown(("publishes",), node.problem, at, node.hint)
-    elif job.is_unread_deployment or _BUILDS.search(file_name):
+    elif (job.is_unread_deployment and not context.actions.touches) or _BUILDS.search(file_name):
         _record_possible_push(node, job, at)
 
 
@@ -124,7 +124,8 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
     is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"
-    has_task = any(map(_TASK.search, [file_name, *job.names])) or "command" in map(str.lower, node.job.inputs)
+    commands = [text.text for name, text in node.job.inputs.items() if name.lower() == "command"]
+    has_task = any(map(_TASK.search, [file_name, *job.names])) or any(map(_is_task_command, commands))
     is_task = has_task and job.is_releasing and not is_named
     if may_deploy and is_task and job.find_stage(at) == "production" and not job.declaration(scope):
         _record_task(workflow, job, at)
@@ -147,6 +148,13 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
             job.doubted = [at]
         question = job.ask(f"{node.problem}. It receives credentials", at, hint)
         context.mark_unknown(("touches",), question.reason, at, question.hint)
+
+
+def _is_task_command(command: str) -> bool:
+    """Return whether an input contains a whole command that suggests no deployment, and not only a subcommand."""
+    return (
+        " " in command and not command.startswith(("$", "apply", "install", "up")) and not suggests_deployment(command)
+    )
 
 
 def _record_task(workflow: str, job: JobSigns, at: At) -> None:
