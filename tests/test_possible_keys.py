@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 
 import pytest
@@ -175,3 +176,53 @@ def test_an_output_is_no_stored_secret(tmp_path, value, status):
 )
 def test_recipients_and_authorities_are_public(name, is_public):
     assert is_confidential(name) != is_public
+
+
+@pytest.mark.parametrize(
+    ("file", "secret", "status"),
+    [
+        ("tests", "PAYMENT_KEY", "fail"),
+        ("reports", "PAYMENT_KEY", "pass"),
+        ("reports", "SERVERLESS_ACCESS_KEY", "fail"),
+    ],
+)
+def test_secret_of_a_deployment_in_another_workflow(tmp_path, file, secret, status):
+    env = {name: f"${{{{ secrets.{name} }}}}" for name in (secret, "AWS_SECRET_ACCESS_KEY")}
+    write(tmp_path, {"deploy": job(step("sls deploy --stage prod", env=env))})
+    write(tmp_path, {"bundle": job(step("sls package", secret))}, file=file)
+    assert results(tmp_path, SCOPED)[f"bundle#{secret}"] == status
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "fails"), [("flavor", "blue", False), ("flavor", "${{ secrets.A }}", True), ("token", "x", True)]
+)
+def test_literal_that_is_passed_as_a_secret(tmp_path, name, value, fails):
+    apply = job(step(f"terraform apply -var a=${{{{ secrets.{name} }}}}", ""), environment="production")
+    write(tmp_path, {"apply": apply}, {"workflow_call": {"secrets": {name: {}}}}, "apply")
+    write(tmp_path, {"go": {"uses": "./.github/workflows/apply.yml", "secrets": {name: value}}})
+    assert ("fail" in results(tmp_path, "credentials.not_on_argv").values()) == fails
+
+
+@pytest.mark.parametrize(
+    ("inputs", "status"), [({}, "pass"), ({"permission": "none"}, "unknown"), ({"config-from-file": "a"}, "unknown")]
+)
+def test_slash_commands_of_members(tmp_path, inputs, status):
+    relay = step("peter-evans/slash-command-dispatch@v4", "", **{"with": {"token": "${{ secrets.RELAY }}", **inputs}})
+    write(tmp_path, {"relay": job(relay)}, "issue_comment")
+    assert results(tmp_path, REQUESTS)["relay"] == status
+
+
+@pytest.mark.parametrize("is_other_run", [True, False])
+def test_fix_for_the_artifact_of_a_fork(tmp_path, is_other_run):
+    files = {"name": "site", "path": "site"}
+    checkout = step("actions/checkout@v4.2.2", "", **{"with": {"ref": "${{ github.event.pull_request.head.sha }}"}})
+    build = job(checkout, step("npm run build", ""), step("actions/upload-artifact@v4", "", **{"with": files}))
+    run = {"run-id": "${{ github.event.workflow_run.id }}"} if is_other_run else {}
+    deploy = job(step("actions/download-artifact@v4", "", **{"with": files | run}), step("sh site/a.sh", ""), DEPLOY)
+    if is_other_run:
+        write(tmp_path, {"deploy": deploy}, {"workflow_run": {"workflows": ["CI"], "types": ["completed"]}})
+        workflow = {"name": "CI", "on": "pull_request_target", "jobs": {"build": build}}
+        (tmp_path / ".github/workflows/ci.yml").write_text(json.dumps(workflow, indent=1))
+    else:
+        write(tmp_path, {"build": build, "deploy": deploy | {"needs": "build"}}, "pull_request_target")
+    assert ("Do not use artifacts of pull requests" in repr(auditing.audit(tmp_path))) == is_other_run

@@ -127,12 +127,12 @@ unreviewed[id] := job if {
 	not data.lib.gates.approved(job)
 }
 
-unreviewed_unless(job) := array.concat(
-	["job.runs_request_code" | object.get(job, "runs_request_code", true) == null],
-	data.lib.gates.undecided(job),
-) if {
+unreviewed_unless(job) := array.concat(requested_unless(job), data.lib.gates.undecided(job)) if {
 	data.lib.ci.is_github(job)
 } else := []
+
+# What could disprove that a pull request starts a job of its pipeline.
+requested_unless(job) := ["job.runs_request_code" | object.get(job, "runs_request_code", true) == null]
 
 # Workflows of GitHub Actions that a pull request starts before it is approved: id -> events.
 requests[id] contains start.event if {

@@ -24,7 +24,7 @@ def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str
     }
     deployed = _list_deployed_names(jobs, scope)
     for identity, job in jobs.items() if before_production else ():
-        if job.runs_request_code or names_other_environment(job.environment):
+        if job.runs_request_code is not False or names_other_environment(job.environment):
             continue
         images = (
             each for each in job.publishes or () if identity in before_production or _may_be_deployed(each, deployed)

@@ -66,3 +66,5 @@ class AnalyzedJob(Struct, kw_only=True):
     """Its changes without those of unknown commands."""
     unread_steps: list[UnreadStep] = []
     """The unknown commands that deploy or may deploy, which depends on the scope."""
+    has_undecided_start: bool = False
+    """Whether the unknown output of a script determines if it runs for pull requests."""

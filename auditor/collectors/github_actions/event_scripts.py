@@ -55,7 +55,8 @@ class EventScripts(Struct):
     files: JobFiles
     has_several_events: bool
     undecided: list[Lookup] = []
-    """The jobs with an output that only some branches of a script set to a known value."""
+    """The jobs with an output that only some branches of a script set to a known value, or that an input may
+    determine."""
 
     def find_outputs(self, nodes: Mapping[str, JobNode], context: RunContext) -> dict[str, Values]:
         """Return the known outputs for `Event.outputs`. Undecided ones are evaluated for each ref and option."""
@@ -188,7 +189,9 @@ class _Job(Struct):
             for name, values in texts.items():
                 if _is_selecting(name, values):
                     self.outputs[output_key(lookup.node, "steps", lookup.step_prefix + step.id, name)] = known(*values)
-                elif lookup.node.job.outputs and any(value and _is_selecting(name, (value,)) for value in values):
+                elif lookup.node.job.outputs and (
+                    lookup.run.events[0].trigger.inputs or any(each and _is_selecting(name, (each,)) for each in values)
+                ):
                     self.scripts.undecided.append(lookup)
 
 

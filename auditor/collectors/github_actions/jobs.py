@@ -17,7 +17,7 @@ from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.implied_images import add_pushed_images, note_unread_pushes
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.third_party_images import mark_third_party
-from auditor.collectors.github_actions import PRODUCT
+from auditor.collectors.github_actions import PRODUCT, undecided_starts
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.authentication import (
     Runner,
@@ -249,7 +249,10 @@ def job_facts(
         across_jobs.resolve_release_tags(job.actions, earlier, by_tag="tag" in causes)
     _connect_rollbacks(jobs, pipeline)
     has_production = any(on_production(touch, scope) for job in jobs for touch in job.actions.touches)
+    files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)
+    undecided = undecided_starts.find_undecided_jobs(graph, files)
     for job in jobs:
+        job.has_undecided_start = job.node.id in undecided
         publication = "release" if has_production else _classify_publication(job, pipeline)
         earlier_jobs = preceding[job.node.id]
         yield from _build_job(job, earlier_jobs, by_node, pipeline, identity, repository, publication)
@@ -309,14 +312,7 @@ def _build_job(
     authentication, problem = find_authentication(job.actions, lists["touches"], runner)
     if authentication is None:
         yield job_gap(job.id, "authentication", *problem, actions.unreadable_at or at)
-    if job.reader.unread_action is not None:
-        uses = job.reader.unread_action
-        reason = f"`{uses.text[:120]}` could not be read, so the actions that it uses are unknown"
-        yield job_gap(job.id, "images", reason, "Add the action to this repository, and make it readable.", uses.at)
-    if job.reader.unread_scan is not None and {event.cause for event in pipeline.events} & {"pull_request", "push"}:
-        uses = job.reader.unread_scan
-        reason = f"what `{uses.text[:120]}` scans for, and whether it can fail the job, is unknown"
-        yield job_gap(repository.name, "checks.of", reason, "Run the scanner directly in the workflow.", uses.at)
+    yield from _list_unread_actions(job, pipeline, repository)
     optional = {other.id for other in pipeline.graph.select_jobs(pipeline.graph.can_be_skipped)}
     gating = [
         other
@@ -348,6 +344,10 @@ def _build_job(
         location = owner.job.environment.name.at if owner.job.environment is not None else at
         yield job_gap(job.id, "gates", reason, "Use an input of type `choice` or a literal name.", location)
     fetches_request = uses_request(actions.inputs, job.lookup)
+    runs_request: bool | None = fetches_request or any(event.runs_request_code for event in pipeline.events)
+    if job.has_undecided_start and (runs_request or changes_production):
+        runs_request = None
+        yield job_gap(job.id, "runs_request_code", undecided_starts.REASON, undecided_starts.HINT, at)
     yield (
         job.id,
         facts.Job(
@@ -356,7 +356,7 @@ def _build_job(
             pipeline=identity,
             name=job.id.removeprefix(f"{identity}/"),
             check=_check_name(node),
-            runs_request_code=fetches_request or any(event.runs_request_code for event in pipeline.events),
+            runs_request_code=runs_request,
             fetches_request_code=fetches_request,
             has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
             excludes_forks=node.id
@@ -396,6 +396,18 @@ def _build_job(
             **lists,
         ),
     )
+
+
+def _list_unread_actions(job: AnalyzedJob, pipeline: Pipeline, repository: Repository) -> Iterator[Gap]:
+    """Yield the gaps for actions and scanners that were not read."""
+    if job.reader.unread_action is not None:
+        uses = job.reader.unread_action
+        reason = f"`{uses.text[:120]}` could not be read, so the actions that it uses are unknown"
+        yield job_gap(job.id, "images", reason, "Add the action to this repository, and make it readable.", uses.at)
+    if job.reader.unread_scan is not None and {event.cause for event in pipeline.events} & {"pull_request", "push"}:
+        uses = job.reader.unread_scan
+        reason = f"what `{uses.text[:120]}` scans for, and whether it can fail the job, is unknown"
+        yield job_gap(repository.name, "checks.of", reason, "Run the scanner directly in the workflow.", uses.at)
 
 
 def _add_credentials(job: AnalyzedJob, runner: Runner) -> None:

@@ -97,6 +97,8 @@ class OutsiderInputs(Struct):
                 prompt = Input(type="text", name=f"prompt of {action.name}", origin="event", fixed=True, at=at)
                 marked = (self._mark(replace(prompt, source=name), audience.items()) for name in sorted(events))
                 code.context.actions.inputs += [each for each in marked if each.outsiders]
+        elif _dispatches_for_members(action):
+            return
         elif not (is_declared or known_actions.is_known(action.name)) and _may_expose_secret(step, action, lookup):
             hint = "Review what the action does with the event, and declare it under `actions` in auditor.yaml."
             self._note_unread(action.name, step.at, hint, audience)
@@ -203,6 +205,15 @@ class OutsiderInputs(Struct):
         elif refuses:
             files.audience = {index: why for index, why in files.audience.items() if index not in checked}
             self.guards.fail(step, lookup, checked if len(ref.texts) == 1 else ())
+
+
+def _dispatches_for_members(action: ActionStep) -> bool:
+    """Return whether an action only passes on the commands of people with write access."""
+    return (
+        action.name == "peter-evans/slash-command-dispatch"
+        and action.value("permission") in {"", "write", "maintain", "admin"}
+        and not (action.value("config") or action.value("config-from-file"))
+    )
 
 
 def _may_expose_secret(step: Step, action: ActionStep, lookup: Lookup) -> bool:

@@ -9,7 +9,7 @@ from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions
-from auditor.analysis.steps.secret_names import platform_of_variable
+from auditor.analysis.steps.secret_names import names_database_login, names_key, platform_of_variable
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.lookup import MAX_LEVELS as MAX_LOOKUP_LEVELS
 from auditor.collectors.github_actions.lookup import Lookup
@@ -38,7 +38,8 @@ _NAME = compile_lazily(r"[\w-]+")
 _MAY_BE_SECRET = compile_lazily(r"\b(?:secrets|env|inputs|needs)\b", re.IGNORECASE)
 _GIT_TOKEN = compile_lazily(r"(?:gh|github|repo)[-_]?(?:token|pat)", re.IGNORECASE)
 _STEP_OUTPUT = compile_lazily(r"steps\.([\w-]+)\.outputs\.([\w-]+)")
-_JOB_OUTPUT = compile_lazily(r"\$\{\{\s*needs\.[\w.-]+\s*\}\}")
+_PLAIN_VALUE = compile_lazily(r"\$\{\{\s*needs\.[\w.-]+\s*\}\}|[^$]+")
+"""The output of a job, or a literal."""
 _ENCODES = compile_lazily(r"\|\s*base64\b(?!\s+--?[dD])")
 _WHOLE_CONTEXT = compile_lazily(r"\$\{\{[^}]*toJSON\(\s*secrets\s*\)", re.IGNORECASE)
 
@@ -124,8 +125,10 @@ def _resolve(context: str, name: str, lookup: Lookup) -> list[str]:
         return []
     source = lookup.find_source(context, name)
     passed = find_secrets(source[0].text, source[1]) if source is not None else []
-    is_output = source is not None and _JOB_OUTPUT.fullmatch(source[0].text.strip()) is not None
-    is_own = lookup.node.caller is None or (lookup.node.job.environment is not None and not is_output)
+    is_plain = source is not None and _PLAIN_VALUE.fullmatch(source[0].text.strip()) is not None
+    if source is not None and "$" not in source[0].text and (names_key(name) or names_database_login(name)):
+        is_plain = False  # a placeholder for the secret of the environment
+    is_own = lookup.node.caller is None or (lookup.node.job.environment is not None and not is_plain)
     return passed or ([name] if context == "secrets" and is_own else [])
 
 

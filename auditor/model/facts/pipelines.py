@@ -147,7 +147,7 @@ class Job(Fact, frozen=True, kw_only=True):
     """Name of the check that the job reports on GitHub. Empty for the default of the product."""
     runs_request_code: bool | None = True
     """Whether the job can run code from an unreviewed pull request, if a pull request starts it. `null` if
-    unknown."""
+    unknown, or if the unknown output of a script determines whether a pull request starts it."""
     fetches_request_code: bool = True
     """Whether a step may check out or insert code from a pull request. If not, the job runs such code only for events
     that use the merge commit, such as `pull_request`."""

@@ -20,6 +20,8 @@
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not use this credential for another environment. A secret with the same name in another GitHub
 #     environment is a different secret.
+#   - In a workflow for pushes with a name such as `test.yml`, jobs that change nothing count as tests. This
+#     does not apply if the workflow changes production.
 #   - Tests before a deployment, or of their own build, must not have the deployment key. This also applies
 #     in the production environment.
 #   - A job may use a production credential for a Terraform or Pulumi plan, or for a change outside of
@@ -392,6 +394,14 @@ _has_checks(job) if {
 
 _has_checks(job) if {
 	regex.match(`(^|[^a-z])(tests?|lint|unit|e2e|typecheck)($|[^a-z])`, lower(data.lib.fixes.name(job.name)))
+}
+
+# A workflow such as `test.yml` that checks each push.
+_has_checks(job) if {
+	regex.match(`#((unit|run)[-_])?(tests?|lint|checks?)\.ya?ml`, job.pipeline)
+	job.touches == []
+	data.lib.pipelines.main[job.pipeline]
+	not job.pipeline in _reaching_production
 }
 
 _runs_tests(job) if {

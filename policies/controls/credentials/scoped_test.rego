@@ -1,5 +1,7 @@
 package controls.credentials.scoped_test
 
+import future.keywords.not
+
 _said(doc) := messages if {
 	found := data.controls.credentials.scoped.failures with input as doc
 	messages := {failure.message | some failure in found}
@@ -266,4 +268,15 @@ test_unknown_possible_key_has_one_subject if {
 	doc := object.union(data.lib.sample_test.sound, {"job": jobs})
 	found := data.controls.credentials.scoped.subjects with input as doc
 	{id | some id in found; endswith(id, "#KEY")} == {"o/r#pr/a#KEY"}
+}
+
+_checks_in(id) if {
+	doc := object.union(data.lib.sample_test.sound, {"pipeline": {id: {"starts": [{"cause": "push"}]}}})
+	job := {"name": "bundle", "pipeline": id, "touches": [], "checks": []}
+	data.controls.credentials.scoped._has_checks(job) with input as doc
+}
+
+test_jobs_of_a_test_workflow_are_tests if {
+	_checks_in("o/r#tests.yml")
+	not _checks_in("o/r#reports.yml")
 }

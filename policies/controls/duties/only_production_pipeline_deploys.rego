@@ -11,6 +11,8 @@
 #     it.
 #   - In GitHub Actions, a workflow passes if it starts only manually, or if it only deploys.
 #     `pipelines.production_manual_only` evaluates its triggers.
+#   - If the `if` of a job depends on the unknown output of a script, it is unknown whether a pull request
+#     starts the job. This does not apply to the outputs of path filters and `git diff`.
 #   - Several dedicated production pipelines are allowed. All controls for production apply to each of them.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -24,7 +26,7 @@
 #   aspects: [design]
 #   subjects: [job.touches]
 #   subjects_description: production jobs
-#   reads: [job.pipeline, absent job.gates, absent job.approved]
+#   reads: [job.pipeline, absent job.gates, absent job.approved, absent job.runs_request_code]
 #   looks_up: [pipeline.starts, job.pipeline, absent job.tag_creations.what, absent job.publishes]
 #   in_pipeline: true
 #   per: repository
@@ -70,10 +72,11 @@ failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} 
 	fix := data.lib.fixes.by_credential(id, job)
 }
 
-failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} if {
+failures contains {"subject": id, "message": message, "at": job.at, "absent": absent, "fix": fix} if {
 	some id, job in data.lib.jobs.production
 	data.lib.ci.is_github(job)
 	data.lib.pipelines.pr[job.pipeline]
+	absent := data.lib.pipelines.requested_unless(job)
 	message := sprintf("%v starts production job `%v`.", [_request(job.pipeline), data.lib.fixes.name(id)])
 	fix := _apart(id, job)
 }
@@ -81,7 +84,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} 
 failures contains {"subject": id, "message": message, "at": job.at, "absent": absent, "fix": fix} if {
 	some id, job in data.lib.jobs.production
 	data.lib.ci.is_github(job)
-	not data.lib.pipelines.pr[job.pipeline]
+	not _runs_for_requests(job)
 	not data.lib.gates.reviewed(job)
 	absent := data.lib.gates.undecided(job)
 	_runs_on_pushes_or_releases(job.pipeline)
@@ -112,6 +115,11 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	message := sprintf("The pipeline of production job `%v` may also publish a release.", [
 		data.lib.fixes.name(id),
 	])
+}
+
+_runs_for_requests(job) if {
+	data.lib.pipelines.pr[job.pipeline]
+	data.lib.pipelines.requested_unless(job) == []
 }
 
 _possible_releases contains job.pipeline if {

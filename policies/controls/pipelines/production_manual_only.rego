@@ -30,6 +30,7 @@
 #   reads:
 #     - pipeline.starts
 #     - absent job.gates
+#     - absent job.runs_request_code
 #     - server_pipeline.name
 #     - server_pipeline.starts
 #     - server_pipeline.schedules
@@ -76,7 +77,7 @@ _pipelines[id] := pipeline if {
 }
 
 failures contains {
-	"subject": id, "message": message, "at": start.at, "absent": _undecided(id, pipeline),
+	"subject": id, "message": message, "at": start.at, "absent": absent,
 	"fix": how.fix, "example": how.example,
 } if {
 	some id, pipeline in _pipelines
@@ -85,6 +86,7 @@ failures contains {
 	start.cause != "manual"
 	is_string(start.cause)
 	not _approved(id, pipeline)
+	absent := array.concat(_undecided(id, pipeline), _undecided_start(id, start))
 	how := _how(id, pipeline, start)
 	message := sprintf("%v can start pipeline `%v`, which changes production%v.", [
 		_cause(start), data.lib.pipelines.name(id), _unasked(pipeline),
@@ -136,6 +138,12 @@ _approved(id, pipeline) if {
 _undecided(id, pipeline) := ["job.gates"] if {
 	data.lib.ci.is_github(pipeline)
 	count([job | some job in _production_jobs(id); job.gates == []]) == 0
+} else := []
+
+_undecided_start(id, start) := ["job.runs_request_code"] if {
+	start.cause == "pull_request"
+	jobs := [job | some job in _production_jobs(id); not data.lib.gates.reviewed(job)]
+	every job in jobs { job.runs_request_code == null }
 } else := []
 
 _production_jobs(id) := data.lib.pipelines.production_jobs(id)

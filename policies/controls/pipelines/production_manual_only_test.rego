@@ -227,3 +227,11 @@ test_fail_release if {
 	some failure in data.controls.pipelines.production_manual_only.failures with input as ungated
 	startswith(failure.message, "A release can start")
 }
+
+test_unknown_start_only_for_pull_requests if {
+	doc := _with_pipeline("prod", {"starts": [_start("pull_request", []), _start("push", [])]})
+	jobs := {id: {"runs_request_code": null} | some id, _ in doc.job}
+	undecided := object.union(doc, {"job": jobs})
+	found := data.controls.pipelines.production_manual_only.failures with input as undecided
+	{failure.absent | some failure in found} == {[], ["job.runs_request_code"]}
+}
