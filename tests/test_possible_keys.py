@@ -218,11 +218,19 @@ def test_fix_for_the_artifact_of_a_fork(tmp_path, is_other_run):
     checkout = step("actions/checkout@v4.2.2", "", **{"with": {"ref": "${{ github.event.pull_request.head.sha }}"}})
     build = job(checkout, step("npm run build", ""), step("actions/upload-artifact@v4", "", **{"with": files}))
     run = {"run-id": "${{ github.event.workflow_run.id }}"} if is_other_run else {}
-    deploy = job(step("actions/download-artifact@v4", "", **{"with": files | run}), step("sh site/a.sh", ""), DEPLOY)
+    download = step(
+        "actions/download-artifact@v4", "", **{"with": files | run | {"github-token": "${{ github.token }}"}}
+    )
+    preview = job(download, step("sh site/a.sh", "NETLIFY_AUTH_TOKEN"))
+    write(tmp_path, {"deploy": job(DEPLOY)}, file="release")
     if is_other_run:
-        write(tmp_path, {"deploy": deploy}, {"workflow_run": {"workflows": ["CI"], "types": ["completed"]}})
-        workflow = {"name": "CI", "on": "pull_request_target", "jobs": {"build": build}}
+        write(tmp_path, {"preview": preview}, {"workflow_run": {"workflows": ["CI"], "types": ["completed"]}})
+        workflow = {
+            "name": "CI",
+            "on": {"pull_request_target": {"types": ["labeled", "synchronize"]}},
+            "jobs": {"build": build},
+        }
         (tmp_path / ".github/workflows/ci.yml").write_text(json.dumps(workflow, indent=1))
     else:
-        write(tmp_path, {"build": build, "deploy": deploy | {"needs": "build"}}, "pull_request_target")
+        write(tmp_path, {"build": build, "preview": preview | {"needs": "build"}}, "pull_request_target")
     assert ("Do not use artifacts of pull requests" in repr(auditing.audit(tmp_path))) == is_other_run
