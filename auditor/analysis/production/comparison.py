@@ -82,7 +82,8 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
         runs={(change.job.pipeline, change.job.condition) for change in deployments if change.status == "named"},
-        applications={_find_application(change.touch, change.job) for change in named} - {""}
+        applications={_find_application(change.touch, change.job) for change in named}
+        - {""}
         - {_find_application(change.touch, change.job) for change in changes if change.status == "other"},
         pipelines={change.job.pipeline for change in named},
         preceding={name for change in named for name in change.job.context.earlier_jobs},
@@ -138,7 +139,7 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     if shared := sorted(credentials & list_credentials(touch, job)):
         return f"it deploys with `{shared[0]}`, like a production job"
     namespaces = scope.production.namespaces
-    has_namespaces = bool(_find_application(touch, job)space and namespaces) and namespaces != Production().namespaces
+    has_namespaces = bool(touch.namespace and namespaces) and namespaces != Production().namespaces
     if _is_other_component(touch, job, others):
         return "it deploys another component than the production jobs, and its pipeline names no other stage"
     if _is_parallel(touch, job, others):
