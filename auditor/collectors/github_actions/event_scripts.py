@@ -34,6 +34,7 @@ from auditor.readers.github_expressions.functions import from_json
 from auditor.readers.shell import constants
 from auditor.readers.shell.run import run_once
 from auditor.readers.shell.state import Command, Options, State
+from auditor.readers.shell.unread_output import is_unread_program
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
@@ -169,6 +170,7 @@ class _Job(Struct):
         self.values.record_variables(state, is_optional=is_optional or lookup.call is not None)
         if self.summary is not None:
             self.summary.update(entry for command in state.commands for entry in _summarize(command))
+            self.summary.update(_summarize_undecided(state))
         has_other_writers = bool(state.unread) or any(command.name not in HARMLESS for command in state.commands)
         unset = constants.ANY if has_other_writers else ""
         written = list_written(state, OUTPUTS)
@@ -242,6 +244,13 @@ def _summarize(command: Command) -> Iterator[tuple[str, ...]]:
         for part in _PART.findall(" ".join([*command.words[1:], *command.prefix.values()])):
             if "$" not in part and (names_production(part) or names_other_environment(part) or part == "latest"):
                 yield "", part
+
+
+def _summarize_undecided(state: State) -> Iterator[tuple[str, ...]]:
+    """Yield the programs in branches that an unread program may select, which separates pull requests from pushes."""
+    if state.choices and any(is_unread_program(command.words) for command in state.commands):
+        for arm in (arm for choice in state.choices for arm in choice.arms if not arm.occurs):
+            yield from (("?", *entry) for command in arm.commands for entry in _summarize(command))
 
 
 def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterator[tuple[str, Values]]:

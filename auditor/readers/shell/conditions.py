@@ -17,6 +17,7 @@ from auditor.readers.shell.outcome import TESTS
 from auditor.readers.shell.positional import local_arguments
 from auditor.readers.shell.state import Options, State
 from auditor.readers.shell.tree import Case, If, Item, Pipe, SimpleCommand, Word
+from auditor.readers.shell.unread_output import decides_for_pull_request
 from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 4
@@ -60,6 +61,7 @@ class Truth(NamedTuple):
 
 
 EITHER = Truth(_BOTH, _BOTH)
+UNDECIDED = Truth(_BOTH, frozenset())
 TRUE = Truth(frozenset({True}), frozenset({True}))
 FALSE = TRUE.negate()
 
@@ -177,8 +179,14 @@ def _evaluate_test(words: Sequence[Word], state: State, *, has_patterns: bool) -
         values = constants.evaluate_word(words[-1], state)
         filled = _collect(True if any(known_parts(value)) else None if value else False for value in values)
         truth = Truth(filled, filled) if has_patterns or len(raw) == 1 or raw[1][0] in "\"'" else EITHER
-        return truth.negate() if raw[0] == "-z" else truth
-    return _evaluate_comparison(words, state, has_patterns=has_patterns) if len(raw) == 3 else EITHER
+        truth = truth.negate() if raw[0] == "-z" else truth
+    else:
+        truth = _evaluate_comparison(words, state, has_patterns=has_patterns) if len(raw) == 3 else EITHER
+    return _doubt_unread_output(truth, words, state)
+
+
+def _doubt_unread_output(truth: Truth, words: Sequence[Word], state: State) -> Truth:
+    return UNDECIDED if truth.result is None and decides_for_pull_request(words, state) else truth
 
 
 def _evaluate_comparison(words: Sequence[Word], state: State, *, has_patterns: bool) -> Truth:
@@ -203,10 +211,11 @@ def evaluate_patterns(node: Case, state: State) -> list[Truth]:
     """Return for each arm of a `case` whether one of its patterns matches."""
     if node.falls_through:
         return [EITHER] * len(node.arms)
-    return [
+    truths = [
         reduce(Truth.either, (_compare(node.word, pattern, _match, state, escape) for pattern in patterns), FALSE)
         for patterns in node.patterns
     ]
+    return [_doubt_unread_output(truth, [node.word], state) for truth in truths]
 
 
 def _compare(

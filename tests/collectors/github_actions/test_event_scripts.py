@@ -128,3 +128,21 @@ def test_an_output_of_a_job_skips_another_job(targets, condition, expected):
 )
 def test_only_an_unknown_selection_makes_a_deployment_unknown(targets, script, expected):
     assert targets({"a": job(script)}, on={"push": {"branches": ["**"]}}) == {"": expected}
+
+
+UNDECIDED, ALWAYS = {"push": {"prod"}, "pull_request": {None}}, {"": {"prod"}}
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        (f'if [ "$(python3 ci/due.py)" = 1 ]; then {HELM} prod; fi', UNDECIDED),
+        (f'due=$(node due.mjs); [ -n "$due" ] || exit 0; {HELM} prod', UNDECIDED),
+        (f"case $(./due.rb) in now) {HELM} prod;; esac", UNDECIDED),
+        (f'if [ "$(cat due.py)" = 1 ]; then {HELM} prod; fi', ALWAYS),
+        (f'if [ "$(python3 due.py)" = 1 ]; then echo due; fi; {HELM} prod', ALWAYS),
+        (f"python3 build.py && {HELM} prod", ALWAYS),
+    ],
+)
+def test_the_output_of_an_unread_program_may_exclude_pull_requests(targets, script, expected):
+    assert targets({"ship": job(script)}, {"push": ON["push"], "pull_request": None}) == expected

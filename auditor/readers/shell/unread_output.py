@@ -1,0 +1,40 @@
+"""Recognize conditions on the output of a program of the repository that is not read, such as `$(python due.py)`.
+
+Such a program can read the event, so it is unknown which branch a pull request takes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from auditor.readers.shell import constants
+from auditor.readers.shell.state import State
+from auditor.readers.shell.tree import Piece, SimpleCommand, Word
+from auditor.readers.text.regex import compile_lazily
+
+_INTERPRETER = compile_lazily(r"python[\d.]*|node|tsx|ts-node|bun|deno|ruby|perl|php|go|npx|uv|poetry")
+_SUFFIXES = (".py", ".js", ".mjs", ".cjs", ".ts", ".rb", ".pl", ".php", ".go")
+_EVENT = Piece("variable", "GITHUB_EVENT_NAME")
+
+
+def decides_for_pull_request(words: Sequence[Word], state: State) -> bool:
+    """Return whether words contain the output of an unread program, in a script that only pull requests start."""
+    commands = (command for word in words for piece in word.pieces for command in _list_sources(piece, state))
+    return any(map(is_unread_program, commands)) and all(
+        event.startswith("pull_request") for event in constants.evaluate_piece(_EVENT, state)
+    )
+
+
+def is_unread_program(words: Sequence[str]) -> bool:
+    """Return whether a command runs a source file in another language than that of the shell."""
+    has_interpreter = bool(words) and _INTERPRETER.fullmatch(words[0].rpartition("/")[2]) is not None
+    return any(word.endswith(_SUFFIXES) for word in words[: 4 if has_interpreter else 1])
+
+
+def _list_sources(piece: Piece, state: State) -> Iterator[Sequence[str]]:
+    """Yield the commands whose output is in a variable or substitution."""
+    if piece.kind == "variable":
+        yield from (command.words for command in state.sources.get(piece.text, ()))
+    for node in (part.node for item in piece.body for pipe in item.pipes for part in pipe.parts):
+        if isinstance(node, SimpleCommand):
+            yield [word.raw.strip("\"'") for word in node.words]
