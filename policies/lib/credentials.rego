@@ -76,11 +76,28 @@ withhold(id, job, credential) := concat(" ", [
 	credential.name, _store,
 ]) if {
 	credential.through == "workflow"
+} else := concat(" ", [
+	sprintf("Give `%v` to job `%v` only for the event that deploys, or split the job into one for each event.", [
+		credential.name, data.lib.fixes.name(id),
+	]),
+	_store,
+]) if {
+	data.lib.ci.is_github(job)
+	_deploys_for_other_event(id, job, credential.name)
 } else := sprintf("In job `%v`, replace `%v` with a secret that cannot change production. %v %v", [
 	data.lib.fixes.name(id), credential.name, "Remove it if the job does not need it.", _store,
 ]) if {
 	data.lib.ci.is_github(job)
 } else := data.lib.ci.withhold_secret(id, job, credential.name)
+
+_deploys_for_other_event(id, job, name) if {
+	some other_id, other in input.job
+	other.name == job.name
+	other_id != id
+	_workflow(other_id) == _workflow(id)
+	some credential in of(other)
+	[credential.name, credential.used_by] == [name, other_id]
+}
 
 # The workflow file in the ID of a job.
 _workflow(id) := regex.replace(id, `(#[^ /]*).*$`, "$1")

@@ -6,3 +6,12 @@ test_settings_are_no_production_secrets if {
 	found := {name | some name in names; data.lib.credentials.is_production_secret(name)} with input as doc
 	found == {"PROD_HOOK_PATH", "PROD_DEPLOY_API_URL"}
 }
+
+test_a_job_that_deploys_for_another_event_keeps_its_secret if {
+	every user, text in {"o/r#a.yml (push)/ship": "only for the event", "o/r#b.yml/ship": "replace `KEY`"} {
+		key := {"kind": "secret", "name": "KEY", "through": "job", "used_by": user}
+		job := {"name": "ship", "product": "GitHub Actions", "production_credentials": [key]}
+		doc := {"job": {user: job}}
+		contains(data.lib.credentials.withhold("o/r#a.yml (pull_request)/ship", job, key), text) with input as doc
+	}
+}

@@ -110,6 +110,15 @@ test_a_rollback_uses_the_tool_and_the_secret_of_the_deployment if {
 	endswith(_rollback({"tool": "${if}"}), "FILL_IN_COMMAND # deploy the previous version")
 }
 
+test_a_rollback_names_only_a_secret_that_the_whole_matrix_receives if {
+	touch := _touch({"tool": "flyctl", "access": [{"kind": "key", "name": "LIVE"}]})
+	every name, text in {"LIVE": "${{ secrets.LIVE }}", "QA": "FILL_IN_SECRET"} {
+		jobs := {"qa": _job({"name": "ship (qa)", "at": {"line": 3}, "secrets": [{"name": name}]})}
+		job := _job({"name": "ship (live)", "at": {"line": 3}})
+		contains(data.lib.ci.smoke_job(job, touch), text) with input as {"job": jobs}
+	}
+}
+
 test_checks_use_the_build_tool_and_its_folder if {
 	every text, tools in {
 		"run: docker build api": {"docker": "api"},

@@ -1,5 +1,7 @@
 package lib.workflow_rollbacks
 
+import future.keywords.not
+
 # Steps of GitHub Actions after a deployment, with the commands of its tool.
 
 # A smoke test, and a rollback if it fails.
@@ -11,7 +13,7 @@ smoke_steps(job, touch) := sprintf(
         run: curl -fsS --retry 5 --retry-all-errors https://FILL_IN_HOST/
       - if: failure() && steps.smoke-test.outcome == 'failure'
         run: %v%v`,
-	[data.lib.github_actions.job_key(job.name), _rollback(touch), _login(touch)],
+	[data.lib.github_actions.job_key(job.name), _rollback(touch), _login(job, touch)],
 )
 
 _rollback(touch) := sprintf("helm rollback %v%v --wait", [_name(touch), _namespace(touch)]) if {
@@ -26,11 +28,20 @@ _rollback(touch) := sprintf("helm rollback %v%v --wait", [_name(touch), _namespa
 _host_of(touch) := [_hosts[word] | some word in regex.split(`[^a-z]+`, lower(touch.tool))][0]
 
 # The key of a host is usually only in `env` or `with` of the step that deploys.
-_login(touch) := sprintf("\n        env:\n          %v: ${{ secrets.%v }}", [variable, keys[0]]) if {
+_login(job, touch) := sprintf("\n        env:\n          %v: %v", [variable, _secret(job, keys[0])]) if {
 	variable := _host_of(touch).variable
 	keys := [key.name | some key in touch.access; key.kind == "key"]
 	count(keys) > 0
 } else := ""
+
+# All jobs of a matrix run the new step, so it must not name a secret that only some of them receive.
+_secret(job, name) := "FILL_IN_SECRET # the same expression as in the step that deploys" if {
+	contains(job.name, " (")
+	some other in input.job
+	other.pipeline == job.pipeline
+	other.at == job.at
+	not name in {secret.name | some secret in other.secrets}
+} else := sprintf("${{ secrets.%v }}", [name])
 
 # Without the options that select the application, these commands could roll back another one.
 _fly := {

@@ -5,7 +5,18 @@ from __future__ import annotations
 import pytest
 
 from auditor.collect.resolve.services.role_access import UNAPPLIED
-from tests.services.organization import LOGIN, PAY, WITH_ROLE, collect, environment, github, interval, trust, workflow
+from tests.services.organization import (
+    LOGIN,
+    PAY,
+    WITH_ROLE,
+    WITH_SECRET,
+    collect,
+    environment,
+    github,
+    interval,
+    trust,
+    workflow,
+)
 
 ONE, TWO, OPEN = (1, 1), (2, 2), (1, 2)
 ADMIN = '"arn:aws:iam::aws:policy/AdministratorAccess"'
@@ -217,3 +228,16 @@ def test_a_role_for_a_namespace_of_aks_is_recorded(tmp_path):
     text += 'resource "azurerm_kubernetes_cluster" "a" { name = "main" }'
     (fact,) = collect(tmp_path, {"pay/infra/main.tf": text}).federation_trust.values()
     assert [(grant.cluster, grant.namespaces) for grant in fact.installations[0].workloads] == [("main", ["prod"])]
+
+
+@pytest.mark.parametrize("has_role", [True, False])
+def test_the_fix_that_adds_an_environment_names_the_new_subject(tmp_path, has_role):
+    files = workflow([*WITH_ROLE * has_role, *WITH_SECRET]) | trust("*")
+    text = " ".join(fix.text for fix in collect(tmp_path, files, github()).service[PAY].fixes)
+    assert "required reviewers" in text
+    assert ("`repo:my-org/pay:environment:NAME`" in text) is has_role
+
+
+def test_the_fix_of_a_role_says_that_an_environment_replaces_the_branch(tmp_path):
+    fixes = collect(tmp_path, workflow(WITH_ROLE) | trust("*"), github()).service[PAY].fixes
+    assert "`environment:NAME` instead of" in fixes[0].text

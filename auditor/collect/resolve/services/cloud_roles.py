@@ -71,6 +71,10 @@ class CloudRoles:
         subjects = join_words([f"`{subject}`" for subject in role.first.job_subjects or ()])
         text = f"Accept only production jobs in the trust policy of `{role.first.resource}`."
         text += f" Compare `sub` exactly with {subjects}." if subjects else ""
+        if ":ref:" in subjects:
+            text += (
+                " For a job in which you set `environment`, write `environment:NAME` instead of `ref:` and the branch."
+            )
         fix = Fix(control="credentials.trust_condition", text=text, at=role.first.at)
         reason = f"It is unknown which runs can use {role.label}, because a condition cannot be evaluated."
         unread = doubt(reason, EXACT_HINT, role.first.at)

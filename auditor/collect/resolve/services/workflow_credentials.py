@@ -54,8 +54,7 @@ class Credentials:
         if secret is not None or job.authentication == "secret" or (job.dispatches and job.secrets):
             name = f"`{secret.name}`" if secret is not None else f"the secrets of `{item.name}`"
             text = (
-                f"Move {name} to an environment that only production branches can use. Set it as `environment` of "
-                f"`{item.name}`, and delete the secret of the repository."
+                _describe_move(name, item, repository)
                 if item.secret is None
                 else f"In `{item.name}`, replace {name} with a secret that cannot change production, or remove it."
             )
@@ -96,3 +95,14 @@ class Credentials:
         """Return the gaps of trust policies that may belong to a repository: its own, and those of a shared one."""
         gaps = self._audit.all_gaps("federation_trust", "federation_trust.pins", "federation_trust.issuer")
         return self._audit.gaps(repository, "federation_trust") or gaps[:1]
+
+
+def _describe_move(secret: str, item: SelectedJob, repository: Repository) -> str:
+    """Return how to move a secret to an environment, which also changes the subject of the job's OIDC token."""
+    text = (
+        f"Move {secret} to an environment that has required reviewers and that only production branches can use. "
+        f"Set it as `environment` of `{item.name}`, and delete the secret of the repository."
+    )
+    if item.job.cloud_logins and item.job.id_tokens:
+        text += f" The cloud role of the job must then accept the subject `repo:{repository.name}:environment:NAME`."
+    return text
