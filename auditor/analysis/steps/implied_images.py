@@ -16,6 +16,7 @@ from auditor.analysis.steps.origins import SOUND
 from auditor.analysis.steps.passed_tags import find_passed_tag
 from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
@@ -32,9 +33,13 @@ _NAMES_BUILD = compile_lazily(r"(?i)[^/]*/\S*/[^/]*(?:build|package)[^/]*@.*|[^/
 _REGISTRY_INPUT = compile_lazily(r"ecr|passw|push|registry|role|token")
 _SCANNER_INPUT = compile_lazily(r"(?:(?:enable|run)[-_])?(?:anchore|grype|scan|snyk|trivy)(?![a-z])")
 _MAY_SEND_DIGEST = compile_lazily(r"(?i)digest|sha256|outputs\.|@[\w./$-]+\.json|\$\((?:cat|jq) ")
+"""Text of one request or server script that can contain a digest. Any output or file content counts."""
 _NAMES_DIGEST = compile_lazily(
     r"(?i)digest|sha256:|outputs\.(?:imageid|metadata)|metadata-file|tojson\((?:needs|steps)"
 )
+"""An explicit reference to a digest. It applies to whole jobs, in which most outputs and files have other purposes."""
+_SCRIPT = compile_lazily(r"[\w./-]+\.(?:[cm]?[jt]s|go|php|pl|ps1|py|rb)")
+_STATIC_SITE = compile_lazily(r"(?<![a-z])(?:assets|cdn|docs|frontend|pages|s3|static|storybook|website)(?![a-z])")
 _ONLY_PULLS = compile_lazily(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
 _REMOVALS = frozenset({"-destroy", "-refresh-only", "delete", "destroy", "import", "refresh", "state"})
 _TARGET_INPUT = compile_lazily(r"(?i)(?:build|docker|dockerfile|image)[-_]?(?:stage|target)")
@@ -115,30 +120,45 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
     unknown command with the pushed reference in its arguments, and a request or a script for a server without a digest."""
     _add_passed_tags(actions, earlier_jobs)
     _add_pulled_images(actions, earlier_jobs)
-    _add_only_tag(actions, earlier_jobs)
+    if publishes := _list_pushes_without_digest(actions, earlier_jobs):
+        _mark_pulls_as_changes(actions)
+        _add_only_tag(actions, publishes)
 
 
-def _add_only_tag(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
-    """Add the pushed tag to deployments that show no image, if no digest of the run can reach them."""
-    deployments = {index: touch for index, touch in enumerate(actions.touches) if touch.verb == "deploy"}
-    if not deployments or any(each.trace.kind != "unknown" for touch in deployments.values() for each in touch.images):
-        return
+def _list_pushes_without_digest(actions: Actions, earlier_jobs: Collection[Actions]) -> list[Publish]:
+    """Return the pushes of the run, if the deployments of a job show no image and no digest can reach them."""
+    deployments = [touch for touch in actions.touches if touch.verb == "deploy"]
+    if not deployments or any(each.trace.kind != "unknown" for touch in deployments for each in touch.images):
+        return []
     jobs = (*earlier_jobs, actions)
     publishes = [publish for job in jobs for publish in job.publishes]
-    if (
-        not publishes
-        or any("publishes" in job.unknown_lists for job in earlier_jobs)
-        or any(map(_may_have_digest, jobs))
-    ):
-        return
-    has_local_reader = bool(actions.publishes and actions.unknown_effects[actions.effects_before_build :])
-    for index, touch in deployments.items():
-        commands = actions.clues.get(touch.at, Clues()).server_commands
-        is_local = bool(actions.publishes) and touch.tool not in {"aws", "aws ssm", "ssh"}
-        if _only_pulls(commands):
+    if not publishes or any("publishes" in job.unknown_lists for job in earlier_jobs):
+        return []
+    return [] if any(map(_may_have_digest, jobs)) else publishes
+
+
+def _mark_pulls_as_changes(actions: Actions) -> None:
+    """Record that a server script that only pulls images deploys nothing."""
+    for index, touch in enumerate(actions.touches):
+        if touch.verb == "deploy" and _only_pulls(actions.clues.get(touch.at, Clues()).server_commands):
             actions.touches[index] = replace(touch, verb="change", platform=UNSET)
-        elif _may_start_image(touch) and not (is_local or has_local_reader):  # Docker has the digest of its last push
-            actions.touches[index] = _with_tag(touch, publishes[-1])
+
+
+def _add_only_tag(actions: Actions, publishes: list[Publish]) -> None:
+    """Add the pushed tag to the deployments that are likely to run the image."""
+    if actions.publishes and actions.unknown_effects[actions.effects_before_build :]:
+        return  # Docker has the digest of its last push
+    pushed_sites = _find_site_words(publish.image for publish in publishes)
+    for index, touch in enumerate(actions.touches):
+        is_local = bool(actions.publishes) and touch.tool not in {"aws", "aws ssm", "ssh"}
+        if touch.verb == "deploy" and _may_start_image(touch) and not is_local:
+            clues = actions.clues.get(touch.at, Clues())
+            if touch.images or _find_site_words([*clues.arguments[:4], *clues.titles]) <= pushed_sites:
+                actions.touches[index] = _with_tag(touch, publishes[-1])
+
+
+def _find_site_words(texts: Iterable[str]) -> set[str]:
+    return set(_STATIC_SITE.findall(" ".join(texts).lower()))
 
 
 def _with_tag(touch: Touch, publish: Publish) -> Touch:
@@ -166,6 +186,16 @@ def note_digests(actions: Actions, outputs: Collection[Trace], texts: Iterable[s
     has_files = bool(actions.unknown_effects and actions.storage.artifacts)
     may_export = bool(actions.publishes or actions.possible_pushes) and (has_output or has_files)
     actions.may_have_digest |= may_export or any(map(_NAMES_DIGEST.search, (*texts, *written)))
+
+
+def note_script_digests(command: Command, context: JobContext) -> None:
+    """Note whether a script in another language refers to a digest after the run has pushed an image."""
+    name = next(filter(_SCRIPT.fullmatch, command.words[:4]), "")
+    if name and any(job.publishes or job.possible_pushes for job in (*context.earlier_jobs.values(), context.actions)):
+        try:
+            context.actions.may_have_digest |= bool(_NAMES_DIGEST.search(context.read_text(name, command.files) or ""))
+        except Unreadable:
+            context.actions.may_have_digest = True
 
 
 def _may_have_digest(job: Actions) -> bool:

@@ -15,6 +15,8 @@ from auditor.readers.text.yaml import TextError, parse
 # The assignment of an image in a program of jq, such as `.containerDefinitions[0].image = $image`.
 _ASSIGNMENT = compile_lazily(r"\.image\s*\|?=\s*(?:\$([A-Za-z_]\w*)(?!\w)|\"?([^\s\"|)]+))")
 _IMAGE_NAME = compile_lazily(r"(?i)image(?:_?(?:ref|ur[il]))?$|digest")
+_BUILD_IMAGE = compile_lazily(r"(?i)(?<![a-z])(?:base|builder|cache|ci|runner|test|tools?)(?:_|image)")
+_OFFICIAL_IMAGE = compile_lazily(r"(?!sha256:)(?:[\w./]{1,80}/library/|docker\.io/)?[\w.-]+(?::[^/@]*)?")
 _VARIABLE = compile_lazily(r"\.image\s*\|?=\s*(?:env\.|\$ENV\.|env\[\")([A-Za-z_]\w*)")
 
 
@@ -42,7 +44,8 @@ def find_registered_images(argument: str, command: Command, context: JobContext)
         images = referenced_images(command, references, context)
     if images:
         return images
-    values = [value for name, each in command.variables.items() if _IMAGE_NAME.search(name) for value in each]
+    names = [name for name in command.variables if _IMAGE_NAME.search(name) and not _BUILD_IMAGE.search(name)]
+    values = [value for name in names for value in command.variables[name] if not _OFFICIAL_IMAGE.fullmatch(value)]
     images = referenced_images(command, values, context)
     return images if all(image.trace.kind == "tag" for image in images) else []
 

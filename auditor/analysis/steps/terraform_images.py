@@ -36,11 +36,15 @@ def find_module_images(folder: str, command: Command, context: JobContext) -> li
         return []
     # A variable after `:` can also contain a digest.
     may_have_digest = any(map(exports_digest, jobs)) or bool(context.actions.publishes)
+    pushed = {publish.image.rpartition("/")[2] for job in jobs for publish in job.publishes}
+    pushed |= {image.rpartition("/")[2] for job in jobs for image in job.pushed_images}
     images = []
     for key, value in dict.fromkeys(pair for text in texts if _SERVICE.search(text) for pair in _IMAGE.findall(text)):
-        _, tag, digest = split(value)
+        image, tag, digest = split(value)
         if "var." in (digest or tag or value) or _OWN_IMAGE.search(value):
-            is_tag = tag and not digest and not (may_have_digest and "$" in tag)
+            name = image.rpartition("/")[2]
+            is_own = "$" in name + tag or name in pushed  # other publishers use the same registries
+            is_tag = is_own and tag and not digest and not (may_have_digest and "$" in tag)
             trace = Trace(kind="tag" if is_tag else "unknown", text=value)
             images.append(ImageSetting(key=key, form="reference", trace=trace, at=command.at))
     return images

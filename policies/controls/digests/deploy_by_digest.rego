@@ -21,6 +21,7 @@
 #     pushes an image first, a template might deploy that image. The result is then unknown.
 #   - If an unknown script or workflow deploys after an image is pushed, `auditor` assumes that it deploys
 #     this image. The control fails if the digest cannot reach it. Otherwise, the result is unknown.
+#     The result is also unknown if the script refers to a digest, or is named after a static site.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

@@ -13,6 +13,7 @@ from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _PACK = WordLists(__file__, "images.yaml").words("pack_options")
+_BUILDERS = frozenset({"chartpress", "devcontainer", "earthly", "jupyter-repo2docker", "repo2docker", "skaffold"})
 
 
 def pack(command: Command, context: JobContext) -> None:
@@ -36,8 +37,11 @@ def build_like_docker(command: Command, context: JobContext) -> None:
 
 
 def record_unknown_push(command: Command, context: JobContext) -> None:
-    """Record the image of an unknown program with `--push` after a login at a registry, such as `earthly --push`."""
+    """Record the image of a builder with `--push` after a login at a registry. Other programs may push to Git instead."""
     has_login = any(login.target == "registry" for login in context.actions.logins)
     if has_login and "--push" in command.words and "--dry-run" not in command.words and not context.actions.builds:
+        if command.name not in _BUILDERS:
+            context.actions.possible_pushes.append(command.at)
+            return
         has_commit = command.name == "chartpress" and not any(word.startswith("--tag") for word in command.words)
         record_builds(command, [UNNAMED_IMAGE + ":{{sha}}"] if has_commit else [], context, pushes=True)

@@ -52,6 +52,7 @@ _KAMAL_IMAGE = compile_lazily(r"""(?m)^image:[ \t]*["']?([\w./:-]+)["']?[ \t]*(?
 _BUILDER_OPTIONS = frozenset({"--access-token", "--app", "--config", "--cwd", "--environment", "-a", "-c", "-e", "-t"})
 _PUSHED_IMAGE = compile_lazily(r'(?m)^[ \t-]*docker push "?([^\s"]+)"?[ \t]*$')
 _MAY_CHECK_IMAGE = compile_lazily(r"attest|cosign|notation|provenance|sbom|\bmake |\.sh\b")
+_CHECK_PROJECT = compile_lazily(r"(?i:(?<![a-z])(?:check(?!out)|e2e|lint|migrat|scan|test|unit))|Lint|Migrat|Test")
 _FLY_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
 _FLY_APP = compile_lazily(r"""(?m)^app[ \t]*=[ \t]*["']([\w-]+)""")
 _AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
@@ -161,19 +162,27 @@ def _record_fly_build(command: Command, context: JobContext) -> bool:
 
 def _record_codebuild(command: Command, context: JobContext) -> None:
     """Record the images that the build specification of AWS CodeBuild pushes. They are unknown if it may check them."""
-    name = options.parse(command.words, frozenset({"--buildspec-override"})).last("--buildspec-override")
+    arguments = options.parse(command.words, frozenset({"--buildspec-override", "--project-name"}))
+    name = arguments.last("--buildspec-override")
     try:
         text = context.workspace.text(name or "buildspec.yml", {}) or ""
+        is_used = bool(name) or _uses_default_specification(arguments.last("--project-name"), context)
     except Unreadable as trouble:
         context.mark_unknown(("publishes",), trouble.reason, command.at)
         return
     images = dict.fromkeys(split(reference)[0] for reference in _PUSHED_IMAGE.findall(text))
-    if images and not _MAY_CHECK_IMAGE.search(text):
+    if images and is_used and not _MAY_CHECK_IMAGE.search(text):
         for image in images:  # the variables in their tags are not evaluated
             record_build(context, image, [], command.at, pushes=True)
     elif "docker push" in text or "--push" in text:
         reason = "AWS CodeBuild can push an image, and its commands are not evaluated"
         context.mark_unknown(("publishes",), reason, command.at, "Build the image in the pipeline.")
+
+
+def _uses_default_specification(project: str, context: JobContext) -> bool:
+    """Return whether nothing suggests that a project of AWS CodeBuild has its own specification. Raises Unreadable."""
+    root = context.workspace.folder(".")
+    return root is not None and len(list(root.glob("*buildspec*"))) == 1 and not _CHECK_PROJECT.search(project)
 
 
 def _read_fly_apps(arguments: options.Options, context: JobContext) -> list[str]:

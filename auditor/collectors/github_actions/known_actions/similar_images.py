@@ -12,6 +12,9 @@ _SUBJECTS = frozenset({"acr", "container", "docker", "ecr", "gcr", "ghcr", "imag
 _COPIES = frozenset({"copy", "mirror", "promote", "retag", "tag"})
 _OTHER_WORK = compile_lazily(r"attest|sbom|scan|sign|dry.?run|(?:no|skip).?push|build.?only")
 _OTHER_PURPOSE = compile_lazily(r"bump|chart|check|clean|delete|deploy|exist|gitops|helm|readme|remove|update")
+_PLATFORM = compile_lazily(
+    r"cluster|k8s|kube|(?<![a-z])(?:aks|ecs|eks|gke|lambda)(?![a-z])|^(?:deployment|service)(?:.?name)?$"
+)
 _BUILD_INPUTS = ("buildargs", "context", "dockerfile", "file", "platforms")
 _SOURCE_INPUTS = ("source", "src", "from", "sourceimage", "sourcetag", "oldtag")
 _TARGET_INPUTS = ("destination", "dest", "dst", "to", "destinationimage", "targetimage", "targettag")
@@ -41,7 +44,10 @@ def record_similar_build(step: ActionStep) -> bool:
     words = set(_SEPARATOR.split(step.name.partition("/")[2]))
     is_named = bool(words & _SUBJECTS and words & {"publish", "push"})
     builds = bool(_find_input(step, *_BUILD_INPUTS)) or (is_named and "build" in words)
-    pushes = step.is_enabled(_find_input(step, "push", "pushimage"), default=is_named)
+    switch = _find_input(step, "push", "pushimage", *(("publish", "publishimage") if words & _SUBJECTS else ()))
+    pushes = step.is_enabled(switch, default=is_named)
+    if words & _SUBJECTS == {"registry"} and not _find_input(step, "image", "imagename", "dockerfile", "context"):
+        return False  # registries also store modules and packages
     if not (pushes and (builds or is_named)) or _does_more(step):
         return False
     tags = _find_input(step, *_TAG_INPUTS)
@@ -56,6 +62,8 @@ def record_similar_build(step: ActionStep) -> bool:
 
 
 def _does_more(step: ActionStep) -> bool:
+    if any(map(_PLATFORM.search, (step.name.partition("/")[2], *step.inputs))):
+        return True
     names = (step.name, *step.inputs)
     return any(map(_OTHER_WORK.search, names)) or _OTHER_PURPOSE.search(step.name.partition("/")[2]) is not None
 
