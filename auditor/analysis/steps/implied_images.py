@@ -38,6 +38,7 @@ _NAMES_DIGEST = compile_lazily(
     r"(?i)digest|sha256:|outputs\.(?:imageid|metadata)|metadata-file|tojson\((?:needs|steps)"
 )
 """An explicit reference to a digest. It applies to whole jobs, in which most outputs and files have other purposes."""
+_LITERAL_IMAGE = compile_lazily(r"[\w.-]+/[\w./-]+:[\w.-]+")
 _SCRIPT = compile_lazily(r"[\w./-]+\.(?:[cm]?[jt]s|go|php|pl|ps1|py|rb)")
 _STATIC_SITE = compile_lazily(r"(?<![a-z])(?:assets|cdn|docs|frontend|pages|s3|static|storybook|website)(?![a-z])")
 _ONLY_PULLS = compile_lazily(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
@@ -173,6 +174,8 @@ def _only_pulls(commands: list[Command]) -> bool:
 
 def _may_start_image(touch: Touch) -> bool:
     """Return whether a deployment is likely to run the image of its run. Templates and manifests often have none."""
+    if touch.images and all(_LITERAL_IMAGE.fullmatch(image.trace.text) for image in touch.images):
+        return False
     if touch.images:
         return touch.tool != "kubectl" and all(image.form == "reference" for image in touch.images)
     is_script = bool(touch.unread and not touch.platform) or touch.tool in {"ansible", "ecspresso", "nomad", "ssh"}
