@@ -130,6 +130,8 @@ class Login(Struct, frozen=True):
     """The cloud role that the job requests with its OIDC token."""
     platform: str = ""
     """The platform in `secret_names.yaml`, "" for a registry."""
+    is_for_step: bool = False
+    """Whether only the step of the login is known to use it."""
 
 
 class Checkout(NamedTuple):

@@ -69,6 +69,10 @@ _COMPUTED = compile_lazily(r"\$\{\{\s*(secrets\[(?:[^{}]|\{\d\}){1,200}\])\s*\}\
 _NAME_IN_INDEX = compile_lazily(r"'([^']*)'|(\w+)\s*\]$")
 _OPTIONS = compile_lazily(r"(?i)(?:ARGS|FLAGS|HEADERS?|OPTIONS|OPTS)$")
 _TAKES_KEY = compile_lazily(r"--(?:(?:access-|api-|auth-)?(?:key|token)|password|secret)")
+_LOGIN = compile_lazily(r"(?:az|buildah|cf|crane auth|docker|helm registry|oc|oras|podman|skopeo) login\b")
+_BEARER = compile_lazily(r"(?i)Authorization: ?(?:Basic|Bearer|token) \$")
+_DATABASE_CLIENTS = frozenset({"mongo", "mongodump", "mongosh", "pg_dump", "pg_restore", "psql", "redis-cli"})
+_CONNECTION = compile_lazily(r"\w*UR[IL]")
 _NAMES_KEY = compile_lazily(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$|PUBLIC")
 """Secrets that only say where a key is."""
 _STAGE_SUFFIX = compile_lazily(
@@ -144,13 +148,23 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
     if context.resolves_in_scripts:  # the CI system inserts expressions before the shell reads the quotes
         text = " ".join([text, *(found for found in _EXPRESSION.findall(word[:MAX_WORD]) if found not in text)])
     secrets = secrets_in_word(text, context) if "$" in text else []
-    is_whole_value = "$" in text and "$(" not in text and "/" not in word
-    if is_whole_value and _TAKES_KEY.fullmatch(words[index - 1]):  # the use outweighs the name
-        secrets += [name for name in context.secrets_in(text) if name not in secrets and not _NAMES_KEY.search(name)]
+    if "$" in text and "$(" not in text and "/" not in word:  # the use outweighs the name
+        secrets += [
+            name for name in context.secrets_in(text) if name not in secrets and _is_used_as_key(name, words, index)
+        ]
     for secret in secrets:
         before = words[index - 1 : index]
         if not (may_be_identifier(secret) and is_only_identifier([*before, *_mark(word, secret, context).split()])):
             record_disclosure(secret, exposure_type(word, words, index, secret), " ".join(words), at, context)
+
+
+def _is_used_as_key(secret: str, words: list[str], index: int) -> bool:
+    """Return whether an argument is a password, a token or the connection string of a database."""
+    if words[0] in _DATABASE_CLIENTS and _CONNECTION.fullmatch(secret) and words[index].startswith("$"):
+        return words[index - 1] not in {"-h", "--host"}
+    is_password = words[index - 1] == "-p" and _LOGIN.match(" ".join(words[:3]))
+    is_key = is_password or _TAKES_KEY.fullmatch(words[index - 1]) or _BEARER.match(words[index])
+    return bool(is_key) and not _NAMES_KEY.search(secret)
 
 
 def _mark(word: str, secret: str, context: JobContext) -> str:

@@ -22,7 +22,10 @@ _MARKER = compile_lazily(
 
 def is_deployment_marker(words: list[str]) -> bool:
     """Return whether a command only reports a deployment to a monitoring service."""
-    return _MARKER.match(" ".join([words[0].rpartition("/")[2], *words[1:3]])) is not None
+    program = words[0].rpartition("/")[2]
+    if program == "rake" and not all("=" in word or word.startswith("-") for word in words[2:]):
+        return False
+    return _MARKER.match(" ".join([program, *words[1:3]])) is not None
 
 
 def is_message(words: list[str]) -> bool:

@@ -42,7 +42,9 @@ _VALUE = r"""[= ]+["']?(\$\{\{[^}]*|\$\{?\w+)"""
 _TOKEN_OPTION = compile_lazily(rf" --(?:(?:access|api|auth|deploy|deployment|kube)-)?token{_VALUE}")
 _PASSWORD_OPTION = compile_lazily(rf" (?:-p|--password|--api-key){_VALUE}")
 _SSH_PASSWORD = compile_lazily(rf"sshpass -p{_VALUE}")
-_CLUSTER_KEY = compile_lazily(r"(?i)(?:KUBE|K8S|OPENSHIFT|RANCHER|^CLUSTER)[\w-]{0,40}(?:CONFIG|DATA|TOKEN)")
+_CLUSTER_KEY = compile_lazily(
+    r"(?i)(?:KUBE|K8S|OPENSHIFT|RANCHER|^CLUSTER)[\w-]{0,40}(?:CONFIG(?!_?MAP)|(?<!MAP_)DATA|TOKEN)"
+)
 _WITH_OTHER_PASSWORDS = frozenset({"docker", "pulumi", "serverless", "terraform"})
 """Tools that use the role of a cloud, and other passwords for registries, licenses or their state."""
 _OVER_SSH = frozenset({"docker", "fab", "mina", "pm2"})
@@ -156,9 +158,7 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         keys += _list_fetching_keys(secrets)
     clouds = [login.cloud for login in logins if login.cloud is not None and runner.has_identity]
     roles = [Credential(kind="role", name=cloud.role, at=cloud.at) for cloud in clouds if cloud.role]
-    usable = [
-        login for login in logins if platform not in _LARGE_CLOUDS or login.platform not in _LARGE_CLOUDS - {platform}
-    ]
+    usable = [login for login in logins if not _is_at_other_cloud(login, platform)]
     uses_identity = runner.has_identity and any(login.method == "identity" for login in usable)
     if touch.verb == "migrate":
         keys += _list_database_keys(secrets, touch)
@@ -182,6 +182,18 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         if not secret.is_identifier()
     ]
     return [*keys, *roles, *others]
+
+
+def _is_at_other_cloud(login: Login, platform: str) -> bool:
+    return login.platform != platform and {login.platform, platform} <= _LARGE_CLOUDS
+
+
+def _is_named_after(secret: Received, tool: str) -> bool:
+    """Return whether a secret is named like the key of a tool. Outside of the step, the name must start with the tool."""
+    word = f"_{tool.upper()}_"
+    names = (f"_{name.upper()}" for name in (secret.variable, secret.name) if secret_names.names_key(name))
+    is_named = any(word in name if secret.origin == "step" else name.startswith(word) for name in names)
+    return is_named and tool not in _WITH_OTHER_PASSWORDS
 
 
 def _find_manager(secret: Received) -> str:
@@ -225,7 +237,7 @@ def _is_passed_as_key(secret: Received, touch: Touch) -> bool:
         return True
     if touch.tool == "curl" and "curl" in secret.usage and secret_names.names_key(secret.name):
         return True
-    if f"_{touch.tool.upper()}_" in f"_{secret.variable}_{secret.name}" and secret_names.names_key(secret.name):
+    if _is_named_after(secret, touch.tool):
         return True
     is_for_deployment = secret_names.platform_of_name(f"{secret.variable}_{secret.name}") not in {"", *_LARGE_CLOUDS}
     return bool(touch.unread) and is_for_deployment and secret_names.names_key(secret.name)
@@ -246,12 +258,10 @@ def _is_own_login(secret: Received, touch: Touch, platform: str) -> bool:
         return stored == platform
     if stored == "ssh" and not platform:
         return secret.origin == "earlier" and tool in _OVER_SSH
-    names = [name for name in (secret.variable, secret.name) if secret_names.names_key(name)]
     is_kept = secret.origin == "earlier" or ">" in secret.usage
     if platform == "kubernetes":
         return is_kept and any(map(_CLUSTER_KEY.search, (secret.variable, secret.name)))
-    is_named = any(name.upper().startswith(f"{tool.upper()}_") for name in names)
-    return is_named and not platform and tool not in _WITH_OTHER_PASSWORDS
+    return not platform and _is_named_after(secret, tool)
 
 
 def _list_last_logins(reach: Reach) -> list[Login]:
@@ -330,14 +340,22 @@ def _find_other_key(actions: Actions, changes: list[Touch]) -> str:
     for touch in changes:
         if (platform := secret_names.platform_of_tool(touch.tool)) in _WITHOUT_IDENTITY:
             return f"`{touch.tool}` cannot use the OIDC role of the job, and the workflow does not show its key."
-        if platform in _LARGE_CLOUDS and {login.platform for login in actions.logins} <= {"", *_LARGE_CLOUDS} - {
-            platform
-        }:
+        if platform in _LARGE_CLOUDS and all(
+            _is_at_other_cloud(login, platform) for login in actions.logins if login.platform
+        ):
             return f"`{touch.tool}` cannot use the role of another cloud, and the workflow does not show its key."
         keys = (item.name for item in touch.access or () if item.kind == "secret" and secret_names.names_key(item.name))
         if touch.unread and (name := next(keys, "")):
             return f"It is unknown whether `{touch.tool}` logs in with the OIDC role of the job or with `{name}`."
     return ""
+
+
+def _has_role(actions: Actions, changes: list[Touch]) -> bool:
+    """Return whether the job logs in with an OIDC token, or each step that makes a change does."""
+    logins = [login for login in actions.logins if login.method == "identity" and login.target != "registry"]
+    if any(not login.is_for_step for login in logins):
+        return True
+    return bool(logins) and all(any(item.kind == "role" for item in touch.access or ()) for touch in changes)
 
 
 def _requests_token(touch: Touch) -> bool:
@@ -357,8 +375,7 @@ def find_authentication(
         return "none", ("", "")
     if any(credential.kind == "key" for touch in changes for credential in touch.access or ()):
         return "secret", ("", "")
-    has_role = any(login.method == "identity" and login.target != "registry" for login in actions.logins)
-    if runner.has_identity and (has_role or all(_requests_token(touch) for touch in changes)):
+    if runner.has_identity and (_has_role(actions, changes) or all(_requests_token(touch) for touch in changes)):
         doubt = _find_other_key(actions, changes)
         return (None, (doubt, _WITHOUT_KEY)) if doubt else ("identity", ("", ""))
     if possible := [item.name for touch in changes for item in touch.access or () if item.name in runner.possible_keys]:

@@ -71,7 +71,9 @@ from auditor.model.record import Fact
 from auditor.readers.text.regex import compile_lazily
 
 _STANDARD_RUNNER = compile_lazily(r"(?:macos|ubuntu|windows)-(?:latest|slim|\d[\d.]*)(?:-\w+)?")
-_RESTORES = compile_lazily(r"(?i)roll(?:ing)?[ _-]?back|revert|restore|previous")
+_RESTORES = compile_lazily(
+    r"(?i)roll(?:ing)?[ _-]?back|revert|restore|previous(?:[ _-][a-z]+)?[ _-]?(?:image|release|revision|tag|version)(?!.*fail)|deploy[ _-]?previous"
+)
 
 
 def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> list[AnalyzedJob]:

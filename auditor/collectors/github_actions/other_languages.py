@@ -36,7 +36,7 @@ def record_other_language(script: Script, program: str, lookup: Lookup, context:
         return
     commands = powershell.list_commands(script.text) or [(0, program)]
     counts = Counter(script.locate(line) for line, _ in commands)
-    _check_powershell_arguments(script, lookup, context)
+    _check_powershell_arguments(script, commands, lookup, context)
     for line, command in commands:
         at = script.locate(line)
         context.add_unknown_command(clip(command), at, "PowerShell command")
@@ -52,19 +52,21 @@ def _may_have_registry(command: str, context: JobContext) -> bool:
     return is_named or "dotnet " not in command or any(login.target == "registry" for login in context.actions.logins)
 
 
-def _check_powershell_arguments(script: Script, lookup: Lookup, context: JobContext) -> None:
+def _check_powershell_arguments(
+    script: Script, commands: list[tuple[int, str]], lookup: Lookup, context: JobContext
+) -> None:
     """Record the secrets in the arguments of programs. The variables of the script are not evaluated."""
     variables = {name.upper(): " ".join(values) for name, values in context.variables.items()}
 
     def expand(text: str) -> str:
         return powershell.replace_environment(lookup.fill(text), lambda name: variables.get(name.upper(), f"${name}"))
 
-    commands = [
-        (line, command) for line, command in powershell.list_commands(script.text) if _HAS_VARIABLE.search(command)
-    ]
+    commands = [(line, command) for line, command in commands if _HAS_VARIABLE.search(command)]
+    functions = powershell.list_functions(script.text)
     for line, command in commands:
-        if powershell.starts_process(command):
-            words = [word.strip("\"'") for word in split_words(expand(command)) if word not in {"`", "&"}]
+        if powershell.starts_process(command) and command.removeprefix("& ").split()[0].lower() not in functions:
+            text = expand(powershell.remove_literal_variables(command))
+            words = [word.strip("\"'") for word in split_words(text) if word not in {"`", "&"}]
             record_arguments(words, script.locate(line), context)
     named = [variables.get(word, "") for word in set(re.findall(r"\w+", script.text.upper()))]
     has_secrets = any(map(is_confidential, context.secrets_in(" ".join([expand(script.text), *named]))))

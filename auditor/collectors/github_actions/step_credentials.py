@@ -36,6 +36,9 @@ _DECRYPTS = compile_lazily(
 _STORING_ACTION = compile_lazily(
     r"log-?in|auth|credential|ssh|kube|k8s|context|secret|vault|setup|config|file|env|doctl|crypt|sops", re.IGNORECASE
 )
+_LOGIN_ACTION = compile_lazily(
+    r"(?i)/.*(?:log-?in|auth|assume|cred|oidc|kubeconfig|(?:configure|setup)-(?:aws|az|gc)|(?:aws|azure|gcp)-setup)"
+)
 _PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|registry|oras|crane|npm) login|\.npmrc")
 _REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
 _VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
@@ -119,8 +122,11 @@ class StepCredentials(Struct):
         if any(touch.tool in {"pulumi", "terraform"} for touch in touches):
             self._add_roles(list_provider_roles(lookup), actions)
         elif step.uses and any(each.at == step.uses.at for each in unknown) and not any(map(_is_key_input, own)):
-            self._add_roles(list_passed_roles(step.inputs, lookup), actions)
-        logins = tuple(login for login in actions.logins[self._first_login :] if login.target != "registry")
+            # The `role` of a Lambda function is its execution role.
+            inputs = {key: value for key, value in step.inputs.items() if key != "role" or "lambda" not in text.lower()}
+            self._add_roles(list_passed_roles(inputs, lookup), actions, is_for_step=not _LOGIN_ACTION.search(text))
+        earlier = [login for login in actions.logins[self._first_login : before[2]] if not login.is_for_step]
+        logins = tuple(login for login in (*earlier, *actions.logins[before[2] :]) if login.target != "registry")
         verbs = {touch.verb for touch in touches if touch.tool == "terraform"}
         reach = Reach((*own, *self._stored, *(self._planned if verbs else ())), logins, text)
         if verbs == {"observe"}:
@@ -136,11 +142,11 @@ class StepCredentials(Struct):
             keys = (secret for secret in own if secret.origin == "step" and _is_for_infrastructure(secret))
             self._stored += [replace(secret, origin="earlier") for secret in keys]
 
-    def _add_roles(self, roles: Iterator[CloudLogin], actions: Actions) -> None:
+    def _add_roles(self, roles: Iterator[CloudLogin], actions: Actions, *, is_for_step: bool = False) -> None:
         """Record logins with an OIDC token. After another login at the same cloud, the step can use that instead."""
         for role in roles:
-            if all(login.platform != role.cloud for login in actions.logins[self._first_login :]):
-                actions.logins.append(Login("cloud", "identity", "", role.at, role, role.cloud))
+            if all(login.is_for_step or login.platform != role.cloud for login in actions.logins[self._first_login :]):
+                actions.logins.append(Login("cloud", "identity", "", role.at, role, role.cloud, is_for_step))
 
     def list_stored(self) -> set[str]:
         """Return the names of the secrets that the steps so far have kept for later ones."""

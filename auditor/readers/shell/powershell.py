@@ -18,6 +18,7 @@ _CMDLET = compile_lazily(
     r"|Sort|Split|Start|Stop|Switch|Sync|Test|Update|Wait|Where|Write)-\w+"
 )
 _FUNCTION = compile_lazily(r"[A-Z][a-z]+-[A-Z]\w*|.*\.ps1")
+_DEFINITION = compile_lazily(r"(?m)^[ \t]*function +([\w-]+)")
 _MESSAGE = compile_lazily(r"(?i)^(\s*)Write-(?:Host|Output|Information|Verbose|Warning|Debug)\b")
 _LOCAL_CMDLET = compile_lazily(
     r"(?i)(?:Convert\w*|ForEach|Format|Get|Join|Measure|Out|Resolve|Select|Sort|Split|Test|Where|Write)-\w+"
@@ -65,6 +66,16 @@ def to_shell(script: str) -> str | None:
 def replace_environment(text: str, value_of: Callable[[str], str]) -> str:
     """Return a text with a value in place of each `$env:NAME`."""
     return _ENVIRONMENT.sub(lambda match: value_of(match[1] or match[2]), text)
+
+
+def remove_literal_variables(command: str) -> str:
+    """Return a command without each `$env:NAME` in single quotes, where it is not expanded."""
+    return "".join(_ENVIRONMENT.sub("", each) if each.startswith("'") else each for each in _LEXEME.findall(command))
+
+
+def list_functions(script: str) -> set[str]:
+    """Return the names of the functions that a script defines, in lowercase."""
+    return set(_DEFINITION.findall(script.lower()))
 
 
 def starts_process(command: str) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import pairwise
 
 from auditor.analysis.production.purposes import find_action_tool, names_documentation
 from auditor.analysis.steps import exit_codes, ineffective_checks, options
@@ -68,7 +69,7 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
     ),
 )
 _DEPLOYS = compile_lazily(r"deploy|prod(?!uct)|release|promote|rollout|ship", re.IGNORECASE)
-_DEPLOY_TASK = compile_lazily(r"(?:[\w:-]*:(?<!test:)(?<!build:))?(?:deploy\w*|[a-z]\w*Deploy)")
+_DEPLOY_TASK = compile_lazily(r"(?:[\w:-]*:(?<!test:)(?<!build:))?(?:deploy[\w-]*|(?!pre(?:pare)?[A-Z])[a-z]\w*Deploy)")
 _MAVEN_CHECKS = frozenset({"package", "install", "verify", "deploy"})
 _MAVEN_LINTER = compile_lazily(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
 _MAVEN_DEPLOYMENT = compile_lazily(
@@ -113,6 +114,12 @@ _OWN = _JUDGING | {"baseline", "collect", "controls", "diff", "doctor", "explain
 have other commands."""
 
 
+def _has_deploy_task(command: Command) -> bool:
+    """Return whether a build tool runs a task that is named like a deployment."""
+    excluding = {"-x", "--exclude-task"} if command.name in _GRADLE else set()
+    return any(_DEPLOY_TASK.fullmatch(word) for before, word in pairwise(command.words) if before not in excluding)
+
+
 def record_check(command: Command, context: JobContext) -> bool:
     """Record the checks of a linter, a test runner or a build tool. Returns False for other commands."""
     name, words = command.name, command.words[1:]
@@ -142,9 +149,7 @@ def record_check(command: Command, context: JobContext) -> bool:
         kinds.append("lint")
     if any(word.rsplit(":", 1)[-1] in _IMAGE_TASKS or word.startswith("jib:build") for word in words):
         _record_plugin_image(command, context)
-    has_task = (
-        name in _GRADLE | _MANY_TASKS and kinds and not command.is_expanded and any(map(_DEPLOY_TASK.fullmatch, words))
-    )
+    has_task = name in _GRADLE | _MANY_TASKS and kinds and not command.is_expanded and _has_deploy_task(command)
     if has_task or (name in {"mvn", "mvnw"} and any(map(_MAVEN_DEPLOYMENT.fullmatch, words))):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     for kind in kinds:

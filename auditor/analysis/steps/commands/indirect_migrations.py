@@ -21,6 +21,10 @@ _RUNNERS = _LISTS.words("script_runners")
 _SUFFIX = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php|go|sh)\Z|/main\.go\Z")
 _JOB_OPTIONS = frozenset({"--image", "--name", "--profile", "--project", "--region", "--task-definition", "-n"})
 _WRAPPED_TOOLS = frozenset({*migrations.CHANGES, "prisma"}) - {"migrate"}
+_SEARCH_TOOLS = frozenset({"ack", "ag", "ast-grep", "rg", "ugrep"})
+_COMMAND_START = compile_lazily(
+    r"$|\S*[=/]|(?:bunx?|bundle|docker|env|exec|np[mx]|php|pipenv|pnpm|poetry|python3?|sudo|uvx?|yarn)\b"
+)
 _SENT = "`aws ssm send-command` does not wait for the script"
 _STARTED_JOB = "`az containerapp job start` does not wait for the job"
 _RESULTS = {
@@ -51,7 +55,11 @@ def record_named_migration(command: Command, context: JobContext, *, is_local: b
 def record_unknown_migration(command: Command, context: JobContext) -> None:
     """Record an unknown program whose subcommand applies migrations, as in `TOOL migrate up`."""
     operands = " ".join(word for word in command.words[1:] if not word.startswith("-"))
-    if migration_names.names_only_migration(operands) and not _names_migration(command):
+    if (
+        command.name not in _SEARCH_TOOLS
+        and migration_names.names_only_migration(operands)
+        and not _names_migration(command)
+    ):
         _record_possible_script(command, context)
 
 
@@ -151,9 +159,18 @@ def record_wrapped_migration(command: Command, context: JobContext) -> None:
     touches, first = context.actions.touches, len(context.actions.touches)
     if start is None or any(each.verb == "migrate" and each.at == command.at for each in touches):
         return
+    if command.name in _SEARCH_TOOLS or _is_in_sentence(words[start], command):
+        return
     if not migration_names.names_other_work(" ".join([command.name, *words[:start][:1]])):
         migrations.record_migration(replace(command, words=words[start:]), context)
         touches[first:] = [replace(each, fails=None) if each.fails else each for each in touches[first:]]
+
+
+def _is_in_sentence(tool: str, command: Command) -> bool:
+    """Return whether the argument that names a tool is a text, and not a command."""
+    words = next(parts for word in command.words[1:] if tool in (parts := word.split()))
+    before = " ".join(words[: words.index(tool)])
+    return _COMMAND_START.match(before.rpartition("&&")[2].rpartition(";")[2].strip()) is None
 
 
 def record_server_migrations(commands: Iterable[Command], context: JobContext) -> None:

@@ -23,6 +23,8 @@ _HELPERS = compile_lazily(
 )
 _PRUNES_IMAGES = compile_lazily(r"(?:docker|podman) image prune(?: |$)")
 _URL_PATH = compile_lazily(r"^(?:https?://[^/]+|localhost[^/]*|[\d.]+:\d+)(/.*|$)")
+_COMPONENT = compile_lazily(r"(?<=[^/])/(?:all|api|app|cache|database|db|details|full|queues?|redis|workers?)/?$")
+"""The part of a service after the path of a health check, as in `/status/db`."""
 _WITHOUT_FILE = compile_lazily(r"--spider|O ?(?:-|/dev/null)")
 _HEALTH = compile_lazily(r"\.Health\b")
 _IS_HEALTHY = compile_lazily(r"""(?:= |-\w*[wx]\w* |\^)["']*healthy\b""")
@@ -44,7 +46,7 @@ def only_inspects(commands: list[Command]) -> bool:
 
 def _checks_health(request: Command, text: str) -> bool:
     """Return whether a request calls only a home page or health check. Another path can be a hook or a download."""
-    paths = [match[1] for word in request.words if (match := _URL_PATH.search(word))]
+    paths = [_COMPONENT.sub("", match[1]) for word in request.words if (match := _URL_PATH.search(word))]
     saves = request.name == "wget" and not _WITHOUT_FILE.search(text)
     is_check = all(map(smoke_tests.is_health_path, paths)) if paths else "health" in text.lower()
     return is_check and not (saves or names_deployment(text))

@@ -99,10 +99,23 @@ def waits_for_deployment(command: Command, words: list[str]) -> bool:
     return command.name == "az" and "wait" in words[:4] and bool({"--created", "--updated"} & set(command.words))
 
 
-def polls_until_complete(command: Command) -> bool:
+def note_changed_service(command: Command, service: str, context: JobContext) -> None:
+    """Remember a service of a cloud that the job changes."""
+    context.actions.current[f"changed {command.name} {service}"] = "true"
+
+
+def _is_service_changed(command: Command, context: JobContext) -> bool:
+    """Return whether an earlier command or action of the job has changed the service that a command reads."""
+    service = command.words[1]
+    name = "codedeploy" if service == "deploy" else service
+    programs = (touch.program or touch.tool for touch in context.actions.touches if touch.verb == "deploy")
+    return f"changed {command.name} {service}" in context.actions.current or any(name in each for each in programs)
+
+
+def polls_until_complete(command: Command, context: JobContext) -> bool:
     """Return whether a loop reads the state of a deployment, and fails unless it is complete."""
     state = _FINAL_STATES.get(" ".join(command.words[1:3]))
-    if state is None or not (command.is_polled and command.is_output_tested):
+    if state is None or not (command.is_polled and command.is_output_tested and _is_service_changed(command, context)):
         return False
     is_count = _COUNTS_DEPLOYMENTS.search(" ".join(command.words)) is not None  # as `wait services-stable` does
     return command.expected_output.rstrip(" ]").endswith(("= 1", "-eq 1", "-ne 1") if is_count else f"= {state}")

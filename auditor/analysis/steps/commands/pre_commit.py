@@ -98,7 +98,8 @@ def _select_hooks(settings: Node, arguments: options.Options, command: Command) 
     stage = arguments.last("--hook-stage", "--stage") or "commit"
     skipped = ",".join([command.variable("SKIP"), *arguments.all("--skip")])
     operands = [] if arguments.has("--files") else arguments.positional[1:]
-    if set("$/:") & set("".join([stage, skipped, *operands])):  # `/` and `:` select projects of prek
+    unknown = "$/:" if command.name == "prek" else "$"  # `/` and `:` select projects
+    if set(unknown) & set("".join([stage, skipped, *operands])):
         raise UnknownValue("the selection of hooks")
     excluded = {name.strip() for name in skipped.split(",")}
     for repository in settings.children("repos"):

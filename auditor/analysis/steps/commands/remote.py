@@ -201,7 +201,7 @@ def cloud(command: Command, context: JobContext) -> None:
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
     known, is_waiter = platforms.find_target(command.name, words), platforms.waits_for_deployment(command, words)
-    if platforms.polls_until_complete(command):  # the test of its output decides, and not its exit code
+    if platforms.polls_until_complete(command, context):  # the test of its output decides, and not its exit code
         command, is_waiter = replace(command, fails=True, conditional=False), True
     verb = "observe" if is_waiter else "deploy" if known.deploys else cloud_effect(command, words)
     verb = verb or _record_variable_command(command, words, context)
@@ -227,6 +227,8 @@ def cloud(command: Command, context: JobContext) -> None:
         environment = "preview"
     if command.name == "vercel" and "$" not in (stage := arguments.last("--target")):
         environment = environment or stage
+    if verb in {"change", "deploy"} and words:
+        platforms.note_changed_service(command, words[0], context)
     if verb:
         cluster = arguments.last("--cluster", "--project", "--resource-group", "-g")
         record_touch(

@@ -17,6 +17,10 @@ _STARTS_NOTHING = compile_lazily(
     r"|test|true|wget|(?:docker|podman|docker[ -]compose|pm2|systemctl)(?: -f \S+){0,4} (?:is-active|logs|ps|status)"
     r"|docker (?:inspect|(?:image|system) prune))(?: |$)"
 )
+_OTHER_SCRIPT = compile_lazily(
+    r"(?i)(?!.*[_-](?:and|with)[_-])(?:(?:before|pre|prepare)[_-]?deploy|.*(?:backup|cleanup|notify))"
+)
+"""Scripts that only accompany a deployment."""
 
 
 def starts_nothing(command: Command) -> bool:
@@ -67,7 +71,8 @@ def record_unread_script(commands: list[Command], context: JobContext) -> None:
     for command in reversed(commands):
         paths = command.words[: 2 if command.name == nested.UNREAD else 1]
         name = next((str(path).rpartition("/")[2] for path in paths if path.endswith(".sh")), "")
-        if name and (names_deployment(name) or smoke_tests.names_service_test(command, context)):
+        is_deployment = names_deployment(name) and not _OTHER_SCRIPT.match(name)
+        if name and (is_deployment or smoke_tests.names_service_test(command, context)):
             smoke_tests.record_probe(command, context, name, can_wait=False, is_possible=True)
             context.actions.probes[-1] = replace(context.actions.probes[-1], rolls_back=True)
             return

@@ -43,7 +43,8 @@ _VERSION = compile_lazily(
     r"(?i)\$[\w{( .-]{0,80}?(?:sha|version|commit|revision|build_?id|rev-parse|ref_name|tag)(?![a-z])"
 )
 _HEALTH_PATH = compile_lazily(
-    r"(?i)/?$|[^?]*(?:health|/_?(?:alive|info|live(?:ness|z)?|login|metrics|ping|readiness|readyz?|status|up|version)"
+    r"(?i)/?$|[^?]*(?:health(?:checks?|[yz])?(?![a-z])"
+    r"|/_?(?:alive|info|live(?:ness|z)?|login|metrics|ping|readiness|readyz?|status|up|version)"
     r"(?:\.\w+)?/?(?:\?|$))"
 )
 _TARGET = compile_lazily(r"^deploy(?: (?!and\b|then\b|with\b)\w+)*")

@@ -96,15 +96,20 @@ def read_tasks(call: Call) -> list[Task] | None:
 
 def _remove_repeated_needs(table: _Table, name: str) -> None:
     """Let a task start all its indirect dependencies if one is repeated, because the runner starts each only once."""
+    unknown = set[str]()
 
     def list_needs(key: str) -> list[str]:
         definition = table.tasks[key][1] if key in table.tasks else None
         needs = [definition[each] for each in _NEEDS if each in definition] if isinstance(definition, dict) else []
         lines = _list_lines(table, needs, "tasks")
-        return [key] if lines is None else [line.removeprefix(table.start) for line in lines]  # unknown, like a cycle
+        if lines is None:
+            unknown.add(key)
+        return [line.removeprefix(table.start) for line in lines or ()]
 
     order = sort_tasks([name], list_needs)
-    if sum(len(list_needs(key)) for key in order) >= len(order) > 0:
+    needed = [need for key in order for need in list_needs(key)]
+    is_repeated = len(set(needed)) < len(needed)
+    if is_repeated and not unknown:
         groups = {
             key for key in order if list_needs(key) and table.tasks[key][1].keys().isdisjoint({*_COMMANDS, "file"})
         }

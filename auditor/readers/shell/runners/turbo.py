@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cache
 from typing import Any
 
 from auditor.readers.shell.runners.packages import Package, find_workspace
@@ -17,11 +18,14 @@ def add_dependencies(
     if workspace is None or not (shared := _read_tasks(call, workspace[0])):
         return selected
     packages = {_name(each): each for each in workspace[1]} | {"//": workspace[0]}
-    own = {name: _read_tasks(call, package) for name, package in packages.items()}
+
+    @cache
+    def read_own(owner: str) -> dict[str, Any]:
+        return _read_tasks(call, packages[owner]) if owner in packages and owner != "//" else {}
 
     def list_needs(key: str) -> list[str]:
         owner, _, name = key.partition("#")
-        definitions = (own.get(owner, {}).get(name) if owner != "//" else None, shared.get(key, shared.get(name)))
+        definitions = (read_own(owner).get(name), shared.get(key, shared.get(name)))
         needs: object = next(
             (each["dependsOn"] for each in definitions if isinstance(each, dict) and "dependsOn" in each), []
         )
