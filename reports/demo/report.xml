@@ -1266,7 +1266,7 @@ example with `git push origin --delete BRANCH`. To delete branches automatically
 my-org/mail/.github/workflows/preview.yml:17: Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential.
 my-org/mail/.github/workflows/preview.yml:18: Job `preview` lets people without write access inject commands through `github.event.comment.body`. The job has the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
 How to fix it: Give job `preview.yml/preview` a separate role that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.
-How to fix it: Pass the text in `env`, and use it only as a quoted argument, such as `"$TEXT"`, or as `process.env.TEXT`. Do not pass it to `eval` or write it to `GITHUB_ENV`.</failure></testcase>
+How to fix it: Pass the text in `env`, and use it only as a quoted argument, such as `"$TEXT"`, or as `process.env.TEXT`. Do not pass it to `eval`. Write it to `GITHUB_ENV` only with a random delimiter.</failure></testcase>
     <testcase classname="pipelines.pr_never_publishes" name="my-org/shop#pr (design)"><failure message="Unreviewed code can publish, deploy or use production secrets. Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`." type="critical">Unreviewed code can publish, deploy or use production secrets
 my-org/shop/.gocdnext/pr.yaml:55: Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`.
 How to fix it: In job `build`, set `push` to `false`.
