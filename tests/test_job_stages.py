@@ -42,6 +42,8 @@ NIGHTLY = {"schedule": [{"cron": "0 3 * * *"}]}
         (job(step("cp -r dist /var/www/shop", ""), name="Deploy"), MAIN, "no"),
         (job(DEPLOY | {"if": "env.GO == 'true'"}, env={"GO": "${{ github.event_name == 'push' }}"}), MAIN, "assumed"),
         (job(DEPLOY | {"if": "env.GO == 'true'"}, env={"GO": False}), MAIN, "no"),
+        (job(step("zork deploy ${{ vars.STAGE }}")), MAIN, "assumed"),
+        (job(step("zork deploy ${{ vars.STAGE_HOST }}")), MAIN, "no"),
         (job(step("flyctl deploy")), NIGHTLY, "assumed"),
         (job(step("zork --bind 127.0.0.1:80 -e production")), "pull_request", "no"),
         (job({"uses": "acme/test-results@" + "12cd3" * 8, "env": DEPLOY["env"]}), MAIN, "no"),
@@ -121,3 +123,44 @@ def test_the_application_of_production_is_production_for_each_event(tmp_path, on
     write(tmp_path, {name: job(step(f"flyctl deploy -a {name}")) for name in ("shop", "shop-next")}, on, "extra")
     found = statuses(tmp_path)
     assert found["shop"] == "assumed" != found["shop-next"]
+
+
+@pytest.mark.parametrize(("app", "is_production"), [("shop-staging", False), ("shop", True)])
+def test_the_production_slot_of_a_staging_app_is_not_production(tmp_path, app, is_production):
+    write(tmp_path, {"ship": PRODUCTION})
+    deploy = step("azure/webapps-deploy@v3", **{"with": {"app-name": app, "slot-name": "Production"}})
+    write(tmp_path, {"other": job(deploy, environment="Production")}, file="staging")
+    assert (statuses(tmp_path)["other"] != "no") == is_production
+
+
+@pytest.mark.parametrize(("bucket", "expected"), [("shop-docs", "no"), ("shop", "named")])
+def test_documentation_about_production_is_not_production(tmp_path, bucket, expected):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {"docs": job(step(f"aws s3 sync out s3://{bucket}/production", "AWS_KEY"))}, file="extra")
+    assert statuses(tmp_path)["docs"] == expected
+
+
+@pytest.mark.parametrize(
+    ("app", "expected"), [("shop-staging", "fail"), ("staging-${{ github.event.number }}", "pass")]
+)
+def test_a_pull_request_must_not_deploy_to_staging(tmp_path, app, expected):
+    write(tmp_path, {"go": job(step(f"flyctl deploy -a {app}"))}, "pull_request")
+    write(tmp_path, {"ship": PRODUCTION}, file="extra")
+    results = auditing.audit(tmp_path).results
+    assert [each.status for each in results if each.control == "pipelines.pr_never_publishes"] == [expected]
+
+
+def test_a_workflow_that_starts_itself_does_not_start_production(tmp_path):
+    write(tmp_path, {"ship": PRODUCTION}, "workflow_dispatch")
+    write(tmp_path, {"again": job(step('gh workflow run "${{ github.workflow }}"', "GH_TOKEN"))}, NIGHTLY, "extra")
+    assert unknown_controls(tmp_path, "/again") == set()
+
+
+def test_a_commit_beside_that_for_staging_deploys_the_pushed_image(tmp_path):
+    checkout = {"uses": "actions/checkout@v4", "with": {"repository": "acme/config", "token": "${{ secrets.GH_PAT }}"}}
+    deploy = job(step("docker build --push -t acme/shop:1 .", ""), checkout, step("git commit -am x && git push", ""))
+    write(tmp_path, {"deploy": deploy})
+    write(tmp_path, {"deploy": deploy}, file="staging")
+    unknown = unknown_controls(tmp_path, "main.yml/deploy")
+    assert "digests.deploy_by_digest" in unknown
+    assert "duties.production_gated" not in unknown

@@ -42,6 +42,8 @@ class Repository(NamedTuple):
     """The credentials of production jobs."""
     stage_credentials: set[str]
     """The credentials of jobs with the environment of another stage. Each environment can have its own value."""
+    stage_repositories: set[str]
+    """The other repositories to which jobs commit for another stage."""
     tools: set[str]
     """The tools of deployments that are named production."""
     gated_tools: set[str]
@@ -74,6 +76,12 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
             for change in changes
             if names_other_environment(change.job.context.environment)
             for name in list_credentials(change.touch, change.job)
+        },
+        stage_repositories={
+            commit.repository
+            for change in changes
+            for commit in change.touch.commits
+            if commit.repository and change.status == "other" and change.job.named_stages == {"other"}
         },
         tools={change.touch.tool for change in deployments if change.status == "named"},
         gated_tools={
@@ -124,7 +132,8 @@ def compare_with_production(change: Change, others: Repository) -> Status:
 def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repository) -> str:
     """Return why a deployment without a named target is assumed to change production, "" if it is not."""
     if touch.commits and not touch.environment:
-        return ""
+        is_last = job.is_releasing and not others.has_named and touch.commits[0].repository in others.stage_repositories
+        return "only other stages are named in the repository to which it commits" if is_last else ""
     is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
     is_component = is_same_push and _find_application(touch, job).rpartition("-")[0] not in others.applications
     if job.context.environment and touch.tool in others.gated_tools and not is_component:  # usually another stage

@@ -41,6 +41,7 @@ from auditor.analysis.production.names import (
 )
 from auditor.analysis.production.options import apply_selection, mark_other_options
 from auditor.analysis.production.other_stages import (
+    is_shared_staging,
     remove_shared_namespaces,
     remove_weak_signs,
 )
@@ -50,7 +51,7 @@ from auditor.analysis.production.purposes import (
     stages_of_secret,
     stages_of_title,
 )
-from auditor.analysis.production.pushed_images import add_requested_images, record_pushed_image
+from auditor.analysis.production.pushed_images import add_committed_image, add_requested_images, record_pushed_image
 from auditor.analysis.production.questions import (
     ask_about_images,
     limit_unread_steps,
@@ -201,6 +202,9 @@ def _apply(status: Status, touch: Touch, job: JobSigns, scope: Scope) -> Touch:
     """Return a change with its status. The namespace of a change with an unknown target is None."""
     if status in {"declared", "named", "assumed", "other"}:
         touch = replace(touch, namespace=touch.namespace or "")
+        if status == "other" and is_shared_staging(touch, job):
+            return replace(touch, environment="staging")
+        touch = touch if status == "other" else add_committed_image(touch, job)
         return touch if status == "other" or on_production(touch, scope) else replace(touch, production=status)
     if touch.namespace is not None and (on_production(touch, scope) or is_platform_namespace(touch.namespace)):
         return touch

@@ -8,7 +8,12 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.production.declared import list_targets
-from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.names import (
+    ends_with_other_environment,
+    names_other_environment,
+    names_production,
+    names_stage,
+)
 from auditor.analysis.production.purposes import (
     names_documentation_site,
     names_pull_request,
@@ -55,6 +60,14 @@ def is_preview(touch: Touch, job: JobSigns) -> bool:
     return any(map(_REQUEST_TARGET.search, targets)) or any(map(names_pull_request, values))
 
 
+def is_shared_staging(touch: Touch, job: JobSigns) -> bool:
+    """Return whether pull requests deploy to staging itself, and only the literal arguments show this target."""
+    if touch.verb != "deploy" or list_targets(touch) or "pull_request" not in job.causes or touch.unread:
+        return False
+    words = job.clues(touch.at).arguments
+    return not any("$" in word for word in words) and any(names_stage(word) for word in words if word[:1] != "-")
+
+
 def has_only_side_branches(job: JobSigns) -> bool:
     """Return whether only pushes start a job, and only to branches whose names suggest no release."""
     return set(job.causes) == {"push"} and bool(job.branches) and not any(map(_LASTING_BRANCH.search, job.branches))
@@ -82,10 +95,14 @@ def remove_weak_signs(jobs: Sequence[JobSigns]) -> set[tuple[str, At]]:
         for index, touch in enumerate(touches):
             if touch.credential and is_public_name(touch.credential) and job.is_elsewhere(touch.at):
                 touches[index] = replace(touch, credential="")
-            if _is_main_site(touch, job) and sites and _describe_site(touch, job) not in sites:
+            if (
+                (_is_main_site(touch, job) or _is_main_slot(touch, job))
+                and sites
+                and _describe_site(touch, job) not in sites
+            ):
                 touches[index] = replace(touches[index], environment="")
                 side_sites.add((job.identity, touch.at))
-            elif sites and _has_own_project(touch, job):
+            elif sites and (_has_own_project(touch, job) or _uploads_documentation(touch, job)):
                 side_sites.add((job.identity, touch.at))
     return side_sites
 
@@ -113,6 +130,22 @@ def _is_main_site(touch: Touch, job: JobSigns) -> bool:
     """Return whether only the tool calls the target of a deployment production."""
     is_named = job.context.environment or job.choices or _names_production(touch, job)
     return touch.environment == _MAIN_SITE and not is_named
+
+
+def _is_main_slot(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a job deploys an app for another stage to Azure. The workflows that Azure generates name their
+    environment after the slot, which is `Production` in each app."""
+    is_staging_app = any(map(ends_with_other_environment, job.clues(touch.at).arguments[:1]))
+    return touch.tool == "az" and touch.environment == "Production" and is_staging_app
+
+
+def _uploads_documentation(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a job for documentation changes only a cloud, where it fills a bucket that is named like the job."""
+    touches = job.context.actions.touches
+    if job.has_gate or touch.verb != "change" or touch.tool != touches[0].tool or not _is_for_documentation(job):
+        return False
+    buckets = (word.split("/")[2] for word in job.clues(touches[0].at).arguments if word.startswith(("gs://", "s3://")))
+    return any(map(names_documentation_site, buckets))
 
 
 def _has_own_project(touch: Touch, job: JobSigns) -> bool:

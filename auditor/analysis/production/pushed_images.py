@@ -12,7 +12,7 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.passed_tags import find_requested_tag
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import ImageSetting, Trace
+from auditor.model.facts.actions import ImageSetting, Touch, Trace
 
 PULLED_IMAGE = "an image that a platform pulls"
 
@@ -47,3 +47,13 @@ def add_requested_images(jobs: Sequence[JobSigns]) -> None:
             if is_request and (passed := find_requested_tag(job.clues(touch.at).arguments, tags)):
                 image = ImageSetting(key=passed[0], form="tag", trace=Trace(kind="tag", text=passed[1]), at=touch.at)
                 touches[index] = replace(touch, images=[image])
+
+
+def add_committed_image(touch: Touch, job: JobSigns) -> Touch:
+    """Return a commit of unknown files as the deployment of an unknown reference, if the run has pushed an image."""
+    if touch.verb != "change" or not touch.commits or touch.commits[0].files:
+        return touch
+    if not any(actions.publishes for actions in (job.context.actions, *job.context.earlier_jobs.values())):
+        return touch
+    image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text="git"), at=touch.at)
+    return replace(touch, verb="deploy", images=[image])

@@ -30,7 +30,8 @@ def _is_likely_change(job: JobSigns) -> bool:
     )
     if is_named and not job.is_for_requests:
         return True
-    is_explained = any(map(names_other_work, job.telling_names)) and not job.context.production_secrets
+    is_task = job.context.actions.possible_changes == ["change"]
+    is_explained = (is_task or any(map(names_other_work, job.telling_names))) and not job.context.production_secrets
     return points_to_production(job, places) and not is_explained
 
 

@@ -34,6 +34,8 @@ def record_dispatch(
     event_type: str = "",
 ) -> None:
     """Record a `workflow_dispatch`, or a `repository_dispatch` if there is no `workflow`. `values`: inputs or payload."""
+    if workflow in {"${{ github.workflow }}", "${GITHUB_WORKFLOW}"}:
+        workflow = context.identity.partition("#")[2].partition("/")[0].partition(" (")[0]
     pairs = list(values)[:_MAX_VALUES]
     name = remove_marks(event_type if workflow is None else workflow.removeprefix(".github/workflows/"))[:200]
     targets = [value for key, value in pairs if _TARGET_KEY.search(key) and "$" not in value]

@@ -15,7 +15,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.production.purposes import names_deployment
+from auditor.analysis.production.purposes import names_deployment, stages_of_title
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
@@ -232,6 +232,8 @@ def receives(pipeline: Pipeline, dispatch: Dispatch) -> bool | None:
 def _suggests_deployment(job: Job, dispatch: Dispatch) -> bool:
     """Return whether a dispatch passes a value or an environment, or a name around it suggests a deployment."""
     names = (dispatch.name, dispatch.repository, job.name, job.pipeline.partition("#")[2])
+    if {stage for name in names for stage in stages_of_title(name)} == {"other"} and not dispatch.environment:
+        return False
     has_payload = bool(dispatch.values or dispatch.environment or job.environment) or "$" in dispatch.name
     return has_payload or any(suggests_deployment(name) or names_deployment(name) for name in names)
 

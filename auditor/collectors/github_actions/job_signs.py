@@ -21,7 +21,7 @@ from auditor.model.place import At
 from auditor.readers.text.references import split_words
 
 _TEXT_INPUTS = frozenset(
-    {"body", "message", "text", "title", "description", "exclude", "payload", "user", "username", "remote_user"}
+    {"body", "message", "text", "title", "description", "envs", "exclude", "payload", "user", "username", "remote_user"}
 )
 """Inputs of actions whose text does not name a target."""
 
