@@ -1,4 +1,4 @@
-"""Treat the push of a mutable tag as a deployment, because platforms such as Watchtower run each new image."""
+"""Find the deployments of images that a run pushes, if no command names them. Watchtower runs each new image."""
 
 from __future__ import annotations
 
@@ -50,8 +50,8 @@ def add_requested_images(jobs: Sequence[JobSigns]) -> None:
 
 
 def add_committed_image(touch: Touch, job: JobSigns) -> Touch:
-    """Return a commit of unknown files as the deployment of an unknown reference, if the run has pushed an image."""
-    if touch.verb != "change" or not touch.commits or touch.commits[0].files:
+    """Return a commit without a known image as the deployment of an unknown reference, if the run has pushed an image."""
+    if touch.verb != "change" or not touch.commits:
         return touch
     if not any(actions.publishes for actions in (job.context.actions, *job.context.earlier_jobs.values())):
         return touch
