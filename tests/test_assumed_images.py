@@ -89,3 +89,124 @@ def test_a_module_can_use_the_registry_of_another_publisher(tmp_path, name, expe
 def test_images_for_the_build_are_not_in_a_task_definition(tmp_path, variable, expected):
     write(tmp_path, {"deploy": job(step(f"{variable}\n{REGISTER} --cli-input-json file://new.json\n{UPDATE}"))})
     assert results(tmp_path, DIGEST) == {"deploy": expected}
+
+
+CHECKOUT = step("actions/checkout@v4", "")
+SERVICE = 'new aws.ecs.Service("shop", {\n  image: reference,\n})'
+
+
+def deploy_after_push(root, *steps: dict, **keys) -> str | None:
+    deploy = job(CHECKOUT, *steps, needs="build", environment="production", **keys)
+    write(root, {"build": job(push("1")), "deploy": deploy})
+    return results(root, DIGEST).get("deploy")
+
+
+@pytest.mark.parametrize(
+    ("update", "program", "expected"),
+    [
+        (step("pulumi up -C stack"), SERVICE, "unknown"),
+        (step("pulumi/actions@v6", **{"with": {"command": "up", "work-dir": "stack"}}), SERVICE, "unknown"),
+        (step("pulumi destroy"), SERVICE, None),
+        (step("pulumi up -C dns"), SERVICE, None),
+        (step("pulumi up --target bucket"), SERVICE, None),
+        (step("pulumi up"), SERVICE.replace("reference", '"redis:7"'), None),
+        (step("pulumi up"), SERVICE.replace("ecs.Service", "ec2.Instance"), None),
+        (step("pulumi up"), SERVICE + 'ignoreChanges: ["taskDefinition"]', None),
+    ],
+)
+def test_pulumi_may_deploy_the_pushed_image(tmp_path, update, program, expected):
+    (tmp_path / "stack").mkdir()
+    (tmp_path / "stack/index.ts").write_text(program)
+    assert deploy_after_push(tmp_path, update) == expected
+
+
+@pytest.mark.parametrize(
+    ("arguments", "runner", "expected"),
+    [
+        (f"-d --restart always {IMAGE}:1", "self-hosted", "fail"),
+        (f"-d --restart always {IMAGE}:1", "ubuntu-24.04", None),
+        ("-d --restart always redis:7", "self-hosted", None),
+        (f"-d --restart no {IMAGE}:1", "self-hosted", None),
+        (f"-d {IMAGE}:1 --restart always", "self-hosted", None),
+        (f"--rm {IMAGE}:1", "self-hosted", None),
+    ],
+)
+def test_a_lasting_container_after_a_migration_is_a_deployment(tmp_path, arguments, runner, expected):
+    steps = step("alembic upgrade head", "DATABASE_URL"), step(f"docker run {arguments}", "")
+    assert deploy_after_push(tmp_path, *steps, **{"runs-on": runner}) == expected
+
+
+@pytest.mark.parametrize(
+    ("verb", "setting", "image", "expected"),
+    [
+        ("apply", "dockerfile", "${module.build.url}:1", "unknown"),
+        ("apply", "# dockerfile", "${module.build.url}:1", None),
+        ("apply", "docker_host", "${module.build.url}:1", None),
+        ("apply", "dockerfile", "redis:7", None),
+        ("apply -destroy", "dockerfile", "${module.build.url}:1", None),
+        ("plan", "dockerfile", "${module.build.url}:1", None),
+    ],
+)
+def test_terraform_may_build_its_image(tmp_path, verb, setting, image, expected):
+    text = f'module "build" {{\n  {setting} = "a"\n}}\nresource "docker_container" "a" {{\n  image = "{image}"\n}}\n'
+    (tmp_path / "main.tf").write_text(text)
+    write(tmp_path, {"deploy": job(CHECKOUT, step(f"terraform {verb}"), environment="production")})
+    for control in (DIGEST, SIGNED, "digests.preflight_match"):
+        assert results(tmp_path, control).get("deploy") == expected
+
+
+@pytest.mark.parametrize(
+    ("first", "name", "inputs", "expected"),
+    [
+        (LOGIN, "deploy-stack", {"tag": "1", "build": True}, "unknown"),
+        (CHECKOUT, "deploy-stack", {"tag": "1", "build": True}, None),
+        (LOGIN, "deploy-stack", {"tag": "1", "build": False}, None),
+        (LOGIN, "deploy-stack", {"tag": "1"}, None),
+        (LOGIN, "deploy-stack", {"build": True}, None),
+        (LOGIN, "changelog", {"tag": "1", "create-tag": True}, None),
+    ],
+)
+def test_a_deployment_action_may_build_its_image(tmp_path, first, name, inputs, expected):
+    write(tmp_path, {"deploy": job(first, action(name, inputs), environment="production")})
+    assert results(tmp_path, SIGNED).get("deploy") == expected
+
+
+@pytest.mark.parametrize(
+    ("command", "releases"),
+    [
+        *((text, True) for text in ("npx auto shipit", "/opt/auto shipit -v", "yarn auto shipit")),
+        *(
+            (text, False)
+            for text in ("auto shipit -d", "auto shipit -h", "auto info", "echo auto shipit", "zork shipit")
+        ),
+    ],
+)
+def test_auto_creates_a_release(tmp_path, command, releases):
+    write(tmp_path, {"tag": job(step(command, "GH_TOKEN"))})
+    assert ("fail" in results(tmp_path, "pipelines.main_green_before_tag").values()) == releases
+
+
+@pytest.mark.parametrize(("service", "expected"), [("shop", "fail"), ("tools", None)])
+def test_pull_of_compose_build_has_no_value(tmp_path, service, expected):
+    services = f"services:\n  shop: {{build: ., image: '{IMAGE}:1'}}\n  tools: {{image: redis}}\n"
+    (tmp_path / "compose.yaml").write_text(services)
+    write(tmp_path, {"deploy": job(CHECKOUT, step(f"docker compose build --push --pull {service}", ""), SETS_TAG)})
+    assert (results(tmp_path, SIGNED).get("deploy") == "fail") == bool(expected)
+
+
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        ("$HOST/shop:1.2.3", "fail"),
+        *(
+            (text, "unknown")
+            for text in ("$HOST", "$HOST/shop", "$HOST/shop:$HOST", "$OTHER/shop:1.2.3", "$HOST/$(id):1")
+        ),
+    ],
+)
+def test_an_output_keeps_the_tag_of_a_secret_registry(tmp_path, value, expected):
+    name = step(f'echo "ref={value}" >> $GITHUB_OUTPUT', "HOST", id="name")
+    inputs = {"push": True, "tags": "${{ steps.name.outputs.ref }}"}
+    build = step("docker/build-push-action@v6", "", id="build", **{"with": inputs})
+    write(tmp_path, {"image": job(name, build)})
+    assert set(results(tmp_path, "pipelines.scan_before_publish").values()) == {expected}

@@ -330,3 +330,10 @@ test_images_of_other_publishers_need_no_digest_of_a_build if {
 	_by_digest(_alone([touch])) == "fail"
 	_by_digest(_alone([object.union(touch, {"third_party": true})])) == "not applicable"
 }
+
+test_an_unread_push_of_the_deploying_job_can_provide_the_digest if {
+	doc := _alone([_touch("terraform", {"images": [_image("reference", "unknown", "", "var.image")]})])
+	unread := {id: {"publishes": null} | some id, _ in doc.job}
+	_preflight(doc) == "fail"
+	_preflight(object.union(doc, {"job": unread})) == "unknown"
+}

@@ -51,11 +51,17 @@ def record_github_write(command: Command, context: JobContext) -> None:
                 branch = checkout.branch if ref in {"", "HEAD"} else repositories.branch_name(ref)
                 branch = OTHER_REF if not ref and arguments.has("--tags") else branch
                 writes.append(GithubWrite("push", "git", target, branch, command.at))
-    elif name in _AGENTS or name in _RELEASE_TOOLS:
+    elif name in _AGENTS or name in _RELEASE_TOOLS or is_auto_release(command):
         if {"--dry-run", "--version"}.isdisjoint(command.words):
             writes.append(GithubWrite("push", "any", "", AGENT if name in _AGENTS else OTHER_REF, command.at))
     elif name in {"gh", "curl"}:
         _record_request(command, context)
+
+
+def is_auto_release(command: Command) -> bool:
+    """Return whether a command creates a release with Intuit's `auto`. Other programs can have the same name."""
+    is_release = command.name == "auto" and command.words[1:2] == ["shipit"]
+    return is_release and {"--dry-run", "-d", "--help", "-h"}.isdisjoint(command.words)
 
 
 def _record_request(command: Command, context: JobContext) -> None:

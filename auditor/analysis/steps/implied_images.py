@@ -31,6 +31,7 @@ NAMES_IMAGE_PUSH = compile_lazily(
 _NAMES_BUILD = compile_lazily(r"(?i)[^/]*/\S*/[^/]*(?:build|package)[^/]*@.*|[^/]*/[^/]*build[^/]*@.*")
 """An action or called workflow whose own name indicates a build."""
 _REGISTRY_INPUT = compile_lazily(r"ecr|passw|push|registry|role|token")
+_BUILD_INPUT = compile_lazily(r"(?:build|push)(?:[-_]images?)?|create[-_]tag")
 _SCANNER_INPUT = compile_lazily(r"(?:(?:enable|run)[-_])?(?:anchore|grype|scan|snyk|trivy)(?![a-z])")
 _MAY_SEND_DIGEST = compile_lazily(r"(?i)digest|sha256|outputs\.|@[\w./$-]+\.json|\$\((?:cat|jq) ")
 """Text of one request or server script that can contain a digest. Any output or file content counts."""
@@ -68,6 +69,9 @@ def find_input_images(command: Command, inputs: Mapping[str, Text], context: Job
             settings += [replace(setting, at=value.at)] if name not in keys else []
     digests = [setting for setting in settings if setting.trace.kind in {*SOUND, "artifact"}]
     unknown = [replace(setting, trace=Trace(kind="unknown", text=setting.trace.text)) for setting in digests]
+    if not settings and "tag" in inputs and _creates_image_tag(inputs, context):
+        trace = Trace(kind="unknown", text=inputs["tag"].text[:300])
+        return [ImageSetting(key="tag", form="reference", trace=trace, at=inputs["tag"].at)]
     return unknown or [setting for setting in settings if setting.form == "tag"] or settings
 
 
@@ -75,10 +79,21 @@ def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext)
     """Return whether an unknown action is named after building an image, and can have access to a registry."""
     name = action.partition("/")[2]
     is_build = NAMES_IMAGE_PUSH.search(name) or {"context", "push", "tags"} <= inputs.keys()
+    is_build = is_build or ("deploy" in name and _creates_image_tag(inputs, context))
     if not is_build or ("push" in inputs and inputs["push"].text.strip().lower() == "false"):
         return False
     has_login = any(login.target == "registry" for login in context.actions.logins)
     return has_login or "push" in name or "publish" in name or any(map(_REGISTRY_INPUT.search, inputs))
+
+
+def _creates_image_tag(inputs: Mapping[str, Text], context: JobContext) -> bool:
+    """Return whether an action is told to create a tag after a registry login, and nothing else pushes."""
+    jobs = (*context.earlier_jobs.values(), context.actions)
+    has_tag = any(key == "tag" or _TAG_INPUT.fullmatch(_SEPARATOR.sub("", key)) for key in inputs)
+    creates = any(_BUILD_INPUT.fullmatch(key) and value.text.lower() == "true" for key, value in inputs.items())
+    if not (has_tag and creates) or any(job.publishes or job.pushed_images for job in jobs):
+        return False
+    return any(login.target == "registry" for login in context.actions.logins)
 
 
 def builds_for_tests(inputs: Mapping[str, Text]) -> bool:
@@ -124,6 +139,21 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
     if publishes := _list_pushes_without_digest(actions, earlier_jobs):
         _mark_pulls_as_changes(actions)
         _add_only_tag(actions, publishes)
+    _add_program_images(actions)
+
+
+def _add_program_images(actions: Actions) -> None:
+    """Record `pulumi up` as a deployment if its program may run the pushed image, and no other command deploys one."""
+    if any(touch.verb == "deploy" and touch.images for touch in actions.touches):
+        return
+    for index, touch in enumerate(actions.touches):
+        if (
+            touch.verb == "change"
+            and touch.tool == "pulumi"
+            and (images := actions.clues.get(touch.at, Clues()).images)
+        ):
+            actions.touches[index] = replace(touch, verb="deploy", platform="other", waits="unknown", images=images)
+            mark_later_probes(touch.at, actions)
 
 
 def _list_pushes_without_digest(actions: Actions, earlier_jobs: Collection[Actions]) -> list[Publish]:

@@ -1,8 +1,8 @@
-"""Find the image of a Terraform module whose variables the pipeline sets in a way that is not understood."""
+"""Find the image of a Terraform module or Pulumi program whose variables the pipeline sets in a way that is not understood."""
 
 from __future__ import annotations
 
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.digest_origin import exports_digest
 from auditor.analysis.steps.storage import full_path
 from auditor.analysis.steps.terraform_variables import MAX_MODULE_FILES
@@ -20,19 +20,45 @@ _FILE = compile_lazily(r"\.tf$|(?:container|task)[^.]{0,100}\.json$|\.json\.(?:t
 _OWN_IMAGE = compile_lazily(r"\b(?:aws_ecr_|local\.|module\.)|\.dkr\.ecr\.|\.azurecr\.io/|\$\{\w+\}$")
 """An image from a private registry, or one that the module or a template computes."""
 _IGNORED = compile_lazily(r"ignore_changes\s{0,40}=\s{0,40}(?:all|\[[^=}]{0,500}(?:container|image|task_def|template))")
+_BUILDS = compile_lazily(r'(?m)^(?:resource "docker_registry_image"|[ \t]{1,80}docker_?file_?(?:name|path)? {0,80}=)')
+_PROGRAM = compile_lazily(r"(?!.*(?:node_modules|venv|\btests?)[/._]).*(?:\.(?:cs|go|[jt]s|py)|Pulumi\.yaml)")
+_PROGRAM_SERVICE = compile_lazily(
+    r"(?i)\b(?:apprunner|cloudrun(?:v2)?|ecs)[.:](?:New)?(?:EC2|Fargate)?Service\b|ContainerApp\(|v1[.:](?:New)?Deployment\b"
+)
+_PROGRAM_IMAGE = compile_lazily(
+    r"""(?im)^[^#/\n]{0,200}?\bimage(?:_?identifier)?"? ?[:=] ?(?!(?:pulumi\.String\()?["'][^"'$]{0,300}["'](?! ?\+))"""
+    r"(?![\w.-]{1,100}[:/]|str(?:ing)?\b)\S"
+)
+"""An image that a program computes."""
+_PROGRAM_IGNORES = compile_lazily(r"(?i)ignore_?changes[^\]}]{0,300}(?:container|image|task_?def|template)")
+
+
+def note_program_image(folder: str, command: Command, context: JobContext) -> None:
+    """Note that a Pulumi program may deploy the image of its run, if it has a service with a computed image."""
+    if not any(job.publishes or job.possible_pushes for job in (*context.earlier_jobs.values(), context.actions)):
+        return
+    try:
+        names = list(filter(_PROGRAM.fullmatch, context.workspace.files(folder)))[:MAX_MODULE_FILES]
+        text = "\n".join(context.workspace.text(full_path(folder, name), {}) or "" for name in names)
+    except Unreadable:
+        return
+    if _PROGRAM_SERVICE.search(text) and _PROGRAM_IMAGE.search(text) and not _PROGRAM_IGNORES.search(text):
+        image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text="pulumi"), at=command.at)
+        context.actions.clues.setdefault(command.at, Clues()).images = [image]
 
 
 def find_module_images(folder: str, command: Command, context: JobContext) -> list[ImageSetting]:
-    """Return the images that a module computes or takes from a private registry, if the run has pushed an image or may have done so."""
+    """Return the images that a module computes or takes from a private registry, if the run or the module may push one."""
     jobs = [*context.earlier_jobs.values(), context.actions]
-    if not any(job.publishes or job.possible_pushes for job in jobs):
-        return []
+    has_pushed = any(job.publishes or job.possible_pushes for job in jobs)
     try:
         names = [name for name in context.workspace.files(folder) if _FILE.search(name)][:MAX_MODULE_FILES]
         texts = [context.workspace.text(full_path(folder, name), {}) or "" for name in names]
     except Unreadable:
         return []
     if any(map(_IGNORED.search, texts)):  # another tool deploys the image
+        return []
+    if not has_pushed and not any(map(_BUILDS.search, texts)):
         return []
     # A variable after `:` can also contain a digest.
     may_have_digest = any(map(exports_digest, jobs)) or bool(context.actions.publishes)
@@ -44,7 +70,10 @@ def find_module_images(folder: str, command: Command, context: JobContext) -> li
         if "var." in (digest or tag or value) or _OWN_IMAGE.search(value):
             name = image.rpartition("/")[2]
             is_own = "$" in name + tag or name in pushed  # other publishers use the same registries
-            is_tag = is_own and tag and not digest and not (may_have_digest and "$" in tag)
+            is_tag = has_pushed and is_own and tag and not digest and not (may_have_digest and "$" in tag)
             trace = Trace(kind="tag" if is_tag else "unknown", text=value)
             images.append(ImageSetting(key=key, form="reference", trace=trace, at=command.at))
+    if images and not has_pushed:
+        reason, hint = "the Terraform module may build and push an image", "Build and push the image in the pipeline."
+        context.mark_unknown(("publishes",), reason, command.at, hint)
     return images

@@ -21,6 +21,7 @@ DIGEST_ORIGINS = frozenset({"build", "check", "promotion", "artifact"})
 """Outputs with these origins remain references, so that the digest can be traced."""
 # A variable or the output of a command, which has another meaning in other steps.
 _SHELL_VALUE = compile_lazily(r"\$(?!\{\{|\{?GITHUB_)|`")
+_SHELL_VARIABLE = compile_lazily(r"\$\{(?!GITHUB_)(\w+)\}")
 _COMMIT_IN_TAG = compile_lazily(r"\$\((?:git rev-parse |echo \$\{*\s*(?:github\.sha|GITHUB_SHA))[^()]*\)")
 # Commands that may run only under a condition.
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
@@ -94,11 +95,20 @@ class StepValues(Struct):
         if self.context.actions.storage.ran_unknown_program or has_unnamed_values(self.context, OUTPUTS):
             return
         for name, written in read_variables(self.context, OUTPUTS).items():
-            values = tuple(map(_name_commit_in_tag, written))
+            values = tuple(self._name_variables_in_image(_name_commit_in_tag(value)) for value in written)
             if origins[name].kind not in DIGEST_ORIGINS and not any(map(_SHELL_VALUE.search, values)):
                 lookup.script_outputs[f"{lookup.step_prefix}{step}.{name}"] = values
                 if is_optional or _BRANCH.search(script):
                     self._optional.add(f"steps.{step}.outputs.{name}")
+
+    def _name_variables_in_image(self, value: str) -> str:
+        """Return an image with `${{ env.NAME }}` for the secrets in its name, so that later steps can read its tag."""
+        name, tag, digest = split(value)
+        if "/" not in name or "://" in value or not tag or digest or not value.startswith(name):
+            return value
+        if not self.context.variables.keys() >= set(_SHELL_VARIABLE.findall(name)):
+            return value
+        return _SHELL_VARIABLE.sub(r"${{ env.\1 }}", name) + value[len(name) :]
 
     def record_variables(self, script: str, *, is_optional: bool) -> None:
         """Keep the variables that the last script wrote to GITHUB_ENV. `is_optional`: whether the step can be skipped."""

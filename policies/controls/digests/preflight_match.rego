@@ -186,8 +186,8 @@ _absent(id, job) := ["job.digest_checks", "unread origins"] if {
 	count([image | some image in data.lib.deployed_images.pushed_before(id); _has_digest(image.job, id)]) > 0
 	{setting.trace.kind | some touch in _deployments(job); some setting in touch.images} == {"unknown"}
 } else := ["job.digest_checks", "unread origins"] if {
-	some earlier in data.lib.jobs.before(job)
-	earlier.publishes == null
+	some other in data.lib.jobs.up_to(id)
+	input.job[other].publishes == null
 	{setting.trace.kind | some touch in _deployments(job); some setting in touch.images} == {"unknown"}
 } else := ["job.digest_checks", "unread origins"] if {
 	count(data.lib.jobs.before(job)) > 0

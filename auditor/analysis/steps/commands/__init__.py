@@ -38,7 +38,7 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.digest_checks import record_comparison
 from auditor.analysis.steps.digest_origin import note_lookup
-from auditor.analysis.steps.github_writes import record_github_write
+from auditor.analysis.steps.github_writes import is_auto_release, record_github_write
 from auditor.analysis.steps.implied_images import note_script_digests
 from auditor.analysis.steps.inputs.verifications import record_image_verification
 from auditor.analysis.steps.manifest_edits import record_image_edit, record_manifest_command
@@ -164,7 +164,9 @@ def interpret(command: Command, context: JobContext) -> None:
     migrations.record_supabase_migration(command, context)
     indirect_migrations.record_named_migration(command, context)
     handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
-    if handler is not None and name == "kamal":
+    if is_auto_release(command):
+        git.release_tool(replace(command, words=command.words[:2]), context)  # its `-v` means verbose
+    elif handler is not None and name == "kamal":
         kamal_hooks.run_with_hooks(command, context, handler)
     elif handler is not None:
         handler(command, context)

@@ -56,6 +56,8 @@ def _read_services(arguments: options.Options, command: Command, context: JobCon
 def _parse(command: Command) -> tuple[options.Options, str, list[str]]:
     """Return the options, the subcommand and the services of a command. The subcommand is "" unless it is Compose."""
     arguments = options.parse(command.words[1:], OPTIONS)
+    if "build" in arguments.positional[: 1 if command.name == "docker-compose" else 2]:  # its `--pull` has no value
+        arguments = options.parse(command.words[1:], OPTIONS - {"--pull"})
     words = ["compose", *arguments.positional] if command.name == "docker-compose" else arguments.positional
     return arguments, "".join(words[1:2]) if words[:1] == ["compose"] else "", words[2:]
 

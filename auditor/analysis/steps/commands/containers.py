@@ -10,11 +10,14 @@ from msgspec.structs import replace
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.deployments import record_touch, referenced_images, with_default_tag
 from auditor.readers.shell.simple import unwrap
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
+_RESTARTS = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 RunTool = Callable[[Command, str, JobContext], bool]
 """Records a command in a container, given the name of the image or service whose entrypoint receives it. The name is ""
 if no entrypoint does. Returns False for an unknown tool."""
@@ -39,6 +42,26 @@ def parse_start(verb: str, words: list[str]) -> Start | None:
     if "--entrypoint" in flags[:-1]:
         return Start(operands[0], [*flags[flags.index("--entrypoint") + 1].split(), *operands[1:]], False)
     return Start(operands[0], operands[1:], verb == "run")
+
+
+def record_service(command: Command, words: list[str], context: JobContext) -> bool:
+    """Record `run` as a deployment if it leaves an image of this run on a self-hosted runner. Return whether it does."""
+    operands = skip_options(words)
+    flags = words[: -len(operands)]
+    is_lasting = {"-d", "--detach"} & set(flags) and _RESTARTS.search(" ".join(flags))
+    if not is_lasting or context.actions.has_temporary_machine:
+        return False
+    if not (context.environment or names_deployment(context.identity.rpartition("/")[2])):
+        return False  # tests also run on machines of other providers
+    pushed = {image for job in context.earlier_jobs.values() for image in job.pushed_images}
+    pushed |= {publish.image for publish in context.actions.publishes}
+    if split(context.fill(operands[0]))[0] not in pushed:
+        return False
+    images = referenced_images(command, [with_default_tag(operands[0])], context)
+    record_touch(
+        context, command.at, "deploy", "docker", credentials=[""], images=images, platform="containers", waits="unknown"
+    )
+    return True
 
 
 def record_container(command: Command, start: Start, context: JobContext, run_tool: RunTool | None) -> None:

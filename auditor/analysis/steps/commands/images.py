@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import compose
-from auditor.analysis.steps.commands.containers import RunTool, parse_start, record_container
+from auditor.analysis.steps.commands.containers import RunTool, parse_start, record_container, record_service
 from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
@@ -48,6 +48,8 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         record_touch(context, command.at, "change", "docker", credentials=context.production_credentials())
         return
     if verb == "compose" and compose.record_images(command, context):
+        return
+    if verb == "run" and record_service(command, operands, context):
         return
     if verb == "buildx" and operands:
         verb, operands = (

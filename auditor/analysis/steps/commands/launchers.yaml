@@ -87,6 +87,7 @@ launcher_options:
 
 # Programs of npm packages that a package manager starts by their name, as in `pnpm wrangler deploy`.
 package_programs:
+  - auto
   - biome
   - cdk
   - changeset

@@ -139,6 +139,9 @@ def terraform(command: Command, context: JobContext) -> None:
         and not arguments.has("-destroy", "-refresh-only", "-target")
     ):
         images = terraform_images.find_module_images(folder, command, context)
+    if command.name == "pulumi" and {"up", "update"} & set(words[:1]) and not arguments.has("--target", "-t"):
+        program = options.parse(command.words[1:], frozenset({"-C", "--cwd"})).last("-C", "--cwd")
+        terraform_images.note_program_image(locate_file(program or ".", context) or ".", command, context)
     deploys = bool(images) and verb == "change"
     folder = f"{folder.removesuffix('.')}*" if command.name == "terragrunt" else folder
     if verb:

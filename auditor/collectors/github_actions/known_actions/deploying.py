@@ -13,7 +13,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, resembles_production
-from auditor.analysis.steps import manifests, task_definitions, terraform_variables
+from auditor.analysis.steps import manifests, task_definitions, terraform_images, terraform_variables
 from auditor.analysis.steps.commands import cluster, nested, server_files, servers
 from auditor.analysis.steps.commands.indirect_migrations import record_named_migration, record_server_migrations
 from auditor.analysis.steps.context import remove_marks
@@ -332,6 +332,8 @@ def run_pulumi(step: ActionStep) -> None:
     verb = {"up": "change", "update": "change", "destroy": "change", "preview": "observe"}.get(step.value("command"))
     if verb or "$" in step.value("command"):
         record_change(step, "pulumi", verb=verb or "change", environment=step.value("stack-name").rpartition("/")[2])
+    if step.value("command") in {"up", "update"} and not step.value("target"):
+        terraform_images.note_program_image(step.value("work-dir") or ".", step.command([], at=step.at), step.context)
 
 
 ACTIONS = {
