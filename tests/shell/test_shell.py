@@ -360,3 +360,45 @@ def test_a_guard_in_a_recipe_is_no_command():
 def test_a_loop_fails_after_its_last_attempt(values, attempt, last, fails):
     script = f"for i in {values}; do\n{attempt}\nif {last}; then exit 1; fi\ndone\necho done"
     assert {command.fails for command in commands(script) if command.name == "zork"} == {fails}
+
+
+@pytest.mark.parametrize(
+    ("text", "fails"),
+    [
+        ("a || s=$?; b || s=$?", True),
+        ("a || { echo bad; s=1; }; b", True),
+        ("if ! a; then s=2; fi", True),
+        ("for x in 1 2; do a || s=1; done; b || exit 1", True),
+        ("a || s=1; s=0", False),
+        ("a || s=1; export s=0", False),
+        ("a || s=1; b; s=$?", False),
+        ("a || other=1", False),
+        ("a || s=256", False),
+        ("a && s=1", False),
+        ("(a || s=1)", False),
+        ("b | while read x; do a || s=1; done", False),
+        ("a || s=1; if b; then exit 0; fi", False),
+        ("a || { b && s=1; }", False),
+        ("reset() { s=0; }; a || s=1; reset", False),
+    ],
+)
+def test_a_variable_passes_a_failure_to_exit(text, fails):
+    assert {command.fails for command in commands(f's=0; {text}; exit "$s"') if command.name == "a"} == {fails}
+
+
+@pytest.mark.parametrize(
+    ("text", "is_read"),
+    [
+        ("source $(pwd)/ci/lib.sh", True),
+        ('cd ci; . "$PWD/lib.sh"', True),
+        ("cd /opt; . $(pwd)/ci/lib.sh", False),
+        ("cd web; . $(pwd)/ci/lib.sh", False),
+        ("top=$(pwd); cd ci; . $top/lib.sh", False),
+        (". $OLDPWD/ci/lib.sh", False),
+        (". $(pwd)-old/ci/lib.sh", False),
+    ],
+)
+def test_functions_from_the_current_folder_keep_their_location(text, is_read):
+    *_, called, last = commands(f"{text}; ship; b", scripts={"ci/lib.sh": "ship() {\n a\n}"})
+    assert last.at == At(source="s", line=1)
+    assert (called.name, called.at) == (("a", At(source="ci/lib.sh", line=2)) if is_read else ("ship", last.at))

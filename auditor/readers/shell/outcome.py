@@ -141,7 +141,7 @@ def count_exits(items: tuple[Item, ...]) -> int:
             words = [word.raw for word in node.words[:2]]
             count += words[:1] == ["break"] or words in (["exit"], ["exit", "0"], ["return"], ["return", "0"])
         else:
-            count += sum(map(count_exits, _find_bodies(node)))
+            count += sum(map(count_exits, find_bodies(node)))
     return count
 
 
@@ -197,7 +197,7 @@ def exits_with_success(items: tuple[Item, ...], name: str = "exit") -> bool:
         if isinstance(node, SimpleCommand):
             if [word.raw for word in node.words[:2]] == [name, "0"]:
                 return True
-        elif any(exits_with_success(inner, name) for inner in _find_bodies(node)):
+        elif any(exits_with_success(inner, name) for inner in find_bodies(node)):
             return True
     return False
 
@@ -209,7 +209,7 @@ def calls_any(items: tuple[Item, ...], names: set[str]) -> bool:
         if isinstance(node, SimpleCommand):
             if node.words and node.words[0].raw in names:
                 return True
-        elif any(calls_any(inner, names) for inner in _find_bodies(node)):
+        elif any(calls_any(inner, names) for inner in find_bodies(node)):
             return True
     return False
 
@@ -231,12 +231,12 @@ def list_names(items: tuple[Item, ...], state: State, seen: set[str] | None = No
         if isinstance(node, Loop):
             names.add(node.variable)
             tests = [node.condition]
-        for inner in (*tests, *_find_bodies(node)):
+        for inner in (*tests, *find_bodies(node)):
             list_names(inner, state, names)
     return names
 
 
-def _find_bodies(node: If | Loop | Case | Group | Function) -> list[tuple[Item, ...]]:
+def find_bodies(node: If | Loop | Case | Group | Function) -> list[tuple[Item, ...]]:
     """Return the blocks of a compound command."""
     if isinstance(node, If):
         return [*(body for _, body in node.branches), node.otherwise]

@@ -9,6 +9,7 @@ from auditor.readers.text.regex import compile_lazily
 
 WORKSPACE = "/workspace"
 _MAX_LENGTH = 200
+_CURRENT = ("$(pwd)", "$(pwd -P)", "`pwd`", "$PWD", "${PWD}")
 _QUOTES = compile_lazily(r"""["']|(?<= )(?:-- |-P |-L )| ?(?:[&12]?> ?/dev/null|2>&1)|CDPATH=\S* """)
 _VARIABLE = compile_lazily(r"\$\{(\w+)(?:\[0\])?(?::-\$0)?\}|\$(\w+)")
 _PROGRAM = compile_lazily(r"dirname|realpath|readlink|pwd|--show-toplevel")
@@ -22,6 +23,15 @@ _SUBSTITUTION = compile_lazily(
 def locate_script(path: str, folder: str) -> str:
     """Return the absolute path of a script that is started from a folder of the workspace."""
     return posixpath.normpath(posixpath.join(WORKSPACE, folder, path))
+
+
+def resolve_current_folder(path: str, state: State) -> str:
+    """Return a path such as `$(pwd)/lib.sh` relative to the workspace. A variable may contain an earlier folder."""
+    first, _, rest = path.partition("/")
+    is_written = any(word.raw.lstrip('"').startswith(_CURRENT) for word in state.written_words[1:2])
+    return (
+        posixpath.join(state.folder, rest) if first in _CURRENT and is_written and not state.has_left_folder else path
+    )
 
 
 def evaluate_folder(text: str, state: State) -> str:

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.readers.shell import branches, conditions, constants, option_loops, outcome, simple, tested_output
 from auditor.readers.shell.assigning import assign
+from auditor.readers.shell.exit_flags import find_failing_assignments
 from auditor.readers.shell.expand import Substitute, certain_values, create_field, expand_arguments, expand_word
 from auditor.readers.shell.memo import Readers
 from auditor.readers.shell.parse import parse
@@ -111,7 +112,9 @@ def run_nested(tree: tuple[Item, ...], state: State, context: Context) -> str:
 
 
 def _run_items(items: tuple[Item, ...], context: Context, state: State) -> str:
-    printed, guards = [], []
+    printed, guards, outer = [], [], state.failing_assignments
+    if failing := find_failing_assignments(items, state.functions):
+        state.failing_assignments |= failing
     for index, item in enumerate(items):
         if state.ended:
             break
@@ -120,6 +123,7 @@ def _run_items(items: tuple[Item, ...], context: Context, state: State) -> str:
         if (shortened := branches.shorten_chain(item, state)) is not None:
             printed.append(_run_item(shortened, item_context, state))
         guards += [(choice, len(state.commands)) for choice in state.choices[count:][-1:]]
+    state.failing_assignments = outer
     for choice, first in guards:  # after `|| exit 0`, the remaining commands belong to the other branches
         for arm in choice.arms if not all(arm.continues for arm in choice.arms) else ():
             arm.commands += state.commands[first:] if arm.continues else []
@@ -218,6 +222,8 @@ def find_failure(items: tuple[Item, ...], state: State, depth: int = 0, *, faile
             continue
         if isinstance(node, Group) and (failure := find_failure(node.body, state, depth + 1, failed=failed)):
             return "status" if node.subshell else failure
+        if id(node) in state.failing_assignments and not item.operators:
+            return "exit"
         if not isinstance(node, SimpleCommand) or not node.words:
             continue
         name = node.words[0].raw
@@ -307,7 +313,7 @@ def _read_input(redirect: Redirect, state: State) -> list[str]:
 
 def _run_compound(node: If | Loop | Case | Group | Function, context: Context, state: State) -> str:
     if isinstance(node, Function):
-        state.functions[node.name], state.function_scripts[node.name] = node.body, state.current_script
+        state.functions[node.name], state.function_scripts[node.name] = node.body, (state.current_script, state.locate)
         return ""
     if isinstance(node, Group):
         return _run_subshell(node.body, context, state) if node.subshell else _run_items(node.body, context, state)

@@ -373,10 +373,12 @@ def _call_function(words: list[str], context: Context, state: State) -> str:
     first, is_in_rounds, state.is_in_rounds = len(state.left), state.is_in_rounds, False
     state.local_variables.append({})
     with local_arguments(words[1:], state, is_complete=has_certain_count(words[0])):
-        outer, state.current_script = state.current_script, state.function_scripts[words[0]]
+        outer = state.current_script, state.locate
+        state.current_script, state.locate = state.function_scripts[words[0]]
         body, start, may_end = state.functions[words[0]], len(state.commands), state.may_end
         printed = context.run_nested(body, state, context)
-        state.current_script, state.may_end = outer, "exit" if state.may_end == "exit" else may_end
+        state.current_script, state.locate = outer
+        state.may_end = "exit" if state.may_end == "exit" else may_end
         fails_job = context.exits if state.ended == "exit" else state.ended == "return" and context.fails_job(state)
         has_failed = state.status.isdigit() and state.status != "0"
         mark_early_returns(state.commands[start:], body, fails_job=fails_job and has_failed)
@@ -450,6 +452,7 @@ def _run_script_file(script: Script, words: list[str], at: At, context: Context,
 
 
 def _run_source(path: str, context: Context, state: State) -> None:
+    path = own_folder.resolve_current_folder(path, state)
     script = state.find_script(path) if "$" not in path else None
     if script is None or path.endswith(".env") or script.text in state.in_files or len(state.in_files) >= MAX_FILES:
         state.sourced_files.append(path)

@@ -243,8 +243,8 @@ class State(Struct):
     """The absolute path in `$0`, "" outside of the scripts of the repository."""
     current_script: str = ""
     """The absolute path in `$BASH_SOURCE`."""
-    function_scripts: dict[str, str] = {}
-    """Name of a function -> `current_script` where it was defined."""
+    function_scripts: dict[str, tuple[str, Callable[[int], At]]] = {}
+    """Name of a function -> `current_script` and `locate` where it was defined."""
     is_sourced: bool = False
     """Whether `source` runs the current script."""
     background: dict[str, list[Command]] = {}
@@ -252,6 +252,8 @@ class State(Struct):
     aliases: dict[str, str] = {}
     saved_statuses: dict[str, list[Command]] = {}
     """Variable that contains an exit code -> the commands that it is from."""
+    failing_assignments: frozenset[int] = frozenset()
+    """The `id` of the assignments in the current blocks after which the script ends with a failure."""
     pipe_statuses: dict[str, list[Command]] = {}
     """`PIPESTATUS[N]` -> the commands that it is from, directly after a pipe."""
     captured: dict[str, list[Command]] = {}

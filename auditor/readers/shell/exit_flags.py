@@ -1,0 +1,67 @@
+"""Find the assignments that fail a script later, as in `lint || status=1; exit $status`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from auditor.readers.shell.outcome import find_bodies
+from auditor.readers.shell.tree import Function, Group, If, Item, Loop, SimpleCommand
+from auditor.readers.text.regex import compile_lazily
+
+_EXIT = compile_lazily(r'exit "?\$\{?([A-Za-z_]\w*)\}?"?')
+_FAILURE = compile_lazily(r"[1-9]\d?|1\d\d|255")
+_NAME = compile_lazily(r"(?<![\w$])(?<!\$\{)\w+")
+_ESCAPES = frozenset({".", "eval", "exec", "exit", "return", "source"})
+
+
+def find_failing_assignments(items: tuple[Item, ...], functions: Mapping[str, tuple[Item, ...]]) -> set[int]:
+    """Return the `id` of each assignment after which the `exit` at the end of a block always reports a failure."""
+    name = _find_exit_variable(items[-1]) if len(items) > 1 else ""
+    if not name:
+        return set()
+    defined = tuple(item for item in items if isinstance(item.pipes[0].parts[0].node, Function))
+    if any(None in _list_changes(body, name) for body in (defined, *functions.values())):
+        return set()
+    found = set[int]()
+    for item in reversed(items[:-1]):
+        changes = list(_list_changes((item,), name))
+        if None in changes:
+            break
+        found.update(map(id, changes))
+    return found
+
+
+def _find_exit_variable(item: Item) -> str:
+    node = item.pipes[0].parts[0].node
+    if not isinstance(node, SimpleCommand) or len(node.words) != 2 or item.background or item.pipes[0].parts[1:]:
+        return ""
+    match = _EXIT.fullmatch(" ".join(word.raw for word in node.words))
+    return match[1] if match else ""
+
+
+def _list_changes(items: tuple[Item, ...], name: str) -> Iterator[SimpleCommand | None]:
+    """Yield the commands that set a variable to a failure, and None for those that may reset it or skip the `exit`."""
+    for item in items:
+        for operator, pipe in zip(("", *item.operators), item.pipes, strict=False):
+            node = pipe.parts[0].node
+            if item.background or pipe.parts[1:] or (isinstance(node, Group) and node.subshell):
+                continue
+            if isinstance(node, SimpleCommand):
+                yield from _list_own_changes(node, name, follows_failure=operator == "||")
+                continue
+            tests = [test for test, _ in node.branches] if isinstance(node, If) else []
+            tests += [node.condition] if isinstance(node, Loop) else []
+            for body in (*tests, *find_bodies(node)):  # a function may be called in a subshell
+                yield from (None if isinstance(node, Function) else each for each in _list_changes(body, name))
+
+
+def _list_own_changes(node: SimpleCommand, name: str, *, follows_failure: bool) -> Iterator[SimpleCommand | None]:
+    program, *words = [word.raw for word in node.words] or [""]
+    if not program:
+        for value in (word.raw.strip('"') for variable, word in node.assigns if variable == name):
+            yield node if _FAILURE.fullmatch(value) or (follows_failure and value == "$?") else None
+    elif program in _ESCAPES:
+        if program != "exit" or not _FAILURE.fullmatch("".join(words)):
+            yield None
+    elif program != "echo" and name in _NAME.findall(" ".join([program, *words])):
+        yield None
