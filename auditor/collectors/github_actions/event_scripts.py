@@ -11,7 +11,9 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.steps.commands import HARMLESS
+from auditor.analysis.production.purposes import names_deployment, names_other_work, names_publication
+from auditor.analysis.steps.commands import HARMLESS, TOOLS
+from auditor.analysis.steps.commands.checks import LINTERS, TESTERS
 from auditor.analysis.steps.scripts import describe_repository
 from auditor.collectors.github_actions.budget import STEP
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues, list_written
@@ -253,7 +255,19 @@ def _summarize_undecided(state: State) -> Iterator[tuple[str, ...]]:
     """Yield the programs in branches that an unread program may select, which separates pull requests from pushes."""
     if state.choices and any(is_unread_program(command.words) for command in state.commands):
         for arm in (arm for choice in state.choices for arm in choice.arms if not arm.occurs):
-            yield from (("?", *entry) for command in arm.commands for entry in _summarize(command))
+            yield from (
+                ("?", *entry) for command in filter(_may_release, arm.commands) for entry in _summarize(command)
+            )
+
+
+def _may_release(command: Command) -> bool:
+    """Return whether a command may deploy or publish. Checks, and unknown programs that supply a value, do not."""
+    text = " ".join([command.name, *command.words[1:4]])
+    if command.name in LINTERS or command.name in TESTERS:
+        return False
+    if command.name == "curl" or not TOOLS.keys().isdisjoint(text.split()):
+        return True
+    return names_deployment(text) or names_publication(text) or not (command.nested or names_other_work(text))
 
 
 def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterator[tuple[str, Values]]:

@@ -141,6 +141,11 @@ UNDECIDED, ALWAYS = {"push": {"prod"}, "pull_request": {None}}, {"": {"prod"}}
         (f"case $(./due.rb) in now) {HELM} prod;; esac", UNDECIDED),
         (f'if [ "$(cat due.py)" = 1 ]; then {HELM} prod; fi', ALWAYS),
         (f'if [ "$(python3 due.py)" = 1 ]; then echo due; fi; {HELM} prod', ALWAYS),
+        (f'if [ "$(python3 due.py)" = 1 ]; then out=$({HELM} prod); fi', UNDECIDED),
+        *(
+            (f'if [ "$(python3 due.py)" = 1 ]; then {work}; fi; {HELM} prod', ALWAYS)
+            for work in ("pytest", "eslint .", "dirs=$(python3 dirs.py)", "zork compile", "zork check")
+        ),
         (f"python3 build.py && {HELM} prod", ALWAYS),
     ],
 )
