@@ -157,3 +157,19 @@ def test_a_deployed_tag_beside_the_default_branch_is_a_release(tmp_path):
 def test_a_version_far_behind_the_default_branch_is_an_assumption(tmp_path, days, filters, expected):
     history(tmp_path, [DAY, days * DAY], names=["v1.0.0"])
     assert (Releases(tmp_path, "", frozenset(), tag_filters=filters).find_outdated_tag() is not None) == expected
+
+
+@pytest.mark.parametrize(
+    ("days", "names", "filters", "expected"),
+    [
+        ([1, 900], ["v1.0.0"], [], "main on 1972-06-19"),
+        ([1, 900], ["v1.0.0"], [["v*"]], "v1.0.0"),
+        ([1, 600], ["v1.0.0"], [], "v1.0.0"),
+        ([1, 990], ["v1.0.0"], [], "v1.0.0"),
+        ([1, 900], ["v1.0.0", "v2.0.0-rc.1"], [], "v1.0.0"),
+        ([1, 800, 900], ["v2.0.0", "v1.0.1"], [], "v2.0.0"),
+    ],
+)
+def test_the_branch_replaces_abandoned_versions(tmp_path, days, names, filters, expected):
+    history(tmp_path, [day * DAY for day in days], names=names)
+    assert Releases(tmp_path, "", frozenset(), 1000 * DAY, 972 * DAY, tag_filters=filters).tags[-1].tag == expected

@@ -40,10 +40,10 @@ def assume_older_code_irrelevant(place: RepositoryRoot, folders: list[str]) -> A
     )
 
 
-def assume_branch_released(place: RepositoryRoot, branch: str) -> Assumed:
+def assume_branch_released(place: RepositoryRoot, branch: str, *, has_old_tags: bool) -> Assumed:
     """Return the assumption that a branch is the released version. `branch`: the name with the date."""
     return Assumed(
-        what=f"released version of {place.name}, which has no release tags",
+        what=f"released version of {place.name}, which has no {'recent ' if has_old_tags else ''}release tags",
         value=branch,
         line="git tag v1.0.0 COMMIT",
     )

@@ -85,7 +85,7 @@ def folder_facts(
     yield from _changes(parts, reader, pasts, searched, since, other_mentions, whole=whole)
     yield from _code(locations, reader, other_mentions, 0 if context.older else since)
     if releases.untagged and any(not isinstance(past, Unreadable) for past in pasts.read()):
-        yield assumptions.assume_branch_released(place, releases.tags[-1].tag)
+        yield assumptions.assume_branch_released(place, releases.tags[-1].tag, has_old_tags=len(releases.tags) > 1)
     if releases.deployed_branch:
         yield assumptions.assume_merges_released(place, releases.deployed_branch)
     if any(not isinstance(past, Unreadable) for past in pasts.read()) and (tag := releases.find_outdated_tag()):

@@ -52,6 +52,8 @@ OLDER = 20
 """Commits of a branch that have to be older than the period, one behind the other."""
 MAX_TAG_LAG = 90 * 86_400
 """Seconds that the default branch can be ahead of the last version before the report states this as an assumption."""
+ABANDONED_TAG_LAG = 730 * 86_400
+"""Seconds that the default branch can be ahead of the last version before it counts as a release itself."""
 _SAME_MERGE = 2
 """Seconds between commits that are merged together by a rebase. Only the last one is deployed."""
 MIN_PRERELEASE_AGE = 183 * 86_400
@@ -166,7 +168,7 @@ class Releases:
 
     `prefix` is the path of the repository below the Git root, with a trailing slash. `names` are the lowercase names
     that its tags can use for it. `now` is the time of the audit and `since` the start of the audit period, both in
-    seconds since 1970. `untagged` is set if no tag names a release. The default branch before the audit period then
+    seconds since 1970. `untagged` is set if no recent tag is a release. The default branch before the audit period then
     counts as a release. `is_deployed` returns whether each merge to a branch is deployed. If so, its commits are the
     releases instead of the tags, and `deployed_branch` is its name. `older` commits before the audit period are included.
     `tag_filters` select the tags that are deployed. These are the releases, whatever their names are.
@@ -221,9 +223,23 @@ class Releases:
             )
             if not final and any(value is None for value in accepted.values()):
                 raise Unreadable("its tags belong to other components")
-            return final or [self._on_branch(self.root)]
+            branch = self._list_after_tags(self.root, final, identities) if final else [self._on_branch(self.root)]
+            self.untagged = bool(branch)
+            return final + branch
         except Unreadable as error:
             raise type(error)(f"the git history could not be read: {error.reason}", error.hint) from None
+
+    def _list_after_tags(self, root: Path, final: list[Release], tags: dict[str, str]) -> list[Release]:
+        """Return the default branch before the audit period, if its development went on for years without a version."""
+        last = max(map(_TIME, final))
+        if self._tag_filters or not 0 < last < self.since - ABANDONED_TAG_LAG:
+            return []
+        try:
+            branch = self._on_branch(root)
+            last = max([last, *(self._root(tags[tag])[1] for tag in tags if _is_prerelease(tag))])
+        except Unreadable:
+            return []
+        return [branch] if not branch.first and last < branch.time - ABANDONED_TAG_LAG else []
 
     def _list_merges(self, root: Path, tags: Collection[str]) -> list[Release]:
         """Return the commits of the branch whose merges are deployed, oldest first. `tags`: object IDs."""
@@ -309,7 +325,6 @@ class Releases:
 
         Raises Unreadable.
         """
-        self.untagged = True
         branch, identity = find_default_branch(root)
         release, older = Release("", "", 0), 0
         while identity and older < OLDER:

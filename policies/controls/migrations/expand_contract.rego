@@ -29,6 +29,7 @@
 #     release follows it within half a year.
 #   - If no tag contains a version, tags that name a commit, a build or a deployment count as releases.
 #     Without such tags, a change counts as released if it reached the default branch before the audit period.
+#     The same applies if the branch was then two years ahead of the last version, and no tag is deployed.
 #   - The control skips changes that were released before the audit period, and the report shows their number.
 #     To evaluate them, set the parameter `older` to true.
 #   - The result is unknown in a shallow clone, and for SQL that is dynamic or cannot be parsed. It is also
