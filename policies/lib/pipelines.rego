@@ -209,7 +209,24 @@ _is_own_build(field, touch) if {
 	touch.verb == "deploy"
 }
 
-# Tests in or after a production job are smoke tests.  A plan or build belongs to the deployment of its job.
+# Tests before the first change of a job are not smoke tests.  Only lines of one file show the order.
+_with_other_purposes contains job.pipeline if {
+	some job_id, job in data.lib.jobs.production
+	is_array(job.checks)
+	some check in job.checks
+	check.of == "tests"
+	check.at.source == job.at.source
+	not check.at in {smoke.at | is_array(job.smokes); some smoke in job.smokes}
+	{id | some id in data.lib.jobs.up_to(job_id); data.lib.jobs.production[id]} == {job_id}
+	count(job.touches) > 0
+	every touch in job.touches {
+		touch.at.source == check.at.source
+		touch.at.line > check.at.line
+	}
+}
+
+# Other tests in or after a production job are smoke tests.
+# A plan or build belongs to the deployment of its job.
 _with_other_purposes contains job.pipeline if {
 	some job_id, job in input.job
 	is_array(job.checks)

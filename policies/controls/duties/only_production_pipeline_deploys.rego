@@ -11,6 +11,7 @@
 #     it.
 #   - In GitHub Actions, a workflow passes if it starts only manually, or if it only deploys.
 #     `pipelines.production_manual_only` evaluates its triggers.
+#   - Tests in a production job count if the workflow file runs them before the first deployment.
 #   - If the `if` of a job depends on the unknown output of a script, it is unknown whether a pull request
 #     starts the job. This does not apply to the outputs of path filters and `git diff`.
 #   - Several dedicated production pipelines are allowed. All controls for production apply to each of them.

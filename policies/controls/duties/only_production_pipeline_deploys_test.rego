@@ -225,3 +225,24 @@ test_pass_possible_release_in_a_manual_workflow if {
 test_pass_possible_release_with_an_approval if {
 	_github(object.union(data.lib.github_sample_test.started_by(_pushed), _unread)) == []
 }
+
+_place(file, line) := {"source": file, "line": line, "column": 0, "pointer": ""}
+
+_checking(kind, at, fields) := count(failures) if {
+	started := data.lib.github_sample_test.started_by(_pushed)
+	deployment := data.lib.sample_test.deploy("prod", data.lib.sample_test.built)
+	touch := object.union(deployment, {"at": _place("w", 9)})
+	check := object.union(data.lib.sample_test.check(kind), {"at": at})
+	job := object.union({"at": _place("w", 1), "gates": [], "touches": [touch], "checks": [check]}, fields)
+	failures := _github(object.union(started, {"job": {"o/r#deploy.yml/deploy": job}}))
+}
+
+test_fail_tests_before_the_deployment if _checking("tests", _place("w", 5), {}) == 1
+
+test_pass_checks_that_may_belong_to_the_deployment if {
+	_checking("tests", _place("w", 12), {}) == 0
+	_checking("tests", _place("w", 9), {}) == 0
+	_checking("tests", _place("smoke.sh", 5), {}) == 0
+	_checking("build", _place("w", 5), {}) == 0
+	_checking("tests", _place("w", 5), {"smokes": [{"at": _place("w", 5)}]}) == 0
+}
