@@ -234,3 +234,36 @@ def test_fix_for_the_artifact_of_a_fork(tmp_path, is_other_run):
     else:
         write(tmp_path, {"build": build, "preview": preview | {"needs": "build"}}, "pull_request_target")
     assert ("Do not use artifacts of pull requests" in repr(auditing.audit(tmp_path))) == is_other_run
+
+
+def test_site_keys_and_addresses_for_error_reports_are_public():
+    assert not any(map(is_confidential, ["SENTRY_DSN_WORKER", "HCAPTCHA_SITEKEY", "TURNSTILE_SITE_KEY"]))
+    assert gives_no_access("TURNSTILE_SITE_KEY")
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        *("SENTRY_DSN_TOKEN", "SENTRY_DSN_POSTGRES", "SENTRY_DB_DSN", "DSN_WORKER", "SENTRY_AUTH_TOKEN"),
+        *("SITE_KEY", "WEBSITE_KEY", "DEPLOY_SITE_KEY", "HCAPTCHA_SECRET_KEY", "HCAPTCHA_SITE_KEY_SECRET"),
+    ],
+)
+def test_keys_that_resemble_public_values_are_confidential(name):
+    assert is_confidential(name)
+
+
+@pytest.mark.parametrize(
+    ("command", "name", "status"),
+    [
+        ("aws secretsmanager describe-secret --secret-id", "SHOP_CONFIG", "pass"),
+        ("aws secretsmanager create-secret --secret-string", "SHOP_CONFIG", "fail"),
+        ("zork login --secret-id", "VAULT_SECRET_ID", "fail"),
+        ("zork --role", "WORKER_ROLE", "pass"),
+        ("zork --role", "SERVICE_ROLE_KEY", "fail"),
+        ("zork --role-key", "SERVICE_ROLE", "fail"),
+        ("zork --service-role", "SERVICE_ROLE", "fail"),
+    ],
+)
+def test_names_of_roles_and_stored_secrets_may_be_arguments(tmp_path, command, name, status):
+    write(tmp_path, {"go": job(step(f'{command} "${name}"', name))})
+    assert results(tmp_path, "credentials.not_on_argv")["go"] == status

@@ -18,6 +18,10 @@ is_production_secret(name) if {
 _names_setting(name) if regex.match(`(^|_)(ARN|[A-Z]*NAME)$|PGDATABASE$`, name)
 
 _names_setting(name) if {
+	regex.match(`(CAPTCHA|TURNSTILE)_(V[0-9]_)?SITE_?KEY(_V[0-9]|_PROD|_PRODUCTION)?$`, name)
+}
+
+_names_setting(name) if {
 	not regex.match(`(^|_)(CONN[A-Z]*|DSN|KEY|KUBECONFIG|PASS[A-Z]*|PWD|SECRET|TOKEN)_|SQL_SERVER$`, name)
 	_ends_like_setting(name)
 }

@@ -34,7 +34,7 @@ _PLAIN = compile_lazily(
 )
 _IDENTIFIER = compile_lazily(
     r"(?:CLIENT|TENANT|PROJECT|ACCOUNT|KEY|SUBSCRIPTION|APP|CHAT|TEAM|ORG|SITE|ZONE|ROOM)_?ID$|PUBLIC|^(?:REACT_APP|VITE)_|(?:^|_)PROJECT$|ROLE_ARN$"
-    r"|^(?!.*SECRET).*ACCESS_KEY_ID_",
+    r"|^(?!.*SECRET).*ACCESS_KEY_ID_|(?:CAPTCHA|TURNSTILE)_(?:V\d_)?SITE_?KEY(?:_V\d|_PROD|_PRODUCTION)?$",
     re.IGNORECASE,
 )
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
@@ -42,6 +42,7 @@ _RESOURCE = compile_lazily(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|ACCOUNT|REPOSITORY|SECURITY_GROUPS?|SPACE|TABLE"
     r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
     r"|CA_(?:BUNDLE|CERT(?:IFICATE)?|CRT)|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
+    r"|(?:^|_)SENTRY_DSN_(?!.*(?:AUTH|DATABASE|DB|KEY|PASS|POSTGRES|PRIVATE|REDIS|SECRET|SQL|TOKEN))"
     r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:IMAGE|LOCATION|PACKAGE|PREFIX|REPO|TAG|(?<=_)ENVIRONMENT|API_URL|(?<=_)ID_[A-Z]+)$",
     re.IGNORECASE,
 )
@@ -144,6 +145,8 @@ def record_arguments(words: list[str], at: At, context: JobContext) -> None:
 
 
 def _check_word(word: str, words: list[str], index: int, at: At, context: JobContext) -> None:
+    if words[index - 1] == "--secret-id" and words[0] == "aws":  # in Vault, this ID is a password
+        return
     text = str(getattr(word, "dynamic", word))  # in single quotes, `$NAME` is literal text
     if context.resolves_in_scripts:  # the CI system inserts expressions before the shell reads the quotes
         text = " ".join([text, *(found for found in _EXPRESSION.findall(word[:MAX_WORD]) if found not in text)])

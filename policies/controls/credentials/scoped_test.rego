@@ -280,3 +280,13 @@ test_jobs_of_a_test_workflow_are_tests if {
 	_checks_in("o/r#tests.yml")
 	not _checks_in("o/r#reports.yml")
 }
+
+test_pass_site_key_of_a_captcha_is_public if {
+	doc := _with("main/test", {})
+	names := {"PROD_TURNSTILE_SITE_KEY", "PROD_TURNSTILE_SECRET_KEY", "PROD_SITE_KEY"}
+	secrets := {name |
+		some name in names
+		data.lib.credentials.is_production_secret(name) with input as doc
+	}
+	names - secrets == {"PROD_TURNSTILE_SITE_KEY"}
+}
