@@ -13,6 +13,7 @@ other_environments:
   - develop
   - development
   - devnet
+  - goerli
   - hml
   - homolog
   - homologacao

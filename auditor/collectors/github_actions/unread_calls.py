@@ -14,6 +14,7 @@ from auditor.analysis.production.purposes import (
     names_documentation,
     names_maintenance,
     names_other_work,
+    stages_of_name,
     stages_of_title,
 )
 from auditor.analysis.production.signs import JobSigns, Question
@@ -121,6 +122,7 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     is_for_other_stage = job.find_stage(at) == "other" and (bool(job.choices) or is_named or stages == {"other"})
     hint = f"{node.hint} {suggest_declaration(workflow, node.job.inputs, {})}".strip()
     texts = [file_name, *job.names, *node.job.inputs, *secrets]
+    stages = stages or {stage for name in job.choices for stage in stages_of_name(name)}
     is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
     is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"

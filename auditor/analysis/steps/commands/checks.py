@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from itertools import pairwise
 
-from auditor.analysis.production.purposes import find_action_tool, names_documentation
+from auditor.analysis.production.purposes import find_action_tool, names_deployment, names_documentation
 from auditor.analysis.steps import exit_codes, ineffective_checks, options
 from auditor.analysis.steps.commands import compose, launchers, smoke_tests
 from auditor.analysis.steps.context import JobContext
@@ -160,7 +160,7 @@ def record_check(command: Command, context: JobContext) -> bool:
         _add_check("lint", command, context, tool="sonar")
     tasks = [word for word in words if not word.startswith("-")]
     if not (_kinds(tasks[0]) if name in _MANY_TASKS and tasks[1:] and tasks[0] != "run" else kinds) and any(
-        map(_DEPLOYS.search, tasks)
+        _DEPLOYS.search(task) or names_deployment(task) for task in tasks
     ):
         return False
     return bool(kinds) or (name in _HARMLESS_BUILDS and not runs_own_program(command))
