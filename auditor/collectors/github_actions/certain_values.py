@@ -59,7 +59,14 @@ class CertainValues(Struct):
                 expressions[filled] = constants.unite((*expressions.get(filled, ()), *options))
             elif constants.single(options) is None:
                 guesses.add(filled)
-        return Constants(_RunVariables(lookup), environment, expressions, frozenset(guesses))
+        return Constants(
+            _RunVariables(lookup),
+            environment,
+            expressions,
+            frozenset(guesses),
+            "GITHUB_EVENT_NAME",
+            {"${GITHUB_REF}": "${GITHUB_REF_NAME}"},
+        )
 
     def _add_written(self, environment: dict[str, Options]) -> dict[str, Options]:
         return environment | {

@@ -203,9 +203,9 @@ def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, subs
         return value or argument
     if piece.operator in {":+", "+"}:
         return argument
-    is_ref = (value or f"${{{name}}}") == "${GITHUB_REF}"
-    if is_ref and piece.operator == "#" and argument in {"refs/*/", "refs/heads/", "refs/tags/"}:
-        return "${GITHUB_REF_NAME}"
+    short_ref = state.constants.short_refs.get(value or f"${{{name}}}")
+    if short_ref and piece.operator == "#" and argument in {"refs/*/", "refs/heads/", "refs/tags/"}:
+        return short_ref
     if not is_set or (not value and name not in chosen and len(possible_values) != 1):
         return f"${{{name}}}"
     if piece.operator in {"#", "##", "%", "%%"}:

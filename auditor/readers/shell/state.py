@@ -187,6 +187,10 @@ class Constants(Struct, frozen=True):
     """Expression that remains in the script -> its values."""
     guesses: frozenset[str] = frozenset()
     """Texts that replace expressions, but are not their only possible values."""
+    event_variable: str = ""
+    """The variable with the name of the event."""
+    short_refs: Mapping[str, str] = {}
+    """Reference to the Git ref of the run -> reference to its name without `refs/heads/` or `refs/tags/`."""
 
 
 class Arm(Struct):

@@ -14,14 +14,14 @@ from auditor.readers.text.regex import compile_lazily
 
 _INTERPRETER = compile_lazily(r"python[\d.]*|node|tsx|ts-node|bun|deno|ruby|perl|php|go|npx|uv|poetry")
 _SUFFIXES = (".py", ".js", ".mjs", ".cjs", ".ts", ".rb", ".pl", ".php", ".go")
-_EVENT = Piece("variable", "GITHUB_EVENT_NAME")
 
 
 def decides_for_pull_request(words: Sequence[Word], state: State) -> bool:
     """Return whether words contain the output of an unread program, in a script that only pull requests start."""
     commands = (command for word in words for piece in word.pieces for command in _list_sources(piece, state))
     return any(map(is_unread_program, commands)) and all(
-        event.startswith("pull_request") for event in constants.evaluate_piece(_EVENT, state)
+        event.startswith("pull_request")
+        for event in constants.evaluate_piece(Piece("variable", state.constants.event_variable), state)
     )
 
 

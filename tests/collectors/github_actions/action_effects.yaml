@@ -528,7 +528,7 @@ rows:
     with: {run: print(1), shell: python}
     effects: {unread: [{message: the effect of the python script `print(1)` is unknown}]}
   - {uses: bcgov/action-test-and-analyse@v1, with: {dir: api, commands: npm test}, files: {package.json: '{"scripts": {"test": "true"}}'}, effects: *tested}
-  - {uses: gradle/actions/setup-gradle@v3, with: {arguments: test}, effects: *tested}
+  - {uses: gradle/actions/setup-gradle@v3, with: {arguments: test}, effects: {checks: [{of: tests, blocks: true}, *built]}}
   - {uses: gradle/actions/setup-gradle@v5, effects: {}}
   - {uses: gradle/gradle-build-action@v2, with: {arguments: publish}, effects: {checks: [*built], uploads: [{what: package}]}}
 

@@ -229,7 +229,7 @@ def test_where_a_signing_key_is(runs, command, key, secret):
         ("make build", "build"),
         ("npm test", "tests"),
         ("poetry run pytest", "tests"),
-        ("./gradlew :app:test", "tests"),
+        ("./gradlew :app:assemble", "build"),
         ("npx eslint .", "lint"),
         ("auditor check --publish github", "lint"),
     ],
