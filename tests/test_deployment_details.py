@@ -44,6 +44,8 @@ def test_the_state_of_a_task_is_requested(tmp_path, path, fails):
         ("ls", "!= '0'", step("actions/github-script@v7", **{"with": {"script": "core.setFailed('no')"}}), True),
         ("ls", "== 0", step("exit 1"), False),
         ("ls", "!= 0", step("echo failed"), False),
+        ("make upload", "!= 0", step("exit 1"), False),
+        ("make lint", "!= 0", step("exit 1"), True),
         ("flyctl deploy", "!= 0", step("exit 1"), False),
     ],
 )
@@ -51,6 +53,20 @@ def test_an_exit_code_in_an_output(tmp_path, between, test, last, blocks):
     first = step('code=0\npytest || code=$?\necho "result=$code" >> "$GITHUB_OUTPUT"', id="unit")
     found = read_job(tmp_path, first, step(between), last | {"if": f"steps.unit.outputs.result {test}"})
     assert [check.blocks for check in found.checks if check.of == "tests"] == [blocks]
+
+
+@pytest.mark.parametrize(("rest", "blocks"), [("pytest\ncode=$?", False), ("pytest", True)])
+def test_commands_after_a_saved_exit_code(tmp_path, rest, blocks):
+    first = step(f'set +e\nmypy .\ncode=$?\necho "types=$code" >> "$GITHUB_OUTPUT"\n{rest}', id="unit")
+    found = read_job(tmp_path, first, step("exit 1", **{"if": "steps.unit.outputs.types != 0"}))
+    assert [check.blocks for check in found.checks if check.of == "tests"] == [blocks]
+
+
+@pytest.mark.parametrize(
+    ("task", "pushes"), [("-x dockerPush", []), ("-Pa.dockerPush=false", []), ("dockerPush", None)]
+)
+def test_a_disabled_push_of_gradle(tmp_path, task, pushes):
+    assert read_job(tmp_path, step(f"./gradlew build {task}")).publishes == pushes
 
 
 @pytest.mark.parametrize(("other", "waits"), [("infra/web", "deployment"), ("web", "unknown")])

@@ -32,6 +32,8 @@ LOGIN = with_role("aws-actions/configure-aws-credentials")
         (IDENTITY, [with_role("other/cloud-login"), HELM], "pass"),
         (IDENTITY, [with_role("other/lambda-deploy", "role")], "unknown"),
         (IDENTITY, [with_role("other/lambda-deploy")], "pass"),
+        (IDENTITY, [LOGIN, step("serverless deploy", "SERVERLESS_ACCESS_KEY")], "pass"),
+        (IDENTITY, [step("serverless deploy", "SERVERLESS_ACCESS_KEY")], "fail"),
         (IDENTITY, [LOGIN, step("pulumi up --yes", "PULUMI_CONFIG_PASSPHRASE")], "pass"),
         (IDENTITY, [LOGIN, step('echo "$K8S_CONFIGMAP" > a', "K8S_CONFIGMAP"), HELM], "pass"),
         (IDENTITY, [LOGIN, step('echo "$K8S_CONFIG" > a', "K8S_CONFIG"), HELM], "fail"),
@@ -46,10 +48,14 @@ LOGIN = with_role("aws-actions/configure-aws-credentials")
         (WATCHED, [step("aws ecs update-service --service shop --force-new-deployment"), POLL], "unknown"),
         (WATCHED, [step("aws lambda update-function-code --function-name shop"), POLL], "pass"),
         (ORDER, [HELM, step('zork "Now run prisma migrate deploy"')], None),
+        (ORDER, [HELM, step('zork "cd app\nprisma migrate deploy"')], "fail"),
+        (ORDER, [HELM, step('zork "doppler run -- prisma migrate deploy"')], "fail"),
+        (ORDER, [HELM, step('zork "timeout 60 prisma migrate deploy"')], "fail"),
         (ORDER, [HELM, step('rg "prisma migrate deploy"')], None),
         (ORDER, [HELM, step('zork "cd app && npx prisma migrate deploy"')], "fail"),
         (SMOKE, [over_ssh("systemctl restart shop\n./notify-deploy.sh")], "fail"),
         (SMOKE, [over_ssh("systemctl restart shop\n./backup-and-deploy.sh")], "unknown"),
+        (SMOKE, [over_ssh("./deploy-no-backup.sh")], "unknown"),
     ],
 )
 def test_steps(tmp_path, control, steps, status):
@@ -58,7 +64,14 @@ def test_steps(tmp_path, control, steps, status):
 
 
 @pytest.mark.parametrize(
-    ("name", "status"), [("Repeat the previous attempt", "fail"), ("Use the previous image", "pass")]
+    ("name", "status"),
+    [
+        ("Repeat the previous attempt", "fail"),
+        ("Use the previous image", "pass"),
+        ("Use the previous commit", "pass"),
+        ("Use the previous tag on failure", "pass"),
+        ("Retry if the previous release failed", "fail"),
+    ],
 )
 def test_second_attempt_is_no_rollback(tmp_path, name, status):
     deploy = job(HELM, step("curl -f https://shop.example/health", ""), environment="production")
@@ -77,6 +90,23 @@ def test_gradle_tasks(tmp_path, tasks, deploys):
 def test_status_of_component(tmp_path, path, only_reads):
     write(tmp_path, {"production": job(over_ssh(f"docker ps\ncurl -f http://localhost/{path}"))})
     assert (statuses(tmp_path)["production"] == "no") == only_reads
+
+
+@pytest.mark.parametrize(
+    ("text", "status"), [("rsync -a out/ /opt/shop", "assumed"), ("tar xf a.tar -C /opt/go", "no")]
+)
+def test_folder_in_opt(tmp_path, text, status):
+    write(tmp_path, {"deploy": job(step(text, ""), **SERVER)})
+    assert statuses(tmp_path) == {"deploy": status}
+
+
+@pytest.mark.parametrize(
+    ("change", "waits"), [("lambda update-function-code", True), ("ecs update-service --force-new-deployment", False)]
+)
+def test_later_job_polls(tmp_path, change, waits):
+    deploy = job(step(f"aws {change}"), environment="production")
+    write(tmp_path, {"deploy": deploy, "wait": job(POLL, environment="production", needs="deploy")})
+    assert (results(tmp_path, WATCHED)["deploy"] == "pass") == waits
 
 
 def test_health_is_a_whole_word():

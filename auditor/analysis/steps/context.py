@@ -310,6 +310,8 @@ class Actions(Struct):
     """Whether the definition, files or outputs of the job can contain the digest of an image."""
     tag_lists: dict[str, str] = {}
     """Output -> the image references from `docker/metadata-action` that it contains, separated by blanks."""
+    changed_services: set[str] = set()
+    """The services of clouds that commands change, such as `aws ecs`."""
     pushed_images: list[str] = []
     """The images of `publishes` in the summary of an earlier job."""
     possible_pushes: list[At] = []

@@ -141,7 +141,9 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         secrets = secrets or [
             item for item in reach.secrets if item.name == touch.credential and not is_harmless(item.name)
         ]
-    keys = [_as_key(secret) for secret in secrets if _is_read_by(secret, touch, platform)]
+    has_aws_login = any(login.platform == "aws" for login in reach.logins)  # the key of Serverless is then a license
+    possible = (item for item in secrets if not (has_aws_login and item.variable == "SERVERLESS_ACCESS_KEY"))
+    keys = [_as_key(secret) for secret in possible if _is_read_by(secret, touch, platform)]
     if reach.logins and touch.verb != "migrate":  # a login at a cloud does not replace the key of the tool
         keys += [_as_key(secret, platform) for secret in secrets if _is_own_login(secret, touch, platform)]
     own = [key for key in keys if platform and key.platform == platform]

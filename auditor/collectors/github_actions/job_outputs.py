@@ -113,6 +113,7 @@ def combine_variants(node: JobNode, identity: str, jobs: Sequence[tuple[Actions,
     combined.commits = {name for name in combined.outputs if all(name in variant.commits for variant in variants)}
     for actions, _ in jobs:
         combined.possible_pushes += [*actions.possible_pushes, *(publish.at for publish in actions.publishes)]
+        combined.changed_services |= actions.changed_services
         combined.pushed_images += [publish.image for publish in actions.publishes]
     files = combined.storage
     files.artifacts = [

@@ -72,7 +72,8 @@ from auditor.readers.text.regex import compile_lazily
 
 _STANDARD_RUNNER = compile_lazily(r"(?:macos|ubuntu|windows)-(?:latest|slim|\d[\d.]*)(?:-\w+)?")
 _RESTORES = compile_lazily(
-    r"(?i)roll(?:ing)?[ _-]?back|revert|restore|previous(?:[ _-][a-z]+)?[ _-]?(?:image|release|revision|tag|version)(?!.*fail)|deploy[ _-]?previous"
+    r"(?i)roll(?:ing)?[ _-]?back|revert|restore|previous(?:[ _-][a-z]+)?[ _-]?(?:commit|image|release|revision|sha|tag|version)"
+    r"(?! (?:\w+ )?fail(?:ed|s))|deploy(?: the)?[ _-]?previous"
 )
 
 

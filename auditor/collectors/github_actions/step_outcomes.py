@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.purposes import names_other_work
 from auditor.collectors.github_actions.conditions import SUCCEEDED, is_possible
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Script, Step
@@ -23,6 +25,7 @@ _MAY_SUCCEED = compile_lazily(r"\bexit(?: \"?\$|\s*(?:[\n;]|\Z))")
 _FAILS = compile_lazily(r"(?:\A|[\n;])\s*exit [1-9]\d?\s*\Z")
 _SUCCEEDS = compile_lazily(r"\bexit(?: 0\b| \$|\s*(?:[\n;]|\Z))")
 _SAVED = compile_lazily(r'(?m)^echo "?([\w-]+)=\$\{?(\w+)\}?"? *>> *"?\$\{?GITHUB_OUTPUT')
+_ONLY_REPORTS = compile_lazily(r"\s*(?:$|[#{}]|(?:cat|echo|else|fi|head|ls|printf|set|tail)\b|if \[|\w+=(?:\d|\$\?))")
 _SETS_FAILED = compile_lazily(r"\s*core\.setFailed\(")
 _DELIVERS = compile_lazily(r"(?i)deploy|publish|release|migrat|\b(?:apply|push|ssh|tag|upgrade)\b")
 
@@ -30,15 +33,29 @@ _DELIVERS = compile_lazily(r"(?i)deploy|publish|release|migrat|\b(?:apply|push|s
 def raise_saved_code(identity: str, script: Script, later_steps: Iterable[Step], lookup: Lookup) -> Script:
     """Return a script that ends with the exit code that it saves as an output, if a later step fails the job for this
     code before anything is delivered."""
-    saved = next((each for each in _SAVED.findall(script.text)[:20] if f"{each[1]}=$?" in script.text), None)
+    saved = next((each for each in list(_SAVED.finditer(script.text))[:20] if _is_final_code(each)), None)
     if saved is None or _DELIVERS.search(script.text):
         return script
     for step in later_steps:
-        if _fails_for_code(step, f"steps.{identity}.outputs.{saved[0]}", lookup):
-            return replace(script, text=f"{script.text.rstrip()}\nexit ${saved[1]}")
-        if any(_DELIVERS.search(each.text) for each in (step.run, step.uses) if each is not None):
+        if _fails_for_code(step, f"steps.{identity}.outputs.{saved[1]}", lookup):
+            return replace(script, text=f"{script.text.rstrip()}\nexit ${saved[2]}")
+        if any(_may_deliver(each.text) for each in (step.run, step.uses) if each is not None):
             break
     return script
+
+
+def _is_final_code(saved: re.Match[str]) -> bool:
+    """Return whether an output contains an exit code, and the rest of the script only reports it."""
+    before, after = saved.string[: saved.start()], saved.string[saved.end() :].splitlines()[1:]
+    return f"{saved[2]}=$?" in before and all(
+        _ONLY_REPORTS.match(line) and f"{saved[2]}=" not in line for line in after
+    )
+
+
+def _may_deliver(text: str) -> bool:
+    """Return whether a script or the name of an action suggests more than checks and reports."""
+    is_known = all(_ONLY_REPORTS.match(line) or names_other_work(line) for line in text.splitlines())
+    return _DELIVERS.search(text) is not None or not (is_known or text.startswith(("actions/", "codecov/", "github/")))
 
 
 def _fails_for_code(step: Step, output: str, lookup: Lookup) -> bool:

@@ -78,7 +78,9 @@ _MAVEN_DEPLOYMENT = compile_lazily(
 _IMAGE_TASKS = frozenset(
     {"jib", "build-image", "bootBuildImage", "PublishContainer", "PublishProfile=DefaultContainer"}
 )
-_IMAGE_GOAL = compile_lazily(r"^jib:build|\b[Dd]ocker ?[/:] ?publish\b|\bdocker(?:BuildAndPush|Push|PushImage)\b")
+_IMAGE_GOAL = compile_lazily(
+    r"^jib:build|\b[Dd]ocker ?[/:] ?publish\b|\bdocker(?:BuildAndPush|Push|PushImage)\b(?!=false)"
+)
 _DOTNET_PROPERTY = compile_lazily(r"(?:[-/]{1,2}p(?:roperty)?:)?Container(\w+)=(.+)")
 _JIB_IMAGE = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _GRADLE = frozenset({"gradle", "gradlew"})
@@ -115,10 +117,10 @@ _OWN = _JUDGING | {"baseline", "collect", "controls", "diff", "doctor", "explain
 have other commands."""
 
 
-def _has_deploy_task(command: Command) -> bool:
-    """Return whether a build tool runs a task that is named like a deployment."""
+def _list_included(command: Command) -> list[str]:
+    """Return the arguments of a build tool without the tasks that it excludes."""
     excluding = {"-x", "--exclude-task"} if command.name in _GRADLE else set()
-    return any(_DEPLOY_TASK.fullmatch(word) for before, word in pairwise(command.words) if before not in excluding)
+    return [word for before, word in pairwise(command.words) if before not in excluding]
 
 
 def record_check(command: Command, context: JobContext) -> bool:
@@ -148,9 +150,12 @@ def record_check(command: Command, context: JobContext) -> bool:
     kinds = _check_kinds(name, launchers.own_arguments(command))
     if name in _GRADLE and "lint" not in kinds and _runs_gradle_linter(command, context):
         kinds.append("lint")
-    if any(word.rsplit(":", 1)[-1] in _IMAGE_TASKS or _IMAGE_GOAL.search(word) for word in words):
+    tasks = _list_included(command)
+    if any(word.rsplit(":", 1)[-1] in _IMAGE_TASKS or _IMAGE_GOAL.search(word) for word in tasks):
         _record_plugin_image(command, context)
-    has_task = name in _GRADLE | _MANY_TASKS and kinds and not command.is_expanded and _has_deploy_task(command)
+    has_task = (
+        name in _GRADLE | _MANY_TASKS and kinds and not command.is_expanded and any(map(_DEPLOY_TASK.fullmatch, tasks))
+    )
     if has_task or (name in {"mvn", "mvnw"} and any(map(_MAVEN_DEPLOYMENT.fullmatch, words))):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     for kind in kinds:

@@ -24,6 +24,7 @@ _WRAPPED_TOOLS = frozenset({*migrations.CHANGES, "prisma"}) - {"migrate"}
 _SEARCH_TOOLS = frozenset({"ack", "ag", "ast-grep", "rg", "ugrep"})
 _COMMAND_START = compile_lazily(
     r"$|\S*[=/]|(?:bunx?|bundle|docker|env|exec|np[mx]|php|pipenv|pnpm|poetry|python3?|sudo|uvx?|yarn)\b"
+    r"|(?:nice|nohup|time|timeout|xargs)\b|[a-z].* -[\w-]"
 )
 _SENT = "`aws ssm send-command` does not wait for the script"
 _STARTED_JOB = "`az containerapp job start` does not wait for the job"
@@ -168,7 +169,8 @@ def record_wrapped_migration(command: Command, context: JobContext) -> None:
 
 def _is_in_sentence(tool: str, command: Command) -> bool:
     """Return whether the argument that names a tool is a text, and not a command."""
-    words = next(parts for word in command.words[1:] if tool in (parts := word.split()))
+    lines = (line for word in command.words[1:] for line in word.splitlines())
+    words = next(parts for line in lines if tool in (parts := line.split()))
     before = " ".join(words[: words.index(tool)])
     return _COMMAND_START.match(before.rpartition("&&")[2].rpartition(";")[2].strip()) is None
 

@@ -102,15 +102,20 @@ def waits_for_deployment(command: Command, words: list[str]) -> bool:
 
 def note_changed_service(command: Command, service: str, context: JobContext) -> None:
     """Remember a service of a cloud that the job changes."""
-    context.actions.current[f"changed {command.name} {service}"] = "true"
+    context.actions.changed_services.add(f"{command.name} {service}")
 
 
 def _is_service_changed(command: Command, context: JobContext) -> bool:
-    """Return whether an earlier command or action of the job has changed the service that a command reads."""
+    """Return whether an earlier command or action of the run has changed the service that a command reads."""
     service = command.words[1]
+    jobs = [context.actions]
+    if not any(touch.verb == "deploy" for touch in context.actions.touches):
+        jobs += context.earlier_jobs.values()
     name = "codedeploy" if service == "deploy" else service
     programs = (touch.program or touch.tool for touch in context.actions.touches if touch.verb == "deploy")
-    return f"changed {command.name} {service}" in context.actions.current or any(name in each for each in programs)
+    return any(f"{command.name} {service}" in job.changed_services for job in jobs) or any(
+        name in each for each in programs
+    )
 
 
 def polls_until_complete(command: Command, context: JobContext) -> bool:

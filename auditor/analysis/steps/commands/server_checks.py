@@ -18,7 +18,7 @@ _STARTS_NOTHING = compile_lazily(
     r"|docker (?:inspect|(?:image|system) prune))(?: |$)"
 )
 _OTHER_SCRIPT = compile_lazily(
-    r"(?i)(?!.*[_-](?:and|with)[_-])(?:(?:before|pre|prepare)[_-]?deploy|.*(?:backup|cleanup|notify))"
+    r"(?i)(?!.*[_-](?:and|no|skip|with|without)[_-])(?:(?:before|pre|prepare)[_-]?deploy|.*(?:backup|cleanup|notify))"
 )
 """Scripts that only accompany a deployment."""
 
