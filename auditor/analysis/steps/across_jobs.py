@@ -82,8 +82,9 @@ def mark_released(jobs: Collection[Actions], causes: Collection[str], scope: Sco
 
 def _is_release_tag(publish: Publish, scope: Scope) -> bool:
     images = scope.production.images
+    is_test = _TEST_TAG.fullmatch(publish.tag) is not None or names_other_environment(mask_references(publish.tag))
     return (publish.tag_kind == "moving" or not publish.tag) and (
-        matches_any(images, publish.image) if images else _TEST_TAG.fullmatch(publish.tag) is None
+        matches_any(images, publish.image) if images else not is_test
     )
 
 

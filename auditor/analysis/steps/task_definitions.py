@@ -5,6 +5,7 @@ from __future__ import annotations
 from auditor.analysis.steps import file_text
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import reference_setting, referenced_images
+from auditor.analysis.steps.manifests import unknown_setting
 from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -31,7 +32,12 @@ def find_images(path: str, command: Command, context: JobContext) -> list[ImageS
         except Unreadable:
             return []
     settings = [reference_setting(command, "", "image", reference, context) for reference in references]
-    return [setting for setting in settings if setting is not None]
+    return _keep_placeholders([setting for setting in settings if setting is not None], references, command)
+
+
+def _keep_placeholders(images: list[ImageSetting], references: list[str], command: Command) -> list[ImageSetting]:
+    """Add an unknown image if only some references are images, so that a sidecar does not stand for the whole task."""
+    return [*images, unknown_setting("task definition", command)] if 0 < len(images) < len(references) else images
 
 
 def find_registered_images(argument: str, command: Command, context: JobContext) -> list[ImageSetting]:
@@ -41,7 +47,7 @@ def find_registered_images(argument: str, command: Command, context: JobContext)
         images = find_images(argument.removeprefix("file://"), command, context)
     else:
         references = _find_written_images(argument, command) if argument.startswith("$(") else _read_images(argument)
-        images = referenced_images(command, references, context)
+        images = _keep_placeholders(referenced_images(command, references, context), references, command)
     if images:
         return images
     names = [name for name in command.variables if _IMAGE_NAME.search(name) and not _BUILD_IMAGE.search(name)]

@@ -17,7 +17,7 @@ from auditor.analysis.steps.storage import JobFile, full_path
 from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.references import mask_references
+from auditor.readers.text.references import mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
 
 MAX_MODULE_FILES = 100
@@ -49,6 +49,17 @@ class _Value(NamedTuple):
     """The argument that contains the value."""
     file: str = ""
     """The file of the repository that contains the value. Empty if the pipeline sets it."""
+
+
+def with_default_arguments(command: Command) -> Command:
+    """Insert the options in `TF_CLI_ARGS` and `TF_CLI_ARGS_name` after `apply` or `plan`, as Terraform does."""
+    words = command.words
+    end = next((number for number, word in enumerate(words, 1) if word in {"apply", "plan"}), 0)
+    texts = [command.variable(name) for name in ("TF_CLI_ARGS", f"TF_CLI_ARGS_{words[end - 1]}")] if end else []
+    added = [word for text in texts if text.lstrip().startswith("-") for word in split_words(text)]
+    if any(word.startswith("-target") for word in added):  # it may only prepare a task, such as a migration
+        return command
+    return replace(command, words=[*words[:end], *added, *words[end:]]) if added else command
 
 
 def find_images(command: Command, context: JobContext) -> list[ImageSetting]:

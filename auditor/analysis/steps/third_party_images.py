@@ -28,6 +28,9 @@ def mark_third_party(actions: Actions, earlier_jobs: Collection[Actions], owner:
         if touch.tool in _MANIFEST_TOOLS and touch.images:
             images = [image for image in touch.images if not _is_third_party(image, owner, own)]
             actions.touches[index] = replace(touch, images=images) if images else replace(touch, third_party=True)
+        elif touch.platform in {"containers", "task"} and touch.images and not published:  # else, a placeholder
+            if all(_is_third_party(image, owner, own) for image in touch.images):
+                actions.touches[index] = replace(touch, third_party=True)
         elif not touch.images and touch.at in releases and _installs_product(touch, releases[touch.at], owner):
             actions.touches[index] = replace(touch, third_party=True)
 

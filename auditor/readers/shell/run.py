@@ -250,7 +250,7 @@ def _is_failure_status(node: SimpleCommand, state: State, *, failed: bool) -> bo
 def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
     printed, start, statuses = "", len(state.commands), {}
     for index, part in enumerate(pipe.parts):
-        part_context = context
+        part_context, first = context, len(state.commands)
         if index < len(pipe.parts) - 1 and not state.pipefail:
             part_context = replace(context.ignore_failures(PIPED), exits=False)
         elif pipe.negated:
@@ -266,7 +266,7 @@ def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
             printed = _run_part(part, part_context, state, printed)
         state.ended = state.ended if len(pipe.parts) == 1 else ""
         if len(pipe.parts) > 1:
-            statuses[f"PIPESTATUS[{index}]"] = state.last_commands
+            statuses[f"PIPESTATUS[{index}]"] = _list_variants(part, state.commands[first:]) or state.last_commands
     if statuses or len(state.commands) > start:
         state.pipe_statuses = statuses
     if statuses and state.pipefail:
@@ -274,6 +274,12 @@ def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
     if len(pipe.parts) > 1 and len(state.commands) > start:
         state.commands[-1].sources += state.commands[start:-1]
     return printed
+
+
+def _list_variants(part: Part, commands: list[Command]) -> list[Command]:
+    """Return the commands if they are one command, evaluated for each possible value of its variables."""
+    program = part.node.words[0].raw if isinstance(part.node, SimpleCommand) and part.node.words else ""
+    return commands if all(each.words[:1] == [program] and not each.nested for each in commands) else []
 
 
 def _run_part(part: Part, context: Context, state: State, stdin: str) -> str:

@@ -357,6 +357,8 @@ def _run_xargs(words: list[str], call: Invocation, context: Context, state: Stat
         elif option in {"-i", "--replace"} or option.startswith("--replace="):
             placeholder = option.partition("=")[2] or "{}"
         remaining = remaining[2:] if option in _XARGS and "=" not in option else remaining[1:]
+    if not remaining:  # it prints its input
+        return ""
     is_known = bool(stdin) and "$" not in stdin
     for item in stdin.splitlines()[:MAX_VALUES] if is_known and placeholder else [stdin if is_known else "${stdin}"]:
         arguments = (
@@ -364,8 +366,7 @@ def _run_xargs(words: list[str], call: Invocation, context: Context, state: Stat
             if placeholder
             else [*remaining, *item.split()]
         )
-        if arguments:
-            run_command(arguments, call._replace(stdin=""), context, state)
+        run_command(arguments, call._replace(stdin=""), context, state)
     return ""
 
 

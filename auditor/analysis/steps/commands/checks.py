@@ -84,6 +84,11 @@ _JIB_IMAGE = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _GRADLE = frozenset({"gradle", "gradlew"})
 _GRADLE_OPTIONS = frozenset({"-x", "--exclude-task", "-p", "--project-dir", "--tests", "-P", "-D"})
 _GRADLE_CHECKS = frozenset({"build", "buildDependents", "buildNeeded", "check"})  # tasks that depend on `check`
+_GRADLE_COMPILES = compile_lazily(
+    r"test|war|bootWar|(?:buildFat|fat|shadow|uber)Jar|dist(?:Tar|Zip)|installDist|quarkusBuild|compile(?:Java|Kotlin)"
+    r"|(?:assemble|bundle)\w*(?:Debug|Release)"
+)
+_INSTALLERS = frozenset({"bun", "bundle", "composer", "dotnet", "npm", "pdm", "pipenv", "pnpm", "poetry", "yarn"})
 _GRADLE_LINTER = compile_lazily(r"(?:checkstyle|detekt|pmd|spotbugs)(?:All|Main|Test)")
 _LINTER_TASK = compile_lazily(r"check|pmd|spotless|spotbugs|detekt|ktlint")
 _LINTER_PLUGIN = compile_lazily(
@@ -281,13 +286,16 @@ def _check_kinds(name: str, words: list[str]) -> list[str]:
         tasks = _gradle_tasks(words) if name in _GRADLE else [_maven_goal(word) for word in plain]
         runs_tests = _GRADLE_CHECKS & set(tasks) if name in _GRADLE else _MAVEN_CHECKS & set(plain)
         kinds = [kind for task in tasks for kind in (["lint"] if _GRADLE_LINTER.fullmatch(task) else _kinds(task))]
-        kinds += ["build"] if name in _GRADLE and "test" in tasks else []  # it compiles the code
+        kinds += ["build"] if name in _GRADLE and any(map(_GRADLE_COMPILES.fullmatch, tasks)) else []
         kinds += ["build"] if name not in _GRADLE and "verify" in plain else []
         return list(dict.fromkeys([*kinds, "tests"] if runs_tests else kinds))
     if (name, words) in (("rake", []), ("npm", ["t"])):  # by convention, the default task of Rake runs the tests
         return ["tests"]
-    if name in {"bun", "npm", "pnpm", "yarn"} and plain[:1] == ["install"]:  # only the dependencies
-        return []
+    if (name in _INSTALLERS and plain[:1] == ["install"]) or [name, *words[:1]] == ["bundle", "check"]:
+        return []  # only the dependencies
+    if [name, *words[:1]] == ["dotnet", "test"]:
+        is_built = any(word in {"--no-build", "--test-modules"} or word.endswith((".dll", ".exe")) for word in words)
+        return ["tests"] if is_built else ["tests", "build"]
     if name in _MANY_TASKS:
         tasks = options.parse(
             [word for word in words if word not in {"-t", "--target", "--targets"}], _TASK_OPTIONS

@@ -179,7 +179,9 @@ def record_server_migrations(commands: Iterable[Command], context: JobContext) -
         migrations.forget_local_database(context)
         local_databases.note_server(context)
         recorded: list[str] = []
-        for inner in (outer, *nested.nested_commands(outer, context)):
+        contained = nested.container_command(outer) if outer.words[:2] == ["docker", "run"] else None
+        started = nested.unwrap_command(contained, contained.words, context) if contained is not None else ()
+        for inner in (outer, *(list(nested.nested_commands(outer, context)) or started)):
             if len(inner.words) < len(recorded) and recorded[-len(inner.words) :] == inner.words:
                 continue  # the arguments of the previous command
             command = launchers.started_program(inner) or inner

@@ -61,8 +61,10 @@ _PREPARATION = compile_lazily(
 _READS_DEPLOYMENT = compile_lazily(r"describe|list|list-.*|show|status|tail|validate|view|wait|what-if")
 _MAY_PROMOTE = compile_lazily(r" (?:-p|--prod\S*|--target\S*|promote|alias|redeploy)(?: |$)| \$")
 _OPTION_VALUE = compile_lazily(r"(?:--(?:alias|auth|dir|message|scope|site|token)|-[adst])[ =](?:\$\{\{.*?\}\}|\S)+")
-_RESOURCE = compile_lazily(r"""(?m)^\s*resource\s+["\w]""")
-_SOURCE = compile_lazily(r"""(?m)^\s*source\s*=\s*"([^"]*)\"""")
+_RESOURCE = compile_lazily(r"""(?m)^[ \t]*(?:resource\s+["\w]|removed\s*\{)|\bbackend[ \t]+"|\bcloud[ \t]*\{""")
+"""With a stored state, a module without resources destroys the previous ones."""
+_MODULE = compile_lazily(r"""(?m)^[ \t]*module[ \t]+["\w]""")
+_SOURCE = compile_lazily(r"""(?m)(?:^|\{)[ \t]*source[ \t]*=[ \t]*"?([^"\n]*)""")
 MAX_MODULE_FILES = 50
 _TERRAFORM = _LISTS.mapping("terraform_effects")
 _LOCAL = _LISTS.words("local_cloud_commands")
@@ -118,6 +120,7 @@ def ansible(command: Command, context: JobContext) -> None:
 
 
 def terraform(command: Command, context: JobContext) -> None:
+    command = terraform_variables.with_default_arguments(command)
     arguments = options.parse(
         command.words[1:], frozenset({"-chdir", "-var-file", "-var", "--stack", "-s"}), single_dash=True
     )
@@ -170,6 +173,7 @@ def _is_configuration_only(folder: str, context: JobContext, level: int = 0) -> 
     sources = {  # relative to the folder of the file
         (join_path(folder, name).rpartition("/")[0], match[1])
         for name, text in zip(names, texts, strict=False)
+        if _MODULE.search(text)
         for match in _SOURCE.finditer(text)
         if not match[1].startswith("./")
     }
@@ -179,8 +183,18 @@ def _is_configuration_only(folder: str, context: JobContext, level: int = 0) -> 
     )
 
 
+def _normalize(command: Command) -> Command:
+    """Remove the version from the name of `cf`. A command fails the job if its failure only leads to a retry that does."""
+    if command.name in {"cf6", "cf7", "cf8"}:
+        return replace(command, words=["cf", *command.words[1:]])
+    handlers = [each for each in command.on_failure if each.name not in {"echo", "printf", "sleep"}]
+    is_retried = len(handlers) == 1 and handlers[0].words == command.words and handlers[0].fails
+    return replace(command, fails=True, why="") if is_retried else command
+
+
 def cloud(command: Command, context: JobContext) -> None:
     """Record the effect of gcloud, aws, az and similar tools, based on the verbs in their arguments."""
+    command = _normalize(command)
     own_options = VERCEL_OPTIONS if command.name == "vercel" else _IMAGE_OPTIONS
     arguments = options.parse(command.words[1:], _CLOUD_OPTIONS | own_options)
     words = arguments.positional

@@ -36,6 +36,7 @@ _SCANNING_VERBS = {
 }
 _ORDER = ("negligible", "low", "medium", "high", "critical")
 _CONFIGURATION_SCANNERS = _LISTS.words("configuration_scanners")
+_SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
 _NO_EXIT = "no exit code is set for findings"
 
 
@@ -261,6 +262,11 @@ def record_other_scan(command: Command, context: JobContext) -> None:
         return
     if any(scan_exclusions.matches_all_files(pattern, context) for pattern in arguments.all("--exclude")):
         why = why or "`--exclude` excludes all files"
+    rules = arguments.all("--config", "-c") or command.variable("SEMGREP_RULES").split()
+    if name == "semgrep" and not _SECRET_RULES.isdisjoint(rules):
+        _record_scan(command, context, name, "filesystem", "secrets", [], NOTHING, why, cause=cause)
+        if _SECRET_RULES.issuperset(rules):
+            return
     severities = _severities_from(arguments.last("--audit-level").lower().replace("moderate", "medium"))
     _record_scan(command, context, name, "filesystem", "vulnerabilities", severities, NOTHING, why, cause=cause)
 

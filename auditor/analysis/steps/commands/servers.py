@@ -8,6 +8,7 @@ from typing import Any, Literal
 from auditor.analysis.production.first_party import is_well_known, official_images
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import compose, dokku, inspections, server_checks
+from auditor.analysis.steps.commands.cluster_options import ALIASES, HELM
 from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
 from auditor.analysis.steps.commands.nested import DETACHED, UNREAD, skip_options
 from auditor.analysis.steps.context import Clues, JobContext
@@ -181,6 +182,9 @@ def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict
         words = command.words[1:]
         if release := dokku.describe_deployment(command, context):
             return release, number
+        if rollout := _describe_rollout(command):
+            details, end = rollout, number
+            continue
         if command.name in _CONTAINER_TOOLS and not _starts_application(command):
             continue
         if command.name == "docker-compose" or (command.name in {"docker", "podman"} and words[:1] == ["compose"]):
@@ -204,6 +208,23 @@ def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict
     return details, end
 
 
+def _describe_rollout(command: Command) -> dict[str, Any]:
+    """Return the details of a deployment with Docker Swarm or Helm. The files that name its images are on the server."""
+    words = command.words[1:]
+    if command.name == "helm":
+        arguments = options.parse(words, HELM, aliases=ALIASES)
+        if arguments.verb not in {"install", "upgrade"} or arguments.has("--dry-run", "--help", "-h"):
+            return {}
+        may_wait = arguments.has("--atomic", "--rollback-on-failure", "--wait") or len(arguments.positional) > 3
+        return {"platform": "other", "waits": "unknown" if may_wait else ""}
+    if [command.name, *words[:2]] != ["docker", "stack", "deploy"]:
+        return {}
+    arguments = options.parse(words, frozenset({"--compose-file", "--resolve-image", "-c"}))
+    may_wait = any(word.startswith(("--detach=", "-d=")) for word in words) or len(arguments.positional) > 3
+    image = manifests.unknown_setting(arguments.last("--compose-file", "-c"), command)
+    return _describe([image], "unknown" if may_wait else "")
+
+
 def _builds(command: Command, image: str) -> bool:
     is_build = command.name in _CONTAINER_TOOLS and "build" in command.words[1:3]
     return is_build and with_default_tag(image) in map(with_default_tag, command.words)
@@ -212,6 +233,8 @@ def _builds(command: Command, image: str) -> bool:
 def _starts_application(command: Command) -> bool:
     """Return whether a command starts or restarts a service that may be the application."""
     words = command.words[1:]
+    if _describe_rollout(command):
+        return True
     if command.name in SERVICE_MANAGERS:
         names = [word for word in words if word not in _STARTS and not word.startswith("-")]
         is_other = bool(names) and all(_BACKING_SERVICE.fullmatch(name) or _PROXY.fullmatch(name) for name in names)

@@ -165,6 +165,12 @@ def analyze_with_codeql(step: ActionStep) -> None:
     _record_check(step, "vulnerabilities", "CodeQL does not fail the job if it finds a vulnerability")
 
 
+def run_semgrep(step: ActionStep) -> None:
+    """Record the action of Semgrep. Findings do not fail the job for the events in `auditOn`."""
+    only_reports = "pull_request" in step.value("auditon") or "$" in step.value("auditon")
+    run_program("semgrep ci --no-error" if only_reports else "semgrep ci", SEMGREP_RULES="config")(step)
+
+
 def record_named_check(step: ActionStep) -> None:
     """Record the checks that an unknown action is named after."""
     for kind in find_action_checks(step.name):
@@ -202,6 +208,7 @@ ACTIONS = {
     **dict.fromkeys(("astral-sh/ruff-action", "chartboost/ruff-action"), run_program("ruff {args:check}")),
     "davidanson/markdownlint-cli2-action": run_program("markdownlint-cli2"),
     "py-actions/flake8": run_program("flake8 {args}"),
+    **dict.fromkeys(("returntocorp/semgrep-action", "semgrep/semgrep-action"), run_semgrep),
     "reviewdog/*": run_reviewdog,
     "github/codeql-action/analyze": analyze_with_codeql,
     "embarkstudios/cargo-deny-action": run_program("cargo audit"),
