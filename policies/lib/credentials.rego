@@ -15,6 +15,18 @@ is_production_secret(name) if {
 	not _names_setting(upper(name))
 }
 
+# Like `is_production_secret`, for an entry of `job.secrets`. The default pattern `PROD_*` is only a guess.
+is_production(secret) if {
+	is_production_secret(secret.name)
+	not _is_guessed_setting(secret)
+}
+
+_is_guessed_setting(secret) if {
+	secret.setting == true
+	{pattern | some pattern in input.scope.production.secrets} == {"PROD_*", "COSIGN_*"}
+}
+
+# These names apply to declared patterns and older evidence. Add new nouns to `setting_names.py`.
 _names_setting(name) if regex.match(`(^|_)(ARN|[A-Z]*NAME)$|PGDATABASE$`, name)
 
 _names_setting(name) if {

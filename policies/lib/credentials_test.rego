@@ -1,5 +1,7 @@
 package lib.credentials_test
 
+import future.keywords.not
+
 test_settings_are_no_production_secrets if {
 	names := {"PROD_APP_PATH", "PROD_HOOK_PATH", "PROD_API_URL", "PROD_DEPLOY_API_URL"}
 	doc := {"scope": {"production": {"secrets": ["PROD_*"]}}}
@@ -14,4 +16,12 @@ test_a_job_that_deploys_for_another_event_keeps_its_secret if {
 		doc := {"job": {user: job}}
 		contains(data.lib.credentials.withhold("o/r#a.yml (pull_request)/ship", job, key), text) with input as doc
 	}
+}
+
+test_a_setting_counts_only_if_it_is_declared if {
+	secret := {"name": "PROD_SLACK_WEBHOOK", "setting": true}
+	guessed := {"scope": {"production": {"secrets": ["PROD_*", "COSIGN_*"]}}}
+	not data.lib.credentials.is_production(secret) with input as guessed
+	data.lib.credentials.is_production({"name": "PROD_KEY"}) with input as guessed
+	data.lib.credentials.is_production(secret) with input as {"scope": {"production": {"secrets": ["PROD_*"]}}}
 }

@@ -8,6 +8,7 @@ import re
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.options import HTTP_CLIENTS
+from auditor.analysis.steps.setting_names import has_setting_noun, normalize
 from auditor.model.facts.actions import Disclosure
 from auditor.model.place import At
 from auditor.readers.shell.state import State
@@ -39,21 +40,18 @@ _IDENTIFIER = compile_lazily(
 )
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
-    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|CLUSTER|ACCOUNT|REPOSITORY|SECURITY_GROUPS?|SPACE|TABLE"
-    r"|SUBNETS?|ARN|IP|PATH|DIR|SENTRY_DSN|ADDRESS|DATASET|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
+    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"
+    r"|ARN|PATH|DIR|SENTRY_DSN|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
     r"|CA_(?:BUNDLE|CERT(?:IFICATE)?|CRT)|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
     r"|(?:^|_)SENTRY_DSN_(?!.*(?:AUTH|DATABASE|DB|KEY|PASS|POSTGRES|PRIVATE|REDIS|SECRET|SQL|TOKEN))"
-    r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:IMAGE|LOCATION|PACKAGE|PREFIX|REPO|TAG|(?<=_)ENVIRONMENT|API_URL|(?<=_)ID_[A-Z]+)$",
+    r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:(?<=_)ENVIRONMENT|API_URL)$",
     re.IGNORECASE,
 )
 # Words for a setting, anywhere in a name, unless another word indicates a key or a URL with a password.
 _SETTING = compile_lazily(
-    r"(?<![A-Z])(?:BUCKET|CLUSTER|DOMAIN|ENABLED|HOST(?:NAME)?|NAMESPACE|PORT|REGION|TAG|TIMEOUT|USERNAME|VERIFY|VERSION"
-    r"|BACKENDS|COUNT|INTERVAL|LEVEL|LIMIT|MAX|MODE|NAMES|SIZE|TTL"
+    r"(?<![A-Z])(?:BACKENDS|VERIFY|(?:ACCOUNT|GROUP)_SID|(?:BUCKET|CLUSTER|DOMAIN|HOST)_UR[IL]"
     r"|(?:API|APP|AUTH|BACKEND|BASE|CALLBACK|CDN|ENDPOINT|FRONTEND|HEALTH|REDIRECT|SERVER|SITE|SUPABASE|TEST|WEB"
     r"|ARGOCD|GRAFANA|ISSUER|JIRA|SENTRY|SONAR|VAULT|WEBSITE|^PROD|^PRODUCTION|^STAGING)_?UR[IL])(?![A-Z])"
-    r"|^(?!.*(?:GITHUB|PROFILE|SERVICE_ACCOUNT|UR[IL]))(?:.*_)?"
-    r"(?:APP|BRANCH|DIRECTORY|FOLDER|GROUP|(?:ACCOUNT|GROUP)_SID|HOSTS|INSTANCE|IPS|SLUG|STACK|TARGETS|TENANT)$"
 )
 _KEY = compile_lazily(
     r"KEY|PASS|PWD|SECRET|TOKEN|CRED|CERT|CONFIG|CONN|JSON|HOOK|SIGN|PRIVATE|BASE64|AUTH(?!_?UR)"
@@ -79,7 +77,6 @@ _NAMES_KEY = compile_lazily(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$|PUBLIC")
 _STAGE_SUFFIX = compile_lazily(
     r"(?<!ACCOUNT)(?<!DATABASE)(?<!LOGIN)_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST|UAT)$"
 )
-_CAMEL_CASE = compile_lazily(r"(?<=[a-z])(?=[A-Z])")
 _EXTRACTS_SETTING = compile_lazily(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
 ALL_SECRETS = "toJSON(secrets)"
 _ALL_SECRETS = compile_lazily(r"(?i)\$\{\{ ?toJSON\( ?secrets ?\)")
@@ -97,14 +94,14 @@ def is_public_name(name: str) -> bool:
 def is_confidential(name: str) -> bool:
     """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
     name = name if _KEY.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)
-    words = _CAMEL_CASE.sub("_", name).upper()
-    is_setting = names_switch(name) or (_SETTING.search(words) and not _KEY.search(words))
+    words = normalize(name)
+    is_setting = has_setting_noun(name) or names_switch(name) or (_SETTING.search(words) and not _KEY.search(words))
     return not (is_public_name(name) or _RESOURCE.search(name) or is_setting)
 
 
 def names_switch(name: str) -> bool:
     """Return whether a secret is named like a Boolean, such as `USE_HTTPS`."""
-    words = _CAMEL_CASE.sub("_", name).upper()
+    words = normalize(name)
     return _SWITCH.match(words) is not None and _KEY.search(words) is None
 
 

@@ -39,6 +39,7 @@ _FREE_FIELD = compile_lazily(
 _LINE_FIELD = compile_lazily(r"(?i)\b(?:title|files|filename|labels|name)\b")
 _BRANCH_FIELD = compile_lazily(r"(?i)\bhead[._]?(?:ref|refName|branch)\b")
 _BASE_FIELD = compile_lazily(r"\.?(?:base(?:Ref\w+|\.ref|\.sha)|mergeCommit(?:\.oid)?)")
+_JOINED_FILTER = compile_lazily(r"--jq=.*\.[A-Za-z_]")
 _SELECTED = compile_lazily(r"select\((?:[^()]|\([^()]*\))*\)")
 _OF_REQUESTS = compile_lazily(r"^gh (?:pr|issue) (?:view|list|diff)|^(?:gh api|curl) .*/(?:pulls|issues)\b")
 _OF_RELEASES = compile_lazily(r"^gh release (?:view|list)|^(?:gh api|curl) .*/releases\b")
@@ -95,7 +96,8 @@ def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, head: Tr
     if name in {"curl", "gh", "wget"} and (content := outsider_texts.download_fork(arguments)):
         return content
     if name in {"gh", "curl"} and (_OF_REQUESTS.search(line) or _OF_RELEASES.search(line)):
-        filters = [after for flag in ("--jq", "-q", "--json") for text, after in pairwise(texts) if text == flag]
+        words = [part for text in texts for part in (text.split("=", 1) if _JOINED_FILTER.match(text) else [text])]
+        filters = [after for flag in ("--jq", "-q", "--json") for text, after in pairwise(words) if text == flag]
         form = find_form(filters[0]) if filters else "lines"
         if _OF_RELEASES.search(line) and (form == "word" or not filters):
             return NEWEST_TAG

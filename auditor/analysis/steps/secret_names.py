@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.steps.leaked_secrets import is_public_name, names_switch
+from auditor.analysis.steps.setting_names import has_setting_noun, normalize
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import load_table
 
@@ -30,7 +31,6 @@ _MANAGER = compile_lazily(
     r"(?:^|_)(?:1PASSWORD|AKEYLESS|BITWARDEN|BWS|CONJUR|DOPPLER|INFISICAL|KSM|ONEPASSWORD|OP_CONNECT|OP_SERVICE_ACCOUNT"
     r"|VAULT_(?:ACTION|SECRET_ID|TOKEN))(?:_|$)"
 )
-_BOUNDARY = compile_lazily(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+")
 
 
 class _Platform(Struct, frozen=True):
@@ -52,17 +52,12 @@ def _table() -> _Table:
     return msgspec.convert(load_table(Path(__file__).with_suffix(".yaml")), _Table)
 
 
-def _normalize(name: str) -> str:
-    """Return a name such as `apiToken` or `api-token` as `API_TOKEN`."""
-    return _BOUNDARY.sub("_", name).upper()
-
-
 def _any_of(patterns: list[str]) -> str:
     return f"(?:{'|'.join(patterns) or '(?!)'})"
 
 
 def _has_word(patterns: list[str], name: str) -> bool:
-    return re.search(rf"(?:^|_){_any_of(patterns)}\d*(?:_|$)", _normalize(name)) is not None
+    return re.search(rf"(?:^|_){_any_of(patterns)}\d*(?:_|$)", normalize(name)) is not None
 
 
 @lru_cache(maxsize=_CACHED_NAMES)
@@ -73,21 +68,21 @@ def names_key(name: str) -> bool:
 
 def names_database_login(name: str) -> bool:
     """Return whether a name indicates the password of a database, or a URL that contains it."""
-    return _DATABASE_LOGIN.search(_normalize(name)) is not None
+    return _DATABASE_LOGIN.search(normalize(name)) is not None
 
 
 def names_secret_manager(text: str) -> bool:
     """Return whether the name of a secret, variable or action mentions a secret manager."""
-    return _MANAGER.search(_normalize(text)) is not None
+    return _MANAGER.search(normalize(text)) is not None
 
 
 def _names_setting(name: str) -> bool:
     """Return whether a name indicates a value that gives no access, such as a host or an ID."""
-    name = re.sub(r"_(?:PROD|PRD|PRODUCTION|LIVE|\d+)$", "", _normalize(name))
+    name = re.sub(r"_(?:PROD|PRD|PRODUCTION|LIVE|\d+)$", "", normalize(name))
     if _is_secret_url(name):
         return False
     is_setting = re.search(rf"(?:^|_){_any_of(_table().settings)}$", name) is not None
-    return is_setting or is_public_name(name) or names_switch(name)
+    return is_setting or has_setting_noun(name) or is_public_name(name) or names_switch(name)
 
 
 @lru_cache(maxsize=_CACHED_NAMES)
@@ -96,7 +91,7 @@ def gives_no_access(name: str, variable: str = "") -> bool:
     variable or input that receives it, which says more than the name of the secret."""
     if platform_of_variable(variable):
         return False
-    if _is_for_other_service(name) or _is_for_other_service(_normalize(variable)) or "PUBLIC" in name.upper():
+    if _is_for_other_service(name) or _is_for_other_service(normalize(variable)) or "PUBLIC" in name.upper():
         return True
     if "ACCESS_KEY_ID" in name.upper() and "SECRET" not in f"{name} {variable}".upper():
         return True
@@ -110,7 +105,7 @@ def _is_for_other_service(name: str) -> bool:
 
 
 def _is_secret_url(name: str) -> bool:
-    return _normalize(name).endswith(("URL", "URI")) and _has_word(_table().secret_urls, name)
+    return normalize(name).endswith(("URL", "URI")) and _has_word(_table().secret_urls, name)
 
 
 @lru_cache(maxsize=_CACHED_NAMES)
@@ -123,7 +118,7 @@ def platform_of_tool(tool: str) -> str:
 @lru_cache(maxsize=_CACHED_NAMES)
 def platform_of_variable(variable: str) -> str:
     """Return the platform whose tools read their key from a variable or input, "" if there is none."""
-    platforms, variable = _table().platforms.items(), _normalize(variable).removeprefix("TF_VAR_")
+    platforms, variable = _table().platforms.items(), normalize(variable).removeprefix("TF_VAR_")
     return next((name for name, platform in platforms if re.fullmatch(_any_of(platform.variables), variable)), "")
 
 

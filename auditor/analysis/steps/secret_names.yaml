@@ -1,51 +1,29 @@
 # What the names of secrets and variables indicate. Entries are regular expressions for whole words of a name in the
 # form `UPPER_SNAKE_CASE`. Keep each list sorted.
 
-# Last words of values that are often stored as secrets, but give no access.
+# Last words of values that are often stored as secrets, but give no access, even after a word such as `KEY`.
+# `setting_names.py` has the general rule.
 settings:
-  - ADDRESS
-  - APP
   - ARN
   - AUDIENCE
-  - BRANCH
   - CA
   - CERT
   - CERTIFICATE
   - CF_API
-  - CLUSTER
   - DIR
-  - DIRECTORY
-  - DISTRIBUTION
   - ENVIRONMENT
   - FINGERPRINT
-  - FOLDER
-  - GROUP
-  - HOSTS
   - HOST_KEY
   - IDS?
-  - IPS?
   - ISSUER
-  - LOCATION
-  - NODE_ENV
   - PATH
-  - PG(?:DATABASE|HOST|PORT|USER)
-  - PREFIX
   - PROVIDER
-  - REPO
-  - REPOSITORY
   - RESOURCE
   - ROLE
   - ROLE_TO_ASSUME
   - SCOPE
-  - SERVER
   - SERVICE
-  - SLUG
-  - SPACE
-  - STACK
   - SUBSCRIPTION
-  - TAG
-  - TARGETS?
-  - TENANT
   - UR[IL]
   - VERSION
 

@@ -14,6 +14,7 @@ from auditor.analysis.production.purposes import names_secret_reading
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.steps import secret_names
 from auditor.analysis.steps.context import Actions, Login
+from auditor.analysis.steps.setting_names import has_setting_noun, list_login_names
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.passed_roles import list_passed_roles
 from auditor.collectors.github_actions.secrets import find_secrets
@@ -39,6 +40,7 @@ _WITHOUT_KEY = "Check whether the step logs in with a stored key. If it does, re
 _PLATFORM = compile_lazily(r"(?i)CAPROVER|CLUSTER|DIGITALOCEAN|DOKKU|FIREBASE|HELM|PULUMI|RAILWAY|SERVER|TERRAFORM|VPS")
 """Targets of deployments for which `secret_names.yaml` has no words."""
 _VALUE = r"""[= ]+["']?(\$\{\{[^}]*|\$\{?\w+)"""
+_DETACHED = compile_lazily(r"\s*(?:sudo )?(?:docker|podman) run\b[^;|&]*\s(?:-d|--detach)\s")
 _TOKEN_OPTION = compile_lazily(rf" --(?:(?:access|api|auth|deploy|deployment|kube)-)?token{_VALUE}")
 _PASSWORD_OPTION = compile_lazily(rf" (?:-p|--password|--api-key){_VALUE}")
 _SSH_PASSWORD = compile_lazily(rf"sshpass -p{_VALUE}")
@@ -115,6 +117,9 @@ def add_access(touch: Touch, steps: StepCredentials, runner: Runner) -> Touch:
         if credential.name in runner.possible_keys:
             access[credential.name] = replace(credential, kind="secret", platform=secret_names.POSSIBLE_KEY)
         access.setdefault(credential.name, credential)
+    named = [secret for reach in reaches for secret in reach.secrets if secret.name == touch.credential]
+    if named and all(_is_for_container(secret, touch) for secret in named):
+        touch = replace(touch, credential="")
     return replace(touch, access=list(access.values()))
 
 
@@ -135,7 +140,7 @@ def _list_push_keys(touch: Touch, steps: StepCredentials) -> list[Credential]:
 def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Credential]:
     """Return the keys, roles and other secrets of one step."""
     platform = secret_names.platform_of_tool(touch.tool)
-    secrets = [item for item in reach.secrets if not secret_names.gives_no_access(item.name, item.variable)]
+    secrets = [item for item in reach.secrets if _may_give_access(item)]
     if touch.tool == "curl":  # it reads no variables, and the address alone can start a deployment
         secrets = [item for item in secrets if item.origin in {"step", "earlier"}]
         secrets = secrets or [
@@ -182,6 +187,22 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         if not secret.is_identifier()
     ]
     return [*keys, *roles, *others]
+
+
+def _may_give_access(secret: Received) -> bool:
+    return _is_login_named_like_setting(secret) or not secret_names.gives_no_access(secret.name, secret.variable)
+
+
+def _is_login_named_like_setting(secret: Received) -> bool:
+    """Return whether a command uses a secret as a token or password, although its name indicates a setting."""
+    return has_setting_noun(secret.name) and bool(list_login_names(secret.usage) & {secret.name, secret.variable})
+
+
+def _is_for_container(secret: Received, touch: Touch) -> bool:
+    """Return whether Docker only passes a secret to a container that keeps running."""
+    passed = re.compile(rf"\s(?:-e|--env)[ =][\"']?{re.escape(secret.variable)}=")
+    lines = secret.usage.splitlines() if touch.unread or touch.tool in {"docker", "podman"} else []
+    return bool(lines) and all(passed.search(line) and _DETACHED.match(line) for line in lines)
 
 
 def _is_at_other_cloud(login: Login, platform: str) -> bool:
@@ -293,6 +314,8 @@ def _as_key(secret: Received, default: str = "") -> Credential:
 
 def _is_read_by(secret: Received, touch: Touch, platform: str) -> bool:
     """Return whether a tool of this platform finds the secret where it looks for its key."""
+    if _is_for_container(secret, touch):
+        return False
     if read := secret_names.platform_of_variable(secret.variable):
         return touch.verb != "migrate" and (platform in {"", read} or (platform == "kubernetes" and read in _CLOUDS))
     stored = secret_names.platform_of_login(secret.usage)
@@ -320,6 +343,7 @@ def _guess_keys(secrets: list[Received], touch: Touch, reach: Reach, runner: Run
         ratings = (
             bool(platform) and own == platform and (is_key or secret.origin == "earlier"),
             (secret.name == touch.credential and not touch.unread)
+            or _is_login_named_like_setting(secret)
             or (is_key and (is_named or own == secret_names.OTHER)),
             bool(own) and (is_key or secret.origin == "earlier") and runner.is_hosted,
             is_key and (is_only_way or (secret.is_input and secret.origin == "step" and runner.is_hosted)),
@@ -328,7 +352,7 @@ def _guess_keys(secrets: list[Received], touch: Touch, reach: Reach, runner: Run
         rating = len(ratings) - ratings.index(True) if any(ratings) else 0
         return rating and 2 * rating - names_other_environment(secret.name)
 
-    rated = [(rate(secret), secret) for secret in secrets]
+    rated = [(rate(secret), secret) for secret in secrets if not _is_for_container(secret, touch)]
     best = max((rating for rating, _ in rated), default=0)
     return [_as_key(secret, platform) for rating, secret in rated if best and rating == best]
 

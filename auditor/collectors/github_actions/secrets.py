@@ -9,7 +9,9 @@ from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions
+from auditor.analysis.steps.leaked_secrets import is_chat_webhook
 from auditor.analysis.steps.secret_names import names_database_login, names_key, platform_of_variable
+from auditor.analysis.steps.setting_names import has_setting_noun, list_login_names
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.lookup import MAX_LEVELS as MAX_LOOKUP_LEVELS
 from auditor.collectors.github_actions.lookup import Lookup
@@ -52,7 +54,21 @@ def list_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Action 
         for name in find_secrets(text.text, lookup):
             if _NAME.fullmatch(name):
                 secrets.setdefault(name, Secret(name=name, renamed=_is_renamed(name, lookup) or UNSET, at=text.at))
-    return list(secrets.values())
+    if settings := set(filter(has_setting_noun, secrets)):
+        settings.difference_update(*map(_list_keys, lookups))
+    settings.update(filter(is_chat_webhook, secrets))
+    return [replace(secret, setting=True) if name in settings else secret for name, secret in secrets.items()]
+
+
+def _list_keys(lookup: Lookup) -> Iterator[str]:
+    """Yield the secrets that a job uses in a login, or in a variable or input that is named like a key."""
+    job = lookup.node.job
+    logins = {name for step in job.steps if step.run is not None for name in list_login_names(step.run.text)}
+    yield from logins
+    for values in (*lookup.env, job.secrets, *(each for step in job.steps for each in (step.env, step.inputs))):
+        for key, text in values.items():
+            if key in logins or names_key(key) or platform_of_variable(key) or names_database_login(key):
+                yield from find_secrets(text.text, lookup)
 
 
 def _is_renamed(name: str, lookup: Lookup) -> bool:

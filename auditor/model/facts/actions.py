@@ -55,6 +55,8 @@ class Secret(Record, frozen=True, kw_only=True):
     """Whether the job uses the secret: a command, an input or a variable refers to it."""
     renamed: bool | UnsetType = UNSET
     """`true` if the calling job passes the secret under another name, so that it is not the secret of an environment."""
+    setting: bool | UnsetType = UNSET
+    """`true` if the name indicates a setting or a chat webhook."""
     at: At
 
 

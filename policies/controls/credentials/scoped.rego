@@ -28,7 +28,8 @@
 #     production. This is allowed only within the production pipeline or environment.
 #   - The control fails if a job for pull requests receives all secrets with `toJSON(secrets)`.
 #   - Secrets that match `scope.production.secrets` are production secrets too. Names that contain `PUBLIC`,
-#     and those of IDs, hosts, users and email addresses, are ignored.
+#     and those of IDs, hosts, users and email addresses, are ignored. With the default patterns, so are
+#     other settings and chat webhooks in GitHub Actions.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/secrets/
 #     description: Secrets
@@ -141,6 +142,7 @@ _held[id] := {"job": job, "job_id": job_id, "job_name": data.lib.fixes.name(job_
 	is_array(job.secrets)
 	some secret in job.secrets
 	secret.name in _production_secrets
+	data.lib.credentials.is_production(secret)
 	data.lib.scope.production_repository(job_id)
 	id := concat("#", [job_id, secret.name])
 }

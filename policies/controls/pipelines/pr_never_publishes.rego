@@ -199,7 +199,7 @@ failures contains {
 	job.secrets != []
 	is_array(job.secrets)
 	some secret in job.secrets
-	data.lib.credentials.is_production_secret(secret.name)
+	data.lib.credentials.is_production(secret)
 	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v has access to the production secret `%v`.", [_title(id, job), secret.name])
 	fix := sprintf("%v Move steps that need the secret to a pipeline that no pull request starts.", [
@@ -241,9 +241,9 @@ failures contains {
 }
 
 _declared(job, name) if {
-	data.lib.credentials.is_production_secret(name)
 	some secret in job.secrets
 	secret.name == name
+	data.lib.credentials.is_production(secret)
 }
 
 # Secrets of an environment often have the same name in all environments.

@@ -1,5 +1,7 @@
 package controls.pipelines.pr_never_publishes_test
 
+import future.keywords.not
+
 _said(doc) := messages if {
 	found := data.controls.pipelines.pr_never_publishes.failures with input as doc
 	messages := {failure.message | some failure in found}
@@ -337,4 +339,11 @@ test_fail_artifact_of_a_pull_request_beside_a_production_secret if {
 	fields := object.union(_shared("SHIP", {}), {"runs_request_code": false})
 	count(_github(fields, after)) == 0
 	count(_github(object.union(fields, {"has_upstream_files": true}), after)) == 1
+}
+
+test_a_guessed_setting_is_not_declared if {
+	job := {"secrets": [{"name": "PROD_APP", "setting": true}, {"name": "PROD_KEY"}]}
+	doc := data.lib.sample_test.sound
+	data.controls.pipelines.pr_never_publishes._declared(job, "PROD_KEY") with input as doc
+	not data.controls.pipelines.pr_never_publishes._declared(job, "PROD_APP") with input as doc
 }

@@ -1,0 +1,59 @@
+"""Recognize secrets that contain a setting by the last known noun of their name."""
+
+from __future__ import annotations
+
+from auditor.readers.text.regex import compile_lazily
+
+# Words that indicate a key anywhere in a name. A later noun only says what the key is for.
+_KEY = compile_lazily(
+    r"KEY|PASS|PWD|PWORD|SECRET|TOKEN|CRED|CONF|CONN|JSON|HOOK|PROFILE|BASE64|SERVICE_ACCOUNT|SQL_SERVER_$"
+    r"|_(B64|DSN|PAT|PEM|PW|SAS?)_|(DATA_?BASE|DB|DEPLOY|MONGO|MQ|POSTGRES|REDIS|SQL).*UR[IL]"
+    r"|_(CARD|DOTENV|GH|GITHUB|SESSION)_(APP|ID|NUMBER|PACKAGES?|PROJECT|REPO|SERVER)_"
+)
+# Nouns of confidential values. Before the noun of a setting, they only describe it, as in `AUTH_DOMAIN`.
+_CONFIDENTIAL = compile_lazily(
+    r"ACCESS|ACCOUNT|ADMIN|O?AUTH\w*|BEARER|CERT\w*|CODE|COOKIE|(EC)?DSA|ED25519|(DOT)?ENV|FILE|GPG|HASH|HEADER|HMAC|IDENTITY"
+    r"|JW[KT]|LICENSE|LINK|LOGIN|MNEMONIC|T?OTP|P12|PFX|PIN|PK|PRIVATE|RSA|SALT|SEED|SIGN\w*|SSH|\w*UR[IL]"
+)
+# Nouns of settings that other words can follow, as in `TABLE_NAME_ORDERS`.
+_ATTRIBUTE = compile_lazily(
+    r"ARN|BUCKET|COUNT|DOMAIN|ENABLED|HOST|HOSTNAME|ID|INTERVAL|LEVEL|LIMIT|MAX|MODE|NAME|NAMESPACE|PORT"
+    r"|PROPERTY|REGION|SIZE|TAG|TIMEOUT|TTL|USERNAME|VERSION"
+)
+# Nouns that indicate a setting only at the end: `CLUSTER_ADMIN` can be a key.
+_THING = compile_lazily(
+    r"ADDRESS|APP|AUDIENCE|BRANCH|CLUSTER|CONTAINER|DATASET|DIR|DIRECTORY|DISTRIBUTION|EMAIL|FOLDER|GROUP"
+    r"|IMAGE|INSTANCE|IP|ISSUER|LOCATION|MESSAGE|MODEL|NUMBER|PACKAGE|PATH|PREFIX|PROJECT|REPO|REPOSITORY"
+    r"|SCHEMA|SERVER|SLUG|SPACE|STACK|SUBNET|TABLE|TARGET|TEAM|TENANT|USER|(HOSTED)?ZONE"
+)
+_STAGE = compile_lazily(r"DEV|LIVE|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST|UAT|\d*")
+_LOGIN_VALUE = compile_lazily(
+    r"(?:--(?:(?:access-|api-|auth-)?token|api-key|password)|Bearer|(?:sshpass|\blogin\b[^\n;|&]{0,200}) -p)"
+    r"[ =][\"']?(\$\{\{[^{}]*\}\}|\$\{?\w+)"
+)
+_WORD = compile_lazily(r"\w+")
+_BOUNDARY = compile_lazily(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+")
+
+
+def normalize(name: str) -> str:
+    """Return a name such as `apiToken` or `api-token` as `API_TOKEN`."""
+    return _BOUNDARY.sub("_", name).upper()
+
+
+def has_setting_noun(name: str) -> bool:
+    """Return whether the last known noun of a name is that of a setting, and no word indicates a key."""
+    words = [word for word in normalize(name).split("_") if not _STAGE.fullmatch(word)]
+    if _KEY.search(f"_{'_'.join(words)}_"):
+        return False
+    for distance, word in enumerate(reversed(words)):
+        forms = (word, word.removesuffix("S"))
+        if any(map(_CONFIDENTIAL.fullmatch, forms)):
+            return False
+        if any(map(_ATTRIBUTE.fullmatch, forms)) or (distance == 0 and any(map(_THING.fullmatch, forms))):
+            return True
+    return False
+
+
+def list_login_names(script: str) -> set[str]:
+    """Return the names of the secrets and variables that a script passes as a token or password."""
+    return set(_WORD.findall(" ".join(_LOGIN_VALUE.findall(script))))
