@@ -35,6 +35,7 @@ NIGHTLY = {"schedule": [{"cron": "0 3 * * *"}]}
         (job(step("ko apply -f config", "KUBECONFIG")), MAIN, "assumed"),
         (job(step("./gradlew test zorkDeploy")), MAIN, "assumed"),
         (job(step("./gradlew shopCD")), MAIN, "assumed"),
+        (job(step("npm publish\ncp -r dist /var/www/shop", ""), name="Deploy", **SERVER), MAIN, "assumed"),
         (job(step("turbo run build deploy")), MAIN, "assumed"),
         (job(step("zork", name="Desplegar a producción")), MAIN, "named"),
         (job(step("zork", name="개발 서버 배포")), MAIN, "no"),

@@ -106,9 +106,10 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
 def _find_local_deployment(job: JobSigns) -> list[UnreadStep]:
     """Return the last command that replaces files or starts a service on a runner which may be the server."""
     is_named = _is_deployment_job(job)
-    if job.context.actions.uploads or (not is_named and any(map(names_other_work, job.telling_names))):
+    if not is_named and any(map(names_other_work, job.telling_names)):
         return []
-    changes = [each for each in job.context.actions.local_changes if is_named or each.command != "git"]
+    may_pull = is_named and not job.context.actions.uploads  # a release of a package also updates its checkout
+    changes = [each for each in job.context.actions.local_changes if may_pull or each.command != "git"]
     return [UnreadStep(effect, ["" if is_named else _RUNNER], is_named) for effect in changes[-1:]]
 
 
