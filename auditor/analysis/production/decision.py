@@ -2,12 +2,12 @@
 
 1. `auditor.yaml` declares its target, its credential or its job.
 2. Its environment, namespace, cluster, arguments, step, job or pipeline name production, or another environment.
-3. It deploys for a production branch, a tag, a release or a manual start, and no job is named production, or it shares
-   a credential with such a job, or it has an approval gate, or it deploys in parallel or with another tool. It is
-   assumed to change production.
+3. It deploys for a production branch, a tag, a release, a schedule or a manual start, and no job is named production,
+   or it shares a credential with such a job, or it has an approval gate, or it deploys in parallel or with another
+   tool. It is assumed to change production.
 4. It deploys, and nothing shows where. This is one question for its job.
 
-`classification.py` applies the first two rules, and `comparison.py` the third.
+`classification.py` applies the first two rules, `comparison.py` the third, and `questions.py` the last.
 `unread_steps.py` adds the deployments of unknown commands before. The result is `Touch.production`.
 """
 

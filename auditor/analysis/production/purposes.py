@@ -56,9 +56,9 @@ _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:(?:and|or|then|after|with|without)(?![a-z])|(?=smoke))|[,&+/|]")
 _PRODUCTS = compile_lazily(
-    r"(?i)^azure-dev$|^stage \d+(?=\W+\w)|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])"
+    r"(?i)^azure-dev$|\bstage=|^stage \d+(?=\W+\w)|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])"
 )
-"""Products and numbered steps that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
+"""Products, settings and numbered steps that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
 _PREVIEW = compile_lazily(
     r"(?i)(?<![a-z])(?<!code[ _-])(?:review[ _-]?apps?|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
 )
@@ -150,6 +150,7 @@ def names_documentation(text: str) -> bool:
 
 def names_documentation_site(text: str) -> bool:
     """Return whether a name indicates only documentation, even if it is not published on GitHub Pages."""
+    text = re.sub(r"(?i)^build[ _-]+(?:and|&)", "", text)
     return not _CONJUNCTION.search(text) and not _DOCUMENTATION_SITES.isdisjoint(_words(text))
 
 

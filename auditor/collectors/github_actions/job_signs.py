@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import PurePosixPath
 
-from auditor.analysis.production.names import names_stage
+from auditor.analysis.production.names import names_production, names_stage
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.clues import MAX_ARGUMENTS, list_settings
@@ -91,10 +91,11 @@ def _list_choices(lookup: Lookup) -> list[str]:
     passed = [text for name, text in job.inputs.items() if name.lower() in TARGET_INPUTS]
     if passed := passed[:1] or [text for name, text in job.inputs.items() if names_environment_input(name)]:
         return [value for text in passed for value in lookup.value_of(text).texts or ()]
-    names = [name for event in lookup.run.events for name in event.trigger.inputs if name.lower() in TARGET_INPUTS]
-    return [
-        value for name in names if uses_input(lookup, name) for value in lookup.run.dispatch_input(name).texts or ()
-    ]
+    inputs = {name: each for event in lookup.run.events for name, each in event.trigger.inputs.items()}
+    names = [name for name in inputs if name.lower() in TARGET_INPUTS and uses_input(lookup, name)]
+    defaults = [text.text for name in names if (text := inputs[name].default) is not None]
+    options = [value for name in names for value in lookup.run.dispatch_input(name).texts or ()]
+    return options or list(filter(names_production, defaults))
 
 
 def note_step(

@@ -17,6 +17,7 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
     stages_of_title,
 )
+from auditor.analysis.production.questions import record_question
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.production.unread_steps import UnreadStep, limit_question
 from auditor.analysis.steps.context import REGISTRY, Clues, JobContext
@@ -126,10 +127,7 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
     is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"
-    commands = [text.text for name, text in node.job.inputs.items() if name.lower() == "command"]
-    has_task = any(map(_TASK.search, [file_name, *job.names])) or any(map(_is_task_command, commands))
-    is_task = has_task and job.is_releasing and not is_named
-    if may_deploy and is_task and job.find_stage(at) == "production" and not job.declaration(scope):
+    if may_deploy and not (is_named or job.declaration(scope)) and _is_production_task(file_name, node, job, at):
         _record_task(workflow, job, at)
     elif job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
         image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)
@@ -150,6 +148,15 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
             job.doubted = [at]
         question = job.ask(f"{node.problem}. It receives credentials", at, hint)
         context.mark_unknown(("touches",), question.reason, at, question.hint)
+    elif is_named and job.is_releasing and not (is_other_work or is_for_other_stage or job.declaration(scope)):
+        record_question(job, job.ask(f"{node.problem}. It may deploy with its own runner or environment", at, hint))
+
+
+def _is_production_task(file_name: str, node: JobNode, job: JobSigns, at: At) -> bool:
+    """Return whether a call runs a command in production or migrates its database, according to its names or inputs."""
+    commands = [text.text for name, text in node.job.inputs.items() if name.lower() == "command"]
+    has_task = any(map(_TASK.search, [file_name, *job.names])) or any(map(_is_task_command, commands))
+    return has_task and job.is_releasing and job.find_stage(at) == "production"
 
 
 def _is_task_command(command: str) -> bool:
