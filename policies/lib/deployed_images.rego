@@ -210,4 +210,8 @@ _is_new(publish, earlier_pushes) if {
 } else if {
 	publish.by == "build"
 	earlier_pushes != {true}
+} else if {
+	publish.source.kind == "build"
+	input.job[publish.source.job].builds == []
+	input.job[publish.source.job].publishes == []
 }

@@ -135,6 +135,17 @@ _loaded(builds) := {
 	}),
 }
 
+_passed_on(kind, builds) := object.union(_loaded(builds), {"o/r#ship/job": {"publishes": [{
+	"at": _at, "image": "r/api", "tag": "latest", "by": "promotion",
+	"source": {"kind": kind, "text": "api", "job": "o/r#ship/make"},
+}]}})
+
+test_a_loaded_image_is_released_although_its_build_is_not_listed if {
+	_names(_passed_on("build", [])) == {"r/api"}
+	_names(_passed_on("tag", [])) == set()
+	_names(_passed_on("build", [_build("r/web", "abc")])) == {"r/web"}
+}
+
 test_a_loaded_image_is_released_although_its_builder_pushes_another if {
 	pushed := _build("r/web", "abc")
 	_names(_loaded([pushed, object.union(_build("api", "abc"), {"pushes": false})])) == {"r/web", "$IMAGE"}
