@@ -258,3 +258,49 @@ def test_changes_of_one_target_have_one_stage(tmp_path):
     write(tmp_path, {"deploy": job(push, step("cloud-gov/cg-cli-tools@v1", "", **{"with": task}))})
     assert results(tmp_path, WATCHED) == {"deploy": "pass"}
     assert "deploys before it migrates" in messages(tmp_path, "migrations.before_deploy")
+
+
+@pytest.mark.parametrize(("last", "is_deployment"), [("", False), (" && zork deploy", True)])
+def test_a_container_that_only_installs_and_migrates_does_not_deploy(tmp_path, last, is_deployment):
+    command = f"docker run --rm node:22 sh -c 'npm install && npx drizzle-kit push:mysql{last}'"
+    write(tmp_path, {"go": job(step(command, "DATABASE_URL"), environment="production")})
+    assert statuses(tmp_path) == {"go": "scope"}
+    assert bool(results(tmp_path, WATCHED)) == is_deployment
+
+
+@pytest.mark.parametrize(("name", "status"), [("DEPLOY_SCRIPT", "unknown"), ("BACKUP_SCRIPT", "fail")])
+def test_a_deployment_script_in_a_variable_may_test_the_release(tmp_path, name, status):
+    script = f'git pull\nsystemctl restart shop\nbash "${{{{ secrets.{name} }}}}"'
+    write(tmp_path, {"deploy": job(over_ssh(script), environment="production")})
+    assert results(tmp_path, "rollouts.smoke_and_rollback") == {"deploy": status}
+    assert "$(script)" not in messages(tmp_path, "credentials.not_on_argv")
+
+
+@pytest.mark.parametrize(("command", "tool"), [("cargo deny check", "cargo-deny"), ("npm audit", "npm-audit")])
+def test_an_audit_of_dependencies_has_the_name_of_its_tool(tmp_path, command, tool):
+    write(tmp_path, {"scan": job({"run": f"{command} || true"})})
+    assert f"with {tool} " in messages(tmp_path, "pipelines.scan_blocks")
+
+
+@pytest.mark.parametrize(("keys", "is_proven"), [({}, True), ({"environment": "${{ vars.STAGE }}"}, False)])
+def test_an_unknown_environment_may_define_a_variable_in_a_command(tmp_path, keys, is_proven):
+    deploy = step("helm upgrade shop chart -n production ${{ vars.FLAGS }}", "KUBECONFIG")
+    write(tmp_path, {"deploy": job(deploy, **keys)})
+    assert ("fail" in results(tmp_path, "duties.two_people_at_least").values()) == is_proven
+
+
+@pytest.mark.parametrize(("secret", "is_key"), [("DOPPLER_TOKEN", True), ("SLACK_WEBHOOK_URL", False)])
+def test_a_migration_can_get_its_password_from_a_secret_manager(tmp_path, secret, is_key):
+    load = {"uses": "other/load-env@v1", "with": {"token": f"${{{{ secrets.{secret} }}}}"}}
+    write(tmp_path, {"go": job(load, {"run": "alembic upgrade head"}, environment="production")})
+    assert (secret in messages(tmp_path, "credentials.workload_identity")) == is_key
+
+
+@pytest.mark.parametrize(
+    ("access", "runner", "may_push"),
+    [("read", "ubuntu-24.04", False), ("write", "ubuntu-24.04", True), ("read", "self-hosted", True)],
+)
+def test_an_unknown_action_needs_access_to_push_an_image(tmp_path, access, runner, may_push):
+    keys = {"permissions": {"packages": access}, "runs-on": runner}
+    write(tmp_path, {"make": job({"uses": "other/publish-image@v1"}, **keys)}, {"push": {"tags": ["v*"]}})
+    assert ("unknown" in results(tmp_path, "signatures.release_signs_digest").values()) == may_push

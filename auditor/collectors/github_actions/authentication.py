@@ -168,7 +168,8 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     usable = [login for login in logins if not _is_at_other_cloud(login, platform)]
     uses_identity = runner.has_identity and any(login.method == "identity" for login in usable)
     if touch.verb == "migrate":
-        keys += _list_database_keys(secrets, touch)
+        managers = [secret for secret in secrets if _find_manager(secret) and not uses_identity]
+        keys += _list_database_keys(secrets, touch) or _list_fetching_keys(managers)
         keys += [
             _as_key(secret) for secret in secrets if secret.variable.upper() == f"{touch.tool.upper()}_ACCESS_TOKEN"
         ]

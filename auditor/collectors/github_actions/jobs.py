@@ -308,7 +308,9 @@ def _build_job(
     if job.secrets or node.job.inherits_secrets or list_token_writes(node) or releases:
         yield from (job_gap(job.id, "inputs.outsiders", *doubt) for doubt in job.reader.outsiders.doubts[:1])
     secrets = [secret.name for secret in job.secrets]
-    lists, gaps = action_fields(actions, job.id, at, secrets, publication=publication)
+    has_access = secrets or actions.logins or node.problem or list_token_writes(node) or not runner.is_hosted
+    possible = actions if has_access else msgspec.structs.replace(actions, possible_pushes=[])
+    lists, gaps = action_fields(possible, job.id, at, secrets, publication=publication)
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
         yield job_gap(job.id, "touches.namespace", *job.signs.question)

@@ -105,6 +105,7 @@ TOOLS: dict[str, Handler] = {
 
 HARMLESS = _LISTS.words("harmless")
 _INTERPRETERS = _LISTS.words("interpreters")
+_PREPARES = compile_lazily(r"(?:cd|set|(?:bun|bundle|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|install|sync))(?: |$)")
 _AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
 _PACKAGE_MANAGERS = frozenset({"bundle", "cargo", "npm", "pnpm", "uv", "yarn"})
 _RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
@@ -195,7 +196,7 @@ def _run_image_tool(command: Command, image_name: str, context: JobContext) -> b
     inner = _started_tool(command) or command
     is_tool_image = image_name in TOOLS or image_name in migrations.CHANGES
     if inner.name in SHELLS:
-        return False
+        return _run_migration_script(inner, context)
     if is_tool_image and inner.name != image_name:
         interpret(replace(command, words=[image_name, *command.words]), context)
     elif inner.name in TOOLS or inner.name in migrations.TOOLS:
@@ -203,6 +204,13 @@ def _run_image_tool(command: Command, image_name: str, context: JobContext) -> b
     else:
         return not image_name and inner.name in HARMLESS and inner.name not in _RUNS_CODE
     return True
+
+
+def _run_migration_script(shell: Command, context: JobContext) -> bool:
+    """Record `sh -c` if it only installs packages and runs one migration tool. Return whether it does."""
+    commands = [_started_tool(each) or each for each in nested.unwrap_command(shell, shell.words, context)]
+    others = [each for each in commands if not _PREPARES.match(" ".join(each.words))]
+    return len(others) == 1 and others[0].name in migrations.TOOLS and migrations.record_migration(others[0], context)
 
 
 def _started_tool(command: Command) -> Command | None:
@@ -247,8 +255,10 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
         scanning.record_other_scan(replace(command, words=["bundler-audit", *command.words[2:]]), context)
         return True
     is_audit = command.name in _AUDITING and "audit" in command.words[1:3]
-    if is_audit or command.words[:2] in (["mix", "sobelow"], ["mix", "deps.audit"]):
-        scanning.record_other_scan(replace(command, words=["npm-audit", *command.words[2:]]), context)
+    is_deny = command.words == ["cargo", "deny", "check"]
+    if is_audit or is_deny or command.words[:2] in (["mix", "sobelow"], ["mix", "deps.audit"]):
+        tool = f"{command.name}-{'audit' if is_audit else command.words[1]}"
+        scanning.record_other_scan(replace(command, words=["npm-audit", *command.words[2:]]), context, tool)
         return True
     return False
 

@@ -56,7 +56,7 @@ CHANGES: dict[str, frozenset[str]] = {
         "mikro-orm": "migration:up migration:down migration:fresh schema:drop schema:update schema:fresh",
         "node-pg-migrate": "up down redo",
         "db-migrate": "up down reset",
-        "drizzle-kit": "migrate push drop",
+        "drizzle-kit": "migrate push push:mysql push:pg push:sqlite drop",
         "gh-ost": "--execute",
         "pt-online-schema-change": "--execute",
         "skeema": "push",

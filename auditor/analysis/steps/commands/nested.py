@@ -32,6 +32,7 @@ _SSM_COMMANDS = compile_lazily(r"""\bcommands"? ?[=:] ?(?=\[)""")
 _TASK_COMMAND = compile_lazily(r"""\bcommand"? ?[=:] ?\[((?:"[^"]*"|[^]"])*)\]""")
 _LIST_ITEM = compile_lazily(r'"([^"]*)"|([^\s,"]+)')
 _FILE = compile_lazily(r"\$\(cat ([\w./-]+)\)")
+_SCRIPT_VARIABLE = compile_lazily(r"(?i)\$[{ ]{0,3}[\w.]{0,80}script(?:_path|_file)?[ }]{0,3}")
 _OPERATORS = frozenset(";|\n")
 MAX_TEXT = 16 * 1024
 UNREAD = "$(script)"
@@ -139,6 +140,11 @@ def ssm_commands(command: Command, context: JobContext, find_script: FindScript)
     return evaluate_script(replace(command, conditional=True), "\n".join(map(str, lines)), context, find_script)
 
 
+def names_script(path: str) -> bool:
+    """Return whether a word is the path of a shell script, or a variable such as `$DEPLOY_SCRIPT`."""
+    return path.endswith(".sh") or _SCRIPT_VARIABLE.fullmatch(path) is not None
+
+
 def evaluate_script(
     client: Command,
     text: str,
@@ -178,7 +184,7 @@ def evaluate_script(
     for position, texts in reversed(
         unread if is_complete and (unread or not state.unread) else [*unread, (len(commands), [])]
     ):
-        paths = [path for path in texts[:1] if path.endswith(".sh")]
+        paths = [path for path in texts[:1] if names_script(path)]
         commands.insert(position, replace(client, words=[UNREAD, *paths], on_failure=set()))
     for command in commands:
         command.on_failure |= client.on_failure

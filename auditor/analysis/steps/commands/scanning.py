@@ -243,10 +243,10 @@ def _gitleaks_exclusion(arguments: Options, command: Command, context: JobContex
     return scan_exclusions.gitleaks(arguments.last("--config", "-c"), command, context, source)
 
 
-def record_other_scan(command: Command, context: JobContext) -> None:
-    """Record a scan with another tool, such as semgrep, osv-scanner, govulncheck or npm audit."""
+def record_other_scan(command: Command, context: JobContext, name: str = "") -> None:
+    """Record a scan with another tool, such as semgrep or npm audit. `name`: the tool, if it is not the program."""
     arguments = options.parse(command.words[1:], _OTHERS)
-    name = command.name
+    name = name or command.name
     if exit_codes.idle_argument(command):
         return
     try:

@@ -70,7 +70,7 @@ def record_unread_script(commands: list[Command], context: JobContext) -> None:
     """Record a script for deployments or tests that exists only on the server. It may test and roll back."""
     for command in reversed(commands):
         paths = command.words[: 2 if command.name == nested.UNREAD else 1]
-        name = next((str(path).rpartition("/")[2] for path in paths if path.endswith(".sh")), "")
+        name = next((str(path).rpartition("/")[2] for path in paths if nested.names_script(path)), "")
         is_deployment = names_deployment(name) and not _OTHER_SCRIPT.match(name)
         if name and (is_deployment or smoke_tests.names_service_test(command, context)):
             smoke_tests.record_probe(command, context, name, can_wait=False, is_possible=True)

@@ -64,7 +64,7 @@ def record_commands(commands: list[Command], at: At, context: JobContext, record
     arguments of `record_touch` if they start a new version or only inspect the server, and none otherwise."""
     context.actions.clues.setdefault(at, Clues()).server_commands += commands
     for command in commands:
-        if command.name not in BUILTINS:
+        if command.name not in BUILTINS and command.name != UNREAD:
             record_arguments(command.words, command.at, context)
     if inspections.only_inspects(commands):
         _record_inspection(commands, context, record)

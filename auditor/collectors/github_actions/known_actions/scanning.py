@@ -211,7 +211,7 @@ ACTIONS = {
     **dict.fromkeys(("returntocorp/semgrep-action", "semgrep/semgrep-action"), run_semgrep),
     "reviewdog/*": run_reviewdog,
     "github/codeql-action/analyze": analyze_with_codeql,
-    "embarkstudios/cargo-deny-action": run_program("cargo audit"),
+    "embarkstudios/cargo-deny-action": run_program("cargo deny check"),
     **dict.fromkeys(
         ("artiomtr/jest-coverage-report-action", "r-lib/actions/check-r-package"),
         lambda step: _record_check(step, "tests"),

@@ -41,6 +41,12 @@ def list_variable_writers(use: Use) -> Iterator[Write]:
     stored = use.repository.settings.find_variable(name, environment) if environment else None
     if stored is not None and stored.place == "not recorded":
         use.not_evaluated.add(VARIABLES)
+    elif stored is None and use.job is not None and use.job.unknown_environment:
+        reason = f"The environment of job `{use.job.name}` is unknown. It may define the variable `{name}`."
+        unread = doubt(reason, "Use an input of type `choice` or a literal name for the environment.", use.input.at)
+        yield _write(
+            use, f"set{{s}} the variable `{name}` of the repository", f"Replace `{name}` with its value.", unread
+        )
     elif stored is None or stored.place != "environment":
         other = (
             f"Store `{name}` in environment `{environment}`." if environment else f"Replace `{name}` with its value."
