@@ -22,7 +22,7 @@
 #   - If an unknown script or workflow deploys after an image is pushed, `auditor` assumes that it deploys
 #     this image. The control fails if the digest cannot reach it. Otherwise, the result is unknown.
 #     The result is also unknown if the script refers to a digest, or is named after a static site.
-#   - The result is unknown if a Terraform module builds its own image. It is also unknown if `pulumi up`
+#   - The result is unknown if a Terraform module builds an image. It is also unknown if `pulumi up`
 #     follows a push, and the program computes the image of a service.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/

@@ -275,6 +275,12 @@ rows:
   - {uses: actions-rs/cargo@v1, with: {command: test}, effects: *tested}
   - {uses: borales/actions-yarn@v4, with: {cmd: lint}, effects: *linted}
   - {uses: EmbarkStudios/cargo-deny-action@v2, effects: *files-scanned}
+  - {uses: semgrep/semgrep-action@v1, effects: *files-scanned}
+  - uses: returntocorp/semgrep-action@v1
+    with: {auditOn: pull_request}
+    effects:
+      scans: [{finds: vulnerabilities, subject: filesystem, fails: false}]
+      checks: [{of: vulnerabilities, blocks: false}]
   - {uses: github/codeql-action/analyze@v4, effects: {checks: [{of: vulnerabilities, blocks: false}]}}
   - {uses: jtalk/url-health-check-action@v4, with: {url: "https://shop.example/up"}, before: *deploy, effects: {touches: [*set-image], smokes: [{tool: curl}], checks: [{of: tests, blocks: true}]}}
   - {uses: super-linter/super-linter/slim@v8, effects: *super-linted}
