@@ -23,10 +23,12 @@ is_production(secret) if {
 
 _is_guessed_setting(secret) if {
 	secret.setting == true
-	{pattern | some pattern in input.scope.production.secrets} == {"PROD_*", "COSIGN_*"}
+	_has_default_patterns
 }
 
-# These names apply to declared patterns and older evidence. Add new nouns to `setting_names.py`.
+_has_default_patterns if {pattern | some pattern in input.scope.production.secrets} == {"PROD_*", "COSIGN_*"}
+
+# These names also apply to evidence without `setting`. Add new nouns to `setting_names.py`.
 _names_setting(name) if regex.match(`(^|_)(ARN|[A-Z]*NAME)$|PGDATABASE$`, name)
 
 _names_setting(name) if {
@@ -47,11 +49,13 @@ _ends_like_setting(name) if regex.match(`(^|_)((AWS|STORAGE)_ACCOUNT|(MIX|NODE|R
 _ends_like_setting(name) if regex.match(`(^|_)(EMAILS?|E?MAIL_(ADDRESS|FROM|SENDER|TO)|SERVER)$`, name)
 
 _ends_like_setting(name) if {
+	_has_default_patterns
 	regex.match(`_(BRANCH|CONTAINER|DIR|ENABLED|GROUP|IP|MESSAGE|MODE|NAMESPACE|PATH|SCHEMA|VERSION)$`, name)
 	not regex.match(`CRED|HOOK|SAS|UR[IL]`, name)
 }
 
 _ends_like_setting(name) if {
+	_has_default_patterns
 	regex.match(`_((API|APP|BACKEND|BASE|CDN|FRONTEND|REDIRECT|SITE|VAULT|WEB)_UR[IL]|KV_URI)$`, name)
 	not regex.match(`DATA_?BASE|DB_|DEPLOY|HOOK|MONGO|MQ|POSTGRES|REDIS|SQL`, name)
 }

@@ -4,9 +4,11 @@ import future.keywords.not
 
 test_settings_are_no_production_secrets if {
 	names := {"PROD_APP_PATH", "PROD_HOOK_PATH", "PROD_API_URL", "PROD_DEPLOY_API_URL"}
-	doc := {"scope": {"production": {"secrets": ["PROD_*"]}}}
+	doc := {"scope": {"production": {"secrets": ["PROD_*", "COSIGN_*"]}}}
 	found := {name | some name in names; data.lib.credentials.is_production_secret(name)} with input as doc
 	found == {"PROD_HOOK_PATH", "PROD_DEPLOY_API_URL"}
+	declared := {"scope": {"production": {"secrets": ["PROD_API_URL"]}}}
+	data.lib.credentials.is_production_secret("PROD_API_URL") with input as declared
 }
 
 test_a_job_that_deploys_for_another_event_keeps_its_secret if {

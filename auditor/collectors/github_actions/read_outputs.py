@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 from collections.abc import Iterable
 
 from auditor.collectors.github_actions.conditions import SUCCEEDED, is_possible
@@ -41,12 +40,7 @@ def is_output_tested(step: Step, later_steps: Iterable[Step], lookup: Lookup) ->
 
 def _mentions(step: Step, names: set[str]) -> bool:
     texts = (step.run, step.condition, *step.inputs.values(), *step.env.values())
-    return any(not names.isdisjoint(_find_names(text.text)) for text in texts if text is not None)
-
-
-@functools.lru_cache(maxsize=2048)
-def _find_names(text: str) -> frozenset[str]:
-    return frozenset(_NAME.findall(text))
+    return any(not names.isdisjoint(_NAME.findall(text.text)) for text in texts if text is not None)
 
 
 def _can_fail(step: Step, lookup: Lookup) -> bool:
