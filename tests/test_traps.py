@@ -22,6 +22,7 @@ from tests.parity import Comparison
 TRAPS = sorted(path.parent for path in (auditing.FIXTURES / "traps").glob("*/*/trap.yaml"))
 BASES = sorted(path.parent for path in (auditing.FIXTURES / "base").glob("*/auditor.yaml"))
 OTHER_CAUSES = {
+    "github_actions/01-gitops-admin-merge": "`credentials.scoped` accepts a repository secret in a production job",
     "github_actions/06-environment-as-free-text": "`credentials.scoped` accepts an environment that is an input",
     "github_actions/85-key-of-an-app": "no control evaluates who can read the key of a machine account",
     "github_actions/76-action-of-another-branch": "no control evaluates which ref a job checks out",

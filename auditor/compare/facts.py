@@ -120,12 +120,22 @@ class Changes:
             indices.update(self._indices_within(self.current_id(identity)))
         nearest = (self.all_changes[number] for number in sorted(indices))
         changes = list(islice((change for change in nearest if _is_read(reads, change)), MAX_FACTS))
+        changes = list(dict.fromkeys(map(self._find_trigger, changes)))
         container = self.current_id(result.container)
         key = (reads, container)
         if not changes and key not in self._far:
             others = (self.all_changes[number] for number in sorted(self._indices_within(container)))
             self._far[key] = list(islice((change for change in others if _is_read(reads, change)), MAX_FACTS))
         return changes or self._far[key]
+
+    def _find_trigger(self, change: FactChange) -> FactChange:
+        """Return the changed trigger of a pipeline, if it explains why a job now runs the code of pull requests."""
+        if (change.kind, change.field) != ("job", "runs_request_code") or change.id not in self.new.job:
+            return change
+        pipeline = self.new.job[change.id].pipeline
+        inside = (self.all_changes[number] for number in self._indices_within(pipeline))
+        own = takewhile(lambda other: other.id == pipeline, inside)
+        return next((other for other in own if other.field == "starts"), change)
 
     def added_or_removed(self, identity: str) -> list[FactChange]:
         """Return the facts with this ID that only one document has."""

@@ -105,7 +105,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
             what = PRODUCTION_JOB + job.identity
             assumptions.setdefault(what, Assumed(what=what, value=reason, line=job.setting("excluded_jobs")))
         status = "assumed" if reason else status
-        if status == "unlikely" or (status in _DOUBTFUL and _is_one_question(change, others, scope)):
+        if status == "unlikely" or (is_complete and status in _DOUBTFUL and _is_one_question(change, others, scope)):
             status = "other"
             record_question(job, job.ask(_describe_doubt(touch), touch.at))
         job.context.actions.touches[change.number] = _apply(status, touch, job, scope)
@@ -129,6 +129,8 @@ def _is_one_question(change: Change, others: Repository, scope: Scope) -> bool:
     A release to a namespace that the files do not show can still be one of them."""
     touch, job = change.touch, change.job
     if not others.has_named or job.has_commits or on_production(touch, scope) or has_declared_targets(scope):
+        return False
+    if job.context.identity_tokens:  # a gocdnext server does not show them, so its results depend on this change
         return False
     is_hidden = (
         touch.namespace is None or "$" in touch.environment or any(map(resembles_production, list_targets(touch)))

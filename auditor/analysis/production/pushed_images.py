@@ -53,6 +53,8 @@ def add_committed_image(touch: Touch, job: JobSigns) -> Touch:
     """Return a commit without a known image as the deployment of an unknown reference, if the run has pushed an image."""
     if touch.verb != "change" or not touch.commits:
         return touch
+    if touch.commits[0].files and not job.context.actions.unknown_effects:  # all edits are known
+        return touch
     if not (job.context.actions.publishes or any(each.possible_pushes for each in job.context.earlier_jobs.values())):
         return touch
     image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text="git"), at=touch.at)
