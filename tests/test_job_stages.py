@@ -182,3 +182,30 @@ def test_a_commit_beside_that_for_staging_deploys_the_pushed_image(tmp_path):
     unknown = unknown_controls(tmp_path, "main.yml/deploy")
     assert "digests.deploy_by_digest" in unknown
     assert "duties.production_gated" not in unknown
+
+
+def test_an_upload_of_documentation_hides_no_other_change(tmp_path):
+    write(tmp_path, {"ship": PRODUCTION})
+    uploads = [step(f"aws s3 sync out s3://{bucket}/production", "AWS_KEY") for bucket in ("shop-docs", "shop")]
+    write(tmp_path, {"docs": job(*uploads)}, file="extra")
+    assert statuses(tmp_path)["docs"] == "named"
+
+
+def test_a_declared_environment_outweighs_the_name_of_an_app(tmp_path):
+    write(tmp_path, {"ship": PRODUCTION})
+    deploy = step("azure/webapps-deploy@v3", **{"with": {"app-name": "shop-staging"}})
+    write(tmp_path, {"other": job(deploy, environment="Production")}, file="staging")
+    (tmp_path / "auditor.yaml").write_text("scope: {production: {environments: [production, Production]}}")
+    assert "duties.production_gated" in unknown_controls(tmp_path, "/other")
+
+
+def test_a_service_may_be_named_scorecard(tmp_path):
+    write(tmp_path, {"go": job(step("zork up scorecard", "SSH_KEY"), environment="production")})
+    assert statuses(tmp_path) == {"go": "scope"}
+
+
+def test_the_image_of_a_pull_request_is_not_that_of_an_unread_deployment(tmp_path):
+    write(tmp_path, {"ship": call("deploy")})
+    write(tmp_path, {"try": job(step("docker build --push -t acme/shop:pr .", ""))}, "pull_request", "extra")
+    (tmp_path / "Dockerfile").write_text("FROM scratch\n")
+    assert "signatures.release_signs_digest" in unknown_controls(tmp_path, "/ship")

@@ -133,7 +133,11 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     """Return why a deployment without a named target is assumed to change production, "" if it is not."""
     if touch.commits and not touch.environment:
         is_last = job.is_releasing and not others.has_named and touch.commits[0].repository in others.stage_repositories
-        return "only other stages are named in the repository to which it commits" if is_last else ""
+        return (
+            "it commits to the same repository as a job for another stage, and no job names production"
+            if is_last
+            else ""
+        )
     is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
     is_component = is_same_push and _find_application(touch, job).rpartition("-")[0] not in others.applications
     if job.context.environment and touch.tool in others.gated_tools and not is_component:  # usually another stage

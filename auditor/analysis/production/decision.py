@@ -73,7 +73,8 @@ _PHASE = compile_lazily(r"(?i)(?<! to)(?<! on) stage$")
 def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) -> list[Assumed]:
     """Mark the changes of production, set the question of each job with an unknown target, and return the
     assumptions. `is_complete`: these are all jobs of the repository."""
-    side_sites = remove_weak_signs([job for job in jobs if job.declaration(scope) != "production"])
+    undeclared = [job for job in jobs if job.declaration(scope) != "production"]
+    side_sites = remove_weak_signs(undeclared, has_declared_targets=has_declared_targets(scope))
     if not has_declared_targets(scope):
         remove_shared_namespaces([job for job in jobs if not job.declaration(scope)])
     changes = [

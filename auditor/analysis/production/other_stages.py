@@ -77,7 +77,7 @@ def _is_for_documentation(job: JobSigns) -> bool:
     return not job.named_stages and any(map(names_documentation_site, [*job.names, *job.pipeline_names]))
 
 
-def remove_weak_signs(jobs: Sequence[JobSigns]) -> set[tuple[str, At]]:
+def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -> set[tuple[str, At]]:
     """Remove what suggests production from the changes of jobs that are named after another purpose. A setting such as
     `PROD_CLIENT_ID` gives no access, and each project of a host has a main site, also the one for staging. Return
     the job and location of each deployment to such a site."""
@@ -96,7 +96,7 @@ def remove_weak_signs(jobs: Sequence[JobSigns]) -> set[tuple[str, At]]:
             if touch.credential and is_public_name(touch.credential) and job.is_elsewhere(touch.at):
                 touches[index] = replace(touch, credential="")
             if (
-                (_is_main_site(touch, job) or _is_main_slot(touch, job))
+                (_is_main_site(touch, job) or (_is_main_slot(touch, job) and not has_declared_targets))
                 and sites
                 and _describe_site(touch, job) not in sites
             ):
@@ -140,12 +140,17 @@ def _is_main_slot(touch: Touch, job: JobSigns) -> bool:
 
 
 def _uploads_documentation(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a job for documentation changes only a cloud, where it fills a bucket that is named like the job."""
-    touches = job.context.actions.touches
-    if job.has_gate or touch.verb != "change" or touch.tool != touches[0].tool or not _is_for_documentation(job):
+    """Return whether a change fills a bucket or clears a cache, in a job that uses only buckets for documentation."""
+    words = job.clues(touch.at).arguments
+    if job.has_gate or touch.verb != "change" or not _is_for_documentation(job):
         return False
-    buckets = (word.split("/")[2] for word in job.clues(touches[0].at).arguments if word.startswith(("gs://", "s3://")))
-    return any(map(names_documentation_site, buckets))
+    buckets = [name for each in job.context.actions.touches for name in _list_buckets(job.clues(each.at).arguments)]
+    is_upload = bool(_list_buckets(words)) or "create-invalidation" in words
+    return is_upload and bool(buckets) and all(map(names_documentation_site, buckets))
+
+
+def _list_buckets(words: list[str]) -> list[str]:
+    return [word.split("/")[2] for word in words if word.startswith(("gs://", "s3://"))]
 
 
 def _has_own_project(touch: Touch, job: JobSigns) -> bool:

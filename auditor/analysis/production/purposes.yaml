@@ -16,7 +16,7 @@ other_work: [
   deps, describe, diff, doctor, download, dry, e2e, eslint, fetch, fmt, format, generate, get, govulncheck, health,
   healthcheck, heartbeat, i18n, init, install, issue, issues, jest, label, labeler, lighthouse, lint, list, login,
   logout, logs, metadata, notification, notifications, notify, pack, ping, plan, playwright, pytest, read, readme,
-  renovate, report, rspec, sast, scan, scorecard, semgrep, sentry, setup, sign, slack, smoke, snyk, sourcemaps, stale,
+  renovate, report, rspec, sast, scan, semgrep, sentry, setup, sign, slack, smoke, snyk, sourcemaps, stale,
   status, summary, synth, test, tests, translate, translations, triage, trivy, typecheck, validate, verify, version,
   vitest, wait, welcome, whoami, zizmor,
 ]

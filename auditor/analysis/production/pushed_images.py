@@ -1,4 +1,4 @@
-"""Find the deployments of images that a run pushes, if no command names them. Watchtower runs each new image."""
+"""Find the deployments of images that a run pushes, if no command names them."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Limit the doubt about a job that may change production to one question.
 
 The question is a gap of the kind `job.touches.production`. Only the controls that name this field become unknown for
-the job. All controls for deployments are unknown only for a likely deployment, so that none of them passes by mistake.
+the job. The other controls have no result for it, unless it is a likely deployment.
 """
 
 from __future__ import annotations
@@ -57,7 +57,8 @@ def limit_unread_steps(jobs: Sequence[JobSigns], *, has_deployment: bool) -> Non
 
 def ask_about_images(jobs: Sequence[JobSigns]) -> None:
     """Mark the images of one job as unknown if it may push the only images, so that the controls for images apply."""
-    if any(job.context.actions.publishes or "publishes" in job.context.actions.unknown_lists for job in jobs):
+    releases = (job.context.actions for job in jobs if not job.is_for_requests)
+    if any(actions.publishes or "publishes" in actions.unknown_lists for actions in releases):
         return
     for job in sorted(jobs, key=lambda job: not job.is_unread_deployment):
         if (push := job.possible_push) is not None:

@@ -29,6 +29,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
+from auditor.analysis.steps.commands.containers import RESTART_POLICY
 from auditor.analysis.steps.commands.platforms import Target, builds_image, find_target
 from auditor.analysis.steps.commands.servers import SERVICE_MANAGERS
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
@@ -50,7 +51,6 @@ _SERVES = compile_lazily(
 )
 """Commands that change what a server runs, except for the services that a build needs."""
 _LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
-_RESTART = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _IMAGES = compile_lazily(r"(?i)docker|container|image")
@@ -104,7 +104,7 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
 
 
 def _find_local_deployment(job: JobSigns) -> list[UnreadStep]:
-    """Return the last command that replaces files or starts a service on a runner which may be the server."""
+    """Return the last command that replaces files on a self-hosted runner, which may be the server."""
     is_named = _is_deployment_job(job)
     if not is_named and any(map(names_other_work, job.telling_names)):
         return []
@@ -125,7 +125,7 @@ def _skip_secret_reading(effects: list[UnknownCommand], job: JobSigns) -> list[U
 
 
 def _restarts(clues: Clues) -> bool:
-    return _RESTART.search(" ".join(clues.arguments)) is not None
+    return RESTART_POLICY.search(" ".join(clues.arguments)) is not None
 
 
 def _is_typed(effect: UnknownCommand) -> bool:
@@ -336,7 +336,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
 
 
 def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
-    """Return whether a job for releases gives the key of a server or cloud to a command such as `zork apply`, or to an
+    """Return whether a job for releases gives the key of a server or cloud to a command such as `TOOL apply`, or to an
     action that is named after a deployment tool."""
     actions = job.context.actions
     is_explained = actions.uploads or actions.tag_creations or any(map(names_other_work, job.telling_names))

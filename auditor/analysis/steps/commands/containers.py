@@ -17,7 +17,7 @@ from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-_RESTARTS = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
+RESTART_POLICY = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
 RunTool = Callable[[Command, str, JobContext], bool]
 """Records a command in a container, given the name of the image or service whose entrypoint receives it. The name is ""
 if no entrypoint does. Returns False for an unknown tool."""
@@ -48,7 +48,7 @@ def record_service(command: Command, words: list[str], context: JobContext) -> b
     """Record `run` as a deployment if it leaves an image of this run on a self-hosted runner. Return whether it does."""
     operands = skip_options(words)
     flags = words[: -len(operands)]
-    is_lasting = {"-d", "--detach"} & set(flags) and _RESTARTS.search(" ".join(flags))
+    is_lasting = {"-d", "--detach"} & set(flags) and RESTART_POLICY.search(" ".join(flags))
     if not is_lasting or context.actions.has_temporary_machine:
         return False
     if not (context.environment or names_deployment(context.identity.rpartition("/")[2])):
