@@ -69,6 +69,13 @@ SINGLE_JOBS = [
     ("go", job(step('rsync -a dist/ "$TEMPLATE_TARGET"', "SSH_KEY")), "assumed"),
     ("from-staging", job(step("azure/webapps-deploy@v3", **{"with": {"app-name": "${{ vars.PROD_APP }}"}})), "scope"),
     ("go", job(step("flyctl deploy")), "assumed"),
+    ("go", job(step("kamal deploy", "KAMAL_REGISTRY_PASSWORD")), "assumed"),
+    ("build", job(step("dbt build --target prod")), "named"),
+    ("build", job(step("dbt build --target dev")), "no"),
+    ("go", job(step("flux push artifact oci://ghcr.io/acme/manifests:production", "GHCR_TOKEN")), "unknown"),
+    ("go", job(step("nohup java -jar app.jar --profile=prod &", ""), **SERVER), "unknown"),
+    ("go", job(step("someone/merge-branch@v1", "", **{"with": {"target_branch": "production"}})), "unknown"),
+    ("go", job(step("someone/merge-branch@v1", "", **{"with": {"target_branch": "develop"}})), "no"),
     ("deploy", job(step("someone/sign-android-release@v1"), step("r0adkll/upload-google-play@v1")), "no"),
     ("deploy", job(step("npx trigger.dev deploy", name="Deploy to Trigger.dev")), "assumed"),
     ("clean-registry", job(step("doctl registry repository delete-tag shop prod-1", "DIGITALOCEAN_TOKEN")), "no"),
@@ -246,7 +253,7 @@ def test_a_tag_that_is_named_after_the_commit_is_no_release(tmp_path):
 def test_beside_named_production_only_a_shared_credential_is_assumed(tmp_path):
     write(tmp_path, {"web": job(step("flyctl deploy --app shop-prod"))})
     others = {"same": job(step("flyctl deploy")), "own": job(step("flyctl deploy", "OTHER_TOKEN"))}
-    write(tmp_path, others, file="more")
+    write(tmp_path, others, "workflow_dispatch", file="more")
     assert statuses(tmp_path) == {"web": "named", "same": "assumed", "own": "unknown"}
 
 

@@ -123,7 +123,9 @@ _run_for_requests contains [job.name, job.at] if {
 _not_for_requests := "if: github.event_name != 'pull_request' # combine with an existing `if`"
 
 # A called workflow can also deploy to other environments, so the job must use the input with the target.
-_written(job) := sprintf("${{ inputs.%v }}", [job.target_input]) if {
+_written(job) := sprintf("${{ matrix.%v }}", [job.target_key]) if {
+	job.target_key
+} else := sprintf("${{ inputs.%v }}", [job.target_input]) if {
 	object.get(job, "target_input", "") != ""
 } else := _environment(job)
 

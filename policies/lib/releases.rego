@@ -282,3 +282,8 @@ origin(publication) := "" if {
 	is_string(publication.publish.source.kind)
 	publication.publish.source.kind != "build"
 }
+
+# The start of a message about a pushed image. `${image}` stands for a name that the files do not contain.
+describe_push(image) := "The pipeline pushes an image" if {
+	image.name == "${image}"
+} else := sprintf("The pipeline pushes `%v`", [image.name])

@@ -180,3 +180,12 @@ test_notification_for_a_calling_job if {
 	advice := data.lib.github_actions.notification({"name": "ship", "unknown_environment": true})
 	contains(advice.example, "needs: [ship]")
 }
+
+test_a_matrix_selects_the_environment if {
+	doc := data.lib.github_sample_test.deploying({"environment": "", "target_key": "stage"})
+	contains(_gate(doc).example, "environment: ${{ matrix.stage }}")
+}
+
+test_an_unknown_image_name_is_not_shown if {
+	data.lib.releases.describe_push({"name": "${image}"}) == "The pipeline pushes an image"
+}

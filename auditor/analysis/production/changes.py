@@ -74,7 +74,9 @@ def has_access(touch: Touch, job: JobSigns) -> bool:
         return True
     if touch.credential or list_credentials(touch, job) or context.login_credentials() or context.identity_tokens:
         return not (touch.verb == "migrate" and context.actions.has_services and not context.environment)
-    has_secrets = any(map(may_deploy_with, context.secrets - job.git_credentials))
+    has_secrets = any(
+        may_deploy_with(name) or touch.tool.upper() in name.split("_") for name in context.secrets - job.git_credentials
+    )
     is_possible = (
         job.has_own_runner or (job.has_identity and bool(touch.unread)) or bool(context.environment) or has_secrets
     )

@@ -24,8 +24,9 @@ from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.other_stages import (
     has_only_side_branches,
     is_side_job,
+    publishes_documentation,
 )
-from auditor.analysis.production.purposes import names_backup
+from auditor.analysis.production.purposes import names_backup, names_other_work
 from auditor.analysis.production.signs import JobSigns
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch
@@ -38,6 +39,8 @@ class Repository(NamedTuple):
 
     has_named: bool
     """Whether a deployment is known to go to production."""
+    has_application: bool
+    """Whether a job for releases deploys something other than documentation, and names no other stage."""
     credentials: set[str]
     """The credentials of production jobs."""
     stage_credentials: set[str]
@@ -70,6 +73,7 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
     deployments = [change for change in changes if is_deployment(change.touch, change.job) and not change.touch.commits]
     return Repository(
         has_named=not is_complete or any(is_deployment(change.touch, change.job) for change in releases),
+        has_application=any(map(_may_deploy_application, deployments)),
         credentials={name for change in named for name in _list_production_credentials(change)},
         stage_credentials={
             name
@@ -99,6 +103,12 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
     )
 
 
+def _may_deploy_application(change: Change) -> bool:
+    touch, job = change.touch, change.job
+    is_release = change.status == "unnamed" and touch.verb == "deploy" and job.is_releasing
+    return is_release and touch.tool not in PAGES_TOOLS and not is_side_job(job)
+
+
 def _find_application(touch: Touch, job: JobSigns) -> str:
     """Return the literal name of what a command changes, "" if it has none."""
     values = (value for option, value in pairwise(job.clues(touch.at).arguments) if option in {"--app", "-a"})
@@ -125,8 +135,11 @@ def compare_with_production(change: Change, others: Repository) -> Status:
         return "question"
     if job.is_for_feature_branches and _find_application(touch, job) in others.applications:
         return change.status
-    is_apart = change.status == "unnamed" and others.has_named and _is_beside_production(touch, job, others)
-    return "apart" if is_apart else change.status
+    if change.status != "unnamed":
+        return change.status
+    if others.has_named:
+        return "apart" if _is_beside_production(touch, job, others) else "unnamed"
+    return "apart" if others.has_application and publishes_documentation(job) else "unnamed"
 
 
 def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repository) -> str:
@@ -143,7 +156,8 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     if job.context.environment and touch.tool in others.gated_tools and not is_component:  # usually another stage
         return ""
     has_own_gate = job.has_gate and touch.tool not in PAGES_TOOLS  # GitHub creates the environment of Pages
-    if has_own_gate and touch.verb == "deploy" and list_targets(touch) and not job.is_for_requests:
+    deploys = any(each.verb == "deploy" for each in job.context.actions.touches)
+    if has_own_gate and deploys and list_targets(touch) and not job.is_for_requests:
         return "it deploys behind an environment or approval gate that names no other stage"
     is_same = _find_application(touch, job) in others.applications
     if not job.is_releasing and ("schedule" not in job.causes or (others.has_named and not is_same)):
@@ -153,10 +167,8 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
         return f"it deploys with `{shared[0]}`, like a production job"
     namespaces = scope.production.namespaces
     has_namespaces = bool(touch.namespace and namespaces) and namespaces != Production().namespaces
-    if _is_other_component(touch, job, others):
+    if _is_other_component(touch, job, others, is_same_push=is_component):
         return "it deploys another component than the production jobs, and its pipeline names no other stage"
-    if _is_parallel(touch, job, others):
-        return "it deploys in the same run as a production job, and its pipeline names no other stage"
     if others.has_named or (has_namespaces and not on_production(touch, scope)):
         return ""
     return "it deploys, and no job of the repository names production"
@@ -196,26 +208,15 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bo
     )
 
 
-def _has_no_target(touch: Touch) -> bool:
-    """Return whether a change is a direct deployment that names no target and does not use GitHub Pages."""
-    return touch.verb == "deploy" and not (touch.commits or list_targets(touch) or touch.tool in PAGES_TOOLS)
-
-
-def _is_parallel(touch: Touch, job: JobSigns, others: Repository) -> bool:
-    """Return whether a job deploys in parallel with a production job. Production usually waits for staging."""
-    is_beside = (job.pipeline, job.condition) in others.runs and job.pipeline not in others.staging_pipelines
-    return (
-        _has_no_target(touch)
-        and is_beside
-        and others.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
-    )
-
-
-def _is_other_component(touch: Touch, job: JobSigns, others: Repository) -> bool:
-    """Return whether a job deploys beside a production job, with another tool, as for the backend of a website."""
-    return (
-        _has_no_target(touch)
-        and bool(others.tools)
-        and touch.tool not in others.tools
-        and job.pipeline not in others.staging_pipelines
-    )
+def _is_other_component(touch: Touch, job: JobSigns, others: Repository, *, is_same_push: bool) -> bool:
+    """Return whether a change without a target belongs to the release of a production job. Staging uses the same tool,
+    and runs before production or for other events."""
+    if touch.commits or list_targets(touch) or touch.tool in PAGES_TOOLS or job.pipeline in others.staging_pipelines:
+        return False
+    is_before = not others.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
+    is_together = is_same_push or (job.pipeline, job.condition) in others.runs
+    if touch.verb == "change" and any(map(names_other_work, job.telling_names)):
+        return False
+    if others.tools and touch.tool not in others.tools:
+        return touch.verb == "deploy" or is_together or is_before
+    return is_together and not is_before

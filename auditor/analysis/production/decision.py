@@ -3,8 +3,8 @@
 1. `auditor.yaml` declares its target, its credential or its job.
 2. Its environment, namespace, cluster, arguments, step, job or pipeline name production, or another environment.
 3. It deploys for a production branch, a tag, a release, a schedule or a manual start, and no job is named production,
-   or it shares a credential with such a job, or it has an approval gate, or it deploys in parallel or with another
-   tool. It is assumed to change production.
+   or it shares a credential with such a job, or it has an approval gate, or it runs together with such a job or deploys
+   with another tool. It is assumed to change production.
 4. It deploys, and nothing shows where. This is one question for its job.
 
 `classification.py` applies the first two rules, `comparison.py` the third, and `questions.py` the last.
@@ -54,6 +54,7 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.pushed_images import add_committed_image, add_requested_images, record_pushed_image
 from auditor.analysis.production.questions import (
     ask_about_images,
+    ask_about_pulled_images,
     limit_unread_steps,
     points_to_production,
     record_question,
@@ -108,7 +109,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         status = "assumed" if reason else status
         if status == "unlikely" or (is_complete and status in _DOUBTFUL and _is_one_question(change, others, scope)):
             status = "other"
-            record_question(job, job.ask(_describe_doubt(touch), touch.at))
+            record_question(job, job.ask(_describe_doubt(touch, job), touch.at))
         job.context.actions.touches[change.number] = _apply(status, touch, job, scope)
         if touch.unread and on_production(change.touch, scope) and not job.declaration(scope):
             what = f"deployment in {job.identity}"
@@ -120,6 +121,8 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         deployments = (change.touch for change in changes if change.touch.verb == "deploy")
         limit_unread_steps(jobs, has_deployment=any(on_production(touch, scope) for touch in deployments))
         ask_about_images(jobs)
+        if not has_declared_targets(scope):
+            ask_about_pulled_images(jobs, scope)
         mark_stage_images(jobs, {job.pipeline for job in jobs if _may_change_production(job, scope)})
         add_requested_images(jobs)
     return list(assumptions.values())
@@ -133,6 +136,8 @@ def _is_one_question(change: Change, others: Repository, scope: Scope) -> bool:
         return False
     if job.context.identity_tokens:  # a gocdnext server does not show them, so its results depend on this change
         return False
+    if set(job.causes) == {"call"}:
+        return True
     is_hidden = (
         touch.namespace is None or "$" in touch.environment or any(map(resembles_production, list_targets(touch)))
     )
@@ -211,13 +216,15 @@ def _apply(status: Status, touch: Touch, job: JobSigns, scope: Scope) -> Touch:
         return touch if status == "other" or on_production(touch, scope) else replace(touch, production=status)
     if touch.namespace is not None and (on_production(touch, scope) or is_platform_namespace(touch.namespace)):
         return touch
-    job.question = job.question or job.ask(_describe_doubt(touch), touch.at)
+    job.question = job.question or job.ask(_describe_doubt(touch, job), touch.at)
     return replace(touch, namespace=None)
 
 
-def _describe_doubt(touch: Touch) -> str:
+def _describe_doubt(touch: Touch, job: JobSigns) -> str:
     """Return why the target of a change is unknown."""
     targets = list_targets(touch)
+    if touch.namespace is None and job.clues(touch.at).is_possible and touch.tool != "curl":
+        return f"A condition with an unknown result decides whether `{touch.tool}` changes production."
     if touch.namespace is None:
         return "The namespace is set by a value that the files do not contain."
     if touch.commits and touch.commits[0].repository:

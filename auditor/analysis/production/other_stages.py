@@ -43,7 +43,7 @@ def is_side_job(job: JobSigns) -> bool:
     is_for_features = job.is_for_feature_branches or has_patterns
     return (
         any(map(_EARLY_STAGE.search, names))
-        or _is_for_documentation(job)
+        or publishes_documentation(job)
         or (is_for_features and not job.has_gate)
         or (not job.context.environment and names_other_environment(job.default_branch))
     )
@@ -73,7 +73,8 @@ def has_only_side_branches(job: JobSigns) -> bool:
     return set(job.causes) == {"push"} and bool(job.branches) and not any(map(_LASTING_BRANCH.search, job.branches))
 
 
-def _is_for_documentation(job: JobSigns) -> bool:
+def publishes_documentation(job: JobSigns) -> bool:
+    """Return whether a job or its pipeline is named after a site for documentation, and after no stage."""
     return not job.named_stages and any(map(names_documentation_site, [*job.names, *job.pipeline_names]))
 
 
@@ -81,7 +82,7 @@ def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -
     """Remove what suggests production from the changes of jobs that are named after another purpose. A setting such as
     `PROD_CLIENT_ID` gives no access, and each project of a host has a main site, also the one for staging. Return
     the job and location of each deployment to such a site."""
-    side_jobs = [job for job in jobs if job.named_stages == {"other"} or _is_for_documentation(job)]
+    side_jobs = [job for job in jobs if job.named_stages == {"other"} or publishes_documentation(job)]
     side_ids = {job.identity for job in side_jobs}
     sites = {
         _describe_site(touch, job)
@@ -142,7 +143,7 @@ def _is_main_slot(touch: Touch, job: JobSigns) -> bool:
 def _uploads_documentation(touch: Touch, job: JobSigns) -> bool:
     """Return whether a change fills a bucket or clears a cache, in a job that uses only buckets for documentation."""
     words = job.clues(touch.at).arguments
-    if job.has_gate or touch.verb != "change" or not _is_for_documentation(job):
+    if job.has_gate or touch.verb != "change" or not publishes_documentation(job):
         return False
     buckets = [name for each in job.context.actions.touches for name in _list_buckets(job.clues(each.at).arguments)]
     is_upload = bool(_list_buckets(words)) or "create-invalidation" in words

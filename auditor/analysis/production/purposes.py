@@ -43,7 +43,7 @@ _PROMOTIONS = frozenset({"Switch-AzWebAppSlot", "pipelines:promote"})
 _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
-_NO_CHANGE = compile_lazily(r"--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation")
+_NO_CHANGE = compile_lazily(r"--dry-run|can-i-deploy(?! deploy)|deploy validate")
 _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
 """The subcommand with which tools such as Chalice build for a stage."""
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")

@@ -8,9 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_deployment, names_other_work
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.steps.context import UnknownList
+from auditor.model.configuration import Scope
 from auditor.model.place import At
 
 
@@ -28,7 +30,7 @@ def _is_likely_change(job: JobSigns) -> bool:
     is_named = any(
         (names_deployment(name) or "migrat" in name.lower()) and not names_other_work(name) for name in names
     )
-    if is_named and not job.is_for_requests:
+    if is_named and not job.is_for_requests and job.has_credentials:
         return True
     is_task = job.context.actions.possible_changes == ["change"]
     is_explained = (is_task or any(map(names_other_work, job.telling_names))) and not job.context.production_secrets
@@ -64,6 +66,24 @@ def ask_about_images(jobs: Sequence[JobSigns]) -> None:
         if (push := job.possible_push) is not None:
             job.context.mark_unknown(("publishes",), push.reason, push.at, push.hint)
             return
+
+
+def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope) -> None:
+    """Record a question for each job that may deploy by moving a tag, because no command deploys its image."""
+    deployments = [job for job in jobs if any(touch.verb != "observe" for touch in job.context.actions.touches)]
+    followed = {name for job in deployments for name in (job.plain_id, *job.context.earlier_jobs)}
+    pipelines = {job.pipeline for job in deployments}
+    tags = {each.trace.text for job in deployments for touch in job.context.actions.touches for each in touch.images}
+    for job in jobs:
+        actions = job.context.actions
+        if {job.identity, job.plain_id} & followed or "touches" in actions.unknown_lists or job.declaration(scope):
+            continue
+        is_named, is_alone = any(map(names_deployment, job.purpose_names)), job.pipeline not in pipelines
+        for image in actions.publishes if job.is_releasing and not actions.dispatches else ():
+            is_pulled = not names_other_environment(image.tag) if is_named else is_alone and names_production(image.tag)
+            if is_pulled and image.tag_kind == "moving" and image.tag not in tags and not job.is_elsewhere(image.at):
+                reason = "It is unknown whether production pulls the mutable tag that the job pushes."
+                record_question(job, job.ask(reason, image.at))
 
 
 def _has_only_doubted_steps(job: JobSigns) -> bool:

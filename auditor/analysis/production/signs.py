@@ -102,6 +102,8 @@ class JobSigns(Struct, kw_only=True):
     """The secrets that the job only passes as a token for GitHub, whatever their names."""
     is_unread_deployment: bool = False
     """Whether the job calls a workflow that was not read, and is declared or named as a change of production."""
+    has_credentials: bool = True
+    """False for a call that passes none. The called workflow can still have its own runner or environment."""
     pushed_branch: str = ""
     """A branch that the job pushes, if the only question about the job is who deploys this branch."""
     doubted: list[At] = []

@@ -55,7 +55,6 @@ _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _IMAGES = compile_lazily(r"(?i)docker|container|image")
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
-_DEPLOYING_TOOL = compile_lazily(r"ansible-playbook|caprover|clever-cloud|dokku|heroku|lambda|railway|s?ftp")
 _WORKFLOWS = "/.github/workflows/"
 """What precedes this in a call is the name of a repository, such as `ci-cd`, which shows no purpose."""
 _MAX_CREDENTIALS = 3
@@ -90,11 +89,8 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
         return [UnreadStep(step.effect, secrets or [""], True) for step in candidates[-1:]]
     if declaration == "excluded":
         return []
-    if not changes and job.has_own_runner:  # a container that Docker restarts outlives the job
-        started = [at for at in actions.started_containers if _is_deployment_job(job) or _restarts(job.clues(at))]
-        steps += [UnreadStep(UnknownCommand(message="", at=at, command="docker"), [""], True) for at in started]
-        if job.is_releasing and not any(step.deploys for step in steps):
-            steps += _find_local_deployment(job)
+    if not changes and job.has_own_runner:
+        steps += _find_local_deployments(job, has_deployment=any(step.deploys for step in steps))
     if changes:  # a migration script that was not read explains only its own command
         known = [touch for touch in changes if touch.command is not None]
         steps = [step for step in steps if step.effect.command not in actions.migration_scripts]
@@ -103,13 +99,17 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))
 
 
-def _find_local_deployment(job: JobSigns) -> list[UnreadStep]:
-    """Return the last command that replaces files on a self-hosted runner, which may be the server."""
-    is_named = _is_deployment_job(job)
-    if not is_named and any(map(names_other_work, job.telling_names)):
+def _find_local_deployments(job: JobSigns, *, has_deployment: bool) -> list[UnreadStep]:
+    """Return the commands that start containers on a self-hosted runner, which may be the server, or else the last one
+    that changes it. A container that Docker restarts outlives the job."""
+    actions, is_named = job.context.actions, _is_deployment_job(job)
+    containers = [each for each in actions.local_changes if each.command == "docker"]
+    if started := [each for each in containers if is_named or _restarts(job.clues(each.at))]:
+        return [UnreadStep(effect, [""], True) for effect in started]
+    if has_deployment or not job.is_releasing or (not is_named and any(map(names_other_work, job.telling_names))):
         return []
-    may_pull = is_named and not job.context.actions.uploads  # a release of a package also updates its checkout
-    changes = [each for each in job.context.actions.local_changes if may_pull or each.command != "git"]
+    may_pull = not actions.uploads and (is_named or not actions.checkouts)  # other jobs update only their checkout
+    changes = [each for each in actions.local_changes if each not in containers and (may_pull or each.command != "git")]
     return [UnreadStep(effect, ["" if is_named else _RUNNER], is_named) for effect in changes[-1:]]
 
 
@@ -220,11 +220,17 @@ def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
 
 
 def _is_task(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
-    """Return whether a script of the application runs with its secrets, and no name suggests a deployment."""
+    """Return whether no name suggests a deployment, and a command is a script of the application with its secrets, or
+    belongs to a pipeline for other work that no commit starts."""
     names = [*_list_names(effect, job), *(() if job.has_deploying_neighbor else job.pipeline_names)]
     is_script = _SCRIPT.search(effect.command) is not None or "schedule" in job.causes
     has_access = job.has_own_runner or any(not name or is_for_infrastructure(name) for name in credentials)
-    return is_script and not has_access and not any(names_deployment(name) or names_publication(name) for name in names)
+    is_tool = {"manual", "schedule"}.issuperset(job.causes) and any(
+        names_other_work(name) and "build" not in name.lower() for name in job.pipeline_names
+    )
+    return (is_tool or (is_script and not has_access)) and not any(
+        names_deployment(name) or names_publication(name) for name in names
+    )
 
 
 def _is_scheduled_task(step: UnreadStep, job: JobSigns) -> bool:
@@ -265,7 +271,14 @@ def limit_question(
 def _is_named_deployment(effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether a command or its step is named like a deployment."""
     texts = [effect.command, *job.clues(effect.at).titles]
-    return effect.runs == "deployment" or any(names_deployment(text) and not names_other_work(text) for text in texts)
+    is_known = effect.runs == "deployment" or _is_listed_deployment(effect.command)
+    return is_known or any(names_deployment(text) and not names_other_work(text) for text in texts)
+
+
+def _is_listed_deployment(command: str) -> bool:
+    """Return whether platforms.yaml lists a command as a deployment, although its verb does not indicate one."""
+    program, _, arguments = command.partition(" ")
+    return find_target(program, arguments.split()).deploys and "--dry-run" not in arguments
 
 
 def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
@@ -279,8 +292,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if effect.runs == "push":  # it only publishes an image
         return None
     is_named = _is_named_deployment(effect, job)
-    is_local = not context.actions.has_tunnel and any(map(_LOOPBACK.search, clues.arguments))
-    names_production = "production" in stages_of_arguments(clues.arguments) and not is_local
+    names_production = _names_production(effect, job)
     if _prepares_image(effect, job) and not (is_named or names_production or effect.runs or declared):
         return None
     is_explained = any(map(names_other_work, clues.titles[:1])) or _builds_for_neighbor(job)
@@ -292,26 +304,15 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
         is_certain = is_in_deployment and not is_pages and job.find_stage(effect.at) == "production"
         return UnreadStep(effect, ["" if is_certain else "a token for GitHub"], is_certain) if is_possible else None
-    is_server = job.has_own_runner and job.is_releasing
-    if is_server and _SERVES.search(" ".join([effect.command, *clues.arguments])):
+    if job.has_own_runner and job.is_releasing and _SERVES.search(" ".join([effect.command, *clues.arguments])):
         is_named, is_other_work = True, False
         is_in_deployment = is_in_deployment or not any(map(names_other_work, job.telling_names))
-    if not credentials and is_named and not is_other_work:
-        if (job.has_own_runner or job.has_identity) and is_in_deployment:
-            return UnreadStep(effect, [""], True)
-        credentials = [name for name in sorted(clues.credentials) if _may_be_misnamed(name, effect, job)]
-        if is_in_deployment and job.is_releasing:  # an earlier step can leave its access to this one
-            credentials = credentials or sorted(filter(may_deploy_with, context.secrets - job.git_credentials))
-        if credentials and not job.is_elsewhere(effect.at):
-            return UnreadStep(effect, credentials, False)
-    if not credentials and not is_other_work and _is_production_deployment(job) and not context.actions.touches:
-        # The runner can be the server, and a platform can deploy a branch that the token changes.
-        return UnreadStep(effect, [_RUNNER if is_server else "a token for GitHub"], False)
     if not credentials:
-        hooks = [name for name in sorted(clues.credentials) if may_be_deploy_hook(name)]
-        may_deploy = is_in_deployment or (job.is_releasing and bool(context.actions.publishes))
-        is_possible = bool(hooks and _REQUEST.search(effect.command)) and may_deploy and not is_other_work
-        return UnreadStep(effect, hooks, False) if is_possible and not job.is_elsewhere(effect.at) else None
+        return (
+            None
+            if is_other_work
+            else _rate_without_key(effect, job, is_named=is_named, is_in_deployment=is_in_deployment)
+        )
     if effect.runs == "deployment":  # another system deploys, and may have its own approval gate
         return None if job.is_elsewhere(effect.at) else UnreadStep(effect, credentials, False)
     is_typed = _is_typed(effect) and any(map(is_for_infrastructure, credentials))
@@ -335,6 +336,34 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     return UnreadStep(effect, credentials, False) if is_possible else None
 
 
+def _rate_without_key(
+    effect: UnknownCommand, job: JobSigns, *, is_named: bool, is_in_deployment: bool
+) -> UnreadStep | None:
+    """Return an unknown command that may deploy, although none of its secrets is named like a key for deployments."""
+    context, clues = job.context, job.clues(effect.at)
+    if is_named and is_in_deployment and (job.has_own_runner or job.has_identity):
+        return UnreadStep(effect, [""], True)
+    if job.is_elsewhere(effect.at) and not _is_production_deployment(job):
+        return None
+    secrets = [name for name in sorted(clues.credentials) if is_named and _may_be_misnamed(name, effect, job)]
+    if is_named and is_in_deployment and job.is_releasing:  # an earlier step can leave its access to this one
+        secrets = secrets or sorted(filter(may_deploy_with, context.secrets - job.git_credentials))
+    is_server = job.has_own_runner and job.is_releasing
+    is_suggested = (is_server and _names_production(effect, job)) or (job.is_releasing and effect.runs == "deployment")
+    if not (secrets or context.actions.touches) and (is_suggested or _is_production_deployment(job)):
+        secrets = [_RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
+    if _REQUEST.search(effect.command) and (is_in_deployment or (job.is_releasing and context.actions.publishes)):
+        secrets = secrets or sorted(filter(may_be_deploy_hook, clues.credentials))
+    return UnreadStep(effect, secrets, False) if secrets else None
+
+
+def _names_production(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether the arguments of a command name production, and it does not address the runner itself."""
+    arguments = job.clues(effect.at).arguments
+    is_local = not job.context.actions.has_tunnel and any(map(_LOOPBACK.search, arguments))
+    return "production" in stages_of_arguments(arguments) and not is_local
+
+
 def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
     """Return whether a job for releases gives the key of a server or cloud to a command such as `TOOL apply`, or to an
     action that is named after a deployment tool."""
@@ -343,7 +372,7 @@ def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> b
     if not job.is_releasing or is_explained or not any(not name or is_for_infrastructure(name) for name in credentials):
         return False
     if _ACTION.fullmatch(effect.command):
-        return _DEPLOYING_TOOL.fullmatch(find_action_tool(effect.command)) is not None
+        return find_target(find_action_tool(effect.command), []).action
     verbs = {"apply", "publish", "push", "up"} if any(map(is_for_hosting, credentials)) else {"apply"}
     return not verbs.isdisjoint(effect.command.split()[1:4])
 
@@ -351,6 +380,8 @@ def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> b
 def _runs_other_work(command: str, *, is_named: bool) -> bool:
     """Return whether a command names other work. In a step that is named like a deployment, the values of its options
     do not count, because they name the service."""
+    if _is_listed_deployment(command):
+        return False
     command = command.partition("@")[0] if _ACTION.fullmatch(command) else command  # its version shows no purpose
     return names_other_work(_OPTION_VALUE.sub(r"\1", command) if is_named else command)
 

@@ -31,17 +31,13 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
     """Add the arguments and variables of the commands that changed something or are unknown to their clues."""
     actions = context.actions
     commands = list(commands)
-    actions.started_containers += [each.at for each in commands if _STARTS_CONTAINERS.match(" ".join(each.words))]
-    actions.local_changes += [
-        UnknownCommand(message=f"`{each.name}` may change what the runner serves", at=each.at, command=each.name)
-        for each in commands
-        if not actions.has_temporary_machine and _CHANGES_SERVER.match(" ".join(each.words))
-    ]
-    places = (
-        {*actions.started_containers, *(effect.at for effect in actions.local_changes)}
-        | {effect.at for effect in actions.touches}
-        | {effect.at for effect in actions.unknown_effects}
-    )
+    for command in commands if not actions.has_temporary_machine else ():
+        text = " ".join(command.words)
+        if name := "docker" if _STARTS_CONTAINERS.match(text) else _CHANGES_SERVER.match(text) and command.name:
+            message = f"`{name}` may change what the runner serves"
+            actions.local_changes.append(UnknownCommand(message=message, at=command.at, command=name))
+    places = {effect.at for effect in (*actions.local_changes, *actions.unknown_effects)}
+    places.update(touch.at for touch in actions.touches)
     for command in (command for command in commands if command.at in places and command.name not in {"echo", "printf"}):
         clues = actions.clues.setdefault(command.at, Clues())
         if len(clues.arguments) < MAX_ARGUMENTS:

@@ -316,8 +316,6 @@ class Actions(Struct):
     """The images of `publishes` in the summary of an earlier job."""
     possible_pushes: list[At] = []
     """Unknown actions that are named after building and pushing an image."""
-    started_containers: list[At] = []
-    """Commands that leave containers running on the machine of the job."""
     local_changes: list[UnknownCommand] = []
     """Commands that deploy if the machine of the job is a server."""
     clues: dict[At, Clues] = {}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Literal
 
 from msgspec.structs import replace
@@ -13,6 +13,7 @@ from auditor.analysis.steps.context import Checkout, Edit, JobContext, remove_ma
 from auditor.analysis.steps.manifest_edits import workspace_path
 from auditor.model.facts.actions import Commit, ImageSetting, Merge, Touch
 from auditor.model.place import At
+from auditor.readers.text.located import Text
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
@@ -32,6 +33,8 @@ _OWN_REFS = (
 BRANCH_PUSH = "git push to "
 """The start of the unknown command for the push of a branch that a hosting platform may deploy."""
 _HOSTED_BRANCH = compile_lazily(r"deploy|gh-pages|live|prod|production|release|stable")
+_CHANGES_BRANCH = compile_lazily(r"forward|merge|push")
+_BRANCH_INPUT = compile_lazily(r"branch|(?:base|destination|into|target|to)(?:[-_]?(?:branch|ref))?")
 _USUAL_BRANCHES = frozenset({"", "main", "master"})
 
 
@@ -92,9 +95,21 @@ def record_push(
     edits = _edits_in(checkout, context) if has_edits else []
     if checkout.repository or not is_certain or any(edit.images for edit in edits):
         _record_commit(context, at, commit, checkout, edits, is_foreign=bool(checkout.repository) or not is_certain)
-    elif _HOSTED_BRANCH.fullmatch(checkout.branch):
-        message = f"a hosting platform may deploy the pushed branch `{checkout.branch}`"
-        context.add_unknown_effect(message, at, BRANCH_PUSH + checkout.branch)
+    else:
+        _record_hosted_branch(context, at, checkout.branch)
+
+
+def note_branch_action(action: str, inputs: Mapping[str, Text], at: At, context: JobContext) -> None:
+    """Record the branch that an unknown action changes, if it is named after a merge or push."""
+    for name, value in inputs.items() if _CHANGES_BRANCH.search(action.partition("/")[2]) else ():
+        if _BRANCH_INPUT.fullmatch(name):
+            _record_hosted_branch(context, at, branch_name(value.text))
+
+
+def _record_hosted_branch(context: JobContext, at: At, branch: str) -> None:
+    if _HOSTED_BRANCH.fullmatch(branch):
+        message = f"a hosting platform may deploy the pushed branch `{branch}`"
+        context.add_unknown_effect(message, at, BRANCH_PUSH + branch)
 
 
 def record_file_update(context: JobContext, at: At, repository: str, path: str, branch: str) -> None:

@@ -103,6 +103,9 @@ def _explain_doubt(name: str, user: Job, uses: list[_Use]) -> tuple[str, str]:
             "may log in with this secret or with an OIDC role."
         )
         return reason, "Add the repository of the called workflow to the audit, or give this job a separate secret."
+    if uses[0].kind == "role" and "$" in _STORED_VALUE.sub("", name):
+        reason = f"The job computes its role `{name}` like production job `{user.name}`, so it may be the same role."
+        return reason, "Write the name of each role into the workflow."
     return (
         f"The job receives `{name}`, but environment `{user.environment}` may have another value with this name.",
         "Give the value in the production environment a name of its own, or remove it from this job.",
@@ -230,9 +233,9 @@ def _is_same(
         return is_same
     if job.product != _GITHUB or (use.kind == "role" and "$" not in use.name):
         return True
-    if use.kind == "role" and "$" in _STORED_VALUE.sub("", use.name):  # it is computed in each job
-        return False
     environment = use.job.environment.lower()
+    if use.kind == "role" and "$" in _STORED_VALUE.sub("", use.name):  # it is computed in each job
+        return None if job.runs_request_code and job.environment.lower() in {"", environment} else False
     if job.environment.lower() == environment:
         return True
     if _is_outside_of_environment(job, use) and _is_outside_of_environment(use.job, use, must_be_renamed=True):

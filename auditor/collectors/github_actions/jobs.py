@@ -44,7 +44,7 @@ from auditor.collectors.github_actions.job_outputs import (
 from auditor.collectors.github_actions.job_results import list_ignored_failures, weaken_job
 from auditor.collectors.github_actions.job_signs import describe_job
 from auditor.collectors.github_actions.leg_effects import LegEffects, restore_effects, take_effects
-from auditor.collectors.github_actions.legs import EnvironmentLegs, divide_by_environment, is_free_text
+from auditor.collectors.github_actions.legs import EnvironmentLegs, divide_by_environment, find_stage_key, is_free_text
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
@@ -100,8 +100,8 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
         earlier |= upstream_artifacts(pipeline.events, repository.finished)
         for legs in groups:
             job = _analyze(legs, lookup, pipeline, identity, repository, earlier, visits)
-            if len(groups) > 1:
-                job.id = job.signs.identity = f"{job.id} ({legs.environment or 'no environment'})"
+            if legs.stage or (len(groups) > 1 and node.job.environment is not None):
+                job.id = job.signs.identity = f"{job.id} ({legs.stage or legs.environment or 'no environment'})"
             _complete_changes(job, repository)
             jobs.append(job)
         variants = [(job.actions, job.variants) for job in jobs[-len(groups) :]]
@@ -169,6 +169,7 @@ def _analyze(
     signs = describe_job(legs.combine_inputs(), pipeline, context)
     signs.selection = describe_selection(legs.lookups, repository.find_action)
     note_selected_stage(signs, legs.lookups)
+    signs.names += [legs.stage] if legs.stage else []
     if node.problem:
         reader.accounts.add_call(lookup, context)
         record_unread_call(lookup, signs, repository.declared_actions, scope)
@@ -384,6 +385,7 @@ def _build_job(
             unknown_environment=job.environment is None or bool(node.problem),
             preview_environment=is_preview or msgspec.UNSET,
             target_input="" if node.job.environment is not None else find_target_input(job.lookup),
+            target_key=(not node.job.environment and find_stage_key(node.job)) or msgspec.UNSET,
             cluster="",
             docker=False,
             isolated=find_other_workflow(node, repository.name),

@@ -10,6 +10,8 @@ from collections.abc import Iterator
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.purposes import stages_of_name
 from auditor.collectors.github_actions.computed_legs import MAX_LEGS, list_computed_legs
 from auditor.collectors.github_actions.conditions import is_possible
 from auditor.collectors.github_actions.expand import JobNode
@@ -18,7 +20,9 @@ from auditor.collectors.github_actions.targets import find_target_choice
 from auditor.collectors.github_actions.workflow import Job
 from auditor.readers.github_expressions import ANY_STATUS, Anything, Prefix, Values, known
 from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
 
+_NAME = compile_lazily(r"[\w-]+")
 _COMPLEX = (dict, list, Prefix, Anything)
 _INPUT = re.compile(r"\s*\$\{\{\s*(?:github\.event\.)?inputs\.([\w-]+)\s*\}\}\s*", re.IGNORECASE)
 
@@ -29,6 +33,8 @@ class EnvironmentLegs(Struct, frozen=True):
     environment: str | None
     """Name of the environment, "" for none. None if it depends on a value that the files do not contain."""
     lookups: tuple[Lookup, ...]
+    stage: str = ""
+    """The stage that the matrix names, if the job has no environment and this stage is not production."""
 
     def combine_inputs(self) -> Lookup:
         """Return the contexts of the first variant, with the chosen inputs of all variants."""
@@ -45,7 +51,7 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
     lookups = [replace(lookup, leg=leg) for leg in legs] if 0 < len(legs) <= MAX_LEGS else [lookup]
     if job.environment is None:
         variants = [variant for leg in lookups for variant in _choose_targets(leg)]
-        return [EnvironmentLegs("", tuple(variants if len(variants) <= MAX_LEGS else lookups))]
+        return _divide_by_stage(variants if len(variants) <= MAX_LEGS else lookups)
     name = job.environment.name
     calls = [call for leg in lookups for each in choose_computed_legs(leg, name) for call in _choose_calls(each, name)]
     variants = [variant for call in calls for variant in _choose_inputs(call, name)]
@@ -54,6 +60,25 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
         for value in environment_names(variant.value_of(name)) or (None,):
             groups.setdefault(value.lower() if value is not None else "\0", (value, []))[1].append(variant)
     return [EnvironmentLegs(name, tuple(variants)) for name, variants in groups.values()]
+
+
+def find_stage_key(job: Job) -> str:
+    """Return the key of a matrix whose values name production and another stage, "" if there is none."""
+    legs = job.matrix.legs if job.matrix is not None and not job.uses else ()
+    for key in legs[0] if 0 < len(legs) <= MAX_LEGS else ():
+        names = [leg[key].text for leg in legs if key in leg and _NAME.fullmatch(leg[key].text)]
+        if len(names) == len(legs) and any(map(names_production, names)) and any(map(names_other_environment, names)):
+            return key
+    return ""
+
+
+def _divide_by_stage(variants: list[Lookup]) -> list[EnvironmentLegs]:
+    """Return the variants of a job without an environment, with a group for each stage other than production."""
+    key, groups = find_stage_key(variants[0].node.job), dict[str, list[Lookup]]()
+    for variant in variants:
+        name = variant.leg[key].text if key in variant.leg else ""
+        groups.setdefault(name if stages_of_name(name) == {"other"} else "", []).append(variant)
+    return [EnvironmentLegs("", tuple(members), stage) for stage, members in groups.items()]
 
 
 def count_legs(node: JobNode) -> int:

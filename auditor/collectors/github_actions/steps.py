@@ -17,6 +17,7 @@ from auditor.analysis.steps.commands.platforms import note_waiting_inputs
 from auditor.analysis.steps.commands.servers import note_recipe
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME, record_named_step, record_unread_test
 from auditor.analysis.steps.context import Actions, Clues, JobContext, remove_marks
+from auditor.analysis.steps.deployment_repository import note_branch_action
 from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.implied_images import find_input_images, may_push_image, note_possible_scan
 from auditor.analysis.steps.inputs.downloads import finish_downloads
@@ -396,6 +397,7 @@ class StepReader(Struct, kw_only=True):
                     step.name, [action.command([action.tool], at=uses.at)], self.context, since=since
                 )
             note_recipe(action.name, uses.at, self.context)
+            note_branch_action(action.name, action.inputs, uses.at, self.context)
             note_waiting_inputs(
                 action.name, {name: action.value(name) for name in action.inputs}, uses.at, self.context
             )

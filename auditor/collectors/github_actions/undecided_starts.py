@@ -8,22 +8,26 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.collectors.github_actions.certain_values import CertainValues
+from auditor.collectors.github_actions.conditions import can_be_skipped
 from auditor.collectors.github_actions.event_scripts import EventScripts
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.lookup import MAX_LEVELS, Lookup, RunContext, output_key
 from auditor.collectors.github_actions.outcomes import JobGraph
+from auditor.collectors.github_actions.permissions import permissions_of
 from auditor.collectors.github_actions.workflow import Step, local_path
 from auditor.readers.github_expressions import known
 from auditor.readers.text.regex import compile_lazily
 
-REASON = "it is unknown whether a pull request starts the job, because a condition depends on the output of a script"
+REASON = "it is unknown whether the steps run for pull requests, because a condition depends on an unknown output"
 HINT = "Check the event in the `if` of the job, such as `github.event_name == 'push'`."
 _MAX_VALUES = 6
 _OUTPUT = compile_lazily(r"\b(needs|jobs|steps)\.([\w-]+)\.outputs(?:\.|\[')([\w-]+)")
+_CREDENTIAL = compile_lazily(r"(?i)\bsecrets[.\[)]|github\.token")
 _EXCLUDED = compile_lazily(r"outputs\.[\w-]+\s*!=\s*'([^']*)'")
 _CHANGED_FILES = compile_lazily(
     r"(?i)\bgit\b.{0,40}\bdiff\b|\bgh pr diff|pulls\.listFiles|paths?-filter|changed-files|files?-change|\bnx .{0,30}affected"
+    r"|skip-duplicate|actions/cache"
 )
 
 
@@ -36,6 +40,7 @@ def find_undecided_jobs(graph: JobGraph, files: JobFiles) -> set[str]:
 
 def _list_skipped(graph: JobGraph, outputs: _Outputs) -> Iterator[str]:
     """Yield the jobs that are skipped for some value of the undecided outputs."""
+    yield from (name for name, node in graph.nodes.items() if outputs.guards_credentials(node))
     keys, event = list(outputs.list_undecided()), outputs.run.events[0]
     conditions = " ".join(node.job.condition.text for node in graph.nodes.values() if node.job.condition)
     values = list(dict.fromkeys(["", "true", "false", *_EXCLUDED.findall(conditions)]))
@@ -43,6 +48,10 @@ def _list_skipped(graph: JobGraph, outputs: _Outputs) -> Iterator[str]:
         chosen = {key: known(value) for key in keys if value in (outputs.run.output(key).texts or (value,))}
         run = replace(outputs.run, events=(replace(event, outputs={**event.outputs, **chosen}),))
         yield from graph.nodes.keys() - graph.running_jobs(run).keys()
+
+
+def _has_credential(step: Step) -> bool:
+    return any(_CREDENTIAL.search(part.text) for part in (step.run, *step.inputs.values(), *step.env.values()) if part)
 
 
 class _Outputs(Struct):
@@ -61,6 +70,18 @@ class _Outputs(Struct):
                 key = output_key(node, "needs", match[2], match[3])
                 if len(self.run.output(key).texts or ()) != 1 and "script" in self._find_origins(match[0], node, 0):
                     yield key
+
+    def guards_credentials(self, node: JobNode) -> bool:
+        """Return whether undecided outputs can skip each step of a job that receives a credential."""
+        job = node.job
+        conditions = [step.condition.text if step.condition else "" for step in job.steps if _has_credential(step)]
+        if not conditions or not all(map(_OUTPUT.search, conditions)) or permissions_of(node).allows_write("id-token"):
+            return False
+        lookup = Lookup(run=self.run, node=node, env=(job.env, node.inherited_env))
+        return not any(_CREDENTIAL.search(text.text) for layer in lookup.env for text in layer.values()) and all(
+            can_be_skipped(step, lookup) and "script" in self._find_origins(condition, node, 0)
+            for step, condition in zip(filter(_has_credential, job.steps), conditions, strict=True)
+        )
 
     def _find_origins(self, text: str, node: JobNode, level: int) -> set[str]:
         """Return what determines the outputs in a text: a `script`, or the changed `files`."""
@@ -86,7 +107,7 @@ class _Outputs(Struct):
         return self._find_origins(outputs[name].text, inner, level) if name in outputs else set()
 
     def _classify_step(self, step: Step, node: JobNode, level: int) -> str:
-        """Return `files` or `script`, and "" for another action."""
+        """Return `files` if the author of a pull request determines the outputs of a step, otherwise `script`."""
         folder = local_path(step.uses.text) if step.uses is not None else ""
         action = self.files.find_action(folder) if folder else None
         steps = (step, *(action.steps if action is not None else ()))
@@ -94,9 +115,7 @@ class _Outputs(Struct):
         text = "\n".join(part.text for part in (*parts, step.condition) if part is not None)
         if _CHANGED_FILES.search(text) or self._find_origins(text, node, level) == {"files"}:
             return "files"
-        if any(map(_CHANGED_FILES.search, self._list_commands(step, node))):
-            return "files"
-        return "script" if step.run or folder or "script" in step.inputs else ""
+        return "files" if any(map(_CHANGED_FILES.search, self._list_commands(step, node))) else "script"
 
     def _list_commands(self, step: Step, node: JobNode) -> list[str]:
         """Return the commands of a step, including those in the files that it runs."""

@@ -17,7 +17,6 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
     stages_of_title,
 )
-from auditor.analysis.production.questions import record_question
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.production.unread_steps import UnreadStep, limit_question
 from auditor.analysis.steps.context import REGISTRY, Clues, JobContext
@@ -25,6 +24,7 @@ from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.implied_images import NAMES_IMAGE_PUSH
 from auditor.analysis.steps.leaked_secrets import is_chat_webhook, is_confidential
 from auditor.analysis.steps.unknown_effects import suggests_deployment
+from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import DeclaredAction, known_actions
 from auditor.collectors.github_actions.conditions import skips_target_requests
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
@@ -37,6 +37,7 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.model.place import At
 from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
 
 # Names of called workflows that manage issues and pull requests, or send messages.
 _HARMLESS_CALL = re.compile(
@@ -47,6 +48,10 @@ _HARMLESS_CALL = re.compile(
 # Names of calls that publish a chart, or deploy it.
 _CHART = re.compile(r"helm|chart", re.IGNORECASE)
 _TASK = re.compile(r"migrat|run[ _-]task", re.IGNORECASE)
+_CONTAINERS = compile_lazily(
+    r"(?i)image|digest|docker|container|registry|ghcr|helm|chart|kube|k8s|kustomize|argo|gitops|namespace|cluster|cloud.?run"
+    r"|(?<![a-z])(?:acr|aks|ecr|ecs|eks|gke|tags?)(?![a-z])"
+)
 _BUILDS = re.compile(r"build|publish|release", re.IGNORECASE)
 
 
@@ -66,6 +71,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     if _only_reports(file_name, node, job):
         return
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
+    has_secrets = has_secrets or node.job.inherits_secrets
     if has_secrets or not skips_target_requests(lookup):
         context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
     _record_possible_changes(name, node, job, scope, at)
@@ -82,9 +88,26 @@ def _record_possible_push(node: JobNode, job: JobSigns, at: At) -> None:
     if has_registry and "pull_request" in job.causes:
         context.mark_unknown(("uploads",), node.problem, at, node.hint)
     may_log_in = job.is_unread_deployment or node.job.inherits_secrets
-    may_push = has_registry or (may_log_in and context.workspace.path("Dockerfile") is not None)
+    may_push = has_registry or (may_log_in and _has_dockerfile(context.workspace))
     if may_push and job.is_releasing and not job.is_elsewhere(at):
         job.possible_push = Question(node.problem, node.hint, at)
+
+
+def _has_image(node: JobNode, job: JobSigns) -> bool:
+    """Return whether a call, an earlier job or the repository shows any sign of an image."""
+    context, uses = job.context, node.job.uses.text if node.job.uses else ""
+    texts = [uses, *job.names, *context.secrets, *node.job.inputs, *(text.text for text in node.job.inputs.values())]
+    is_built = any(each.builds or each.pushed_images or each.unknown_lists for each in context.earlier_jobs.values())
+    has_registry = permissions_of(node).allows_write("packages")
+    return is_built or has_registry or any(map(_CONTAINERS.search, texts)) or _has_dockerfile(context.workspace)
+
+
+def _has_dockerfile(workspace: Workspace, folder: str = ".") -> bool:
+    """Return whether the first three levels of the repository contain a Dockerfile."""
+    if any(workspace.path(f"{folder}/{name}") for name in ("Dockerfile", "Containerfile")):
+        return True
+    names = workspace.list_folders(folder) if folder.count("/") < 2 else None
+    return any(_has_dockerfile(workspace, f"{folder}/{name}") for name in names or ())
 
 
 def _is_for_deployment(file_name: str, node: JobNode, job: JobSigns) -> bool:
@@ -131,7 +154,9 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
         _record_task(workflow, job, at)
     elif job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
         image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)
-        context.actions.clues[at] = Clues(credentials=set(context.secrets), images=[image])
+        context.actions.clues[at] = Clues(
+            credentials=set(context.secrets), images=[image] if _has_image(node, job) else []
+        )
         job.is_unread_deployment = True
         context.mark_unknown(("digest_checks", "releases", "smokes"), node.problem, at, hint)
     elif may_deploy and not (is_for_other_stage or job.declaration(scope)):
@@ -149,7 +174,10 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
         question = job.ask(f"{node.problem}. It receives credentials", at, hint)
         context.mark_unknown(("touches",), question.reason, at, question.hint)
     elif is_named and job.is_releasing and not (is_other_work or is_for_other_stage or job.declaration(scope)):
-        record_question(job, job.ask(f"{node.problem}. It may deploy with its own runner or environment", at, hint))
+        limit_question(context.actions, texts, may_deploy=True, is_call=True)
+        job.doubted, job.has_credentials = [at], False
+        question = job.ask(f"{node.problem}. It may deploy with its own runner or environment", at, hint)
+        context.mark_unknown(("touches",), question.reason, at, question.hint)
 
 
 def _is_production_task(file_name: str, node: JobNode, job: JobSigns, at: At) -> bool:

@@ -190,6 +190,8 @@ class Job(Fact, frozen=True, kw_only=True):
     preview_environment: bool | UnsetType = UNSET
     """`true` if the name of the environment contains the number of the pull request, so that it has no reviewers and no
     secrets of its own. Missing otherwise."""
+    target_key: str | UnsetType = UNSET
+    """The key of the matrix that names the stage of a job without an environment. Missing if there is none."""
     target_input: str = ""
     """Input of the called workflow that contains the deployment target, such as `environment`. Empty if the job has an
     environment, or if there is no such input."""

@@ -1,4 +1,4 @@
-"""Recognize conditions on the output of a program of the repository that is not read, such as `$(python due.py)`.
+"""Recognize conditions on the result of a program of the repository that is not read, such as `$(python due.py)`.
 
 Such a program can read the event, so it is unknown which branch a pull request takes.
 """
@@ -13,22 +13,31 @@ from auditor.readers.shell.tree import Piece, SimpleCommand, Word
 from auditor.readers.text.regex import compile_lazily
 
 _INTERPRETER = compile_lazily(r"python[\d.]*|node|tsx|ts-node|bun|deno|ruby|perl|php|go|npx|uv|poetry")
+_READS_REF = compile_lazily(
+    r"git (?:describe|symbolic-ref|branch --show-current|rev-parse --abbrev-ref|tag --points-at)"
+)
 _SUFFIXES = (".py", ".js", ".mjs", ".cjs", ".ts", ".rb", ".pl", ".php", ".go")
 
 
 def decides_for_pull_request(words: Sequence[Word], state: State) -> bool:
     """Return whether words contain the output of an unread program, in a script that only pull requests start."""
     commands = (command for word in words for piece in word.pieces for command in _list_sources(piece, state))
-    return any(map(is_unread_program, commands)) and all(
-        event.startswith("pull_request")
-        for event in constants.evaluate_piece(Piece("variable", state.constants.event_variable), state)
-    )
+    return any(map(is_unread_program, commands)) and is_for_pull_request(state)
+
+
+def is_for_pull_request(state: State) -> bool:
+    """Return whether only pull requests start the script."""
+    events = constants.evaluate_piece(Piece("variable", state.constants.event_variable), state)
+    return all(event.startswith("pull_request") for event in events)
 
 
 def is_unread_program(words: Sequence[str]) -> bool:
-    """Return whether a command runs a source file in another language than that of the shell."""
+    """Return whether a command runs a source file in another language than that of the shell, or reads the
+    branch or tag from Git."""
+    if _READS_REF.match(" ".join(words[:3])):
+        return True
     has_interpreter = bool(words) and _INTERPRETER.fullmatch(words[0].rpartition("/")[2]) is not None
-    return any(word.endswith(_SUFFIXES) for word in words[: 4 if has_interpreter else 1])
+    return any(word.endswith(_SUFFIXES) or word == "-m" for word in words[: 4 if has_interpreter else 1])
 
 
 def _list_sources(piece: Piece, state: State) -> Iterator[Sequence[str]]:

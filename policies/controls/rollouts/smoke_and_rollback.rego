@@ -39,7 +39,7 @@
 #     - absent job.smokes
 #     - absent job.after
 #   in_pipeline: true
-#   in_later_jobs: [job.touches.production]
+#   in_later_jobs: [job.touches, job.touches.production, job.smokes]
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.4, CC7.5, CC8.1]

@@ -100,7 +100,7 @@ failures contains {
 } if {
 	some image in data.lib.releases.images
 	count(_signers(image.pipeline, image.origin, image.image)) == 0
-	message := sprintf("The pipeline pushes `%v`, but no job signs it.", [image.name])
+	message := sprintf("%v, but no job signs it.", [data.lib.releases.describe_push(image)])
 	advice := _advice(image)
 }
 

@@ -174,6 +174,8 @@ def flux(command: Command, context: JobContext) -> None:
     )
     if verb:
         record_deployment(command, context, arguments, verb, "flux")
+    elif arguments.verb in {"push", "tag"}:
+        context.add_unknown_effect("Flux may deploy the artifact", command.at, f"flux {arguments.verb}", "deployment")
 
 
 def _apply_generated(

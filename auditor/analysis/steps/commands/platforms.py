@@ -64,6 +64,7 @@ class Target(msgspec.Struct, frozen=True):
     platform: Platform = "other"
     waits: str = ""
     deploys: bool = False
+    action: bool = False
 
     def waiting(self, words: list[str]) -> Literal["", "deployment", "unknown"]:
         """Return what a command with these words waits for, as in `Touch.waits`."""

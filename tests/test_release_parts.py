@@ -1,0 +1,65 @@
+"""Jobs and matrix legs that run together with a production job."""
+
+import pytest
+
+from tests import auditing
+from tests.test_production_jobs import job, statuses, step, write
+
+DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
+PUSH = step("docker build --push -t acme/api:latest .", "DOCKER_PASSWORD")
+
+
+def results(root, control):
+    found = (result for result in auditing.audit(root).results if result.control == control)
+    return {result.subject.partition("#")[2]: result for result in found}
+
+
+@pytest.mark.parametrize("gate", [{}, {"environment": "production"}])
+def test_the_gate_of_one_job_keeps_the_findings_of_others(tmp_path, gate):
+    migrate = job(step("alembic upgrade head", "DATABASE_URL"))
+    write(tmp_path, {"migrate": migrate, "web": job(DEPLOY, needs="migrate", **gate)})
+    write(tmp_path, {"api": job(step("flyctl deploy -c api.toml"))}, file="api")
+    found = results(tmp_path, "duties.production_gated")
+    assert [found[name].status for name in ("main.yml/migrate", "api.yml/api")] == ["fail", "fail"]
+
+
+def test_an_earlier_deployment_with_the_same_tool_can_be_staging(tmp_path):
+    write(tmp_path, {"first": job(step("flyctl deploy")), "web": job(DEPLOY, needs="first", environment="production")})
+    assert statuses(tmp_path)["first"] == "unknown"
+
+
+def test_matrix_legs_without_environments_stay_apart(tmp_path):
+    deploy = step("flyctl deploy -c fly.${{ matrix.to }}.toml", "FLY_API_TOKEN")
+    write(tmp_path, {"web": job(deploy, strategy={"matrix": {"to": ["staging", "production"]}})})
+    assert results(tmp_path, "credentials.scoped")["main.yml/web (staging)#FLY_API_TOKEN"].status == "fail"
+    [(name, gate)] = results(tmp_path, "duties.production_gated").items()
+    assert name == "main.yml/web"
+    assert "environment: ${{ matrix.to }}" in gate.findings[0].example
+
+
+@pytest.mark.parametrize(
+    ("name", "needs", "status"),
+    [("deploy-api", [], "unknown"), ("deploy-api", ["deploy-api"], "no"), ("image", [], "no")],
+)
+def test_a_mutable_tag_that_no_job_deploys_is_a_question(tmp_path, name, needs, status):
+    write(tmp_path, {name: job(PUSH), "web": job(DEPLOY, needs=needs)})
+    assert statuses(tmp_path)[name] == status
+
+
+@pytest.mark.parametrize(("others", "status"), [({}, "assumed"), ({"web": job(DEPLOY)}, "no")])
+def test_documentation_is_production_only_without_an_application(tmp_path, others, status):
+    write(tmp_path, {"storybook": job(step("wrangler deploy")), **others})
+    assert statuses(tmp_path)["storybook"] == status
+
+
+@pytest.mark.parametrize(("needs", "status"), [([], "fail"), (["web"], "unknown")])
+def test_only_a_later_unread_job_can_be_the_smoke_test(tmp_path, needs, status):
+    call = {"uses": "acme/ci/.github/workflows/deploy.yml@v1", "secrets": "inherit", "needs": needs}
+    write(tmp_path, {"web": job(DEPLOY), "infra": call})
+    assert results(tmp_path, "rollouts.smoke_and_rollback")["main.yml/web"].status == status
+
+
+@pytest.mark.parametrize(("others", "is_doubted"), [({}, True), ({"web": job(DEPLOY)}, False)])
+def test_an_unread_call_without_secrets_can_be_the_only_deployment(tmp_path, others, is_doubted):
+    write(tmp_path, {"infra": {"uses": "acme/ci/.github/workflows/deploy.yml@v1"}, **others})
+    assert ("main.yml/infra" in results(tmp_path, "rollouts.watched")) == is_doubted

@@ -1,0 +1,45 @@
+"""Pull requests that reach production only if a value that the files do not show allows it."""
+
+import pytest
+
+from tests.test_production_jobs import job, step, write
+from tests.test_release_parts import results
+
+DEPLOY = "helm upgrade shop . -n prod"
+DECIDE = step("python due.py >> $GITHUB_OUTPUT", "", id="due")
+GUARD = {"if": "steps.due.outputs.go == 'true'"}
+
+
+def status(root, jobs):
+    write(root, jobs, "pull_request")
+    return results(root, "pipelines.pr_never_publishes")["main.yml/go"].status
+
+
+@pytest.mark.parametrize(
+    ("condition", "expected"),
+    [("python due.py", "unknown"), ("git describe --exact-match", "unknown"), ("test -f Chart.yaml", "fail")],
+)
+def test_the_exit_code_of_a_program(tmp_path, condition, expected):
+    script = f"if {condition}; then\n{DEPLOY}\nfi"
+    assert status(tmp_path, {"go": job(step(script, "KUBECONFIG"))}) == expected
+
+
+@pytest.mark.parametrize(("others", "expected"), [([], "unknown"), ([step("pytest", "KUBECONFIG")], "fail")])
+def test_the_condition_of_a_step(tmp_path, others, expected):
+    assert status(tmp_path, {"go": job(DECIDE, step(DEPLOY, "KUBECONFIG", **GUARD), *others)}) == expected
+
+
+@pytest.mark.parametrize(("action", "expected"), [("someone/is-due@v1", "unknown"), ("dorny/paths-filter@v3", "fail")])
+def test_the_output_of_an_action(tmp_path, action, expected):
+    first = job(step(action, "", id="due"), outputs={"go": "${{ steps.due.outputs.go }}"})
+    second = job(step(DEPLOY, "KUBECONFIG"), needs="first", **{"if": "needs.first.outputs.go == 'true'"})
+    assert status(tmp_path, {"first": first, "go": second}) == expected
+
+
+def test_a_role_that_is_computed_like_that_of_production(tmp_path):
+    login = step(
+        "aws-actions/configure-aws-credentials@v4", "", **{"with": {"role-to-assume": "${{ steps.due.outputs.role }}"}}
+    )
+    keys = {"permissions": {"id-token": "write"}}
+    write(tmp_path, {"ship": job(DECIDE, login, step("terraform apply", ""), **keys)}, file="release")
+    assert status(tmp_path, {"go": job(DECIDE, login, step("terraform plan", ""), **keys)}) == "unknown"
