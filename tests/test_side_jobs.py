@@ -182,11 +182,18 @@ def test_smoke_tests_and_the_builds_of_deployments_are_no_other_purpose(tmp_path
     assert ("duties.only_production_pipeline_deploys" in failed) == is_mixed
 
 
-@pytest.mark.parametrize(("command", "has_cluster"), [("flyctl deploy", False), ("zork deploy", True)])
-def test_only_a_possible_cluster_is_listed_as_not_evaluated(tmp_path, command, has_cluster):
+@pytest.mark.parametrize(
+    ("command", "limits"),
+    [
+        ("flyctl deploy", []),
+        ("zork deploy", ["permissions on the deployment target"]),
+        ("kubectl apply -f app.yaml", ["permissions in the cluster"]),
+    ],
+)
+def test_only_a_possible_cluster_is_listed_as_not_evaluated(tmp_path, command, limits):
     write(tmp_path, {"ship": job(step(command))})
     (service,) = auditing.collect(tmp_path).service.values()
-    assert ("permissions in the cluster" in service.not_evaluated) == has_cluster
+    assert [text for text in service.not_evaluated if text.startswith("permissions")] == limits
 
 
 def on_server(script):

@@ -13,7 +13,7 @@ import msgspec
 from auditor.collect import unread_files
 from auditor.collect.runner import EvidenceBuilder, Task, group_collectors_by_aspect, readable_kinds
 from auditor.collect.settings import existing_findings
-from auditor.config import Configuration
+from auditor.config import Configuration, answers
 from auditor.errors import ConfigurationError
 from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.context import CollectContext
@@ -71,6 +71,8 @@ def _document(
             f"`{min(twice)}` is the name of both a repository and a cluster.",
             "Set another name for the cluster in `sources.kubernetes.cluster`.",
         )
+    if configuration.document is not None and configuration.document.get("scope") is not None:
+        gaps, assumed = [*map(answers.adapt_gap, gaps)], [*map(answers.adapt_assumption, assumed)]
     own = configuration.source
     if own is not None:
         sources.discard(own[0])

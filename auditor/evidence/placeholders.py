@@ -11,7 +11,7 @@ from auditor.model.place import At
 from auditor.model.record import Fact
 from auditor.readers.text.regex import compile_lazily
 
-NAMES = ("COMMAND", "DIGEST", "HOST", "IMAGE", "NAME", "NUMBER", "OPTIONS", "REPOSITORY", "SECRET", "TAG", "TEAM")
+NAMES = ("COMMAND", "DIGEST", "HOST", "ID", "IMAGE", "NAME", "NUMBER", "OPTIONS", "REPOSITORY", "SECRET", "TAG", "TEAM")
 """What follows `FILL_IN_` in the texts for files. Other names can belong to the templates of a repository."""
 _PLACEHOLDER = compile_lazily(rf"\bFILL_IN_(?:{'|'.join(NAMES)})\b")
 

@@ -12,7 +12,7 @@ job_key(name) := split(parts[count(parts) - 1], " (")[0] if parts := split(name,
 approval_gate(id, job) := {
 	"fix": concat("", [
 		sprintf("Add required reviewers to environment `%v`. ", [job.environment]),
-		_protect(id, job.environment), _move_secrets(id, job),
+		_protect(id, job, job.environment), _move_secrets(id, job),
 	]),
 	"example": "",
 } if {
@@ -20,9 +20,11 @@ approval_gate(id, job) := {
 	is_string(job.environment)
 } else := {
 	"fix": concat("", [
-		sprintf("Add environment `%v` with required reviewers and a branch rule to job `%v`", [environment, key]),
+		sprintf("Add environment `%v` with required reviewers and %v to job `%v`", [
+			environment, _allowed(id, job).rule, key,
+		]),
 		{true: ". ", false: ", and move its secrets there. "}[_move_secrets(id, job) == ""],
-		_protect(id, environment), _change_subject(id, job, environment), _move_secrets(id, job), skip.fix,
+		_protect(id, job, environment), _change_subject(id, job, environment), _move_secrets(id, job), skip.fix,
 	]),
 	"example": sprintf("jobs:\n  %v:\n    environment: %v%v", [key, _written(job), skip.example]),
 } if {
@@ -31,10 +33,52 @@ approval_gate(id, job) := {
 	skip := _skip_requests(job)
 }
 
-_protect(id, environment) := sprintf("Set the reviewers %v. %v", [
+_protect(id, job, environment) := sprintf("Set the reviewers %v. %v %v", [
 	_settings(id, environment),
-	`Turn on "Prevent self-review", turn off the bypass for administrators, and allow only production branches.`,
+	`Turn on "Prevent self-review", turn off the bypass for administrators, and allow only`,
+	_allowed(id, job).refs,
 ])
+
+# The branches and tags that an environment must allow, so that all its production jobs can still run.
+_allowed(id, job) := object.get(_with_tags, [_shared_environment(id, job)], {
+	"rule": "a branch rule", "refs": "production branches.",
+})
+
+_shared_environment(id, job) := sprintf("%v#%v", [data.lib.scope.repository_of(id), job.environment]) if {
+	not object.get(job, "environment", "") in {"", null}
+} else := sprintf("%v#%v", [data.lib.scope.repository_of(id), _environment(job)])
+
+_starts[environment] contains start if {
+	some id, job in data.lib.jobs.production
+	object.get(job, "product", "") == "GitHub Actions"
+	is_array(input.pipeline[job.pipeline].starts)
+	environment := _shared_environment(id, job)
+	some start in input.pipeline[job.pipeline].starts
+}
+
+_with_tags[environment] := {
+	"rule": {true: "a tag rule", false: "branch and tag rules"}[tags == starts],
+	"refs": concat("", [
+		{true: "", false: "production branches and "}[tags == starts], _tag_names(tags),
+		". Under Settings > Rules, add a tag ruleset that restricts",
+		" who can create, update and delete these tags.",
+	]),
+} if {
+	some environment, starts in _starts
+	tags := {start |
+		some start in starts
+		start.cause == "tag"
+		object.get(start, "event", "") != "workflow_run"
+	}
+	count(tags) > 0
+}
+
+# Only simple patterns have the same meaning in a workflow and in an environment.
+_tag_names(starts) := sprintf("the tags %v", [data.lib.words.code(patterns)]) if {
+	patterns := {pattern | some start in starts; some pattern in object.get(start, "tags", ["**"])}
+	count(patterns) > 0
+	not regex.match(`[!+?]|\*\*`, concat(" ", patterns))
+} else := "your release tags"
 
 # An environment replaces the branch in the subject of OIDC tokens.
 _change_subject(id, job, environment) := sprintf(" %v `%v`: update %v, or the login fails.", [

@@ -7,16 +7,81 @@ fix(key) := sprintf("%v Then revoke the key in `%v`.", [_logins[key.platform], k
 	_logins[key.platform]
 } else := sprintf("%v %v", [object.get(_limits, key.platform, _other), _remaining])
 
+# The fix with the text to paste.
+advice(id, job, key) := {
+	"fix": concat("", [
+		_logins[key.platform], " ", _trust(id, job),
+		" The `permissions` of a job replace those of its workflow, so list all that the job needs.",
+		{true: " The calling job needs the same permissions.", false: ""}[contains(split(name, " (")[0], "/")],
+		sprintf(" Replace each `FILL_IN_` placeholder. Then remove `%v` from the workflow", [key.name]),
+		", and revoke the key.",
+	]),
+	"example": sprintf("jobs:\n  %v:\n    permissions:%v\n    steps: # replace the current login%v", [
+		data.lib.github_actions.job_key(name), _permissions(job), step,
+	]),
+} if {
+	data.lib.ci.is_github(job)
+	step := _steps[key.platform]
+	name := data.lib.fixes.name(id)
+} else := {"fix": fix(key), "example": ""}
+
+_trust(id, job) := sprintf("Trust only the subject `%v`.", [subject]) if {
+	is_string(job.environment)
+	regex.match(`^[0-9A-Za-z_ .-]+$`, job.environment)
+	subject := data.lib.github_actions.subject(id, job.environment)
+} else := sprintf("Trust only the subject `%v`, and run the job in that environment.", [
+	data.lib.github_actions.subject(id, "FILL_IN_NAME"),
+])
+
+# Permissions of a job replace those of its workflow, so they must repeat them.
+_permissions(job) := " write-all" if {
+	"*" in job.token_writes
+} else := concat("", array.concat([" # and any others"], [sprintf("\n      %v: %v", [scope, access]) |
+	some scope in sort(writes | {"contents"})
+	access := {true: "write", false: "read"}[scope in writes]
+])) if {
+	existing := {scope | some scope in job.token_writes; scope != "default"}
+	packages := {"packages" |
+		"default" in job.token_writes
+		some publish in job.publishes
+		startswith(publish.image, "ghcr.io/")
+	}
+	writes := (existing | packages) | {"id-token"}
+}
+
+_steps := {
+	"aws": `
+      - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
+        with:
+          role-to-assume: arn:aws:iam::FILL_IN_NUMBER:role/FILL_IN_NAME
+          aws-region: FILL_IN_NAME`,
+	"azure": `
+      - uses: azure/login@a457da9ea143d694b1b9c7c869ebb04ebe844ef5 # v2.3.0
+        with:
+          client-id: FILL_IN_ID
+          tenant-id: FILL_IN_ID
+          subscription-id: FILL_IN_ID`,
+	"gcp": `
+      - uses: google-github-actions/auth@7c6bc770dae815cd3e89ee6cdf493a5fab2cc093 # v3.0.0
+        with:
+          workload_identity_provider: FILL_IN_NAME # the full name, which starts with projects/
+          service_account: FILL_IN_NAME@FILL_IN_ID.iam.gserviceaccount.com`,
+}
+
+_login(setup, name) := sprintf("%v, add %v, and log in with `%v`.", [
+	setup, "`id-token: write` to the job's `permissions` (keep others, such as `contents: read`)", name,
+])
+
 # Platforms that accept the OIDC tokens of GitHub.
 _logins := {
-	"aws": "Create an IAM role that trusts the OIDC tokens of this job, and log in with `role-to-assume`.",
-	"azure": "Add a federated credential for this job to an Azure identity, and log in with `client-id`.",
+	"aws": _login("Create an IAM role that trusts this job", "role-to-assume"),
+	"azure": _login("Create a federated credential in Azure for this job", "client-id"),
 	"database": concat(" ", [
 		"Log in to your cloud with OIDC, and use a short-lived token as the database password:",
 		"`aws rds generate-db-auth-token`, `gcloud sql generate-login-token` or",
 		"`az account get-access-token --resource-type oss-rdbms`. Other databases need a job inside production.",
 	]),
-	"gcp": "Set up Workload Identity Federation for this job, and log in with `workload_identity_provider`.",
+	"gcp": _login("Set up Workload Identity Federation for this job", "workload_identity_provider"),
 	"kubernetes": concat(" ", [
 		"Set `id-token: write`, log in to the cloud of the cluster with an OIDC role, and request the kubeconfig",
 		"there. For a cluster that you operate, add GitHub as an OIDC issuer of the API server.",

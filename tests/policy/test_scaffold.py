@@ -62,7 +62,8 @@ def test_a_new_built_in_control_has_the_prerequisite_of_its_family(family, check
     """Otherwise, the prerequisite would pass although the new control fails."""
     policy, *_ = scaffold_built_in(f"{family}.stage_named", checkout)
     written = re.search(r"(?m)^#   prerequisite: (\d)$", policy.read_text())
-    existing = {control.prerequisite for control in auditing.library().controls.values() if control.family == family}
+    controls = [control for name, control in auditing.library().controls.items() if name != "digests.plugins_pinned"]
+    existing = {control.prerequisite for control in controls if control.family == family}
     assert existing == {int(written[1]) if written else None}
 
 

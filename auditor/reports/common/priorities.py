@@ -25,6 +25,8 @@ FIRST = 3
 """Number of entries that a first screen shows with their fixes."""
 _MOST_NAMED = 3
 _SENTENCE_END = compile_lazily(r"\.(?= [A-Z`]|$)")
+_PLACES = compile_lazily(r" \(here and in [\d,]+ more places?\)")
+_ONE_JOB = compile_lazily(r"jobs:\n(  [\w-]+:)((?:\n    .*)+)\n?")
 _OTHER = 5
 """Nearness of an entry that is on no proven path."""
 
@@ -160,11 +162,44 @@ def _describe(report: Report, tiers: Tiers, names: _Names, group: same_fix.Group
         title=names.title(shared.headline(report, result), name.partition("#")[0].partition("|")[0], result.container),
         result=result,
         finding=findings[0],
-        fix=_with_repeats(sentences(join_similar(texts)), result, group.repeats),
-        example=example,
+        fix=_with_repeats(sentences(join_similar(texts)), result, group.repeats) + _other_steps(group),
+        example=_with_other_jobs(report, example, findings[0].at, group),
         effect="",
         results=group.results,
     )
+
+
+def _with_other_jobs(report: Report, example: str, at: At, group: same_fix.Group) -> str:
+    """Return the YAML for a job together with that for the other jobs of its repository, one document for each file."""
+    repeats = (other for other in group.repeats if other.container == group.results[0].container)
+    others = [(each.at, each.example) for other in repeats for each in other.findings[:1]]
+    if not others or not _ONE_JOB.fullmatch(example):
+        return example
+    files: dict[str, dict[str, str]] = {}
+    for place, text in [(at, example), *others]:
+        if (job := _ONE_JOB.fullmatch(text)) and (source := report.sources.get(place.source)):
+            files.setdefault(one_line(source.uri), {}).setdefault(job[1], job[1] + job[2])
+    documents = ([f"# {file}"] * (len(files) > 1) + ["jobs:", *jobs.values()] for file, jobs in files.items())
+    return "\n---\n".join(map("\n".join, documents)) or example
+
+
+def _other_steps(group: same_fix.Group) -> str:
+    """Return the steps that only the approval gates of the other jobs need, such as moving their secrets."""
+    first, text = group.results[0], ""
+    if first.control != same_fix.GATED:
+        return ""
+    shown = {step for each in first.findings for step in _SENTENCE_END.split(one_line(each.fix))}
+    for other in (other for other in group.repeats if other.container == first.container):
+        steps = (step for each in other.findings for step in _SENTENCE_END.split(one_line(each.fix))[1:])
+        if new := [step for step in steps if step not in shown]:
+            text += f" For `{_Names.within(other)}`:{'.'.join(new)}."
+            shown.update(new)
+    return text
+
+
+def without_count(fix: str) -> str:
+    """Return the fix of an entry without the number of other places."""
+    return _PLACES.sub("", fix)
 
 
 def _with_repeats(fix: str, first: Result, repeats: list[Result]) -> str:

@@ -12,7 +12,7 @@ from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import services, shared, view
-from auditor.reports.common.priorities import FIRST, Priority, also_critical
+from auditor.reports.common.priorities import FIRST, Priority, also_critical, without_count
 from auditor.reports.common.words import escape_controls, one_line, split_code
 from auditor.reports.text import finding, snippet
 from auditor.reports.text.fitting import SPACE, Need, Part, always, first_that_fits, height
@@ -91,7 +91,7 @@ def explanation(report: Report, entry: Priority, width: int) -> Iterator[Line]:
 
 def _is_shown(fix: str, entry: Priority) -> bool:
     """Return whether an entry contains all instructions of a fix, and all its text to paste."""
-    shown = one_line(f"{entry.fix} {entry.example}")
+    shown = one_line(f"{without_count(entry.fix)} {entry.example}")
     return all(one_line(text).rstrip(".:") in shown for _, text in split_code(fix))
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from rich.cells import cell_len
 from rich.text import Text
 
+from auditor.config.answers import describe_entry
 from auditor.model.evidence import declare_job
 from auditor.model.report import Report, Result, lacks_gate_settings
 from auditor.reports.common import services, unverified, view
@@ -45,7 +46,7 @@ def parts(report: Report, width: int) -> Iterator[Part]:
     if unverified.jobs(report):
         yield [(Need.LIMITS, [Line(Text(_ENVIRONMENT_RULES), 2)])]
     if questions := unverified.questions(report):
-        yield _question(questions, width)
+        yield _question(report, questions, width)
 
 
 def headline(report: Report, width: int) -> list[Line]:
@@ -170,13 +171,17 @@ def _deployments(report: Report, width: int) -> Part:
     return part
 
 
-def _question(jobs: list[str], width: int) -> Part:
-    """Return the first job that may change production, with the line of auditor.yaml that answers the question."""
+def _question(report: Report, jobs: list[str], width: int) -> Part:
+    """Return the first job that may change production, with the setting that answers the question."""
     label = "Open question: " if len(jobs) == 1 else f"Open question (1 of {len(jobs):,}): "
-    text = f"does `{jobs[0].partition('#')[2]}` change production? If so, add this line to auditor.yaml."
+    line = declare_job(jobs[0], "jobs")
+    entry = describe_entry(line)
+    has_scope = report.scope.places or any(entry in gap.hint for gap in report.gaps)  # `scope: {}` has no places
+    addition = entry if has_scope else "this line to auditor.yaml"
+    text = f"does `{jobs[0].partition('#')[2]}` change production? If so, add {addition}."
     lines = [
         Line(Text.assemble((label, "yellow"), one_line(text), " If not, replace `jobs` with `excluded_jobs`."), 2, 2),
-        Line(Text(one_line(declare_job(jobs[0], "jobs")), "bold"), 4, 2),
+        *([] if has_scope else [Line(Text(one_line(line), "bold"), 4, 2)]),
     ]
     return [(Need.LIMITS if height(lines, width) <= 5 else Need.DETAIL, lines)]
 

@@ -102,11 +102,12 @@ subjects contains id if {
 
 failures contains {
 	"subject": id, "message": message, "at": key.at,
-	"fix": data.lib.stored_keys.fix(key),
+	"fix": advice.fix, "example": advice.example,
 } if {
 	some id in subjects
 	some keys in _keys(input.job[id])
 	key := keys[0]
+	advice := data.lib.stored_keys.advice(id, input.job[id], key)
 	message := sprintf("Job `%v` authenticates with %v.", [data.lib.fixes.name(id), _title(keys)])
 }
 

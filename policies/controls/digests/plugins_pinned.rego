@@ -14,6 +14,7 @@
 #     a local action from the checkout.
 #   - `slsa-framework/slsa-github-generator` may have a version tag, because the generator does not work with
 #     other references.
+#   - This control is not part of the prerequisite for digests, which is about the images that you deploy.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/threats
 #     description: SLSA threats
@@ -25,7 +26,6 @@
 #     Release and production pipelines must pin plugins and images to a digest, and GitHub actions to a
 #     commit. Version tags such as `v1` can be moved to another version.
 #   severity: low
-#   prerequisite: 2
 #   aspects: [design]
 #   subjects: [job.images, job.pipeline, job.touches, job.publishes, job.tag_creations.what, pipeline.name]
 #   subjects_description: >-

@@ -78,7 +78,9 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	data.lib.ci.is_github(job)
 	data.lib.pipelines.pr[job.pipeline]
 	absent := data.lib.pipelines.requested_unless(job)
-	message := sprintf("%v starts production job `%v`.", [_request(job.pipeline), data.lib.fixes.name(id)])
+	message := sprintf("%v starts production job `%v`.%v", [
+		_request(job.pipeline), data.lib.fixes.name(id), _fork_note(job.pipeline),
+	])
 	fix := _apart(id, job)
 }
 
@@ -150,6 +152,24 @@ _request(id) := "The merge queue" if {
 	{object.get(start, "event", "") | some start in starts} == {"merge_group"}
 } else := "A pull request"
 
+# The location of a `workflow_run` trigger -> its branches.  Its start for pull requests does not list them.
+_followed_branches[start.at] contains name if {
+	some pipeline in input.pipeline
+	is_array(pipeline.starts)
+	some start in pipeline.starts
+	some name in start.source_branches
+	not startswith(name, "!")
+}
+
+_fork_note(id) := sprintf(" The `branches` filter of `workflow_run` also matches a fork's branch `%v`.", [
+	min(branches),
+]) if {
+	starts := [start | some start in input.pipeline[id].starts; start.cause == "pull_request"]
+	{object.get(start, "event", "") | some start in starts} == {"workflow_run"}
+	branches := {name | some start in starts; some name in _followed_branches[start.at]}
+	count(branches) > 0
+} else := ""
+
 _runs_on_pushes_or_releases(id) if data.lib.pipelines.main[id]
 
 _runs_on_pushes_or_releases(id) if {
@@ -166,6 +186,10 @@ _runs_on_pushes_or_releases(id) if {
 _apart(id, job) := text if {
 	text := data.lib.fixes.by_credential(id, job)
 	text != ""
+} else := sprintf("Add `github.event.workflow_run.event == 'push'` to the `if` of job `%v`. %v", [
+	data.lib.fixes.name(id), "Also allow any other event that must deploy, except pull requests.",
+]) if {
+	_fork_note(job.pipeline) != ""
 } else := sprintf("Move job `%v` to a workflow of its own that starts only manually (%v).", [
 	data.lib.fixes.name(id), data.lib.ci.manual_setting(job),
 ])
@@ -183,4 +207,4 @@ _roles["pull request"] := data.lib.pipelines.pr
 
 _roles["main branch"] := data.lib.pipelines.main
 
-_roles["release"] := data.lib.pipelines.release
+_roles.release := data.lib.pipelines.release

@@ -32,7 +32,11 @@ from auditor.model.place import At
 
 OUTSIDERS, ANONYMOUS = "github:group:outsiders", "gocdnext:group:anonymous"
 _UNNAMED = {OUTSIDER: OUTSIDERS, f"{GOCDNEXT}:?1": ANONYMOUS}
-_UNCONFIGURED = {clusters.NOT_EVALUATED: CLUSTER, ci_server.NOT_EVALUATED: GOCDNEXT}
+_UNCONFIGURED = {
+    clusters.NOT_EVALUATED: CLUSTER,
+    clusters.TARGET_NOT_EVALUATED: CLUSTER,
+    ci_server.NOT_EVALUATED: GOCDNEXT,
+}
 _RIGHTS: dict[Right, Permission] = {"push": "write", "approve": "approve", "merge": "merge", "start": "start"}
 
 

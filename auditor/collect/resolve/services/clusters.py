@@ -17,6 +17,7 @@ from auditor.model.facts.actions import HOSTS, Touch
 from auditor.model.place import At
 
 NOT_EVALUATED = "permissions in the cluster"
+TARGET_NOT_EVALUATED = "permissions on the deployment target"
 CONTROL = "credentials.no_direct_access"
 _KUBERNETES_TOOLS = ("helm", "kubectl", "kustomize", "argocd", "flux", "skaffold", "kapp", "oc ", "k8s")
 SOME_NAMESPACE, MAYBE_CLUSTER = "", "?"

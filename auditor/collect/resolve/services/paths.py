@@ -88,7 +88,9 @@ class PathFinder:
         paths.unread = self._explain_possible(name, [*selected, *(item for item, _ in dispatches)], unread)
         if paths.at is not None and paths.namespaces:
             paths.direct += self._clusters.list_access(paths.namespaces, paths.at)
-            paths.not_evaluated.update([] if self._clusters.is_evaluated else [clusters.NOT_EVALUATED])
+            is_cluster = paths.namespaces != {clusters.MAYBE_CLUSTER}
+            limit = clusters.NOT_EVALUATED if is_cluster else clusters.TARGET_NOT_EVALUATED
+            paths.not_evaluated.update([] if self._clusters.is_evaluated else [limit])
         if any(map(self.accounts.has_unheld_account, paths.list_groups())):
             paths.not_evaluated.add(_UNHELD)
         admins = self.accounts.role(repository.branches.repository, "admin", repository.at)
