@@ -251,3 +251,12 @@ def test_check_in_every_branch_always_runs(actions, first, rest, blocks):
 )
 def test_dotnet_may_push_an_image(actions, option, pushes):
     assert any(each.runs == "push" for each in actions(f"dotnet publish {option}", {}).unknown_effects) == pushes
+
+
+def test_settings_of_turborepo_with_comments_and_trailing_commas(actions):
+    text = '{"$schema": "https://a/*,]", /* a "b */ "tasks": {"all": {"dependsOn": ["//#go",], // c\n},},}'
+    assert [touch.namespace for touch in actions("turbo run all", TURBO | {"turbo.json": text}).touches] == ["root"]
+
+
+def test_invalid_settings_of_turborepo_are_reported(actions):
+    assert "`turbo.json` is not a valid" in actions("turbo run go", TURBO | {"turbo.json": "{"}).unreadable_reason

@@ -30,7 +30,9 @@ _WITHOUT_EFFECT = frozenset(
 _KEYS = frozenset({*_NEEDS, *_COMMANDS, *_SETTINGS, *_WITHOUT_EFFECT})
 _ARGUMENTS = compile_lazily(r"\{args(?::([^{}]*))?\}")
 _TEMPLATE = compile_lazily(r"(?<!\$)\{\{(?! ?(?:\.|json ))[^{}]*\}\}")
-_COMMENT = compile_lazily(r"(?m)^[ \t]*//.*")
+_STRING = r'("(?:[^"\\]|\\.)*+"?)'
+_COMMENT = compile_lazily(rf"(?s){_STRING}|//[^\n]*|/\*.*?(?:\*/|\Z)")
+_TRAILING_COMMA = compile_lazily(rf"(?s){_STRING}|,(?=\s*[}}\]])")
 
 
 class _Runner(msgspec.Struct, frozen=True):
@@ -140,7 +142,7 @@ def parse_settings(name: str, text: str) -> object:
     """Return the content of a file, None if it is invalid."""
     try:
         if ".json" in name:
-            return json.loads(_COMMENT.sub("", text.removeprefix("\ufeff")))
+            return json.loads(_TRAILING_COMMA.sub(r"\1", _COMMENT.sub(r"\1 ", text.removeprefix("\ufeff"))))
         import tomllib
 
         return tomllib.loads(text)

@@ -7,7 +7,8 @@ from typing import Any
 
 from auditor.readers.shell.runners.packages import Package, find_workspace
 from auditor.readers.shell.runners.script_tables import parse_settings
-from auditor.readers.shell.runners.task import Call, sort_tasks
+from auditor.readers.shell.runners.task import Call, join, sort_tasks
+from auditor.readers.text.files import Unreadable
 
 
 def add_dependencies(
@@ -45,6 +46,8 @@ def _name(package: Package) -> str:
 
 def _read_tasks(call: Call, package: Package) -> dict[str, Any]:
     file = call.read(package.folder, ["turbo.json", "turbo.jsonc"])
-    settings = parse_settings("turbo.json", file.text) if file is not None else None
-    tasks = settings.get("tasks", settings.get("pipeline")) if isinstance(settings, dict) else None
+    settings = parse_settings("turbo.json", file.text) if file is not None else {}
+    if not isinstance(settings, dict):
+        raise Unreadable(f"`{join(package.folder, 'turbo.json')}` is not a valid JSON object", "Correct the file.")
+    tasks = settings.get("tasks", settings.get("pipeline"))
     return tasks if isinstance(tasks, dict) else {}
