@@ -100,3 +100,28 @@ def test_values_that_give_no_access_can_be_arguments(tmp_path, script, secret, e
 def test_all_secrets_in_an_argument(tmp_path):
     write(tmp_path, {"go": job({"run": 'jq -n --argjson s "$ALL" .', "env": {"ALL": "${{ toJSON(secrets) }}"}})})
     assert "`toJSON(secrets)` as a command-line argument" in messages(tmp_path, ARGUMENTS)
+
+
+@pytest.mark.parametrize(
+    ("command", "is_missing"),
+    [
+        ("zork src", False),
+        ("someone/zork-action@v1", False),
+        ("gradle zorkAll", False),
+        ("docker compose run web npm run test:ci", False),
+        ("npm ci", True),
+        ("zork test", True),
+        ("someone/setup-zork@v1", True),
+    ],
+)
+def test_a_linter_is_missing_only_if_no_unread_command_can_lint(tmp_path, command, is_missing):
+    write(tmp_path, {"go": job(step("pytest", ""), step(command, ""))}, "pull_request")
+    text = messages(tmp_path, "pipelines.pr_validates")
+    assert ("No recognized linter" in text, "No recognized secret scan" in text) == (is_missing, True)
+
+
+@pytest.mark.parametrize(("command", "expected"), [("zork src", "unknown"), ("ls", "fail"), ("eslint .", "pass")])
+def test_a_possible_linter_does_not_pass(tmp_path, command, expected):
+    others = step("pytest\ndocker build .\ntrivy fs --scanners vuln,secret --exit-code 1 .", "")
+    write(tmp_path, {"go": job(step("actions/checkout@v4", ""), others, step(command, ""))}, "pull_request")
+    assert list(results(tmp_path, "pipelines.pr_validates").values()) == [expected]

@@ -239,6 +239,7 @@ class Actions(Struct):
     checks: list[Check] = []
     smokes: list[Smoke] = []
     disclosures: list[Disclosure] = []
+    unread_tasks: list[str] = []
     dispatches: list[Dispatch] = []
     merges: list[Merge] = []
     inputs: list[Input] = []

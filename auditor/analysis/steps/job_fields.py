@@ -59,6 +59,7 @@ def action_fields(
     gaps = [job_gap(identity, name, reason.message, reason.hint, reason.at) for name, reason in missing.items()]
     fields = dict(zip(ACTIONS, _get_lists(actions), strict=True)) | dict.fromkeys(missing.keys() & ACTIONS)
     fields |= {"dispatches": actions.dispatches, "merges": actions.merges} | inputs
+    fields["unread_tasks"] = list(dict.fromkeys(map(str, actions.unread_tasks))) or UNSET
     if "touches" in missing and actions.possible_changes:
         fields["possible_changes"] = actions.possible_changes
     details = _find_detail_gaps(actions, identity)

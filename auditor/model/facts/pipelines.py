@@ -248,6 +248,9 @@ class Job(Fact, frozen=True, kw_only=True):
     """Comparisons of image digests."""
     checks: list[Check] | None
     """Quality checks, including scans and builds."""
+    unread_tasks: list[str] | UnsetType = UNSET
+    """Names of tasks of build tools, and of scripts in containers, whose definitions were not read. They can run
+    further checks. Missing if there are none."""
     releases: list[Release] | None = []
     """Helm charts that the job installs or upgrades."""
     uploads: list[Upload] | None = []

@@ -6,7 +6,10 @@
 #     check nothing, such as those that add labels, do not count. The control also accepts checks that run on
 #     pushes to new branches, because pull requests show their results.
 #   - An action, script or step that cannot be read counts if its name indicates a linter, tests or a build.
-#     A Terraform plan counts as a build. If the name indicates a secret scan, the result is unknown.
+#     A Terraform plan counts as a build.
+#   - A check is reported as missing only if no unread command, task or action can be that check. Each of them
+#     can lint, test or build, unless its name shows another purpose. A scan needs a name that indicates it.
+#     If there is no other finding, the result is then unknown.
 #   - `pre-commit run` counts as the hooks that it selects. The default hooks of Gitleaks and TruffleHog do
 #     not count, because they scan only uncommitted changes.
 #   - A check does not count if its failure is ignored, for example with exit code 0, `|| true` or
@@ -275,12 +278,35 @@ _absent := array.concat(_own, ["repository.other_pipelines"]) if count(input.rep
 
 _absent := _own if not count(input.repository) > 0
 
-# A script such as `bin/ci` can run these checks.
 _unread(kind) := ["unread checks"] if {
-	kind in {"lint", "tests", "build"}
 	some command in _unread_commands
-	regex.match(`(/|^(node|python3?|ruby) )(ci|checks?|verify|validate)(\.[a-z]+)?( |$)`, command)
+	_may_check(lower(command), kind)
 } else := _unread_scan(kind)
+
+_may_check(command, kind) if _names(command, kind)
+
+# Any command can lint, test or build, unless its name shows another purpose.
+_may_check(command, kind) if {
+	kind in {"lint", "tests", "build"}
+	name := regex.replace(command, `^[^ /]+/|@.*| -.*`, "")
+	not regex.match(`^(aws|az|curl|flyctl|gcloud|gh|kubectl|wget)( |$)|^(node -p|python3? -c) `, command)
+	not regex.match(`(^|[^a-z])(assign|cache|comment|delete|deploy|docs|download|install|javadoc|label)`, name)
+	not regex.match(`(^|[^a-z])(login|migrat|notif|secret|seed|setup|slack|upload|wait)`, name)
+	not _names_secret_scan(command)
+	_is_general(name)
+}
+
+_is_general(name) if regex.match(`(^|[/:_ -])(all|ci|checks?|verify|validate)(\.[a-z]+)?( |$)`, name)
+
+_is_general(name) if every kind, _ in _nouns { not _names(name, kind) }
+
+_names(command, "lint") if regex.match(`lint|(^|[^-])format|fmt|style`, command)
+
+_names(command, "tests") if regex.match(`(^|[^a-z])(test|spec|e2e)`, command)
+
+_names(command, "build") if regex.match(`build|compile`, command)
+
+_names(command, "vulnerabilities") if regex.match(`vuln|[^a-z]sast|security.?(audit|check|scan)`, command)
 
 _unread_scan(kind) := ["unread checks"] if {
 	kind == "secrets"
@@ -299,6 +325,13 @@ _unread_commands contains effect.command if {
 	data.lib.pipelines.validating[job.pipeline]
 	is_array(job.unread)
 	some effect in job.unread
+}
+
+_unread_commands contains task if {
+	some job in input.job
+	data.lib.pipelines.validating[job.pipeline]
+	is_array(job.unread_tasks)
+	some task in job.unread_tasks
 }
 
 _nouns := {

@@ -27,6 +27,8 @@ LINTERS = _LISTS.words("linters")
 TESTERS = _LISTS.words("test_runners")
 _RUNNERS = _LISTS.words("build_tools")
 PROGRAMS = LINTERS | TESTERS | _RUNNERS
+_BUILT_IN_TASKS = _LISTS.words("built_in_tasks")
+_TASK_NAME = compile_lazily(r"[\w:./-]{1,60}")
 _FRAMEWORKS = _LISTS.words("frameworks")
 _COMMANDS = {
     "lint": _LISTS.words("lint_commands"),
@@ -152,6 +154,7 @@ def record_check(command: Command, context: JobContext) -> bool:
         return True
     if name not in _RUNNERS:
         return False
+    _note_unread_tasks(command, context)
     kinds = _check_kinds(name, launchers.own_arguments(command))
     if name in _GRADLE and "lint" not in kinds and _runs_gradle_linter(command, context):
         kinds.append("lint")
@@ -174,6 +177,17 @@ def record_check(command: Command, context: JobContext) -> bool:
     ):
         return False
     return bool(kinds) or (name in _HARMLESS_BUILDS and not runs_own_program(command))
+
+
+def _note_unread_tasks(command: Command, context: JobContext) -> None:
+    """Note the tasks of a build tool whose definitions were not read."""
+    if command.is_expanded or command.name in {"bundle", "python", "python3"}:
+        return
+    has_many = command.name in _GRADLE | _MANY_TASKS | {"mvn", "mvnw"}
+    words = options.parse(launchers.own_arguments(command), _GRADLE_OPTIONS | _TASK_OPTIONS).positional
+    tasks = words[1:2] if words[:1] in (["run"], ["run-script"]) else []
+    tasks = tasks or [word for word in words[: None if has_many else 1] if word not in _BUILT_IN_TASKS]
+    context.actions.unread_tasks += filter(_TASK_NAME.fullmatch, tasks)
 
 
 def runs_own_program(command: Command) -> bool:
@@ -256,6 +270,10 @@ def record_container_check(command: Command, context: JobContext) -> None:
         command.name in _RUNNERS and {"lint", "tests"} & set(_check_kinds(command.name, command.words[1:]))
     ):
         record_check(command, context)
+    elif command.name in _RUNNERS:
+        _note_unread_tasks(command, context)
+    elif ("/" in command.words[0] or command.name.endswith(".sh")) and command.name not in SHELLS | _FRAMEWORKS:
+        context.actions.unread_tasks += filter(_TASK_NAME.fullmatch, [command.name])
 
 
 def record_format_comparison(command: Command, context: JobContext) -> None:

@@ -154,6 +154,12 @@ harmless_build_tools:
   - uv
   - yarn
 
+# Commands of build tools that run no task of the project. Add a command that manages dependencies or settings.
+built_in_tasks: [
+  add, audit, build, cache, ci, clean, config, dedupe, env, export, get, help, i, install, list, lock, ls, mod, outdated, pip,
+  prune, python, restore, self, store, sync, test, tool, venv, version, vet,
+]
+
 # Programs that check code only with certain arguments: the program, and the words that its command must contain. Unknown
 # programs with the command `lint`, `test` or `build` need no entry. Add a command that lints.
 lint_commands: [
