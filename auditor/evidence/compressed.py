@@ -226,7 +226,7 @@ def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: s
     return identity in first and first[identity] == second.get(identity)
 
 
-def candidates(records: Mapping[str, R], field: str, *values: str) -> Iterator[tuple[str, R]]:
+def candidates(records: Mapping[str, R], field: str, *values: str | None) -> Iterator[tuple[str, R]]:
     """Yield the records that may have one of these values in a field of this name, at any depth. This only avoids
     decoding the others: the caller must still check the field."""
     name = encode(field)[1:]  # a search for a quote would stop too often

@@ -71,6 +71,8 @@ class DeployedMerges(Struct, frozen=True):
     """Branches that match a pattern, but for which the job is skipped."""
     tags: list[str] = []
     """The filter for tags, as in `Start.tags`."""
+    is_certain: bool = True
+    """False if the job only possibly deploys, or starts a workflow of another repository."""
 
 
 class ChartInstallation(Struct, frozen=True):
@@ -253,12 +255,15 @@ class CollectContext(Struct, frozen=True):
                         self._by_hosted_name.setdefault(alias, place)
         return self._by_hosted_name.get(name.lower())
 
-    def deploys_each_merge(self, repository: str, branch: str) -> bool:
-        """Return whether a push to a branch deploys the application to production, and no Git tag does."""
-        return any(
-            branch not in merges.excluded and any(fnmatchcase(branch, pattern) for pattern in merges.patterns)
+    def deploys_each_merge(self, repository: str, branch: str) -> bool | None:
+        """Return whether a push to a branch deploys the application to production, and no Git tag does. Return None if
+        it possibly does."""
+        certain = [
+            merges.is_certain
             for merges in self.deployed_merges.get(repository, ())
-        )
+            if branch not in merges.excluded and any(fnmatchcase(branch, pattern) for pattern in merges.patterns)
+        ]
+        return (any(certain) or None) if certain else False
 
     def list_tag_filters(self, repository: str) -> list[list[str]]:
         """Return the filters for the Git tags that deploy the application to production."""

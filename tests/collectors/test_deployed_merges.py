@@ -82,3 +82,22 @@ def read_context(tmp_path, workflows):
 def test_a_file_keeps_its_collector_in_the_second_round():
     sources = auditing.demo().sources.values()
     assert {source.collector for source in sources if source.uri.endswith(".tf")} == {"terraform"}
+
+
+HANDOVER = "gh workflow run ship.yml -R my-org/infra"
+
+
+@pytest.mark.parametrize(
+    ("workflows", "expected"),
+    [
+        ([(MAIN, HANDOVER)], None),
+        ([(MAIN, "zork deploy', env: {GH_TOKEN: '${{ secrets.ZORK_KEY }}'}, id: 'a")], None),
+        ([(MAIN, HANDOVER), (MAIN, DEPLOY)], True),
+        ([(MAIN, HANDOVER + " -f environment=staging")], False),
+        ([(MAIN, HANDOVER.replace("ship", "docs"))], False),
+        ([(MAIN, HANDOVER), ("release", HANDOVER)], False),
+        ([(MAIN, HANDOVER), ("release", DEPLOY)], False),
+    ],
+)
+def test_merges_that_are_possibly_deployed(tmp_path, workflows, expected):
+    assert read_context(tmp_path, workflows).deploys_each_merge("my-org/shop", "main") is expected

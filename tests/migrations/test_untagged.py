@@ -173,3 +173,10 @@ def test_a_version_far_behind_the_default_branch_is_an_assumption(tmp_path, days
 def test_the_branch_replaces_abandoned_versions(tmp_path, days, names, filters, expected):
     history(tmp_path, [day * DAY for day in days], names=names)
     assert Releases(tmp_path, "", frozenset(), 1000 * DAY, 972 * DAY, tag_filters=filters).tags[-1].tag == expected
+
+
+@pytest.mark.parametrize(("day", "deployed", "has_branch"), [(600, None, True), (600, False, False), (60, None, False)])
+def test_a_possibly_deployed_branch_replaces_old_versions(tmp_path, day, deployed, has_branch):
+    history(tmp_path, [DAY, day * DAY], names=["v1.0.0"])
+    releases = Releases(tmp_path, "", frozenset(), 1000 * DAY, 972 * DAY, is_deployed=lambda _: deployed)
+    assert releases.tags[-1].tag.startswith("main on") == has_branch

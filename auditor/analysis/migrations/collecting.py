@@ -26,7 +26,7 @@ def facts(
     links: list[str],
     context: CollectContext,
     declared: Declarations | None = None,
-    is_deployed: Callable[[str], bool] = lambda _: False,
+    is_deployed: Callable[[str], bool | None] = lambda _: False,
 ) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
     """Return the facts of KINDS, with gaps and assumptions. Each fact and gap is returned once.
 
@@ -53,7 +53,7 @@ def _collect_repository(
     links: list[str],
     context: CollectContext,
     declared: Declarations,
-    is_deployed: Callable[[str], bool],
+    is_deployed: Callable[[str], bool | None],
 ) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
     reader = RepositoryReader(place, context)
     unread_folders = dict(unlisted) | {

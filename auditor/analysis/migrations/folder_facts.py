@@ -43,7 +43,7 @@ def folder_facts(
     declared: Declarations,
     *,
     all_listed: bool,
-    is_deployed: Callable[[str], bool],
+    is_deployed: Callable[[str], bool | None],
 ) -> Generator[tuple[str, Fact] | Gap | Assumed, None, set[str]]:
     """Yield the facts about the migrations in `locations`. Return the files that are dumps of a schema, not migrations.
 
@@ -171,7 +171,7 @@ def _is_unclear(folder: Folder) -> bool:
 
 
 def _releases(
-    place: RepositoryRoot, context: CollectContext, since: int, is_deployed: Callable[[str], bool]
+    place: RepositoryRoot, context: CollectContext, since: int, is_deployed: Callable[[str], bool | None]
 ) -> Releases:
     root = git_root(place.root)
     inner = "" if root is None else Path(os.path.relpath(place.root.resolve(), root)).as_posix()

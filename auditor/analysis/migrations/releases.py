@@ -182,7 +182,7 @@ class Releases:
         now: int = 0,
         since: int = 0,
         *,
-        is_deployed: Callable[[str], bool] = lambda _: False,
+        is_deployed: Callable[[str], bool | None] = lambda _: False,
         tag_filters: Sequence[Sequence[str]] = (),
         older: int = OLDER,
     ) -> None:
@@ -230,16 +230,18 @@ class Releases:
             raise type(error)(f"the git history could not be read: {error.reason}", error.hint) from None
 
     def _list_after_tags(self, root: Path, final: list[Release], tags: dict[str, str]) -> list[Release]:
-        """Return the default branch before the audit period, if its development went on for years without a version."""
+        """Return the default branch before the audit period, if its development went on for years without a version.
+        If its merges are possibly deployed, months are enough."""
         last = max(map(_TIME, final))
-        if self._tag_filters or not 0 < last < self.since - ABANDONED_TAG_LAG:
+        if self._tag_filters or not 0 < last < self.since - MAX_TAG_LAG:
             return []
         try:
+            lag = MAX_TAG_LAG if self._is_deployed(find_default_branch(root)[0]) is None else ABANDONED_TAG_LAG
             branch = self._on_branch(root)
             last = max([last, *(self._root(tags[tag])[1] for tag in tags if _is_prerelease(tag))])
         except Unreadable:
             return []
-        return [branch] if not branch.first and last < branch.time - ABANDONED_TAG_LAG else []
+        return [branch] if not branch.first and last < branch.time - lag else []
 
     def _list_merges(self, root: Path, tags: Collection[str]) -> list[Release]:
         """Return the commits of the branch whose merges are deployed, oldest first. `tags`: object IDs."""

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.production.purposes import names_documentation
 from auditor.evidence.compressed import candidates
 from auditor.evidence.context import DeployedMerges
 from auditor.model.configuration import Scope
@@ -31,7 +32,7 @@ def find_deployed_merges(
     for _, job in candidates(jobs, "event", "repository_dispatch", "workflow_dispatch"):
         if job.dispatches:
             senders.setdefault(job.pipeline.partition("#")[0], []).append(job)
-    merges: dict[str, list[DeployedMerges]] = {}
+    merges = _find_possible_merges(pipelines, jobs, senders, by_repository)
     by_tag: dict[str, list[DeployedMerges]] = {}
     for _, job in candidates(jobs, "verb", *_VERBS):
         deployments = [
@@ -55,9 +56,48 @@ def find_deployed_merges(
         is_application = any(touch.images or touch.verb == "migrate" for touch in deployments)
         for start in starts:
             if start.cause == "push" and (is_application or not start.paths):
-                excluded = [*job.excluded_branches, *(name[1:] for name in start.branches if name.startswith("!"))]
-                merges.setdefault(repository, []).append(DeployedMerges(start.branches or ["*"], excluded))
+                merges.setdefault(repository, []).append(_select_merges(job, start, is_certain=True))
     return merges | {name: found if all(push.tags for push in found) else [] for name, found in by_tag.items()}
+
+
+def _select_merges(job: Job, start: Start, *, is_certain: bool) -> DeployedMerges:
+    excluded = [*job.excluded_branches, *(name[1:] for name in start.branches if name.startswith("!"))]
+    return DeployedMerges(start.branches or ["*"], excluded, is_certain=is_certain)
+
+
+def _find_possible_merges(
+    pipelines: Mapping[str, Pipeline],
+    jobs: Mapping[str, Job],
+    senders: Mapping[str, list[Job]],
+    by_repository: Mapping[str, list[str]],
+) -> dict[str, list[DeployedMerges]]:
+    """Return the pushes that possibly deploy, for each repository in which no other job possibly deploys tags."""
+    unknown = [job for _, job in candidates(jobs, "touches", None) if job.touches is None]
+    possible = [job for job in unknown if not job.possible_changes or "deploy" in job.possible_changes]
+    possible += [job for group in senders.values() for job in group if _hands_over(job, by_repository)]
+    merges: dict[str, list[DeployedMerges]] = {}
+    by_tag: set[str] = set()
+    for job in possible:
+        if job.pipeline not in pipelines or names_other_environment(job.environment):
+            continue
+        repository = job.pipeline.partition("#")[0]
+        starts = _list_starts(pipelines[job.pipeline], by_repository[repository], pipelines)
+        pushes = [_select_merges(job, start, is_certain=False) for start in starts if start.cause == "push"]
+        merges.setdefault(repository, []).extend(pushes)
+        if not pushes and any(start.cause == "tag" for start in starts):
+            by_tag.add(repository)
+    return {name: found for name, found in merges.items() if found and name not in by_tag}
+
+
+def _hands_over(job: Job, read: Container[str]) -> bool:
+    """Return whether a job starts a workflow of an unread repository that can deploy the application to production."""
+    return any(
+        not (
+            names_other_environment(request.environment) or names_documentation(f"{request.repository} {request.name}")
+        )
+        for request in job.dispatches
+        if request.repository and request.repository not in read
+    )
 
 
 def _dispatches(sender: Job, pipeline: Pipeline, repository: str) -> bool:

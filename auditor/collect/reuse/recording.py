@@ -162,7 +162,7 @@ class _ObservedContext(CollectContext, frozen=True):
         with inputs.unrecorded():
             return super().find_checkout(name)
 
-    def deploys_each_merge(self, repository: str, branch: str) -> bool:
+    def deploys_each_merge(self, repository: str, branch: str) -> bool | None:
         inputs.depend_on("merges", repository, branch)
         with inputs.unrecorded():
             return super().deploys_each_merge(repository, branch)
