@@ -84,3 +84,7 @@ def test_only_a_login_is_one_word(query):
 def test_similar_names(setting, key):
     assert (gives_no_access(setting), is_confidential(setting)) == (True, False)
     assert (gives_no_access(key), is_confidential(key)) == (False, True)
+
+
+def test_a_computed_name_is_no_setting():
+    assert not gives_no_access("secrets[vars.KEY_NAME]")

@@ -77,8 +77,8 @@ def names_secret_manager(text: str) -> bool:
 
 def _names_setting(name: str) -> bool:
     """Return whether a name indicates a value that gives no access, such as a host or an ID."""
-    name = re.sub(r"_(?:PROD|PRD|PRODUCTION|LIVE|\d+)$", "", normalize(name))
-    return classify_name(name) not in {"account", "key"} and not _is_secret_url(name)
+    is_login = _is_secret_url(re.sub(r"_(?:PROD|PRD|PRODUCTION|LIVE|DEV|STAGING|\d+)$", "", normalize(name)))
+    return classify_name(name) not in {"account", "key"} and not is_login
 
 
 @lru_cache(maxsize=_CACHED_NAMES)

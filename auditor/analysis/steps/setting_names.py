@@ -69,7 +69,9 @@ def normalize(name: str) -> str:
 @lru_cache(maxsize=4096)
 def classify_name(name: str) -> NameKind:
     """Return the kind of value that the name of a secret indicates, `key` if it indicates nothing else."""
-    words = _STAGE.sub("", f"_{normalize(name)}_") if len(name) <= _MAX_NAME else ""
+    if "[" in name or len(name) > _MAX_NAME:  # `secrets[vars.KEY_NAME]` is no name
+        return "key"
+    words = _STAGE.sub("", f"_{normalize(name)}_")
     return next((kind for kind, pattern in _PATTERNS if pattern.search(words)), "key")
 
 

@@ -280,6 +280,7 @@ _absent := _own if not count(input.repository) > 0
 
 _unread(kind) := ["unread checks"] if {
 	some command in _unread_commands
+	not regex.match(`(?i)commit-?lint|pr-title`, command)
 	_may_check(lower(command), kind)
 } else := _unread_scan(kind)
 
@@ -291,7 +292,7 @@ _may_check(command, kind) if {
 	name := regex.replace(command, `^[^ /]+/|@.*| -.*`, "")
 	not regex.match(`^(aws|az|curl|flyctl|gcloud|gh|kubectl|wget)( |$)|^(node -p|python3? -c) `, command)
 	not regex.match(`(^|[^a-z])(assign|cache|comment|delete|deploy|docs|download|install|javadoc|label)`, name)
-	not regex.match(`(^|[^a-z])(login|migrat|notif|secret|seed|setup|slack|upload|wait)`, name)
+	not regex.match(`(^|[^a-z])(db:|login|merge|migrat|notif|secret|seed|setup|slack|upload|wait)`, name)
 	not _names_secret_scan(command)
 	_is_general(name)
 }
