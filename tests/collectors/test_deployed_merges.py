@@ -101,3 +101,11 @@ HANDOVER = "gh workflow run ship.yml -R my-org/infra"
 )
 def test_merges_that_are_possibly_deployed(tmp_path, workflows, expected):
     assert read_context(tmp_path, workflows).deploys_each_merge("my-org/shop", "main") is expected
+
+
+@pytest.mark.parametrize("trigger", ["push", "{push: {branches: [main, live], tags: [v*]}}"])
+@pytest.mark.parametrize("branch", ["main", "live"])
+def test_a_condition_selects_the_head_branch(tmp_path, trigger, branch):
+    deploy = f"{DEPLOY}'}}], if: \"github.event.workflow_run.head_branch == '{branch}'\"}}}} #"
+    context = read_context(tmp_path, [(trigger, "ls"), (AFTER % ("w0", ""), deploy)])
+    assert [name for name in ("main", "live") if context.deploys_each_merge("my-org/shop", name)] == [branch]

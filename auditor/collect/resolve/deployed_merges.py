@@ -43,10 +43,10 @@ def find_deployed_merges(
         if not deployments or job.pipeline not in pipelines:
             continue
         repository = job.pipeline.partition("#")[0]
-        starts = _list_starts(pipelines[job.pipeline], by_repository[repository], pipelines)
+        starts = _list_starts(job, by_repository[repository], pipelines)
         for sender in senders.get(repository, ()):
             if sender.pipeline in pipelines and _dispatches(sender, pipelines[job.pipeline], repository):
-                starts += _list_starts(pipelines[sender.pipeline], by_repository[repository], pipelines)
+                starts += _list_starts(sender, by_repository[repository], pipelines)
         for start in starts:
             if start.cause == "tag":
                 by_tag.setdefault(repository, []).append(DeployedMerges([], [], start.tags or []))
@@ -81,7 +81,7 @@ def _find_possible_merges(
         if job.pipeline not in pipelines or names_other_environment(job.environment):
             continue
         repository = job.pipeline.partition("#")[0]
-        starts = _list_starts(pipelines[job.pipeline], by_repository[repository], pipelines)
+        starts = _list_starts(job, by_repository[repository], pipelines)
         pushes = [_select_merges(job, start, is_certain=False) for start in starts if start.cause == "push"]
         merges.setdefault(repository, []).extend(pushes)
         if not pushes and any(start.cause == "tag" for start in starts):
@@ -110,10 +110,10 @@ def _dispatches(sender: Job, pipeline: Pipeline, repository: str) -> bool:
     )
 
 
-def _list_starts(pipeline: Pipeline, neighbors: list[str], pipelines: Mapping[str, Pipeline]) -> list[Start]:
-    """Return the triggers of a pipeline, and of the pipelines whose end starts it. `neighbors`: the IDs of the
+def _list_starts(job: Job, neighbors: list[str], pipelines: Mapping[str, Pipeline]) -> list[Start]:
+    """Return the triggers of a job, and of the pipelines whose end starts it. `neighbors`: the IDs of the
     pipelines of its repository."""
-    starts = _list_own_starts(pipeline)
+    starts = _list_own_starts(pipelines[job.pipeline])
     level = starts
     for _ in range(_MAX_CHAIN):
         links = {(start.source, tuple(start.source_branches or ())) for start in level if start.cause == "upstream"}
@@ -125,7 +125,7 @@ def _list_starts(pipeline: Pipeline, neighbors: list[str], pipelines: Mapping[st
             for start in _list_own_starts(other)
             if (selected := _filter_start(start, patterns)) is not None
         ]
-        starts = [*starts, *level]
+        starts += filter(None, (_filter_start(start, tuple(job.source_branches or ())) for start in level))
     return starts
 
 

@@ -160,6 +160,12 @@ def _list_head_branches(event: Event, lookup: Lookup) -> list[str]:
     return [] if {"*", "**"} & set(names) else names
 
 
+def list_source_branches(lookup: Lookup) -> list[str]:
+    """Return the head branches for which `workflow_run` starts a job, [] for any branch."""
+    event = next((event for event in lookup.run.events if event.name == "workflow_run"), None)
+    return _list_named_branches(event, lookup) if event is not None else []
+
+
 def _list_named_branches(event: Event, lookup: Lookup) -> list[str]:
     """Return the names of head branches that the conditions or the filter of `workflow_run` allow, [] for any name."""
     if not _can_run(lookup, {f"{_RUN}head_branch": known("\0")}):

@@ -29,6 +29,7 @@ from auditor.collectors.github_actions.authentication import (
 from auditor.collectors.github_actions.caches import writes_cache
 from auditor.collectors.github_actions.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.cancellation import mark_cancelled_waiting
+from auditor.collectors.github_actions.event_origins import list_source_branches
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.guards import Guards, Visit, list_closed_events, list_visits
 from auditor.collectors.github_actions.images import list_job_images
@@ -369,6 +370,7 @@ def _build_job(
             not in pipeline.graph.running_jobs(msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
             closed_events=list_closed_events(pipeline, node.id, job.reader.outsiders.guards.visits) or msgspec.UNSET,
             excluded_branches=list_excluded_branches(pipeline, node.id),
+            source_branches=list_source_branches(job.lookup) or msgspec.UNSET,
             token_writes=list_token_writes(node),
             stage="",
             needs=[f"{identity}/{name}" for name in node.needs if name in by_node],

@@ -162,6 +162,8 @@ class Job(Fact, frozen=True, kw_only=True):
     `workflow_dispatch` if the job is skipped for a new branch. Missing if there are none."""
     excluded_branches: list[str] = []
     """Branches that a `push` trigger of the pipeline names, but for which a condition skips the job."""
+    source_branches: list[str] | UnsetType = UNSET
+    """For `workflow_run`: patterns of the branches of the other workflow that its conditions allow. Missing for all."""
     token_writes: list[str] = []
     """Permissions with write access that the `GITHUB_TOKEN` of the job has, such as `contents`. `*`: all permissions;
     `default`: the workflow does not define `permissions`. Empty for gocdnext."""
