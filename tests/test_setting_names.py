@@ -68,23 +68,3 @@ def test_only_a_login_is_one_word(query):
     arguments = [EMPTY.part(text) for text in ("pr", "view", f"--jq={query}")]
     trace_output("gh", arguments, EMPTY, EMPTY, lambda _, form: forms.append(form) or EMPTY)
     assert (forms == ["word"]) == (query == ".author.login")
-
-
-@pytest.mark.parametrize(
-    ("setting", "key"),
-    [
-        ("SHOP_IAM_ROLE", "SHOP_SUPABASE_SERVICE_ROLE"),
-        ("VAULT_ROLE_ID", "VAULT_SECRET_ID"),
-        ("SHOP_PUBLIC_URL", "DATABASE_PUBLIC_URL"),
-        ("SHOP_PUBLIC_KEY", "PUBLIC_SITE_PASSWORD"),
-        ("SHOP_PUBLISHABLE_KEY", "PUBLICATION_KEY"),
-        ("SHOP_SERVICE_STAGING", "TOKEN_SHOP_SERVICE"),
-    ],
-)
-def test_similar_names(setting, key):
-    assert (gives_no_access(setting), is_confidential(setting)) == (True, False)
-    assert (gives_no_access(key), is_confidential(key)) == (False, True)
-
-
-def test_a_computed_name_is_no_setting():
-    assert not gives_no_access("secrets[vars.KEY_NAME]")

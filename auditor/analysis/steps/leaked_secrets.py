@@ -8,7 +8,7 @@ import re
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.options import HTTP_CLIENTS
-from auditor.analysis.steps.setting_names import classify_name
+from auditor.analysis.steps.setting_names import has_setting_noun, normalize
 from auditor.model.facts.actions import Disclosure
 from auditor.model.place import At
 from auditor.readers.shell.state import State
@@ -23,9 +23,44 @@ MAX_COMMAND = 120
 MAX_WORD = 8192
 BUILTINS = _LISTS.words("shell_builtins")
 _TEXT_FILTERS = _LISTS.words("text_filters")
+_PLAIN = compile_lazily(
+    r"(?:^|_)(?:USER|USERNAME|USER_NAME|LOGIN|EMAILS?|HOST|HOSTNAME|PORT|REGION|ZONE|REGISTRY|REGISTRY_UR[IL]|NAMESPACE"
+    r"|ENDPOINT|BUCKET|ORG|ORGANI[SZ]ATION|OWNER|CHANNEL|DOMAIN|DATABASE|POOL|SERVICENAME)$|_NAME$"
+    r"|(?:^|_)E?MAIL_(?:B?CC|COPY|FROM|RECIPIENTS?|(?:REPLY_)?TO|SENDER)$"
+    r"|(?:^|_)(?:DB|FTP|MYSQL|PG|REDIS|SFTP|SMTP|SQL|SSH)(?:DATABASE|HOST|NAME|PORT|USER)$"
+    r"|(?:^|_)(?:(?:AWS|STORAGE)_ACCOUNT|(?:MIX|NODE|RACK|RAILS)_ENV|SSH_(?:ARGS|FLAGS|OPTIONS|OPTS))$"
+    r"|^(?!.*(?:ACCOUNT|AUTH|CON[FN]|CRED|ENV|HOOK|KEY|PASS|PAT_|PROFILE|PWD|SAS|SECRET|TOKEN|UR[IL]))(?:.*_)?"
+    r"(?:CONTAINER|LOCALE|MESSAGE|SCHEMA|SKU|TIMEZONE|TITLE)$",
+    re.IGNORECASE,
+)
+_IDENTIFIER = compile_lazily(
+    r"(?:CLIENT|TENANT|PROJECT|ACCOUNT|KEY|SUBSCRIPTION|APP|CHAT|TEAM|ORG|SITE|ZONE|ROOM)_?ID$"
+    r"|PUBLIC|^(?:REACT_APP|VITE)_|(?:^|_)PROJECT$|ROLE_ARN$"
+    r"|^(?!.*SECRET).*ACCESS_KEY_ID_|(?:CAPTCHA|TURNSTILE)_(?:V\d_)?SITE_?KEY(?:_V\d|_PROD|_PRODUCTION)?$",
+    re.IGNORECASE,
+)
+# Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
+_RESOURCE = compile_lazily(
+    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"
+    r"|ARN|PATH|DIR|SENTRY_DSN|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
+    r"|CA_(?:BUNDLE|CERT(?:IFICATE)?|CRT)|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
+    r"|(?:^|_)SENTRY_DSN_(?!.*(?:AUTH|DATABASE|DB|KEY|PASS|POSTGRES|PRIVATE|REDIS|SECRET|SQL|TOKEN))"
+    r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:(?<=_)ENVIRONMENT|API_URL)$",
+    re.IGNORECASE,
+)
+# Words for a setting, anywhere in a name, unless another word indicates a key or a URL with a password.
+_SETTING = compile_lazily(
+    r"(?<![A-Z])(?:BACKENDS|VERIFY|(?:ACCOUNT|GROUP)_SID|(?:BUCKET|CLUSTER|DOMAIN|HOST)_UR[IL]"
+    r"|(?:API|APP|AUTH|BACKEND|BASE|CALLBACK|CDN|ENDPOINT|FRONTEND|HEALTH|REDIRECT|SERVER|SITE|SUPABASE|TEST|WEB"
+    r"|ARGOCD|GRAFANA|ISSUER|JIRA|SENTRY|SONAR|VAULT|WEBSITE|^PROD|^PRODUCTION|^STAGING)_?UR[IL])(?![A-Z])"
+)
 _KEY = compile_lazily(
     r"KEY|PASS|PWD|SECRET|TOKEN|CRED|CERT|CONFIG|CONN|JSON|HOOK|SIGN|PRIVATE|BASE64|AUTH(?!_?UR)"
     r"|(?<![A-Z])(?:B64|CODE|DSN|ENV|JWT|PAT|PEM|PW|SAS?|SSH)(?![A-Z])|(?:DB|DATABASE|MONGO|MQ|POSTGRES|REDIS|SQL).*UR[IL]"
+)
+_SWITCH = compile_lazily(
+    r"^(?!.*(?:BYPASS|CAPTCHA|HEADER|OTP|PIN|SALT|SEED|UR[IL]))"
+    r"(?:(?:.*_)?(?:USE|ENABLE|DISABLE|SKIP)_[A-Z0-9_]+|(?:.*_)?(?:DEBUG|DISABLED|DRY_RUN|ENABLED))$"
 )
 # `ENV` is either the name of an environment or a file with all its keys. Only the use shows which.
 _ENVIRONMENT = compile_lazily(r"(?<![A-Z])ENV(?![A-Z])")
@@ -40,6 +75,9 @@ _DATABASE_CLIENTS = frozenset({"mongo", "mongodump", "mongosh", "pg_dump", "pg_r
 _CONNECTION = compile_lazily(r"\w*UR[IL]")
 _NAMES_KEY = compile_lazily(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$|PUBLIC")
 """Secrets that only say where a key is."""
+_STAGE_SUFFIX = compile_lazily(
+    r"(?<!ACCOUNT)(?<!DATABASE)(?<!LOGIN)_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST|UAT)$"
+)
 _EXTRACTS_SETTING = compile_lazily(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
 ALL_SECRETS = "toJSON(secrets)"
 _ALL_SECRETS = compile_lazily(r"(?i)\$\{\{ ?toJSON\( ?secrets ?\)")
@@ -51,12 +89,21 @@ _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 def is_public_name(name: str) -> bool:
     """Return whether the name of a secret suggests a public value, such as a user name, an address or an ID."""
-    return classify_name(name) == "public"
+    return _PLAIN.search(name) is not None or _IDENTIFIER.search(name) is not None
 
 
 def is_confidential(name: str) -> bool:
     """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
-    return classify_name(name) in {"address", "key"}
+    name = name if _KEY.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)
+    words = normalize(name)
+    is_setting = has_setting_noun(name) or names_switch(name) or (_SETTING.search(words) and not _KEY.search(words))
+    return not (is_public_name(name) or _RESOURCE.search(name) or is_setting)
+
+
+def names_switch(name: str) -> bool:
+    """Return whether a secret is named like a Boolean, such as `USE_HTTPS`."""
+    words = normalize(name)
+    return _SWITCH.match(words) is not None and _KEY.search(words) is None
 
 
 def is_chat_webhook(name: str) -> bool:

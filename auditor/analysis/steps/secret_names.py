@@ -10,8 +10,8 @@ import msgspec
 from msgspec import Struct
 
 from auditor.analysis.production.access import may_deploy_with
-from auditor.analysis.steps.leaked_secrets import is_public_name
-from auditor.analysis.steps.setting_names import classify_name, normalize
+from auditor.analysis.steps.leaked_secrets import is_public_name, names_switch
+from auditor.analysis.steps.setting_names import has_setting_noun, normalize
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import load_table
 
@@ -41,6 +41,7 @@ class _Platform(Struct, frozen=True):
 
 
 class _Table(Struct, frozen=True):
+    settings: list[str]
     secret_urls: list[str]
     keys: list[str]
     platforms: dict[str, _Platform]
@@ -77,8 +78,11 @@ def names_secret_manager(text: str) -> bool:
 
 def _names_setting(name: str) -> bool:
     """Return whether a name indicates a value that gives no access, such as a host or an ID."""
-    is_login = _is_secret_url(re.sub(r"_(?:PROD|PRD|PRODUCTION|LIVE|DEV|STAGING|\d+)$", "", normalize(name)))
-    return classify_name(name) not in {"account", "key"} and not is_login
+    name = re.sub(r"_(?:PROD|PRD|PRODUCTION|LIVE|\d+)$", "", normalize(name))
+    if _is_secret_url(name):
+        return False
+    is_setting = re.search(rf"(?:^|_){_any_of(_table().settings)}$", name) is not None
+    return is_setting or has_setting_noun(name) or is_public_name(name) or names_switch(name)
 
 
 @lru_cache(maxsize=_CACHED_NAMES)
@@ -87,9 +91,7 @@ def gives_no_access(name: str, variable: str = "") -> bool:
     variable or input that receives it, which says more than the name of the secret."""
     if platform_of_variable(variable):
         return False
-    if _is_for_other_service(name) or _is_for_other_service(normalize(variable)):
-        return True
-    if "PUBLIC" in name.upper() and is_public_name(name):
+    if _is_for_other_service(name) or _is_for_other_service(normalize(variable)) or "PUBLIC" in name.upper():
         return True
     if "ACCESS_KEY_ID" in name.upper() and "SECRET" not in f"{name} {variable}".upper():
         return True

@@ -1,6 +1,32 @@
 # What the names of secrets and variables indicate. Entries are regular expressions for whole words of a name in the
 # form `UPPER_SNAKE_CASE`. Keep each list sorted.
 
+# Last words of values that are often stored as secrets, but give no access, even after a word such as `KEY`.
+# `setting_names.py` has the general rule.
+settings:
+  - ARN
+  - AUDIENCE
+  - CA
+  - CERT
+  - CERTIFICATE
+  - CF_API
+  - DIR
+  - ENVIRONMENT
+  - FINGERPRINT
+  - HOST_KEY
+  - IDS?
+  - ISSUER
+  - PATH
+  - PROVIDER
+  - RESOURCE
+  - ROLE
+  - ROLE_TO_ASSUME
+  - SCOPE
+  - SERVICE
+  - SUBSCRIPTION
+  - UR[IL]
+  - VERSION
+
 # Words with which a URL contains a password or a token.
 secret_urls: [AMQP, CONNECTION, DATABASE, DB, DEPLOY, DIRECT, "(?:WEB)?HOOK", "MONGO(?:DB)?", MYSQL, PG, "POSTGRES(?:QL)?", REDIS, TRIGGER]
 
