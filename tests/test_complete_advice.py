@@ -9,7 +9,7 @@ import yaml
 
 from auditor.config import answers
 from auditor.model.report import Report
-from auditor.reports.common import priorities, services, unverified
+from auditor.reports.common import priorities, unverified
 from tests import auditing
 from tests.services.cases import ON_TAG, guarded
 from tests.services.organization import PAY, collect, workflow
@@ -72,8 +72,8 @@ def test_answers_do_not_repeat_scope(tmp_path, text):
     (tmp_path / "auditor.yaml").write_text(text)
     report = auditing.audit(tmp_path)
     assert unverified.questions(report)
-    for printed in (str([gap.hint for gap in report.gaps]), str([each.line for each in report.assumed])):
-        assert ("scope: {" not in printed) == ("to the list" in printed) == text.startswith("scope")
+    printed = str([gap.hint for gap in report.gaps])
+    assert ("scope: {" not in printed) == ("to the list" in printed) == text.startswith("scope")
 
 
 def test_entry_can_be_a_mapping():
@@ -86,14 +86,6 @@ def test_unpinned_action_does_not_fail_a_prerequisite(tmp_path):
     report = auditing.audit(tmp_path)
     assert "digests.plugins_pinned" in auditing.controls_with(report, "fail")
     assert not report.prerequisites["2"].counts["fail"]
-
-
-def test_paths_name_only_controls_with_findings(tmp_path):
-    write(tmp_path, {"ship": SHIP})
-    report = auditing.audit(tmp_path)
-    (service,) = report.services.values()
-    assert "credentials.scoped" in service.paths[0].closed_by
-    assert "credentials.scoped" not in services.controls_to_fix(report, service.paths[0])
 
 
 def test_branch_of_a_fork_is_explained(tmp_path):

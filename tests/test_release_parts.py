@@ -3,7 +3,7 @@
 import pytest
 
 from tests import auditing
-from tests.test_production_jobs import job, statuses, step, write
+from tests.test_production_jobs import MAIN, job, statuses, step, write
 
 DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
 PUSH = step("docker build --push -t acme/api:latest .", "DOCKER_PASSWORD")
@@ -63,3 +63,37 @@ def test_only_a_later_unread_job_can_be_the_smoke_test(tmp_path, needs, status):
 def test_an_unread_call_without_secrets_can_be_the_only_deployment(tmp_path, others, is_doubted):
     write(tmp_path, {"infra": {"uses": "acme/ci/.github/workflows/deploy.yml@v1"}, **others})
     assert ("main.yml/infra" in results(tmp_path, "rollouts.watched")) == is_doubted
+
+
+def test_tests_with_a_database_are_no_part_of_the_release(tmp_path):
+    tests = job(step("alembic upgrade head && pytest", "DATABASE_URL"))
+    write(tmp_path, {"integration": tests, "web": job(DEPLOY, needs="integration", environment="production")})
+    assert statuses(tmp_path)["integration"] != "assumed"
+
+
+def test_a_variable_selects_the_stage_for_each_event(tmp_path):
+    choice = {"inputs": {"target_environment": {"type": "choice", "options": ["test", "production"]}}}
+    target = {"SHOP_ENV": "${{ (github.event_name == 'push' && 'test') || inputs.target_environment }}"}
+    write(tmp_path, {"deploy": job(step("zork up"), env=target)}, {**MAIN, "workflow_dispatch": choice})
+    assert list(results(tmp_path, "duties.production_gated")) == ["main.yml (workflow_dispatch)/deploy"]
+
+
+@pytest.mark.parametrize(
+    ("settings", "option", "status"),
+    [
+        ('{"publishCmd": "flyctl deploy --image-label \\"${nextRelease.version}\\""}', "", "assumed"),
+        ("publishCmd: flyctl deploy", "", "assumed"),
+        ("publishCmd: flyctl deploy", " --dry-run", "no"),
+        ("# publishCmd: flyctl deploy\nextends: shared", "", "unknown"),
+    ],
+)
+def test_plugins_of_a_release_tool_can_deploy(tmp_path, settings, option, status):
+    write(tmp_path, {"release": job(step(f"npx semantic-release{option}", "FLY_API_TOKEN"))})
+    (tmp_path / ".releaserc").write_text(settings)
+    assert statuses(tmp_path) == {"release": status}
+
+
+@pytest.mark.parametrize(("option", "may_push"), [("--pre-release-label rc", False), ("--push", True)])
+def test_only_some_options_suggest_a_push(tmp_path, option, may_push):
+    write(tmp_path, {"go": job(step(f"zork {option}", "DOCKER_PASSWORD"))})
+    assert ("main.yml/go" in results(tmp_path, "attestations.sbom_attested")) == may_push

@@ -39,6 +39,7 @@ ONLY_GITHUB = {
     "attestations.sbom_attested",
     "branches.required_checks",
     "credentials.not_on_argv",
+    "credentials.workload_identity",  # tests/test_complete_advice.py pastes it
     "pipelines.failure_notified",
 }
 """Controls whose findings have text to paste only for GitHub Actions."""

@@ -42,4 +42,14 @@ def test_a_role_that_is_computed_like_that_of_production(tmp_path):
     )
     keys = {"permissions": {"id-token": "write"}}
     write(tmp_path, {"ship": job(DECIDE, login, step("terraform apply", ""), **keys)}, file="release")
-    assert status(tmp_path, {"go": job(DECIDE, login, step("terraform plan", ""), **keys)}) == "unknown"
+    write(tmp_path, {"go": job(DECIDE, login, step("terraform plan", ""), **keys)}, "pull_request")
+    assert results(tmp_path, "credentials.scoped")["main.yml/go#${{ steps.due.outputs.role }}"].status == "unknown"
+
+
+def test_tests_before_a_deployment_are_no_condition(tmp_path):
+    assert status(tmp_path, {"go": job(step(f"python manage.py check && {DEPLOY}", "KUBECONFIG"))}) == "fail"
+
+
+def test_a_self_hosted_runner_needs_no_secret(tmp_path):
+    steps = job(DECIDE, step(DEPLOY, ""), step("gh pr comment", "GH_PAT", **GUARD), **{"runs-on": "self-hosted"})
+    assert status(tmp_path, {"go": steps}) == "fail"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
 from auditor.readers.text.regex import compile_lazily
 
@@ -19,12 +18,6 @@ def describe_entry(line: str) -> str:
         return ""
     key = ".".join(filter(None, ["scope", match[1], match[2]]))
     return f"`{match[3]}` to the list `{key}` in auditor.yaml"
-
-
-def adapt_assumption(assumption: Assumed) -> Assumed:
-    """Return an assumption that names the entry to add instead of a whole line."""
-    entry = describe_entry(assumption.line)
-    return replace(assumption, line=f"add {entry}".replace("`", "")) if entry else assumption
 
 
 def adapt_hint(hint: str) -> str:

@@ -21,10 +21,11 @@ approval_gate(id, job) := {
 } else := {
 	"fix": concat("", [
 		sprintf("Add environment `%v` with required reviewers and %v to job `%v`", [
-			environment, _allowed(id, job).rule, key,
+			_shown(job), _allowed(id, job).rule, key,
 		]),
 		{true: ". ", false: ", and move its secrets there. "}[_move_secrets(id, job) == ""],
 		_protect(id, job, environment), _change_subject(id, job, environment), _move_secrets(id, job), skip.fix,
+		{true: "", false: " Protect each production environment of the matrix."}[_shown(job) == environment],
 	]),
 	"example": sprintf("jobs:\n  %v:\n    environment: %v%v", [key, _written(job), skip.example]),
 } if {
@@ -171,6 +172,10 @@ _written(job) := sprintf("${{ matrix.%v }}", [job.target_key]) if {
 	job.target_key
 } else := sprintf("${{ inputs.%v }}", [job.target_input]) if {
 	object.get(job, "target_input", "") != ""
+} else := _environment(job)
+
+_shown(job) := _written(job) if {
+	job.target_key
 } else := _environment(job)
 
 # The production environment that the job changes, otherwise the first one in auditor.yaml, or the usual name.

@@ -31,6 +31,7 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch
 
+_FOR_SERVICES = frozenset({"docker", "helm", "kamal", "kubectl", "ssh"})
 _EACH_PUSH = frozenset({"push", "upstream"})
 
 
@@ -139,7 +140,8 @@ def compare_with_production(change: Change, others: Repository) -> Status:
         return change.status
     if others.has_named:
         return "apart" if _is_beside_production(touch, job, others) else "unnamed"
-    return "apart" if others.has_application and publishes_documentation(job) else "unnamed"
+    is_site = publishes_documentation(job) and not (touch.images or touch.builds_image or touch.tool in _FOR_SERVICES)
+    return "apart" if others.has_application and is_site else "unnamed"
 
 
 def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repository) -> str:
@@ -215,7 +217,8 @@ def _is_other_component(touch: Touch, job: JobSigns, others: Repository, *, is_s
         return False
     is_before = not others.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
     is_together = is_same_push or (job.pipeline, job.condition) in others.runs
-    if touch.verb == "change" and any(map(names_other_work, job.telling_names)):
+    has_tests = any(check.of == "tests" for check in job.context.actions.checks)
+    if touch.verb != "deploy" and (has_tests or any(map(names_other_work, job.telling_names))):
         return False
     if others.tools and touch.tool not in others.tools:
         return touch.verb == "deploy" or is_together or is_before

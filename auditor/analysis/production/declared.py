@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from functools import lru_cache
+from typing import Literal
 
 from auditor.analysis.production.names import ends_with_other_environment, names_production
 from auditor.model.configuration import Scope
@@ -52,3 +53,18 @@ def is_other_environment(names: Iterable[str], scope: Scope, cluster: str = "") 
         if environment_names
         else None
     )
+
+
+def remove_variants(identity: str) -> str:
+    """Return the ID of a job without the events and the environment in parentheses."""
+    return "/".join(part.partition(" (")[0] for part in identity.split("/"))
+
+
+def find_job_declaration(identity: str, scope: Scope) -> Literal["production", "excluded", ""]:
+    """Return whether `scope.production.jobs` or `excluded_jobs` lists a job."""
+    if not (scope.production.jobs or scope.production.excluded_jobs):
+        return ""
+    names = [name for form in (identity, remove_variants(identity)) for name in (form, form.partition("#")[2])]
+    if any(matches_any(scope.production.jobs or (), name) for name in names):
+        return "production"
+    return "excluded" if any(matches_any(scope.production.excluded_jobs or (), name) for name in names) else ""

@@ -43,7 +43,7 @@ _PROMOTIONS = frozenset({"Switch-AzWebAppSlot", "pipelines:promote"})
 _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
-_NO_CHANGE = compile_lazily(r"--dry-run|can-i-deploy(?! deploy)|deploy validate")
+_NO_CHANGE = compile_lazily(r"--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation")
 _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
 """The subcommand with which tools such as Chalice build for a stage."""
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
@@ -69,8 +69,11 @@ _NO_TARGET = compile_lazily(
 )
 """Devices, the domain `.dev`, user names, and build modes, which are `production` in staging too. A variable such as
 `$STAGE` can contain any environment, so its name does not indicate staging."""
-_FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})")
-_IGNORED_OPTION = compile_lazily(r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode)[\w-]*")
+_FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})|&& *'[\w.-]*'\)? *\|\|(?= *[\w.-]+ *\}\})")
+"""The literal in an expression that can also have the value of an input or variable."""
+_IGNORED_OPTION = compile_lazily(
+    r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode|state$)[\w-]*"
+)
 _STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
 _PULL_REQUEST = compile_lazily(
     r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER|outputs\.pr[_-]name|(?<![a-z])pr-\$"

@@ -7,7 +7,7 @@ from typing import Literal, NamedTuple
 
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.production.declared import find_job_declaration, remove_variants
 from auditor.analysis.production.names import production_counterparts
 from auditor.analysis.production.purposes import (
     Stage,
@@ -166,17 +166,12 @@ class JobSigns(Struct, kw_only=True):
 
     def declaration(self, scope: Scope) -> Literal["production", "excluded", ""]:
         """Return whether `scope.production.jobs` or `excluded_jobs` lists the job."""
-        if not (scope.production.jobs or scope.production.excluded_jobs):
-            return ""
-        names = [name for identity in (self.identity, self.plain_id) for name in (identity, identity.partition("#")[2])]
-        if any(matches_any(scope.production.jobs or (), name) for name in names):
-            return "production"
-        return "excluded" if any(matches_any(scope.production.excluded_jobs or (), name) for name in names) else ""
+        return find_job_declaration(self.identity, scope)
 
     @property
     def plain_id(self) -> str:
         """The ID without the events and the environment in parentheses."""
-        return "/".join(part.partition(" (")[0] for part in self.identity.split("/"))
+        return remove_variants(self.identity)
 
     def setting(self, key: str) -> str:
         """Return the line of auditor.yaml that lists the job under a key of `scope.production`."""

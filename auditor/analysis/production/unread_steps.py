@@ -220,17 +220,11 @@ def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
 
 
 def _is_task(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
-    """Return whether no name suggests a deployment, and a command is a script of the application with its secrets, or
-    belongs to a pipeline for other work that no commit starts."""
+    """Return whether a script of the application runs with its secrets, and no name suggests a deployment."""
     names = [*_list_names(effect, job), *(() if job.has_deploying_neighbor else job.pipeline_names)]
     is_script = _SCRIPT.search(effect.command) is not None or "schedule" in job.causes
     has_access = job.has_own_runner or any(not name or is_for_infrastructure(name) for name in credentials)
-    is_tool = {"manual", "schedule"}.issuperset(job.causes) and any(
-        names_other_work(name) and "build" not in name.lower() for name in job.pipeline_names
-    )
-    return (is_tool or (is_script and not has_access)) and not any(
-        names_deployment(name) or names_publication(name) for name in names
-    )
+    return is_script and not has_access and not any(names_deployment(name) or names_publication(name) for name in names)
 
 
 def _is_scheduled_task(step: UnreadStep, job: JobSigns) -> bool:

@@ -80,10 +80,20 @@ def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext)
     name = action.partition("/")[2]
     is_build = NAMES_IMAGE_PUSH.search(name) or {"context", "push", "tags"} <= inputs.keys()
     is_build = is_build or ("deploy" in name and _creates_image_tag(inputs, context))
+    if _builds_and_deploys(name, inputs, context):
+        return True
     if not is_build or ("push" in inputs and inputs["push"].text.strip().lower() == "false"):
         return False
     has_login = any(login.target == "registry" for login in context.actions.logins)
     return has_login or "push" in name or "publish" in name or any(map(_REGISTRY_INPUT.search, inputs))
+
+
+def _builds_and_deploys(name: str, inputs: Mapping[str, Text], context: JobContext) -> bool:
+    """Return whether an action is named after deploying with Docker, and neither an input nor a job provides the image."""
+    if "deploy" not in name or "docker" not in name or any("image" in key or "tag" in key for key in inputs):
+        return False
+    jobs = (*context.earlier_jobs.values(), context.actions)
+    return not any(job.publishes or job.pushed_images for job in jobs) and context.workspace.has_dockerfile()
 
 
 def _creates_image_tag(inputs: Mapping[str, Text], context: JobContext) -> bool:

@@ -36,6 +36,7 @@ ACTIONS = (
 Publication = Literal["release", "preview", "stage"]
 """What an image of a job can be: a release, a preview or test image, or a build for another environment."""
 _get_lists = attrgetter(*ACTIONS)
+_LONG_OPTION = compile_lazily(r" --(?!push|publish)\S+|(?i:pre-?release|release[-_ ]?(?:notes|drafter))")
 _PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|(?:docker|image)(?!_)", re.IGNORECASE)
 
 
@@ -131,6 +132,11 @@ def _find_setting_gaps(identity: str, fields: Mapping[str, Any]) -> Iterator[Gap
             yield job_gap(identity, name, reason, hint, unknown.at)
 
 
+def _names_publication(command: str) -> bool:
+    """Return whether the program, a subcommand or a flag such as `--push` suggests a push. Longer options describe values."""
+    return _PUBLISHES.search(_LONG_OPTION.sub("", mask_references(command))) is not None
+
+
 def _find_unknown_publication(actions: Actions, secrets: Collection[str]) -> Remark | None:
     """Return a command with an unknown effect that may publish an image. If only a word in the command suggests this,
     the job must have credentials for a registry."""
@@ -142,6 +148,6 @@ def _find_unknown_publication(actions: Actions, secrets: Collection[str]) -> Rem
         for effect in actions.unknown_effects
         if effect.runs == "push"
         or effect.at in actions.possible_pushes
-        or (has_access and effect.runs != "containers" and _PUBLISHES.search(mask_references(effect.command)))
+        or (has_access and effect.runs != "containers" and _names_publication(effect.command))
     )
     return next(effects, None)

@@ -56,6 +56,7 @@ class Workspace(Struct):
     """Whether the repository may contain Argo Rollouts or Canaries, None if it has not been searched."""
     depends_on_date: bool = False
     """Whether the effect of a step depends on the date of the audit."""
+    _has_dockerfile: bool | None = None
     _documents: dict[str, Document | Unreadable | None] = {}
     _scripts: dict[str, Script | None] = {}
     _task_files: dict[str, Script] = {}
@@ -143,6 +144,13 @@ class Workspace(Struct):
                 elif entry.name in MANIFESTS:
                     manifests.append(Path(entry.path).relative_to(start).as_posix())
         return sorted(manifests, key=lambda path: (path.count("/"), path))
+
+    def has_dockerfile(self) -> bool:
+        """Return whether the first three levels of the repository contain a Dockerfile."""
+        if self._has_dockerfile is None:
+            patterns = (f"{'*/' * level}*{name}*" for level in range(3) for name in ("[Dd]ockerfile", "Containerfile"))
+            self._has_dockerfile = any(any(self.roots[0].glob(pattern)) for pattern in patterns)
+        return self._has_dockerfile
 
     def list_folders(self, name: str) -> list[str] | None:
         """Return the names of the subfolders of a folder, None if it does not exist or cannot be read."""

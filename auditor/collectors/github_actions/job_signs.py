@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import PurePosixPath
 
+from auditor.analysis.production.access import is_for_hosting
 from auditor.analysis.production.names import names_production, names_stage
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.production.signs import JobSigns
@@ -92,7 +93,8 @@ def _list_choices(lookup: Lookup) -> list[str]:
     if passed := passed[:1] or [text for name, text in job.inputs.items() if names_environment_input(name)]:
         return [value for text in passed for value in lookup.value_of(text).texts or ()]
     inputs = {name: each for event in lookup.run.events for name, each in event.trigger.inputs.items()}
-    names = [name for name in inputs if name.lower() in TARGET_INPUTS and uses_input(lookup, name)]
+    names = [name for name in inputs if name.lower() in TARGET_INPUTS or names_environment_input(name)]
+    names = [name for name in names if uses_input(lookup, name)]
     defaults = [text.text for name in names if (text := inputs[name].default) is not None]
     options = [value for name in names for value in lookup.run.dispatch_input(name).texts or ()]
     return options or list(filter(names_production, defaults))
@@ -117,6 +119,15 @@ def note_step(
             values = {name.lower(): lookup.fill(text.text).strip().lower() for name, text in step.inputs.items()}
             clues.switches = [f"{name}={value}" for name, value in values.items() if value in {"true", "false"}]
             clues.settings += list_settings(context.variables)
+
+
+def note_unexplained_key(step: Step, lookup: Lookup, context: JobContext, counts: Mapping[str, int]) -> None:
+    """Record an unknown effect for a release tool that receives the key of a server or platform, because its plugins
+    can deploy. `counts`: the numbers of effects before the step."""
+    if created := context.actions.tag_creations[counts["tag_creations"] :]:
+        names = (name for text in step.env.values() for name in find_secrets(text.text, lookup))
+        if any(is_for_hosting(name) or "KUBE" in name or "AWS_SECRET" in name for name in names):
+            context.add_unknown_effect("a plugin of the release tool may deploy", created[0].at, "release", "hidden")
 
 
 def _list_assignments(step: Step, lookup: Lookup) -> list[str]:

@@ -7,8 +7,9 @@ from typing import Any
 
 import msgspec
 
-from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.production.declared import find_job_declaration, matches_any, on_production
 from auditor.analysis.production.mentions import UNDECLARED
+from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.production.purposes import stages_of_title
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
@@ -45,7 +46,13 @@ from auditor.collectors.github_actions.job_outputs import (
 from auditor.collectors.github_actions.job_results import list_ignored_failures, weaken_job
 from auditor.collectors.github_actions.job_signs import describe_job
 from auditor.collectors.github_actions.leg_effects import LegEffects, restore_effects, take_effects
-from auditor.collectors.github_actions.legs import EnvironmentLegs, divide_by_environment, find_stage_key, is_free_text
+from auditor.collectors.github_actions.legs import (
+    EnvironmentLegs,
+    divide_by_environment,
+    divide_by_stage,
+    find_stage_key,
+    is_free_text,
+)
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
@@ -93,6 +100,8 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
             done[keys[name]] = call_outputs(node, nodes, identity, done, repository.workspace)
             continue
         groups = divide_by_environment(lookup)
+        if node.job.environment is None and not find_job_declaration(keys[name], repository.scope):
+            groups = divide_by_stage(groups[0].lookups)
         earlier = {
             keys[other]: done[keys[other]]
             for other in sorted(pipeline.graph.preceding_jobs(name))
@@ -255,10 +264,14 @@ def job_facts(
     _connect_rollbacks(jobs, pipeline)
     has_production = any(on_production(touch, scope) for job in jobs for touch in job.actions.touches)
     files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)
+    awaited = {other.node.id for earlier_jobs in preceding.values() for other in earlier_jobs}
     undecided = undecided_starts.find_undecided_jobs(graph, files)
     for job in jobs:
         job.has_undecided_start = job.node.id in undecided
         publication = "release" if has_production else _classify_publication(job, pipeline)
+        is_staging = names_other_environment(job.environment or "") and "pull_request" not in causes
+        if is_staging and job.actions.touches and job.node.id not in awaited:  # no later job can promote its image
+            publication = "stage"
         earlier_jobs = preceding[job.node.id]
         yield from _build_job(job, earlier_jobs, by_node, pipeline, identity, repository, publication)
     yield from call_facts(graph, identity)

@@ -11,7 +11,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.production.purposes import stages_of_name
+from auditor.analysis.production.purposes import names_other_work, stages_of_name
 from auditor.collectors.github_actions.computed_legs import MAX_LEGS, list_computed_legs
 from auditor.collectors.github_actions.conditions import is_possible
 from auditor.collectors.github_actions.expand import JobNode
@@ -51,7 +51,7 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
     lookups = [replace(lookup, leg=leg) for leg in legs] if 0 < len(legs) <= MAX_LEGS else [lookup]
     if job.environment is None:
         variants = [variant for leg in lookups for variant in _choose_targets(leg)]
-        return _divide_by_stage(variants if len(variants) <= MAX_LEGS else lookups)
+        return [EnvironmentLegs("", tuple(variants if len(variants) <= MAX_LEGS else lookups))]
     name = job.environment.name
     calls = [call for leg in lookups for each in choose_computed_legs(leg, name) for call in _choose_calls(each, name)]
     variants = [variant for call in calls for variant in _choose_inputs(call, name)]
@@ -72,9 +72,10 @@ def find_stage_key(job: Job) -> str:
     return ""
 
 
-def _divide_by_stage(variants: list[Lookup]) -> list[EnvironmentLegs]:
+def divide_by_stage(variants: tuple[Lookup, ...]) -> list[EnvironmentLegs]:
     """Return the variants of a job without an environment, with a group for each stage other than production."""
-    key, groups = find_stage_key(variants[0].node.job), dict[str, list[Lookup]]()
+    job, groups = variants[0].node.job, dict[str, list[Lookup]]()
+    key = "" if names_other_work(job.id) else find_stage_key(job)  # builds and plans would only repeat their findings
     for variant in variants:
         name = variant.leg[key].text if key in variant.leg else ""
         groups.setdefault(name if stages_of_name(name) == {"other"} else "", []).append(variant)

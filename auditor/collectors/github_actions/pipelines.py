@@ -14,6 +14,7 @@ from functools import partial
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.production.names import names_other_environment
 from auditor.collectors.github_actions.budget import MAX_PAIRS, MAX_RUN_JOBS, MAX_RUN_STEPS, Budget, TooLargeError
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.event_scripts import EventScripts, Summary
@@ -23,7 +24,7 @@ from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.legs import choose_computed_legs, count_legs
 from auditor.collectors.github_actions.lookup import Lookup, RunContext, unite
 from auditor.collectors.github_actions.outcomes import JobGraph
-from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target
+from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target, names_environment_input
 from auditor.collectors.github_actions.workflow import Script, Step, Workflow
 from auditor.readers.github_expressions import known
 from auditor.readers.text.located import Text
@@ -186,7 +187,15 @@ def _describe_target(lookup: Lookup) -> str:
         names = unite(variant.value_of(job.environment.name) for variant in variants).texts
         return ", ".join(sorted(names)) if names else lookup.fill(job.environment.name.text)
     passed = [text.text for name, text in job.inputs.items() if lookup.node.problem and name.lower() in TARGET_INPUTS]
-    return ", ".join(map(lookup.fill, passed)) or find_target(lookup)
+    return ", ".join(map(lookup.fill, passed)) or find_target(lookup) or _describe_variables(lookup)
+
+
+def _describe_variables(lookup: Lookup) -> str:
+    """Return the variables such as `DEPLOY_ENV` whose expression cannot select production for the event."""
+    layers = (*lookup.env, *(step.env for step in lookup.node.job.steps))
+    selecting = [(name, text) for layer in layers for name, text in layer.items() if "||" in text.text]
+    values = ((name, lookup.value_of(text).texts) for name, text in selecting if names_environment_input(name))
+    return ", ".join(name for name, texts in values if texts and all(map(names_other_environment, texts)))
 
 
 def _derives_image_tags(nodes: Mapping[str, JobNode]) -> bool:

@@ -40,7 +40,7 @@ from auditor.collectors.github_actions.declared_actions import find_declaration,
 from auditor.collectors.github_actions.fetching_actions import record_fetched_files
 from auditor.collectors.github_actions.images import COMMIT, container_image, referenced_code
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
-from auditor.collectors.github_actions.job_signs import note_step
+from auditor.collectors.github_actions.job_signs import note_step, note_unexplained_key
 from auditor.collectors.github_actions.known_actions.image_tags import (
     TAGS_VARIABLE,
     expand_tag_loops,
@@ -177,6 +177,8 @@ class StepReader(Struct, kw_only=True):
             self._run_script(step, raise_saved_code(step.id, step.run, later_steps, lookup), lookup)
         elif step.uses is not None:
             self._run_action(step, step.uses, lookup, level, why)
+        if len(actions.unknown_effects) == unknown_count and len(actions.touches) == counts["touches"]:
+            note_unexplained_key(step, lookup, self.context, counts)
         if handles_failure:  # the step does not run after a successful deployment
             del actions.probes[counts["probes"] :]
         elif len(actions.probes) == counts["probes"]:

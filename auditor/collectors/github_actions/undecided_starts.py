@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.collectors.github_actions.authentication import describe_runner
 from auditor.collectors.github_actions.certain_values import CertainValues
 from auditor.collectors.github_actions.conditions import can_be_skipped
 from auditor.collectors.github_actions.event_scripts import EventScripts
@@ -78,6 +79,8 @@ class _Outputs(Struct):
         if not conditions or not all(map(_OUTPUT.search, conditions)) or permissions_of(node).allows_write("id-token"):
             return False
         lookup = Lookup(run=self.run, node=node, env=(job.env, node.inherited_env))
+        if not describe_runner(lookup, has_identity=False).is_hosted:
+            return False
         return not any(_CREDENTIAL.search(text.text) for layer in lookup.env for text in layer.values()) and all(
             can_be_skipped(step, lookup) and "script" in self._find_origins(condition, node, 0)
             for step, condition in zip(filter(_has_credential, job.steps), conditions, strict=True)

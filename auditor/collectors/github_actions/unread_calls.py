@@ -24,7 +24,6 @@ from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.implied_images import NAMES_IMAGE_PUSH
 from auditor.analysis.steps.leaked_secrets import is_chat_webhook, is_confidential
 from auditor.analysis.steps.unknown_effects import suggests_deployment
-from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import DeclaredAction, known_actions
 from auditor.collectors.github_actions.conditions import skips_target_requests
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
@@ -88,7 +87,7 @@ def _record_possible_push(node: JobNode, job: JobSigns, at: At) -> None:
     if has_registry and "pull_request" in job.causes:
         context.mark_unknown(("uploads",), node.problem, at, node.hint)
     may_log_in = job.is_unread_deployment or node.job.inherits_secrets
-    may_push = has_registry or (may_log_in and _has_dockerfile(context.workspace))
+    may_push = has_registry or (may_log_in and context.workspace.has_dockerfile())
     if may_push and job.is_releasing and not job.is_elsewhere(at):
         job.possible_push = Question(node.problem, node.hint, at)
 
@@ -99,15 +98,7 @@ def _has_image(node: JobNode, job: JobSigns) -> bool:
     texts = [uses, *job.names, *context.secrets, *node.job.inputs, *(text.text for text in node.job.inputs.values())]
     is_built = any(each.builds or each.pushed_images or each.unknown_lists for each in context.earlier_jobs.values())
     has_registry = permissions_of(node).allows_write("packages")
-    return is_built or has_registry or any(map(_CONTAINERS.search, texts)) or _has_dockerfile(context.workspace)
-
-
-def _has_dockerfile(workspace: Workspace, folder: str = ".") -> bool:
-    """Return whether the first three levels of the repository contain a Dockerfile."""
-    if any(workspace.path(f"{folder}/{name}") for name in ("Dockerfile", "Containerfile")):
-        return True
-    names = workspace.list_folders(folder) if folder.count("/") < 2 else None
-    return any(_has_dockerfile(workspace, f"{folder}/{name}") for name in names or ())
+    return is_built or has_registry or any(map(_CONTAINERS.search, texts)) or context.workspace.has_dockerfile()
 
 
 def _is_for_deployment(file_name: str, node: JobNode, job: JobSigns) -> bool:

@@ -13,6 +13,7 @@ from auditor.readers.shell.conditions import Truth
 from auditor.readers.shell.positional import PARAMETERS, clear_arguments
 from auditor.readers.shell.state import Arm, Choice, Options, State
 from auditor.readers.shell.tree import Case, If, Item, Pipe, SimpleCommand
+from auditor.readers.shell.unread_output import tests_unread_program
 
 
 class Fork(Struct):
@@ -122,6 +123,8 @@ def select_branches(node: If, state: State) -> tuple[If, list[bool]]:
             if truth.result:
                 return If(tuple(branches), body), [*occurs, is_reached]
             continue
+        if truth.result is None and tests_unread_program(condition, state):
+            truth = conditions.UNDECIDED
         branches.append((condition, () if truth.result is False else body))
         occurs.append(is_reached and True in truth.occurring)
         is_reached = is_reached and False in truth.occurring

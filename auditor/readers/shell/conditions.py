@@ -17,7 +17,7 @@ from auditor.readers.shell.outcome import TESTS
 from auditor.readers.shell.positional import local_arguments
 from auditor.readers.shell.state import Options, State
 from auditor.readers.shell.tree import Case, If, Item, Pipe, SimpleCommand, Word
-from auditor.readers.shell.unread_output import decides_for_pull_request, is_for_pull_request, is_unread_program
+from auditor.readers.shell.unread_output import decides_for_pull_request
 from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 4
@@ -101,7 +101,7 @@ def _evaluate_command(words: Sequence[Word], state: State, depth: int) -> Truth:
         return {"true": TRUE, "false": FALSE}.get(
             constants.single(constants.evaluate_word(words[0], state)) or "", EITHER
         )
-    return UNDECIDED if is_unread_program([word.raw for word in words]) and is_for_pull_request(state) else EITHER
+    return EITHER
 
 
 def _evaluate_body(items: Sequence[Item], state: State, depth: int) -> tuple[Truth, bool] | None:

@@ -9,24 +9,30 @@ from collections.abc import Iterator, Sequence
 
 from auditor.readers.shell import constants
 from auditor.readers.shell.state import State
-from auditor.readers.shell.tree import Piece, SimpleCommand, Word
+from auditor.readers.shell.tree import Item, Piece, SimpleCommand, Word
 from auditor.readers.text.regex import compile_lazily
 
 _INTERPRETER = compile_lazily(r"python[\d.]*|node|tsx|ts-node|bun|deno|ruby|perl|php|go|npx|uv|poetry")
 _READS_REF = compile_lazily(
     r"git (?:describe|symbolic-ref|branch --show-current|rev-parse --abbrev-ref|tag --points-at)"
 )
+_CHECKS = compile_lazily(r"build|lint|(?<!la)test")
 _SUFFIXES = (".py", ".js", ".mjs", ".cjs", ".ts", ".rb", ".pl", ".php", ".go")
 
 
 def decides_for_pull_request(words: Sequence[Word], state: State) -> bool:
     """Return whether words contain the output of an unread program, in a script that only pull requests start."""
     commands = (command for word in words for piece in word.pieces for command in _list_sources(piece, state))
-    return any(map(is_unread_program, commands)) and is_for_pull_request(state)
+    return any(map(is_unread_program, commands)) and _is_for_pull_request(state)
 
 
-def is_for_pull_request(state: State) -> bool:
-    """Return whether only pull requests start the script."""
+def tests_unread_program(condition: Sequence[Item], state: State) -> bool:
+    """Return whether an `if` tests the exit code of such a program. Tests and builds are expected to succeed."""
+    commands = (words for words in _list_commands(condition) if not _CHECKS.search(" ".join(words[:4])))
+    return any(map(is_unread_program, commands)) and _is_for_pull_request(state)
+
+
+def _is_for_pull_request(state: State) -> bool:
     events = constants.evaluate_piece(Piece("variable", state.constants.event_variable), state)
     return all(event.startswith("pull_request") for event in events)
 
@@ -44,6 +50,10 @@ def _list_sources(piece: Piece, state: State) -> Iterator[Sequence[str]]:
     """Yield the commands whose output is in a variable or substitution."""
     if piece.kind == "variable":
         yield from (command.words for command in state.sources.get(piece.text, ()))
-    for node in (part.node for item in piece.body for pipe in item.pipes for part in pipe.parts):
+    yield from _list_commands(piece.body)
+
+
+def _list_commands(items: Sequence[Item]) -> Iterator[Sequence[str]]:
+    for node in (part.node for item in items for pipe in item.pipes for part in pipe.parts):
         if isinstance(node, SimpleCommand):
             yield [word.raw.strip("\"'") for word in node.words]

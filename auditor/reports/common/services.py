@@ -87,25 +87,6 @@ def service_of(report: Report, result: Result) -> Service | None:
     return report.services.get(result.subject) if result.control == PEOPLE_CONTROL else None
 
 
-class _FailedControls:
-    """The controls with findings. Keeps those of the last report, because each of its paths needs them."""
-
-    _last: tuple[list[Result], set[str]] = ([], set())
-
-    @classmethod
-    def of(cls, report: Report) -> set[str]:
-        results, names = cls._last
-        if results is not report.results:
-            names = {result.control for result in report.results if result.findings}
-            cls._last = report.results, names
-        return names
-
-
-def controls_to_fix(report: Report, path: ProductionPath) -> list[str]:
-    """Return the controls that close a path and have a finding."""
-    return [name for name in path.closed_by if name in _FailedControls.of(report)]
-
-
 def proof(report: Report, result: Result) -> ProductionPath | None:
     """Return the path that proves a finding. None for other results."""
     service = service_of(report, result)

@@ -40,10 +40,9 @@ def steps(report: Report, result: Result) -> list[str]:
         f"  {number}. {text(shorten(step.text, LONGEST))} {linked_location(report, step.at)}"
         for number, step in enumerate(path.steps, 1)
     ]
-    controls = services.controls_to_fix(report, path)
     return [
         *lines,
-        *([f"  - To close this path, fix: {', '.join(map(code, controls))}"] if controls else []),
+        *([f"  - To close this path, fix: {', '.join(map(code, path.closed_by))}"] if path.closed_by else []),
     ]
 
 

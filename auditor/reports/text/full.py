@@ -264,6 +264,8 @@ def _assumption_lines(report: Report) -> Iterator[Line]:
             else f"{one_line(assumption.what)}: {one_line(assumption.value)}. To change this: "
         )  # the line to add already contains both
         yield Line(Text.assemble(description, (one_line(assumption.line), "dim" if description else "")), 2, 2)
+    if sum(each.line.startswith("scope:") for each in report.assumed) + bool(report.scope.places) > 1:
+        yield Line(Text("auditor.yaml can have only one `scope`, so merge the lines that you add."), 2, 2)
     if not view.configuration_path(report) and any(each.line.startswith("sources:") for each in report.assumed):
         advice = "Run `auditor init` before you change `sources`. With this key, only the listed sources are read."
         yield Line(Text(advice), 2, 2)

@@ -55,8 +55,8 @@ def test_a_skipped_composite_action_does_not_replace_a_variable(collect_jobs, tm
 
 @pytest.mark.parametrize("command", ["kubectl config use-context staging", "kind create cluster"])
 def test_a_matrix_job_does_not_use_the_cluster_of_another_one(collect_jobs, command):
-    (job,) = collect_jobs(matrix(FOR_STAGING % f"run: {command}", DEPLOY % "${{ matrix.target }}"))
-    assert ("prod", "") in {(touch.namespace, touch.cluster) for touch in job.touches}
+    jobs = collect_jobs(matrix(FOR_STAGING % f"run: {command}", DEPLOY % "${{ matrix.target }}"))
+    assert ("prod", "") in {(touch.namespace, touch.cluster) for job in jobs for touch in job.touches}
 
 
 def test_a_matrix_job_does_not_commit_the_edits_of_another_one(collect_jobs):
@@ -66,8 +66,8 @@ def test_a_matrix_job_does_not_commit_the_edits_of_another_one(collect_jobs):
         FOR_STAGING % "run: git push",
         "{if: \"matrix.target == 'prod'\", uses: peter-evans/create-pull-request@v7}",
     )
-    (job,) = collect_jobs(matrix(*steps))
-    changes = [(touch.environment, touch.commits[0].way) for touch in job.touches]
+    jobs = collect_jobs(matrix(*steps))
+    changes = [(touch.environment, touch.commits[0].way) for job in jobs for touch in job.touches]
     assert changes == [("staging", "push"), ("prod", "pull request")]
 
 

@@ -156,7 +156,7 @@ harmless_build_tools:
 
 # Commands of build tools that run no task of the project. Add a command that manages dependencies or settings.
 built_in_tasks: [
-  add, audit, build, cache, ci, clean, config, dedupe, env, export, get, help, i, install, list, lock, ls, mod, outdated, pip,
+  add, audit, build, cache, ci, clean, config, dedupe, env, export, fetch, get, help, i, install, list, lock, ls, mod, outdated, pip,
   prune, python, restore, self, store, sync, test, tool, venv, version, vet,
 ]
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from auditor.analysis.production.names import ends_with_other_environment, names_other_environment
 from auditor.analysis.production.purposes import stages_of_arguments, stages_of_name, stages_of_title
 from auditor.analysis.steps import options
@@ -71,7 +73,12 @@ def deploy_to_heroku(step: ActionStep) -> None:
     """Record `akhileshns/heroku-deploy`, which pushes the code and returns when Heroku has released it."""
     name = step.value("heroku_app_name")
     environment = name if "$" not in name and stages_of_name(name) else ""
-    record_change(step, "heroku", "heroku_api_key", environment=environment, platform="source", waits="deployment")
+    details: dict[str, Any] = {
+        "platform": "source",
+        "waits": "deployment",
+        "builds_image": step.is_enabled("usedocker"),
+    }
+    record_change(step, "heroku", "heroku_api_key", environment=environment, **details)
     if url := step.value("healthcheck"):
         request = step.command(["curl", "--fail", url], at=step.input_location("healthcheck"))
         if step.is_enabled("rollbackonhealthcheckfailed"):

@@ -15,6 +15,7 @@ RUNNERS = {
     **dict.fromkeys(("npm-run-all", "run-s", "run-p", "concurrently"), "package_json"),
     **dict.fromkeys(("composer", "deno", "hatch", "mise", "pdm", "pipenv", "pixi", "poe", "rye"), "script_tables"),
     "just": "justfile",
+    "semantic-release": "semantic_release",
     **dict.fromkeys(("task", "go-task"), "taskfile"),
 }
 """Program -> the module that reads its files."""
