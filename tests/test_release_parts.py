@@ -97,3 +97,45 @@ def test_plugins_of_a_release_tool_can_deploy(tmp_path, settings, option, status
 def test_only_some_options_suggest_a_push(tmp_path, option, may_push):
     write(tmp_path, {"go": job(step(f"zork {option}", "DOCKER_PASSWORD"))})
     assert ("main.yml/go" in results(tmp_path, "attestations.sbom_attested")) == may_push
+
+
+@pytest.mark.parametrize(("secret", "status"), [("ZORK_TOKEN", "unknown"), ("SSH_KEY", "assumed")])
+def test_the_deployment_job_explains_the_name_of_its_workflow(tmp_path, secret, status):
+    write(tmp_path, {"deploy": job(DEPLOY), "other": job(step("zork run", secret))}, file="deploy")
+    assert statuses(tmp_path)["other"] == status
+
+
+@pytest.mark.parametrize(("branch", "status"), [("prod", "assumed"), ("main", "unknown")])
+def test_a_deployment_workflow_that_only_pushes_an_image(tmp_path, branch, status):
+    write(tmp_path, {"go": job(PUSH)}, {"push": {"branches": [branch]}}, file="deploy")
+    assert statuses(tmp_path) == {"go": status}
+
+
+def test_a_written_variable_reaches_the_environment_of_a_later_job(tmp_path):
+    steps = [
+        step("echo TO=dev >> $GITHUB_ENV", ""),
+        step("echo TO=prod >> $GITHUB_ENV", "", **{"if": "github.event_name == 'release'"}),
+        step('echo "to=${{ env.TO }}" >> $GITHUB_OUTPUT', "", id="pick"),
+    ]
+    condition = {"if": "always() && !contains(needs.*.result, 'failure')"}
+    web = job(DEPLOY, needs="pick", environment="${{ needs.pick.outputs.to }}", **condition)
+    write(
+        tmp_path,
+        {"pick": job(*steps, outputs={"to": "${{ steps.pick.outputs.to }}"}), "web": web},
+        {**MAIN, "release": {}},
+    )
+    assert list(results(tmp_path, "duties.production_gated")) == ["main.yml (release)/web"]
+
+
+def test_a_stored_key_is_reported_if_the_images_are_unknown(tmp_path):
+    write(
+        tmp_path, {"deploy": job(step("zork --push", "DOCKER_PASSWORD"), step("sam deploy", "AWS_SECRET_ACCESS_KEY"))}
+    )
+    assert results(tmp_path, "credentials.workload_identity")["main.yml/deploy"].status == "fail"
+
+
+def test_the_container_of_a_job_receives_secrets(tmp_path):
+    container = {"image": "python:3", "env": {"TOKEN": "${{ secrets.FLY_API_TOKEN }}"}}
+    write(tmp_path, {"web": job(DEPLOY)})
+    write(tmp_path, {"test": job(step("pytest", ""), container=container)}, "pull_request", "ci")
+    assert results(tmp_path, "pipelines.pr_never_publishes")["ci.yml/test"].status == "fail"

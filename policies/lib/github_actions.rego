@@ -148,7 +148,7 @@ _users_only_at[place] contains use.user if {
 	place := {"secret": use.secret, "at": min(places)}
 }
 
-_other_jobs := "Other jobs then need this environment or a secret of their own, such as"
+_other_jobs := "Other production jobs then need this environment, and the rest need separate secrets. Check"
 
 # An environment for production branches rejects the runs of the same job for pull requests.
 _skip_requests(job) := {

@@ -43,6 +43,7 @@ _permissions(job) := " write-all" if {
 	existing := {scope | some scope in job.token_writes; scope != "default"}
 	packages := {"packages" |
 		"default" in job.token_writes
+		is_array(job.publishes)
 		some publish in job.publishes
 		startswith(publish.image, "ghcr.io/")
 	}

@@ -331,7 +331,7 @@ def test_a_finding_in_the_baseline_is_not_denied() -> None:
 
 
 def test_a_report_without_deployments_states_this() -> None:
-    limit = "who can change production, because no deployment was found"
+    limit = "who can change production, because no job was found that deploys there"
     report = people.report({"my-org/shop": people.service(1, 1)})
     assert limit not in flat(screen(report))
     assert limit in flat(screen(minimal.changed(report, results=[], services={})))

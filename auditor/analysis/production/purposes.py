@@ -30,7 +30,9 @@ _OTHER_WORK = _LISTS.words("other_work")
 _MAINTENANCE = _LISTS.words("maintenance")
 _PUBLICATION = _LISTS.words("publication")
 _DOCUMENTATION = _LISTS.words("documentation")
-_DOCUMENTATION_SITES = frozenset({"apidocs", "docs", "documentation", "javadoc", "storybook", "styleguide", "typedoc"})
+_DOCUMENTATION_SITES = frozenset(
+    {"apidocs", "coverage", "docs", "documentation", "javadoc", "storybook", "styleguide", "typedoc"}
+)
 _SECRET_READING = _LISTS.words("secret_reading")
 _SECRET_WRITING = _LISTS.words("secret_writing")
 _LAUNCHERS = _LISTS.words("launchers")
@@ -43,7 +45,10 @@ _PROMOTIONS = frozenset({"Switch-AzWebAppSlot", "pipelines:promote"})
 _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
-_NO_CHANGE = compile_lazily(r"--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation")
+_NO_CHANGE = compile_lazily(
+    r"--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation"
+    r"|(?i:^(?:mark|record|tag|track) (?:the )?deployment$)"
+)
 _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
 """The subcommand with which tools such as Chalice build for a stage."""
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import PRODUCTION_WORDS
-from auditor.analysis.production.purposes import names_publication
+from auditor.analysis.production.purposes import names_deployment, names_publication
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.passed_tags import find_requested_tag
@@ -27,7 +27,9 @@ def record_pushed_image(job: JobSigns, scope: Scope) -> range:
     if image is None or not job.is_releasing or job.declaration(scope) or job.is_elsewhere(image.at):
         return range(0)
     is_for_registry = names_publication(context.environment) or "docker" in context.environment.lower()
-    if named or job.named_stages == {"production"} or (job.has_gate and not is_for_registry):
+    is_named = any(map(names_deployment, [*job.names, *job.pipeline_names]))
+    is_production = job.named_stages == {"production"} or (is_named and job.find_stage(image.at) == "production")
+    if named or is_production or (job.has_gate and not is_for_registry):
         trace = Trace(kind="tag", text=image.tag)
         images = [ImageSetting(key=image.image or "image", form="tag", trace=trace, at=image.at)]
         credentials = context.login_credentials() or [login.secret for login in context.actions.logins][-1:]

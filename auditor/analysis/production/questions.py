@@ -78,8 +78,11 @@ def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope) -> None:
         actions = job.context.actions
         if {job.identity, job.plain_id} & followed or "touches" in actions.unknown_lists or job.declaration(scope):
             continue
-        is_named, is_alone = any(map(names_deployment, job.purpose_names)), job.pipeline not in pipelines
+        names = [*job.purpose_names, *(() if pipelines else job.pipeline_names)]
+        is_named, is_alone = any(map(names_deployment, names)), job.pipeline not in pipelines
         for image in actions.publishes if job.is_releasing and not actions.dispatches else ():
+            if image.by == "promotion" and not is_alone:  # it marks what the pipeline deploys
+                continue
             is_pulled = not names_other_environment(image.tag) if is_named else is_alone and names_production(image.tag)
             if is_pulled and image.tag_kind == "moving" and image.tag not in tags and not job.is_elsewhere(image.at):
                 reason = "It is unknown whether production pulls the mutable tag that the job pushes."

@@ -343,7 +343,9 @@ def _rate_without_key(
     if is_named and is_in_deployment and job.is_releasing:  # an earlier step can leave its access to this one
         secrets = secrets or sorted(filter(may_deploy_with, context.secrets - job.git_credentials))
     is_server = job.has_own_runner and job.is_releasing
-    is_suggested = (is_server and _names_production(effect, job)) or (job.is_releasing and effect.runs == "deployment")
+    is_suggested = (is_server and _names_production(effect, job)) or (
+        job.is_releasing and effect.runs == "deployment" and bool(context.secrets or context.actions.logins)
+    )
     if not (secrets or context.actions.touches) and (is_suggested or _is_production_deployment(job)):
         secrets = [_RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
     if _REQUEST.search(effect.command) and (is_in_deployment or (job.is_releasing and context.actions.publishes)):
@@ -396,14 +398,17 @@ def _builds_for_neighbor(job: JobSigns) -> bool:
 
 
 def _is_deployment_job(job: JobSigns) -> bool:
-    """Return whether a job has an environment, or it or its pipeline is named like a deployment."""
+    """Return whether a job has an environment, or it or its pipeline is named like a deployment. Another job can explain
+    the name of the pipeline, unless this job has access to a server or cloud."""
     if any(names_deployment(name) and not names_other_work(name) for name in job.purpose_names):
         return True
     if any(map(names_other_work, job.telling_names)):
         return False
     environment = job.context.environment
     is_publication = names_publication(environment) or bool(job.context.actions.uploads)
-    return (bool(environment) and not is_publication) or any(map(names_deployment, job.pipeline_names))
+    has_access = job.has_own_runner or job.has_identity or any(map(is_for_infrastructure, job.context.secrets))
+    names = job.pipeline_names if has_access or not job.has_deploying_neighbor else []
+    return (bool(environment) and not is_publication) or any(map(names_deployment, names))
 
 
 def _is_production_deployment(job: JobSigns) -> bool:

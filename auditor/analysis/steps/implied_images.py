@@ -80,8 +80,7 @@ def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext)
     name = action.partition("/")[2]
     is_build = NAMES_IMAGE_PUSH.search(name) or {"context", "push", "tags"} <= inputs.keys()
     is_build = is_build or ("deploy" in name and _creates_image_tag(inputs, context))
-    if _builds_and_deploys(name, inputs, context):
-        return True
+    is_build = is_build or _builds_and_deploys(name, inputs, context)
     if not is_build or ("push" in inputs and inputs["push"].text.strip().lower() == "false"):
         return False
     has_login = any(login.target == "registry" for login in context.actions.logins)
@@ -219,7 +218,7 @@ def _may_start_image(touch: Touch) -> bool:
     if touch.images:
         return touch.tool != "kubectl" and all(image.form == "reference" for image in touch.images)
     is_script = bool(touch.unread and not touch.platform) or touch.tool in {"ansible", "ecspresso", "nomad", "ssh"}
-    return is_script and touch.platform != "source" and not touch.builds_image
+    return (is_script or "beanstalk" in touch.tool) and touch.platform != "source" and not touch.builds_image
 
 
 def note_digests(actions: Actions, outputs: Collection[Trace], texts: Iterable[str]) -> None:

@@ -18,8 +18,8 @@ from auditor.analysis.steps.scripts import describe_repository
 from auditor.collectors.github_actions.budget import STEP
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues, list_written
 from auditor.collectors.github_actions.conditions import (
-    FAILED,
     can_be_skipped,
+    follows_failure,
     is_possible,
     list_required_successes,
     may_run,
@@ -274,10 +274,10 @@ def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterat
     """Yield the known outputs of the jobs that a job needs. They are unknown if it can start without them."""
     node, condition = lookup.node, lookup.node.job.condition
     ignores_status = condition is not None and _STATUS.search(condition.text) is not None
-    follows_failure = condition is not None and ignores_status and is_possible(condition, lookup, FAILED)
+    can_follow_failure = condition is not None and ignores_status and follows_failure(condition, lookup)
     required = list_required_successes(condition) if condition is not None and ignores_status else set()
     for need in (nodes[name] for name in node.needs):
-        may_be_missing = follows_failure or (ignores_status and (need.needs or need.job.condition or need.is_call))
+        may_be_missing = can_follow_failure or (ignores_status and (need.needs or need.job.condition or need.is_call))
         for name, texts in _list_job_outputs(need, lookup.run, nodes):
             key = output_key(node, "needs", need.job.id, name)
             if not may_be_missing or need.job.id.lower() in required:

@@ -158,6 +158,9 @@ class Lookup(Struct, frozen=True, kw_only=True):
         if context == "matrix" and rest:
             text = self.leg.get(".".join(rest))
             return self._matrix_values(rest) if text is None else self.value_of(text)
+        if context == "needs" and not rest and self.find_result:  # `needs.*.result`
+            names = (need.text for need in self.node.job.needs)
+            return known({name: {"result": self((context, name, "result")), "outputs": UNKNOWN} for name in names})
         if context == "needs" and rest[1:] == ("result",):
             result = self.find_result(self.prefix + rest[0]) if self.find_result else "success"
             return known(result) if result else known("success", "failure", "cancelled", "skipped")

@@ -55,7 +55,7 @@ def _not_evaluated(report: Report) -> Iterator[_Limit]:
         yield plural(len(products), "unsupported product"), f"{shorten_list(products, 3)} (not supported)"
     rows = services.rows(report)
     if not rows and _finds_no_deployment(report):
-        yield "deployments (none found)", "who can change production, because no deployment was found"
+        yield "deployments (none found)", "who can change production, because no job was found that deploys there"
     if paths := list(dict.fromkeys(one_line(text) for row in rows for text in row.service.not_evaluated)):
         paths.sort(key=len)
         room = _NAMED_PATHS // 2 if rows[0].result.status == "fail" else _NAMED_PATHS

@@ -303,7 +303,7 @@ _is_general(name) if every kind, _ in _nouns { not _names(name, kind) }
 
 _names(command, "lint") if regex.match(`lint|(^|[^-])format|fmt|style`, command)
 
-_names(command, "tests") if regex.match(`(^|[^a-z])(test|spec|e2e)`, command)
+_names(command, "tests") if regex.match(`(^|[^a-z])((py|vi)?test|jest|r?spec|e2e)`, command)
 
 _names(command, "build") if regex.match(`build|compile`, command)
 

@@ -192,7 +192,10 @@ _how(id, pipeline, start) := {"fix": texts[0], "example": ""} if {
 	)
 } else := data.lib.github_actions.approval_gate(first, input.job[first]) if {
 	data.lib.ci.is_github(pipeline)
-	first := min({job_id | some job_id, job in _production_jobs(id); not data.lib.gates.reviewed(job)})
+	first := min({[job.gates != [], job_id] |
+		some job_id, job in _production_jobs(id)
+		not data.lib.gates.reviewed(job)
+	})[1]
 } else := data.lib.gocdnext.manual_start(start) if {
 	data.lib.ci.is_gocdnext(pipeline)
 } else := {"fix": "", "example": ""}

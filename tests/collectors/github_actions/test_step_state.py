@@ -92,8 +92,7 @@ def test_composite_actions_that_multiply_their_steps_are_unknown(collect_jobs, t
     for level in range(9):
         write_action(tmp_path / f"level{level}", *[f"{{uses: ./level{level + 1}}}"] * 10)
     write_action(tmp_path / "level9", "{shell: bash, run: echo}")
-    (job,) = collect_jobs(matrix("{uses: ./level0}"))
-    assert job.touches is None
+    assert [job.touches for job in collect_jobs(matrix("{uses: ./level0}"))] == [None, None]
     assert any("more than 1000 steps" in gap.reason for gap in collect_jobs.gaps if gap.kind == "job.touches")
 
 

@@ -214,7 +214,9 @@ def ko(command: Command, context: JobContext) -> None:
             command,
             [f"{name}:{tag}" for tag in tags],
             context,
-            pushes=not (arguments.has("--push") and not arguments.is_on("--push")),
+            pushes=not (
+                arguments.is_on("--local", "-L") or (arguments.has("--push") and not arguments.is_on("--push"))
+            ),
         )
     if arguments.verb == "apply":
         context.add_unknown_command("ko apply", command.at)

@@ -79,6 +79,7 @@ image_options:
   - --docker-custom-image-name
   - --image
   - --image-uri
+  - --image-url
   - -i
 
 # Options of Vercel with a value. If an option is missing here, auditor reads its value as an argument.

@@ -171,7 +171,7 @@ class Builder:
             environment=self._environment(node.get("environment")),
             permissions=self.permissions(node.get("permissions")),
             concurrency=self.concurrency(node.get("concurrency")),
-            env=self.text_map(node.get("env")),
+            env={**self.text_map(node.get("container", "env")), **self.text_map(node.get("env"))},
             outputs=self.text_map(node.get("outputs")),
             steps=self.steps(node.get("steps")),
             matrix=build_matrix(matrix, self.text, diagnostics) if matrix is not None else None,
