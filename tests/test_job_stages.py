@@ -108,7 +108,7 @@ def test_a_secret_of_several_environments_does_not_show_the_target(tmp_path, sec
 def test_without_a_deployment_only_one_job_keeps_all_doubt(tmp_path):
     write(tmp_path, {"one": call("java"), "two": call("node")})
     assert "rollouts.watched" in unknown_controls(tmp_path, "/one")
-    assert unknown_controls(tmp_path, "/two") == {"duties.production_gated"}
+    assert unknown_controls(tmp_path, "/two") == {"duties.production_gated", "credentials.not_on_argv"}
 
 
 @pytest.mark.parametrize(("file", "expected"), [("Dockerfile", "unknown"), ("index.html", "not_applicable")])

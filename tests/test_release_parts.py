@@ -139,3 +139,23 @@ def test_the_container_of_a_job_receives_secrets(tmp_path):
     write(tmp_path, {"web": job(DEPLOY)})
     write(tmp_path, {"test": job(step("pytest", ""), container=container)}, "pull_request", "ci")
     assert results(tmp_path, "pipelines.pr_never_publishes")["ci.yml/test"].status == "fail"
+
+
+def test_only_the_image_of_the_production_environment_needs_a_signature(tmp_path):
+    choice = {"inputs": {"to": {"type": "choice", "options": ["dev", "production"]}}}
+    image, keys = "acme/api-${{ inputs.to }}:${{ github.sha }}", {"environment": "${{ inputs.to }}"}
+    build = job(step(f"docker build --push -t {image} .", "DOCKER_PASSWORD"), **keys)
+    web = job(step(f"flyctl deploy --image {image}"), needs="build", **keys)
+    write(tmp_path, {"build": build, "web": web}, {"workflow_dispatch": choice})
+    assert list(results(tmp_path, "signatures.release_signs_digest")) == ["main.yml/build (production)"]
+
+
+@pytest.mark.parametrize(("option", "deploys"), [("", False), ("--force-new-deployment", True)])
+def test_scaling_a_service_needs_no_smoke_test(tmp_path, option, deploys):
+    write(tmp_path, {"go": job(step(f"aws ecs update-service --cluster prod --desired-count 0 {option}"))})
+    assert ("main.yml/go" in results(tmp_path, "rollouts.smoke_and_rollback")) == deploys
+
+
+def test_a_promotion_names_its_source(tmp_path):
+    write(tmp_path, {"go": job(step("zork promote", name="Promote staging"))}, "workflow_dispatch", "production")
+    assert statuses(tmp_path) == {"go": "named"}

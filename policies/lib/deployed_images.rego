@@ -38,7 +38,20 @@ _builder(tool) := ["The server", "pull it on the server"] if {
 }
 
 # The images that a job, and the jobs that it waits for, build and push.
-pushed_before(id) := {image | some job in (data.lib.jobs.up_to(id) & _pushing); some image in _pushed_by[job]}
+pushed_before(id) := {image |
+	jobs := data.lib.jobs.up_to(id) & _pushing
+	environment := object.get(input.job[id], "environment", "")
+	own := {input.job[job].at | some job in jobs; environment != ""; input.job[job].environment == environment}
+	some job in jobs
+	not _is_other_variant(input.job[job], environment, own)
+	some image in _pushed_by[job]
+}
+
+# The same job also runs in the environment of the deployment.  `own`: the locations of such jobs.
+_is_other_variant(job, environment, own) if {
+	job.at in own
+	not job.environment in {"", environment}
+}
 
 _pushing contains image.job if some image in _pushed
 
@@ -86,7 +99,7 @@ _is_for_staging(image, deployment) if {
 	some build in input.job[image.job].builds
 	build.at == image.at
 	count(build.tags) > 0
-	every tag in build.tags { regex.match(`^(dev|develop|preview|qa|stage|staging|test|uat)($|-)`, tag) }
+	every tag in build.tags { regex.match(`^(dev|develop|development|preview|qa|stage|staging|test|uat)($|-)`, tag) }
 	deployed := [setting.trace.text | some setting in deployment.touch.images]
 	not strings.any_suffix_match(deployed, build.tags)
 }
@@ -102,6 +115,7 @@ _of_others contains image if {
 	named := {other | some other in candidates; _has_name(deployment, other.image)}
 	some image in _preferred(candidates, named)
 	image in _preferred(candidates, {other | some other in candidates; not _is_of_request(other)})
+	image in _preferred(candidates, {other | some other in candidates; not _is_for_staging(other, deployment)})
 	_is_meant(image, deployment, names)
 }
 

@@ -189,3 +189,8 @@ test_a_matrix_selects_the_environment if {
 test_an_unknown_image_name_is_not_shown if {
 	data.lib.releases.describe_push({"name": "${image}"}) == "The pipeline pushes an image"
 }
+
+test_the_image_of_another_environment_is_not_deployed if {
+	data.lib.deployed_images._is_other_variant({"at": 1, "environment": "dev"}, "prod", {1})
+	not data.lib.deployed_images._is_other_variant({"at": 2, "environment": "dev"}, "prod", {1})
+}

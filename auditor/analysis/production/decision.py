@@ -191,7 +191,7 @@ def _reconsider(change: Change, scope: Scope) -> Status:
 
 def _prefer_pipeline_names(changes: list[Change], scope: Scope) -> list[Change]:
     """Doubt the targets in a pipeline that is named after production, if all of them name another environment. A
-    credential that is named after production settles this."""
+    credential that is named after production settles this, and so does a promotion, which names its source."""
     settled = {change.job.pipeline_names[0] for change in changes if change.status != "other"}
 
     def correct(change: Change) -> Change:
@@ -201,7 +201,10 @@ def _prefer_pipeline_names(changes: list[Change], scope: Scope) -> list[Change]:
         if job.pipeline_names[0] in settled or stages != {"production"} or not is_release:
             return change
         is_named = any(stages_of_secret(name) == {"production"} for name in list_credentials(touch, job))
-        return change._replace(status="named" if is_named else "question")
+        is_promotion = any(
+            title.lower().startswith("promote ") and " to " not in title for title in job.clues(touch.at).titles
+        )
+        return change._replace(status="named" if is_named or is_promotion else "question")
 
     return list(map(correct, changes))
 

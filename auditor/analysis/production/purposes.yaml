@@ -15,16 +15,16 @@ other_work: [
   check, checks, codegen, codeql, comment, compile, configure, coverage, cypress, decrypt, dependabot, dependencies,
   deps, describe, diff, doctor, download, dry, e2e, eslint, fetch, fmt, format, generate, get, govulncheck, health,
   healthcheck, heartbeat, i18n, init, install, issue, issues, jest, label, labeler, lighthouse, lint, list, login,
-  logout, logs, metadata, notification, notifications, notify, pack, ping, plan, playwright, pytest, read, readme,
-  renovate, report, rspec, sast, scan, semgrep, sentry, setup, sign, slack, smoke, snyk, sourcemaps, stale, status,
-  summary, synth, test, tests, translate, translations, triage, trivy, typecheck, validate, verify, version, vitest,
-  wait, welcome, whoami, zizmor,
+  logout, logs, metadata, mutation, notification, notifications, notify, pack, ping, plan, playwright, pytest, read,
+  readme, renovate, report, rspec, sast, scan, semgrep, sentry, setup, sign, slack, smoke, snyk, sourcemaps, stale,
+  status, stryker, summary, synth, test, tests, translate, translations, triage, trivy, typecheck, validate, verify,
+  version, vitest, wait, welcome, whoami, zizmor,
 ]
 
 # Words that name a change without a new version. Controls about deployments do not apply to it.
 maintenance: [
-  backfill, backup, bootstrap, cleaner, cleanup, dbt, destroy, invalidate, migrate, migration, migrations, prune,
-  purge, reindex, restart, restore, rotate, seed, teardown,
+  backfill, backup, bootstrap, cleaner, cleanup, clear, dbt, destroy, flush, invalidate, migrate, migration,
+  migrations, prune, purge, reindex, restart, restore, rotate, seed, teardown,
 ]
 
 # Words that name the publication of packages, which is not a deployment.

@@ -349,7 +349,11 @@ def _guess_keys(secrets: list[Received], touch: Touch, reach: Reach, runner: Run
             or _is_login_named_like_setting(secret)
             or (is_key and (is_named or own == secret_names.OTHER)),
             bool(own) and (is_key or secret.origin == "earlier") and runner.is_hosted,
-            is_key and (is_only_way or (secret.is_input and secret.origin == "step" and runner.is_hosted)),
+            is_key
+            and (
+                is_only_way
+                or (secret.is_input and secret.origin == "step" and (runner.is_hosted or bool(touch.unread)))
+            ),
             is_only_way,
         )
         rating = len(ratings) - ratings.index(True) if any(ratings) else 0

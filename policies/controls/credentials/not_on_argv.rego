@@ -101,6 +101,14 @@ _jobs[id] := job if {
 	data.lib.scope.production_repository(id)
 }
 
+# A workflow that was not read inherits all secrets.
+_jobs[id] := job if {
+	some id, job in input.job
+	job.disclosures == null
+	job.all_secrets.name
+	data.lib.scope.production_repository(id)
+}
+
 # `toJSON(secrets)` names no secret.
 _jobs[id] := job if {
 	some id, job in input.job

@@ -71,3 +71,10 @@ test_fail_all_secrets_without_a_named_one if {
 	doc := data.lib.sample_test.with_job("main/build", {"secrets": [], "disclosures": [disclosure]})
 	count(_said(doc)) == 1
 }
+
+test_an_unread_workflow_with_all_secrets_is_a_resource if {
+	job := {"secrets": [], "disclosures": null, "all_secrets": {"name": "secrets: inherit"}}
+	doc := data.lib.sample_test.with_job("main/build", job)
+	some id in data.controls.credentials.not_on_argv.subjects with input as doc
+	endswith(id, "main/build")
+}

@@ -9,7 +9,7 @@ from auditor.analysis.production.purposes import find_action_tool, names_deploym
 from auditor.analysis.steps import exit_codes, ineffective_checks, options
 from auditor.analysis.steps.commands import compose, launchers, smoke_tests
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.images import record_builds
+from auditor.analysis.steps.images import UNNAMED_IMAGE, record_builds
 from auditor.analysis.steps.named_checks import Kind, find_named_checks
 from auditor.model.facts.actions import Check
 from auditor.model.place import At
@@ -202,8 +202,8 @@ def _record_plugin_image(command: Command, context: JobContext) -> None:
         return
     given = {match[1]: match[2] for word in command.words if (match := _DOTNET_PROPERTY.fullmatch(word))}
     tags = given.get("ImageTags", given.get("ImageTag", "")).strip('"')
-    if tags and {"Registry", "Repository"} <= given.keys():
-        images = [f"{given['Registry']}/{given['Repository']}:{tag}" for tag in tags.split(";")]
+    if tags and "Registry" in given:
+        images = [f"{given['Registry']}/{given.get('Repository', UNNAMED_IMAGE)}:{tag}" for tag in tags.split(";")]
         record_builds(command, images, context, pushes=True)
         return
     text = clip(" ".join(command.words))

@@ -75,9 +75,7 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         for tag in arguments.all("-t", "--tag") if not arguments.is_on("--dry-run") else []:
             record_copy(command, sources[0] if sources else "", tag, context, joined=joined)
     elif verb == "buildx bake" and "--push" in operands:
-        for file in options.parse(operands, _BUILD).all("--metadata-file"):
-            context.actions.digest_files[file] = "build"
-        _record_unknown_push("docker buildx bake", command, context)
+        _bake(command, operands, context)
     elif verb == "manifest push":
         arguments = options.parse(operands, frozenset())
         record_push(command, arguments.positional[-1] if arguments.positional else "", context)
@@ -107,6 +105,21 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
 def _record_unknown_push(text: str, command: Command, context: JobContext) -> None:
     message = f"the images that `{text}` pushes are not specified in the pipeline"
     context.add_unknown_effect(message, command.at, text, "push")
+
+
+def _bake(command: Command, words: list[str], context: JobContext) -> None:
+    from auditor.analysis.steps.commands import bake
+
+    arguments = options.parse(words, _BUILD | {"--set"})
+    for file in arguments.all("--metadata-file"):
+        context.actions.digest_files[file] = "build"
+    images = bake.list_images(arguments.all("-f", "--file"), arguments.positional, command, context)
+    if images and not any(
+        ".tags" in value or ".output" in value or value[:1] == "$" for value in arguments.all("--set")
+    ):
+        record_builds(command, images, context, pushes=True)
+    else:
+        _record_unknown_push("docker buildx bake", command, context)
 
 
 def _build(command: Command, words: list[str], context: JobContext) -> None:

@@ -40,6 +40,7 @@ _SSH = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
 _CLOUD = compile_lazily(r"GCP|GCLOUD|GOOGLE|AWS|AZURE|ARM_|CLOUD|TF_|TERRAFORM|PULUMI|DEPLOY", re.IGNORECASE)
 _HOST = compile_lazily(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)|(?:scp|rsync)://")
 _OUTSIDE_JOB = compile_lazily(r"[$~]|/(?!tmp\b)")  # on a self-hosted runner, such a folder can be served
+_NEW_TASKS = compile_lazily(r"--(?:cli-input|force-new|task-def)")
 _BUCKET = compile_lazily(r"(?:gs|s3)://")
 _STORED = compile_lazily(r"\$\{\{ *(?:secrets|vars)\.")
 _LOCAL_FOLDER = compile_lazily(r"(?i)te?mp(?!l)|workspace|\$\{?(?:HOME|PWD)\b|cache")
@@ -347,6 +348,8 @@ def cloud_effect(command: Command, words: list[str]) -> str:
         return "rollback"
     if command.name == "heroku" and words[:1] in (["builds:create"], ["pipelines:promote"]):
         return "deploy"
+    if "update-service" in words[:5] and not any(map(_NEW_TASKS.match, command.words)):
+        return "change" if "--desired-count" in command.words else "deploy"
     for word in words[:5]:
         if word.startswith("deployment") and any(map(_READS_DEPLOYMENT.fullmatch, words[:5])):
             return verb or "observe"
@@ -365,7 +368,11 @@ def cloud_effect(command: Command, words: list[str]) -> str:
         verb = "deploy" if (verb == "change" and "deploy" in words) or "container:release" in words else verb
     if command.name in {"cf", "nomad", "skaffold", "waypoint"} and verb == "change":
         keeps_version = words[0] in {"restart", "run-task", "scale", "set-env", "stop"} or "-service" in words[0]
-        verb = "change" if keeps_version or words[0].startswith("delete") or "--task" in command.words else "deploy"
+        verb = (
+            "change"
+            if keeps_version or words[0].startswith(("add-", "delete", "remove-")) or "--task" in command.words
+            else "deploy"
+        )
     return verb
 
 

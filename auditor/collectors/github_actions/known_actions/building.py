@@ -89,7 +89,11 @@ def bake(step: ActionStep) -> None:
         words = ["docker", "buildx", "build", *(word for tag in tags for word in ("--tag", tag))]
         images.docker(step.command([*words, "--push"] if pushes else words), step.context)
     else:
-        images.docker(step.command(["docker", "buildx", "bake", "--push"]), step.context)
+        folder = step.value("workdir") or step.value("source")
+        files = step.items("files") or ["docker-bake.hcl"]
+        words = [f"--file={folder}/{name}" if folder not in {"", "."} else f"--file={name}" for name in files]
+        words += [*(f"--set={key}={value}" for key, _, value in settings), *step.items("targets")]
+        images.docker(step.command(["docker", "buildx", "bake", "--push", *words]), step.context)
     for key, _, value in settings:
         if key.strip().endswith((".cache-to", ".cache-to+")):
             uploading.record_cache_export(step.context, value.strip(), "docker", step.input_location("set"))

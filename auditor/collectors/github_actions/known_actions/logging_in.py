@@ -14,7 +14,7 @@ from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.regex import compile_lazily
 
 _JOB_TOKEN = compile_lazily(r"github\.token|GITHUB_TOKEN|GH_TOKEN", re.IGNORECASE)
-_SECRET = compile_lazily(r"secrets(?:\.|\[['\"])([A-Za-z_]\w*)", re.IGNORECASE)
+_SECRET = compile_lazily(r"(?<![\w.-])secrets(?:\.|\[['\"])([A-Za-z_]\w*)", re.IGNORECASE)
 _CLOUDS = {"aws-actions": "aws", "azure": "azure", "google-github-actions": "gcp"}
 """Owner of a login action -> its cloud."""
 

@@ -1,0 +1,74 @@
+"""Determine the images that `docker buildx bake` builds, from the HCL files of the repository."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.hcl import Expr, HclError, parse
+
+_FILES = ("docker-bake.hcl", "docker-bake.override.hcl")
+_MAX_STEPS = 10_000
+_MAX_TEXT = 1000
+
+
+class _UnknownError(Exception):
+    """The files do not determine a value."""
+
+
+def list_images(files: Sequence[str], targets: Sequence[str], command: Command, context: JobContext) -> list[str]:
+    """Return the references that the targets get, [] if any of them is unknown. A variable can select each target."""
+    blocks: dict[tuple[str, str], dict[str, Expr]] = {}
+    try:
+        for name in files or _FILES:
+            text = context.read_text(name.removeprefix("cwd://"), command.files)
+            if text is None and files:
+                return []
+            for block in parse((text or "").encode()).blocks:
+                blocks.setdefault((block.type, "".join(block.labels)), {}).update(block.body.attributes)
+        if any("$" in name for name in targets):
+            targets = [name for kind, name in blocks if kind == "target"]
+        definition = _Definition(blocks, command)
+        return list(dict.fromkeys(tag for name in targets or ["default"] for tag in definition.list_tags(name)))
+    except (HclError, RecursionError, Unreadable, _UnknownError):
+        return []
+
+
+class _Definition:
+    """The attributes of each group, target and variable."""
+
+    def __init__(self, blocks: Mapping[tuple[str, str], Mapping[str, Expr]], command: Command) -> None:
+        self._blocks, self._command, self._steps = blocks, command, 0
+
+    def list_tags(self, name: str) -> Iterator[str]:
+        """Yield the tags of a group or target. A target without tags inherits those of its last parent that has some."""
+        if (group := self._blocks.get(("group", name))) is not None:
+            yield from (tag for member in self._list(group.get("targets")) for tag in self.list_tags(member))
+            return
+        target = self._blocks.get(("target", name))
+        if target is None or not target.keys().isdisjoint({"attest", "matrix", "output"}):
+            raise _UnknownError
+        inherited = [tags for parent in self._list(target.get("inherits")) if (tags := list(self.list_tags(parent)))]
+        yield from self._list(target.get("tags")) or (inherited[-1] if inherited else ())
+
+    def _list(self, expression: Expr | None) -> list[str]:
+        if expression is not None and expression.kind != "list":
+            raise _UnknownError
+        return list(filter(None, map(self._evaluate, expression.items if expression is not None else ())))
+
+    def _evaluate(self, expression: Expr) -> str:
+        self._steps += 1
+        if self._steps > _MAX_STEPS:
+            raise _UnknownError
+        if expression.kind == "literal" and isinstance(expression.value, str):
+            return expression.value
+        if expression.kind == "template":
+            return "".join(map(self._evaluate, expression.items))[:_MAX_TEXT]
+        variable = self._blocks.get(("variable", expression.value)) if expression.kind == "name" else None
+        if variable is None:
+            raise _UnknownError
+        if expression.value in self._command.prefix or expression.value in self._command.variables:
+            return self._command.variable(expression.value) or f"${{{expression.value}}}"
+        return self._evaluate(variable["default"]) if "default" in variable else f"${{{expression.value}}}"

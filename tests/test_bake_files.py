@@ -1,0 +1,33 @@
+"""The images of `docker buildx bake`."""
+
+import pytest
+
+from tests.test_production_jobs import job, step, write
+from tests.test_release_parts import results
+
+FILE = """variable "TAG" { default = "local" }
+group "default" { targets = ["web"] }
+target "base" { tags = ["ghcr.io/acme/web:${TAG}"] }
+target "web" { inherits = ["base"] }
+target "computed" { tags = tags("web") }
+target "loop" { inherits = ["loop"] }
+"""
+
+
+@pytest.mark.parametrize(
+    ("build", "status"),
+    [
+        (step("docker buildx bake --push", ""), "fail"),
+        (step("docker/bake-action@v6", "", **{"with": {"push": True, "targets": "web"}}), "fail"),
+        (step("docker buildx bake --push web computed", ""), "unknown"),
+        (step("docker buildx bake --push loop", ""), "unknown"),
+        (step("docker buildx bake --push --set web.tags=$NAME", ""), "unknown"),
+        (step("docker buildx bake --push -f docker-bake.hcl -f generated.json", ""), "unknown"),
+    ],
+)
+def test_an_unsigned_image_fails_if_the_file_names_it(tmp_path, build, status):
+    write(tmp_path, {"image": job(build, env={"TAG": "${{ github.ref_name }}"})}, {"push": {"tags": ["v*"]}})
+    (tmp_path / "docker-bake.hcl").write_text(FILE)
+    result = results(tmp_path, "signatures.release_signs_digest")["main.yml/image"]
+    assert result.status == status
+    assert all("ghcr.io/acme/web" in finding.message for finding in result.findings)
