@@ -82,7 +82,9 @@ def test_a_variable_selects_the_stage_for_each_event(tmp_path):
     ("settings", "option", "status"),
     [
         ('{"publishCmd": "flyctl deploy --image-label \\"${nextRelease.version}\\""}', "", "assumed"),
-        ("publishCmd: flyctl deploy", "", "assumed"),
+        ("plugins: [[exec, {publishCmd: flyctl deploy}]]", "", "assumed"),
+        ("module.exports = {/* a */ publishCmd: 'flyctl deploy'}", "", "assumed"),
+        ("publishCmd: flyctl deploy\r\n  -a shop-staging", "", "no"),
         ("publishCmd: flyctl deploy", " --dry-run", "no"),
         ("# publishCmd: flyctl deploy\nextends: shared", "", "unknown"),
     ],

@@ -217,7 +217,7 @@ def _is_other_component(touch: Touch, job: JobSigns, others: Repository, *, is_s
         return False
     is_before = not others.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
     is_together = is_same_push or (job.pipeline, job.condition) in others.runs
-    has_tests = any(check.of == "tests" for check in job.context.actions.checks)
+    has_tests = any(check.of == "tests" and check.at.line >= touch.at.line for check in job.context.actions.checks)
     if touch.verb != "deploy" and (has_tests or any(map(names_other_work, job.telling_names))):
         return False
     if others.tools and touch.tool not in others.tools:

@@ -121,9 +121,10 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         deployments = (change.touch for change in changes if change.touch.verb == "deploy")
         limit_unread_steps(jobs, has_deployment=any(on_production(touch, scope) for touch in deployments))
         ask_about_images(jobs)
+        production = {job.pipeline for job in jobs if _may_change_production(job, scope)}
         if not has_declared_targets(scope):
-            ask_about_pulled_images(jobs, scope)
-        mark_stage_images(jobs, {job.pipeline for job in jobs if _may_change_production(job, scope)})
+            ask_about_pulled_images(jobs, scope, production)
+        mark_stage_images(jobs, production)
         add_requested_images(jobs)
     return list(assumptions.values())
 
@@ -202,7 +203,7 @@ def _prefer_pipeline_names(changes: list[Change], scope: Scope) -> list[Change]:
             return change
         is_named = any(stages_of_secret(name) == {"production"} for name in list_credentials(touch, job))
         is_promotion = any(
-            title.lower().startswith("promote ") and " to " not in title for title in job.clues(touch.at).titles
+            title.lower().startswith("promote ") and " to " not in title.lower() for title in job.clues(touch.at).titles
         )
         return change._replace(status="named" if is_named or is_promotion else "question")
 

@@ -37,6 +37,7 @@ other_environments:
   - sandbox
   - sbx
   - sepolia
+  - sit
   - stage
   - staging
   - stg

@@ -30,9 +30,7 @@ _OTHER_WORK = _LISTS.words("other_work")
 _MAINTENANCE = _LISTS.words("maintenance")
 _PUBLICATION = _LISTS.words("publication")
 _DOCUMENTATION = _LISTS.words("documentation")
-_DOCUMENTATION_SITES = frozenset(
-    {"apidocs", "coverage", "docs", "documentation", "javadoc", "storybook", "styleguide", "typedoc"}
-)
+_DOCUMENTATION_SITES = frozenset({"apidocs", "docs", "documentation", "javadoc", "storybook", "styleguide", "typedoc"})
 _SECRET_READING = _LISTS.words("secret_reading")
 _SECRET_WRITING = _LISTS.words("secret_writing")
 _LAUNCHERS = _LISTS.words("launchers")
@@ -159,7 +157,8 @@ def names_documentation(text: str) -> bool:
 def names_documentation_site(text: str) -> bool:
     """Return whether a name indicates only documentation, even if it is not published on GitHub Pages."""
     text = re.sub(r"(?i)^build[ _-]+(?:and|&)", "", text)
-    return not _CONJUNCTION.search(text) and not _DOCUMENTATION_SITES.isdisjoint(_words(text))
+    is_report = _words(text)[-2:] == ["coverage", "report"]
+    return not _CONJUNCTION.search(text) and (is_report or not _DOCUMENTATION_SITES.isdisjoint(_words(text)))
 
 
 def names_image_cleanup(title: str, arguments: Iterable[str]) -> bool:

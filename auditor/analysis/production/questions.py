@@ -6,7 +6,7 @@ the job. The other controls have no result for it, unless it is a likely deploym
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_deployment, names_other_work
@@ -68,8 +68,9 @@ def ask_about_images(jobs: Sequence[JobSigns]) -> None:
             return
 
 
-def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope) -> None:
-    """Record a question for each job that may deploy by moving a tag, because no command deploys its image."""
+def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:
+    """Record a question for each job that may deploy by moving a tag, because no command deploys its image.
+    `production`: the pipelines that change production or may do so."""
     deployments = [job for job in jobs if any(touch.verb != "observe" for touch in job.context.actions.touches)]
     followed = {name for job in deployments for name in (job.plain_id, *job.context.earlier_jobs)}
     pipelines = {job.pipeline for job in deployments}
@@ -81,7 +82,7 @@ def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope) -> None:
         names = [*job.purpose_names, *(() if pipelines else job.pipeline_names)]
         is_named, is_alone = any(map(names_deployment, names)), job.pipeline not in pipelines
         for image in actions.publishes if job.is_releasing and not actions.dispatches else ():
-            if image.by == "promotion" and not is_alone:  # it marks what the pipeline deploys
+            if image.by == "promotion" and job.pipeline in production:  # it marks what the pipeline deploys
                 continue
             is_pulled = not names_other_environment(image.tag) if is_named else is_alone and names_production(image.tag)
             if is_pulled and image.tag_kind == "moving" and image.tag not in tags and not job.is_elsewhere(image.at):

@@ -399,7 +399,7 @@ def _builds_for_neighbor(job: JobSigns) -> bool:
 
 def _is_deployment_job(job: JobSigns) -> bool:
     """Return whether a job has an environment, or it or its pipeline is named like a deployment. Another job can explain
-    the name of the pipeline, unless this job has access to a server or cloud."""
+    the name of the pipeline, unless this job has access to a server or cloud, or a name shows its stage."""
     if any(names_deployment(name) and not names_other_work(name) for name in job.purpose_names):
         return True
     if any(map(names_other_work, job.telling_names)):
@@ -407,7 +407,7 @@ def _is_deployment_job(job: JobSigns) -> bool:
     environment = job.context.environment
     is_publication = names_publication(environment) or bool(job.context.actions.uploads)
     has_access = job.has_own_runner or job.has_identity or any(map(is_for_infrastructure, job.context.secrets))
-    names = job.pipeline_names if has_access or not job.has_deploying_neighbor else []
+    names = job.pipeline_names if has_access or job.named_stages or not job.has_deploying_neighbor else []
     return (bool(environment) and not is_publication) or any(map(names_deployment, names))
 
 

@@ -8,6 +8,7 @@ from typing import Literal
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.deployments import assigned_images, image_setting
@@ -90,6 +91,10 @@ def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext)
 def _builds_and_deploys(name: str, inputs: Mapping[str, Text], context: JobContext) -> bool:
     """Return whether an action is named after deploying with Docker, and neither an input nor a job provides the image."""
     if "deploy" not in name or "docker" not in name or any("image" in key or "tag" in key for key in inputs):
+        return False
+    if names_other_environment(context.environment) or not any(
+        "identity" in key or "registry" in key for key in inputs
+    ):
         return False
     jobs = (*context.earlier_jobs.values(), context.actions)
     return not any(job.publishes or job.pushed_images for job in jobs) and context.workspace.has_dockerfile()

@@ -36,7 +36,7 @@ ACTIONS = (
 Publication = Literal["release", "preview", "stage"]
 """What an image of a job can be: a release, a preview or test image, or a build for another environment."""
 _get_lists = attrgetter(*ACTIONS)
-_LONG_OPTION = compile_lazily(r" --(?!push|publish)\S+|(?i:pre-?release|release[-_ ]?(?:notes|drafter))")
+_LONG_OPTION = compile_lazily(r" --(?!\S*(?:docker|push|publish))\S+|(?i:pre-?release|release[-_ ]?(?:notes|drafter))")
 _PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|(?:docker|image)(?!_)", re.IGNORECASE)
 
 

@@ -148,8 +148,12 @@ class Workspace(Struct):
     def has_dockerfile(self) -> bool:
         """Return whether the first three levels of the repository contain a Dockerfile."""
         if self._has_dockerfile is None:
-            patterns = (f"{'*/' * level}*{name}*" for level in range(3) for name in ("[Dd]ockerfile", "Containerfile"))
-            self._has_dockerfile = any(any(self.roots[0].glob(pattern)) for pattern in patterns)
+            patterns = (
+                f"{'[!.]*/' * level}*{name}*" for level in range(3) for name in ("[Dd]ockerfile", "Containerfile")
+            )
+            self._has_dockerfile = any(
+                "node_modules" not in path.parts for pattern in patterns for path in self.roots[0].glob(pattern)
+            )
         return self._has_dockerfile
 
     def list_folders(self, name: str) -> list[str] | None:

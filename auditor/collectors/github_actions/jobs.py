@@ -9,7 +9,6 @@ import msgspec
 
 from auditor.analysis.production.declared import find_job_declaration, matches_any, on_production
 from auditor.analysis.production.mentions import UNDECLARED
-from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.production.purposes import stages_of_title
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
@@ -264,14 +263,10 @@ def job_facts(
     _connect_rollbacks(jobs, pipeline)
     has_production = any(on_production(touch, scope) for job in jobs for touch in job.actions.touches)
     files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)
-    awaited = {other.node.id for earlier_jobs in preceding.values() for other in earlier_jobs}
     undecided = undecided_starts.find_undecided_jobs(graph, files)
     for job in jobs:
         job.has_undecided_start = job.node.id in undecided
         publication = "release" if has_production else _classify_publication(job, pipeline)
-        is_staging = names_other_environment(job.environment or "") and "pull_request" not in causes
-        if is_staging and job.actions.touches and job.node.id not in awaited:  # no later job can promote its image
-            publication = "stage"
         earlier_jobs = preceding[job.node.id]
         yield from _build_job(job, earlier_jobs, by_node, pipeline, identity, repository, publication)
     yield from call_facts(graph, identity)

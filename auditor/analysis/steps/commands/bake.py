@@ -26,11 +26,14 @@ def list_images(files: Sequence[str], targets: Sequence[str], command: Command, 
             text = context.read_text(name.removeprefix("cwd://"), command.files)
             if text is None and files:
                 return []
-            for block in parse((text or "").encode()).blocks:
+            body = parse((text or "").encode())
+            if body.attributes:  # they replace the defaults of variables
+                return []
+            for block in body.blocks:
                 blocks.setdefault((block.type, "".join(block.labels)), {}).update(block.body.attributes)
-        if any("$" in name for name in targets):
+        if len(targets) == 1 and "$" in targets[0]:
             targets = [name for kind, name in blocks if kind == "target"]
-        definition = _Definition(blocks, command)
+        definition = _Definition(blocks, command, has_defaults=not context.actions.unknown_effects)
         return list(dict.fromkeys(tag for name in targets or ["default"] for tag in definition.list_tags(name)))
     except (HclError, RecursionError, Unreadable, _UnknownError):
         return []
@@ -39,8 +42,11 @@ def list_images(files: Sequence[str], targets: Sequence[str], command: Command, 
 class _Definition:
     """The attributes of each group, target and variable."""
 
-    def __init__(self, blocks: Mapping[tuple[str, str], Mapping[str, Expr]], command: Command) -> None:
-        self._blocks, self._command, self._steps = blocks, command, 0
+    def __init__(
+        self, blocks: Mapping[tuple[str, str], Mapping[str, Expr]], command: Command, *, has_defaults: bool
+    ) -> None:
+        """`has_defaults`: false if an unknown command may have set variables."""
+        self._blocks, self._command, self._steps, self._has_defaults = blocks, command, 0, has_defaults
 
     def list_tags(self, name: str) -> Iterator[str]:
         """Yield the tags of a group or target. A target without tags inherits those of its last parent that has some."""
@@ -71,4 +77,6 @@ class _Definition:
             raise _UnknownError
         if expression.value in self._command.prefix or expression.value in self._command.variables:
             return self._command.variable(expression.value) or f"${{{expression.value}}}"
-        return self._evaluate(variable["default"]) if "default" in variable else f"${{{expression.value}}}"
+        if "default" not in variable or not self._has_defaults:
+            raise _UnknownError
+        return self._evaluate(variable["default"])
