@@ -161,3 +161,10 @@ def test_scaling_a_service_needs_no_smoke_test(tmp_path, option, deploys):
 def test_a_promotion_names_its_source(tmp_path):
     write(tmp_path, {"go": job(step("zork promote", name="Promote staging"))}, "workflow_dispatch", "production")
     assert statuses(tmp_path) == {"go": "named"}
+
+
+def test_an_unread_restart_releases_no_image(tmp_path):
+    write(tmp_path, {"prod": {"uses": "acme/ci/.github/workflows/restart.yml@v1", "secrets": "inherit"}})
+    (tmp_path / "Dockerfile").touch()
+    assert "main.yml/prod" in results(tmp_path, "duties.production_gated")
+    assert "main.yml/prod" not in results(tmp_path, "attestations.sbom_attested")

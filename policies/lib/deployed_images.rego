@@ -41,7 +41,7 @@ _builder(tool) := ["The server", "pull it on the server"] if {
 pushed_before(id) := {image |
 	jobs := data.lib.jobs.up_to(id) & _pushing
 	environment := object.get(input.job[id], "environment", "")
-	own := {input.job[job].at | some job in jobs; environment != ""; input.job[job].environment == environment}
+	own := {input.job[one].at | some one in jobs; environment != ""; input.job[one].environment == environment}
 	some job in jobs
 	not _is_other_variant(input.job[job], environment, own)
 	some image in _pushed_by[job]
@@ -99,7 +99,7 @@ _is_for_staging(image, deployment) if {
 	some build in input.job[image.job].builds
 	build.at == image.at
 	count(build.tags) > 0
-	every tag in build.tags { regex.match(`^(dev|develop|development|preview|qa|stage|staging|test|uat)($|-)`, tag) }
+	every tag in build.tags { regex.match(`^(dev(elop(ment)?)?|preview|qa|stag(e|ing)|test|uat)($|-)`, tag) }
 	deployed := [setting.trace.text | some setting in deployment.touch.images]
 	not strings.any_suffix_match(deployed, build.tags)
 }
@@ -115,7 +115,7 @@ _of_others contains image if {
 	named := {other | some other in candidates; _has_name(deployment, other.image)}
 	some image in _preferred(candidates, named)
 	image in _preferred(candidates, {other | some other in candidates; not _is_of_request(other)})
-	image in _preferred(candidates, {other | some other in candidates; not _is_for_staging(other, deployment)})
+	image in _preferred(candidates, {one | some one in candidates; not _is_for_staging(one, deployment)})
 	_is_meant(image, deployment, names)
 }
 

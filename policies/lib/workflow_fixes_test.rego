@@ -24,7 +24,7 @@ test_an_environment_names_the_trust_policy_and_other_users_of_the_secret if {
 	fix := _gate(object.union(deploy, {"job": {"o/r#ci.yml/test": other}})).fix
 	contains(fix, "`repo:o/r:environment:production`: update the trust policy in `infra/role.tf:6`")
 	contains(fix, "Store `SHIP` only in this environment.")
-	endswith(fix, "such as `ci.yml/test`.")
+	endswith(fix, "Check `ci.yml/test`.")
 }
 
 test_a_job_with_the_same_name_in_another_place_is_another_user_of_the_secret if {
@@ -35,7 +35,7 @@ test_a_job_with_the_same_name_in_another_place_is_another_user_of_the_secret if 
 	endswith(_gate(deploy).fix, "Store `SHIP` only in this environment.")
 	other := {"at": data.lib.sample_test.line(9), "secrets": [{"name": "SHIP"}]}
 	fix := _gate(object.union(deploy, {"job": {concat("", [_id, " (eu)"]): other}})).fix
-	endswith(fix, sprintf("such as `%v`.", [data.lib.pipelines.name(_id)]))
+	endswith(fix, sprintf("Check `%v`.", [data.lib.pipelines.name(_id)]))
 }
 
 test_an_environment_is_skipped_for_pull_requests if {
@@ -193,4 +193,23 @@ test_an_unknown_image_name_is_not_shown if {
 test_the_image_of_another_environment_is_not_deployed if {
 	data.lib.deployed_images._is_other_variant({"at": 1, "environment": "dev"}, "prod", {1})
 	not data.lib.deployed_images._is_other_variant({"at": 2, "environment": "dev"}, "prod", {1})
+}
+
+test_an_environment_allows_the_tags_that_start_its_job if {
+	every tags, text in {["v*"]: "only the tags `v*`", ["v[0-9]+"]: "only your release tags"} {
+		start := object.union(data.lib.github_sample_test.start("tag", "push"), {"tags": tags})
+		contains(_gate(data.lib.github_sample_test.started_by([start])).fix, text)
+	}
+}
+
+_login(fields) := advice.example if {
+	doc := data.lib.github_sample_test.deploying(fields)
+	key := {"name": "KEY", "platform": "aws"}
+	advice := data.lib.stored_keys.advice(_id, doc.job[_id], key) with input as doc
+}
+
+test_a_login_keeps_the_permissions_of_its_job if {
+	contains(_login({"token_writes": ["*"], "environment": ""}), "permissions: write-all")
+	contains(_login({"token_writes": ["default"], "publishes": [{"image": "ghcr.io/o/r"}]}), "packages: write")
+	contains(_login({"token_writes": ["default"], "publishes": null}), "contents: read\n      id-token: write\n")
 }

@@ -19,6 +19,7 @@ other_environments:
   - homologacao
   - int
   - integration
+  - intg
   - loadtest
   - nonprd
   - nonprod

@@ -46,7 +46,7 @@ _HARMLESS_CALL = re.compile(
 )
 # Names of calls that publish a chart, or deploy it.
 _CHART = re.compile(r"helm|chart", re.IGNORECASE)
-_TASK = re.compile(r"migrat|run[ _-]task", re.IGNORECASE)
+_TASK = re.compile(r"migrat|restart|run[ _-]task", re.IGNORECASE)
 _CONTAINERS = compile_lazily(
     r"(?i)image|digest|docker|container|registry|ghcr|helm|chart|kube|k8s|kustomize|argo|gitops|namespace|cluster|cloud.?run"
     r"|(?<![a-z])(?:acr|aks|ecr|ecs|eks|gke|tags?)(?![a-z])"

@@ -112,7 +112,9 @@ failures contains {
 } if {
 	some image in _missing
 	advice := data.lib.releases.attestation_fix(image, "sbom")
-	message := sprintf("%v, but no job attests a CycloneDX SBOM for it.", [data.lib.releases.describe_push(image)])
+	message := sprintf("%v, but no job attests a CycloneDX SBOM for it.", [
+		data.lib.releases.describe_push(image),
+	])
 }
 
 failures contains {"subject": image.resource, "message": message, "at": attest.at, "absent": _absent} if {

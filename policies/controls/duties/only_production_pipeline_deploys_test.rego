@@ -246,3 +246,15 @@ test_pass_checks_that_may_belong_to_the_deployment if {
 	_checking("build", _place("w", 5), {}) == 0
 	_checking("tests", _place("w", 5), {"smokes": [{"at": _place("w", 5)}]}) == 0
 }
+
+test_fail_branch_of_a_fork if {
+	request := data.lib.github_sample_test.start("pull_request", "workflow_run")
+	push := object.union(request, {"cause": "upstream", "source_branches": ["main"]})
+	doc := object.union(
+		data.lib.github_sample_test.started_by([push, request]),
+		{"job": {"o/r#deploy.yml/deploy": {"gates": [], "environment": ""}}},
+	)
+	some failure in data.controls.duties.only_production_pipeline_deploys.failures with input as doc
+	contains(failure.message, "a fork's branch `main`")
+	contains(failure.fix, "workflow_run.event == 'push'")
+}

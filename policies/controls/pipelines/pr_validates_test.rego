@@ -285,3 +285,8 @@ test_unknown_unread_action_may_scan_for_secrets if {
 		"unread checks" in _absent(object.union(object.remove(_sound, ["job"]), {"job": jobs}))
 	}
 }
+
+test_unknown_unread_task_may_run_checks if {
+	jobs := {"o/r#pr/all": {"pipeline": "o/r#pr", "checks": [], "unread_tasks": ["verify"]}}
+	"unread checks" in _absent(object.union(object.remove(_sound, ["job"]), {"job": jobs}))
+}
