@@ -17,8 +17,10 @@ def main() -> None:
     gc.set_threshold(500_000, 10)
     try:
         from auditor.cli import run
+        from auditor.cli.startup_cache import keep_prepared_values
 
-        code = run(sys.argv[1:])
+        with keep_prepared_values(sys.argv[1:]):
+            code = run(sys.argv[1:])
     except KeyboardInterrupt:  # while the command line is being imported
         sys.stderr.write("auditor: Interrupted.\n")
         code = 130

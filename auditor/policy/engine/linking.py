@@ -8,8 +8,14 @@ interpreter evaluates the same expressions. docs/contributing/engine.md describe
 from __future__ import annotations
 
 import functools
+import hashlib
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
+
+import msgspec
+
+from auditor.readers.text.prepared import prepare
+from auditor.readers.text.regex import compile_lazily
 
 ANSWERS = "data.linked.answers"
 """The rule of a linked module that has the same value as `queries.control_query`."""
@@ -17,10 +23,10 @@ KEPT_MODULES = 64
 
 _IMPORT = "import future.keywords.not"
 _STRING = r'"[^"\\\n]*(?:\\.[^"\\\n]*)*"|`[^`]*`'
-_PACKAGE = re.compile(r"(?:\s|#.*\n)*package[ \t]+([\w.]+)[ \t]*\r?\n", re.ASCII)
-_STATEMENT = re.compile(rf"(?:[^\"`#\n]+|{_STRING}|#.*|\n(?![A-Za-z_])|\n(?=else\b))+")
-_HEAD = re.compile(r"(?:default\s+)?([A-Za-z_]\w*)", re.ASCII)
-_TOKEN = re.compile(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
+_PACKAGE = compile_lazily(r"(?:\s|#.*\n)*package[ \t]+([\w.]+)[ \t]*\r?\n", re.ASCII)
+_STATEMENT = compile_lazily(rf"(?:[^\"`#\n]+|{_STRING}|#.*|\n(?![A-Za-z_])|\n(?=else\b))+")
+_HEAD = compile_lazily(r"(?:default\s+)?([A-Za-z_]\w*)", re.ASCII)
+_TOKEN = compile_lazily(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
 
 Rule = tuple[str, str]
 """Package and name."""
@@ -77,6 +83,13 @@ class Linker:
         return "\n".join(["package linked", _IMPORT, *texts.values(), ""])
 
     def _link(self, controls: tuple[str, ...]) -> str:
+        return prepare(__file__, (self._digest, controls), lambda: self._build(controls))
+
+    @functools.cached_property
+    def _digest(self) -> bytes:
+        return hashlib.sha256(msgspec.msgpack.encode(self._sources)).digest()
+
+    def _build(self, controls: tuple[str, ...]) -> str:
         answers = ",\n".join(
             f'"{control}": {{"subjects": {self.name(f"controls.{control}", "subjects")}, '
             f'"failures": {self.name(f"controls.{control}", "failures")}}}'

@@ -3,9 +3,15 @@
 from __future__ import annotations
 
 import re
+import sys
 from collections.abc import Iterable
 from functools import cached_property
 from typing import Any, AnyStr, Generic, cast
+
+from auditor.readers.text import prepared
+
+_KNOWS_COMPILER = sys.implementation.name == "cpython" and sys.version_info < (3, 14)
+"""Python has no public way to store a compiled pattern. Run tests/test_startup_cache.py before you add a version."""
 
 
 class _LazyPattern(Generic[AnyStr]):
@@ -14,13 +20,30 @@ class _LazyPattern(Generic[AnyStr]):
     Attributes are copied from the compiled pattern, so that later calls are as fast as those of a pattern.
     """
 
-    def __init__(self, text: AnyStr, flags: int) -> None:
+    def __init__(self, text: AnyStr, flags: int, *, is_constant: bool) -> None:
         self.pattern: AnyStr = text
-        self._flags = flags
+        self._flags, self._is_constant = flags, is_constant
 
     @cached_property
     def _compiled(self) -> re.Pattern[AnyStr]:
+        if self._is_constant and prepared.values.stored is not None and _KNOWS_COMPILER:
+            *code, names = prepared.prepare(__file__, (repr(self.pattern), int(self._flags)), self._translate)
+            return cast("re.Pattern[AnyStr]", sys.modules["_sre"].compile(self.pattern, *code, tuple(names)))
         return re.compile(self.pattern, self._flags)
+
+    def _translate(self) -> list[Any]:
+        """Return the arguments from which `re.compile` creates the pattern. Computing them takes nearly all its time."""
+        flags = int(self._flags)
+        tree = sys.modules["re._parser"].parse(self.pattern, flags)
+        code, state = sys.modules["re._compiler"]._code(tree, flags), tree.state  # noqa: SLF001
+        names = {number: name for name, number in state.groupdict.items()}
+        return [
+            flags | state.flags,
+            [*map(int, code)],
+            state.groups - 1,
+            state.groupdict,
+            [*map(names.get, range(state.groups))],
+        ]
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_"):  # `copy` and `pickle` look for special methods before they set the attributes
@@ -40,5 +63,6 @@ def join_alternatives(words: Iterable[str]) -> str:
 
 def compile_lazily(text: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:
     """Like re.compile, but compile the pattern on first use. Call its methods: the functions of `re` do not accept
-    it."""
-    return cast("re.Pattern[AnyStr]", _LazyPattern(text, flags))
+    it. The startup cache keeps only the constants of modules, because other patterns can contain audited text."""
+    is_constant = sys._getframe(1).f_code.co_name == "<module>"  # noqa: SLF001
+    return cast("re.Pattern[AnyStr]", _LazyPattern(text, flags, is_constant=is_constant))

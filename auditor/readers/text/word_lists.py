@@ -7,6 +7,8 @@ from pathlib import Path
 import msgspec
 import yaml
 
+from auditor.readers.text.prepared import prepare
+
 try:
     from yaml import CBaseLoader as _Loader
 except ImportError:  # PyYAML without libyaml
@@ -14,14 +16,17 @@ except ImportError:  # PyYAML without libyaml
 
 
 def load_table(file: Path) -> object:
-    """Return the content of a YAML file of this package, without locations. All scalars are strings.
+    """Return the content of a YAML file of this package, without locations. All scalars are strings."""
+    data = file.read_bytes()
+    return prepare(__file__, data, lambda: _parse(data))
 
-    An audit loads about 50 tables, and `yaml.load` takes twice as long.
-    """
+
+def _parse(data: bytes) -> object:
+    """Parse a table in half the time of `yaml.load`."""
     anchors: dict[str | None, object] = {}
     levels: list[tuple[str | None, list[object]]] = [(None, [])]
     value: object
-    for event in iter(_Loader(file.read_bytes()).get_event, None):
+    for event in iter(_Loader(data).get_event, None):
         if isinstance(event, yaml.ScalarEvent):
             anchor, value = event.anchor, event.value
         elif isinstance(event, yaml.CollectionEndEvent):
