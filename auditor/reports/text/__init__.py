@@ -10,7 +10,7 @@ from auditor.model.report import Report, Result
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.priorities import Priority
 from auditor.reports.common.services import Row
-from auditor.reports.text import differences, finding, fixes, full, lines, services, summary
+from auditor.reports.text import finding, fixes, lines, summary
 
 suffix = ".txt"
 presentation = Presentation("marked", previous_run=True)
@@ -44,6 +44,8 @@ def show(
         lines.show(_all_lines(report, width, explain), console, width)
         return
     if comparison is not None and comparison.decides:
+        from auditor.reports.text import differences
+
         lines.show(differences.lines(report, comparison, width, verbose=False), console, width)
         if not comparison.whole:
             return
@@ -54,6 +56,8 @@ def show(
 
 def _all_lines(report: Report, width: int, explain: str = EXPLAIN) -> Iterator[lines.Line]:
     """Yield all details. For a comparison, yield only the differences, unless all results were requested."""
+    from auditor.reports.text import differences, full
+
     comparison = report.comparison
     if comparison is not None and comparison.decides:
         yield from differences.lines(report, comparison, width)
@@ -84,9 +88,13 @@ def show_results(report: Report, results: list[Result], console: Console) -> Non
 
 def show_paths(report: Report, row: Row, console: Console) -> None:
     """Print all paths of a service to production."""
+    from auditor.reports.text import services
+
     lines.show(services.all_paths(report, row), console, lines.width_of(console))
 
 
 def show_services(report: Report, console: Console) -> None:
     """Print the number of people for each service."""
+    from auditor.reports.text import services
+
     lines.show(services.listing(report), console, lines.width_of(console))

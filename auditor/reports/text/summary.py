@@ -15,7 +15,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import changes, no_production, services
 from auditor.reports.common.priorities import rank
 from auditor.reports.common.words import one_line
-from auditor.reports.text import differences, fixes, heading, imported, limits, paths
+from auditor.reports.text import fixes, heading, imported, limits, paths
 from auditor.reports.text.fitting import SPACE, Need, Part, always, first_that_fits, fit, height
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.words import capitalize
@@ -84,6 +84,8 @@ def _previous_run(report: Report, width: int) -> Iterator[Part]:
     """Yield what changed since the previous run: the totals, and as many of the changes as fit."""
     if (comparison := changes.since_previous_run(report)) is None:
         return
+    from auditor.reports.text import differences
+
     first, *details = (
         line if height([line], width) == 1 else _wrappable(line)
         for line in differences.since_previous_run(report, comparison, verbose=False)
