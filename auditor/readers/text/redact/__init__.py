@@ -42,13 +42,23 @@ _LINE_BREAK = compile_lazily("\r\n|[\n\r\x85\u2028\u2029]")
 def find_secrets(text: str, depth: int = 0) -> list[Span]:
     """Return where the secrets in a text start and end, in order and without overlaps. `depth`: how often it was
     decoded."""
-    lower = text.lower() if text.isascii() else text.encode("ascii", "replace").decode().lower()  # of the same length
+    lower = _to_lower_ascii(text)
     lines = text if len(text) < _LARGE else "\n".join(set(map(str.lstrip, text.split("\n"))))
-    spans = [*formats.find(text, lower, lines), *assignments.find(text, lower), *commands.find(text, lines)]
+    lower_lines = lower if lines is text else _to_lower_ascii(lines)
+    spans = [
+        *formats.find(text, lower, lines, lower_lines),
+        *assignments.find(text, lower, lower_lines),
+        *commands.find(text, lines),
+    ]
     if depth < _MAX_ENCODINGS:
         find_decoded = partial(find_secrets, depth=depth + 1)
         spans += [*encoded.find_in_strings(text, find_decoded), *encoded.find_in_base64(text, lower, find_decoded)]
-    return _merge(formats.without_public_keys(text, spans))
+    return _merge(formats.without_public_keys(text, spans)) if spans else []
+
+
+def _to_lower_ascii(text: str) -> str:
+    """Return a text of the same length in lower case, with `?` for characters outside of ASCII."""
+    return text.lower() if text.isascii() else text.encode("ascii", "replace").decode().lower()
 
 
 def remove_secrets(text: str) -> str:
@@ -70,7 +80,8 @@ def is_secret_setting(key: str, value: str) -> bool:
 
 def remove_values(text: str, known: Sequence[KnownValues]) -> str:
     """Replace the known secrets in a text."""
-    return replace_spans(text, _merge(span for values in known for span in values.find(text))) if known else text
+    spans = [span for values in known if values.count for span in values.find(text)]
+    return replace_spans(text, _merge(spans)) if spans else text
 
 
 def _merge(spans: Iterable[Span]) -> list[Span]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import string
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import NamedTuple
 
 from auditor.readers.text.redact import keys, nested
@@ -34,6 +35,8 @@ _TAKES_WORD = compile_lazily(
     r"\b(?:(?P<certain>config(?:ure)? set|ENV|ARG|setenv|setx|set -\w+|login \S+)|set|config) +(?:-\S+ +)*(?://\S+:)?$"
 )
 """Commands that set a variable without `=`. Sentences also contain `set` and `config`."""
+_SETTING_WORDS = ("set", "config", "ENV", "ARG", "login")
+"""Each match of `_TAKES_WORD` contains one of these texts."""
 _QUOTED_ARGUMENT = compile_lazily(r"(?:echo| -(?!c )[\w-]+)[ =][\"']$")
 _FURTHER_WORDS = compile_lazily(r"(?: [^\s\"'=$]+){1,10}(?=[\"'])")
 _DECLARATION = compile_lazily(
@@ -51,10 +54,10 @@ class _Value(NamedTuple):
     is_certain: bool
 
 
-def find(text: str, lower: str) -> Iterator[Span]:
-    """Yield the secret values. `lower`: the text in lower case."""
+def find(text: str, lower: str, lines: str) -> Iterator[Span]:
+    """Yield the secret values. `lower`: the text in lower case. `lines`: the distinct lines of `lower`."""
     nested_until = read_until = overlaps = 0
-    for match in _NAME_END.finditer(lower) if len(lower) < _LONG else _find_name_ends(lower):
+    for match in _NAME_END.finditer(lower) if len(lower) < _LONG else _find_name_ends(lower, lines):
         end = match.end()
         before = text[max(0, match.start() - _LONGEST_NAME) : match.start()]
         start = match.start() - len(before) + len(before.rstrip(_NAME_CHARACTERS))
@@ -68,7 +71,7 @@ def find(text: str, lower: str) -> Iterator[Span]:
         before = text[max(0, start - _LONGEST_NAME) : start]
         before = before[max(0, before.rfind("\n", 0, -1)) :]  # no pattern reaches an earlier line
         is_certain = secrecy == "certain"
-        if _DECLARATION.search(before):
+        if _is_declaration(before):
             yield from nested.find_declared_value(text, start, end, is_certain=is_certain)
         separator = _SEPARATOR.match(text, end)
         if separator is None:
@@ -89,18 +92,25 @@ def find(text: str, lower: str) -> Iterator[Span]:
                 yield from nested.find_in_here_document(text, separator.end())
             elif spans and separator.lastgroup == "colon":
                 yield from nested.find_continuation(text, start, value.end)
-    if "secret" in lower:
+    if "Secret" in text:
         yield from nested.find_in_kubernetes_secrets(text)
+    if "secretGenerator:" in text:
         yield from nested.find_in_secret_generators(text)
-    if "identified " in lower or ("password " in lower and any(start in lower for start in _SQL_PASSWORDS)):
+    if "identified " in lines or ("password " in lines and any(start in lines for start in _SQL_PASSWORDS)):
         for match in _SQL.finditer(lower):
             yield from literal_parts(text, *read_word(text, match.end()), is_certain=True)
 
 
-def _find_name_ends(lower: str) -> Iterator[re.Match[str]]:
+@lru_cache(maxsize=1024)
+def _is_declaration(before: str) -> bool:
+    """Return whether the text before a name declares it, as `name: ` does."""
+    return _DECLARATION.search(before) is not None
+
+
+def _find_name_ends(lower: str, lines: str) -> Iterator[re.Match[str]]:
     """Yield the matches of `_NAME_END`. In a long text, one search for each stem is faster than the pattern."""
     starts = []
-    for stem in keys.STEMS:
+    for stem in keys.STEMS if lines is lower else [stem for stem in keys.STEMS if stem in lines]:
         start = -1
         while (start := lower.find(stem, start + 1)) >= 0:
             starts.append(start)
@@ -130,7 +140,7 @@ def _read_value(text: str, before: str, name: str, separator: re.Match[str], *, 
         case "element":
             start, end = position, text.index("<", position)
         case "space" | "item":
-            command = _TAKES_WORD.search(before)
+            command = _TAKES_WORD.search(before) if any(word in before for word in _SETTING_WORDS) else None
             if text.startswith(("-", '"--'), position) or not (
                 is_option or command or (is_quoted and separator[0][0] in " \t")
             ):

@@ -54,7 +54,9 @@ def find(text: str, lines: str) -> Iterator[Span]:
         if source := _HERE_STRING.match(text, option.end()) or (pipe > 0 and _PIPED.search(text, line, pipe)):
             yield from literal_parts(text, *read_word(text, source.end()), is_certain=True)
     for part, pattern in _POSITIONS.items():
-        for match in pattern.finditer(text) if part in lines else ():
+        if part not in lines:
+            continue
+        for match in pattern.finditer(text):
             value = match.span("value") if match.lastgroup else read_word(text, match.end())
             yield from literal_parts(text, *value, is_certain=True)
 

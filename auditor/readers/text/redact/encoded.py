@@ -15,8 +15,8 @@ _STRING = compile_lazily(r'"(?P<content>[^"\\\n]*+(?:\\.[^"\\\n]*+)*+)"?')
 _ESCAPE = compile_lazily(r'\\[nrt"\\]')
 _UNESCAPED = {"\\n": "\n", "\\r": "\r", "\\t": "\t", '\\"': '"', "\\\\": "\\"}
 _BASE64 = compile_lazily(r"[A-Za-z0-9+/]++(?:\r?\n[ \t]*[A-Za-z0-9+/]++(?=[\r\n=]|\Z))*+={0,2}")
-_BASE64_AS_A = str.maketrans(dict.fromkeys(string.ascii_lowercase + string.digits + "+/", "a"))
-_SHORTEST_BASE64 = "a" * 40
+_BASE64_AS_A = bytes.maketrans(f"{string.ascii_lowercase}{string.digits}+/".encode(), b"a" * 38)
+_SHORTEST_BASE64 = b"a" * 40
 
 FindSecrets = Callable[[str], list[Span]]
 
@@ -35,8 +35,8 @@ def find_in_strings(text: str, find_secrets: FindSecrets) -> Iterator[Span]:
 
 
 def find_in_base64(text: str, lower: str, find_secrets: FindSecrets) -> Iterator[Span]:
-    """Yield the texts in base64 that contain a secret. `lower`: the text in lower case."""
-    shape, end = lower.translate(_BASE64_AS_A), 0  # a search in it is faster than a regular expression
+    """Yield the texts in base64 that contain a secret. `lower`: the text in lower case and ASCII."""
+    shape, end = lower.encode().translate(_BASE64_AS_A), 0  # a search in it is faster than a regular expression
     while (start := shape.find(_SHORTEST_BASE64, end)) >= 0 and (match := _BASE64.match(text, start)):
         end = match.end()
         with suppress(ValueError):

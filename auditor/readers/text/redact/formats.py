@@ -33,7 +33,7 @@ _TOKENS = {
     "SG.": r"SG\.[\w-]{20,64}\.[\w-]{30,}",  # SendGrid
     "hv": r"hv[sbr]\.[\w-]{24,}",  # Vault
     ".atlasv1.": r"\.atlasv1\.[\w=-]{30,}",  # HCP Terraform
-    "do": r"do[opr]_v1_[0-9a-f]{64}",  # DigitalOcean
+    "_v1_": r"do[opr]_v1_[0-9a-f]{64}",  # DigitalOcean
     "fm2_": r"fm2_[\w+/=]{40,}",  # Fly.io
     "sq": r"sq[apu]_[0-9a-f]{40}",  # SonarQube
     "sntry": r"sntry[su]_[\w+/=]{40,}",  # Sentry
@@ -68,9 +68,9 @@ _IN_LOWER_CASE = [
 """Parameters of URLs and schemes of HTTP, after which a random value is a secret."""
 
 
-def find(text: str, lower: str, lines: str) -> Iterator[Span]:
-    """Yield the secrets with a known format. `lower`: the text in lower case. `lines`: its distinct lines."""
-    if "://" in text:
+def find(text: str, lower: str, lines: str, lower_lines: str) -> Iterator[Span]:
+    """Yield the secrets with a known format. `lines`: the distinct lines. `lower`, `lower_lines`: in lower case."""
+    if "@" in text and "://" in text:
         for match in _URL_LOGIN.finditer(text):
             yield from _find_in_login(text, *match.span("login"))
     if len(text) < _SHORTEST_TOKEN:
@@ -80,7 +80,6 @@ def find(text: str, lower: str, lines: str) -> Iterator[Span]:
             yield from (match.span() for match in pattern.finditer(text))
     if "PRIVATE KEY" in lines:
         yield from (match.span() for match in _PRIVATE_KEY.finditer(text))
-    lower_lines = lower if lines is text else lines.encode("ascii", "replace").decode().lower()
     for part, pattern in _IN_LOWER_CASE:
         for match in pattern.finditer(lower) if part in lower_lines and pattern.search(lower_lines) else ():
             yield from literal_parts(text, *match.span("value"), is_certain=False)

@@ -10,6 +10,9 @@ from auditor.readers.text.redact.values import SHORTEST_DISTINCTIVE, Span, is_di
 
 _FEW = 50
 """Up to this number of values, one search for each of them is faster than a lookup for each position."""
+_PIECE = 4
+_STEP = SHORTEST_DISTINCTIVE - _PIECE + 1
+"""The beginning of a value contains a whole piece that starts at a multiple of this number."""
 
 
 class KnownValues:
@@ -19,6 +22,7 @@ class KnownValues:
         self._values: set[str] = set()
         self._by_beginning: dict[str, list[str]] = {}
         """The values in sorted lists, in which the most similar ones are neighbors."""
+        self._pieces: set[str] = set()
         self._longest = 0
         self.add(values)
 
@@ -32,6 +36,7 @@ class KnownValues:
         for value in sorted(filter(is_distinctive, set(values) - self._values)):
             self._values.add(value)
             self._longest = max(self._longest, len(value))
+            self._pieces.update(value[start : start + _PIECE] for start in range(_STEP))
             insort(self._by_beginning.setdefault(value[:SHORTEST_DISTINCTIVE], []), value)
 
     def find(self, text: str) -> Iterator[Span]:
@@ -54,7 +59,8 @@ class KnownValues:
     def _starts(self, text: str) -> Iterator[int]:
         """Yield where the beginning of a value occurs, in a time that does not grow with the number of values."""
         if len(self._by_beginning) > _FEW:
-            starts = range(len(text) - SHORTEST_DISTINCTIVE + 1)
+            pieces = [start for start in range(0, len(text), _STEP) if text[start : start + _PIECE] in self._pieces]
+            starts = (start for piece in pieces for start in range(max(0, piece - _STEP + 1), piece + 1))
             yield from (start for start in starts if text[start : start + SHORTEST_DISTINCTIVE] in self._by_beginning)
             return
         for beginning in self._by_beginning:

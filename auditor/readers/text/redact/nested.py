@@ -14,6 +14,7 @@ _FOLLOWS = compile_lazily(
     r"(?:&[\w-]+ *)?(?P<text>[|>][-+\d]{0,2})?[ \t]*(?:#[^\n]{0,500})?\r?\n|(?P<flow>\{(?!\{))|(?P<list>\[)"
 )
 _LINE = compile_lazily(r"(?P<indent>[ \t]*)(?P<item>- +)?(?P<content>[^\r\n]*)\r?\n?")
+_WITH_NESTED_LINES = compile_lazily(r"( ++)(?!\t)[^\r\n]*+\r?\n(?:\1 [^\r\n]*+\r?\n)++")
 _KEY = compile_lazily(r"[\"']?(?P<key>[\w./-]{1,253})[\"']?:(?:[ \t]+|(?=[\"'\r\n])|$)")
 _FLOW_MAPPING = compile_lazily(r"\{(?:\$?\{\{[^{}]{0,500}\}\}|\$\{[^{}]{0,500}\}|[^{}]){0,8192}")
 _FLOW_LIST = compile_lazily(r"\[[^\[\]{}]{0,8192}")
@@ -108,6 +109,8 @@ def _read_block(text: str, position: int, column: int, *, is_text: bool) -> tupl
             text_column = indent if has_text else -1
             name = key["key"] if key else "-" if line["item"] else ""
             entries.append((name, (start, start) if has_text else read_scalar(text, key.end() if key else start)))
+            if not has_text and (block := _WITH_NESTED_LINES.match(text, line.start())):
+                position = block.end()
     return entries, position
 
 

@@ -30,6 +30,7 @@ _NO_SECRET = compile_lazily(
 _NAME_PART = compile_lazily(r"[a-z]{0,15}|[A-Z]{0,15}|[A-Z][a-z]{1,14}|[a-zA-Z0-9]{1,4}")
 _NUMBERED_NAME_PART = compile_lazily(r"[a-z]{1,15}\d{1,3}")
 _NAME_SEPARATOR = compile_lazily(r"[-_./:@\s]")
+_DIGIT = compile_lazily(r"\d")
 _RANDOM = compile_lazily(r"(?![A-Z0-9]+_[A-Z0-9_]+$)(?=.*\d)(?=.*[A-Za-z])[^\s*]+")
 
 
@@ -50,6 +51,8 @@ def looks_random(value: str) -> bool:
 def literal_parts(text: str, start: int, end: int, *, is_certain: bool) -> Iterator[Span]:
     """Yield the secret parts of the value of a key or option. `is_certain`: its name always stands for a secret."""
     value = text[start:end]
+    if not value or (not is_certain and (len(value) < SHORTEST_DISTINCTIVE or not _DIGIT.search(value))):
+        return  # no part looks random
     references = list(_REFERENCE.finditer(value))
     if references:
         yield from _parts_between(value, references, start)
