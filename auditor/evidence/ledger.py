@@ -9,6 +9,7 @@ from array import array
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
+from typing import NamedTuple
 
 import msgspec
 from msgspec import Struct
@@ -20,6 +21,7 @@ from auditor.readers.text.yaml import TextError, decode, split_lines
 
 CONTEXT = 2
 """Number of lines that an excerpt contains before and after each line that a fact refers to."""
+_SPAN_BYTES = 120
 _YAML = (".yaml", ".yml", ".json")
 
 
@@ -32,6 +34,14 @@ class Excerpt(Struct, frozen=True, array_like=True):
     """The lines that facts refer to."""
     was_read: bool = False
     """Whether its text was recorded."""
+
+
+class _Content(NamedTuple):
+    """A compressed file, with the positions and the lines of its secrets."""
+
+    packed: bytes
+    spans: list[tuple[int, int]]
+    secrets: set[str]
 
 
 class SourceLedger(Struct):
@@ -60,9 +70,9 @@ class SourceLedger(Struct):
         if text is None:
             self.sources.setdefault(identity, source)
             return
-        packed = zlib.compress(text, 1)
+        packed, _, secrets = _Content(zlib.compress(text, 1), [], set()) if source.kind == "live" else _prepare(text)
         if source.kind != "live" and self._texts.get(identity) != packed:
-            self._secrets[identity] = _find_secrets(text)
+            self._secrets[identity] = secrets
             if placeholders := find_placeholders(text):
                 self.placeholders[identity] = placeholders
         self.sources[identity], self._texts[identity] = source, packed
@@ -164,7 +174,9 @@ class SourceLedger(Struct):
         for identity in sorted(self.sources if identities is None else identities):
             source, quoted, packed = self.sources[identity], self._quoted_lines.get(identity), self._texts.get(identity)
             if source.kind == "rendered":
-                source = msgspec.structs.replace(source, query=self._redact(identity, source.query, is_clean=False))
+                source = msgspec.structs.replace(
+                    source, query=self._redact(identity, source.query, redact.find_secrets(source.query))
+                )
             data = zlib.decompress(packed) if quoted and packed is not None else None
             if quoted and data is None and (earlier := self._excerpts.get(identity)):
                 lines = {number: line for excerpt in earlier for number, line in excerpt.source.lines.items()}
@@ -175,11 +187,15 @@ class SourceLedger(Struct):
                 yield identity, source
                 continue
             try:
-                text = self._redact(identity, decode(data), is_clean=self._secrets.get(identity) == set())
+                text = decode(data)
             except TextError:
                 yield identity, source
                 continue
-            content = _split(text, source)
+            if identity in self._secrets:
+                spans = _prepare(data).spans if self._secrets[identity] else []
+            else:
+                spans = redact.find_secrets(text)
+            content = _split(self._redact(identity, text, spans), source)
             numbers = sorted(
                 {
                     number
@@ -191,9 +207,8 @@ class SourceLedger(Struct):
             excerpt = {sys.intern(str(number)): content[number - 1].rstrip("\r")[:400] for number in numbers}
             yield identity, msgspec.structs.replace(source, lines=excerpt)
 
-    def _redact(self, identity: str, text: str, *, is_clean: bool) -> str:
-        """Return a text of a source without secrets. `is_clean`: it is known to show none by itself."""
-        spans = [] if is_clean else redact.find_secrets(text)
+    def _redact(self, identity: str, text: str, spans: list[tuple[int, int]]) -> str:
+        """Return a text of a source without secrets. `spans`: the result of `find_secrets`."""
         known = redact.KnownValues([*_lines_of(text, spans), *self._hidden.get(identity, ())])
         return redact.remove_values(redact.replace_spans(text, spans), [known] if known.count else [])
 
@@ -208,12 +223,18 @@ class SourceLedger(Struct):
         return data if hashlib.sha256(data).hexdigest() == source.sha256 else None
 
 
-def _find_secrets(data: bytes) -> set[str]:
-    def search() -> set[str]:
-        text = _decode(data)
-        return _lines_of(text, redact.find_secrets(text))
+def _prepare(data: bytes) -> _Content:
+    """Compress a file and search it for secrets, once for all of its readers."""
 
-    return memo.remember(("secrets", hashlib.sha256(data).digest()), search, lambda found: sum(map(len, found)))
+    def search() -> _Content:
+        text = _decode(data)
+        spans = redact.find_secrets(text)
+        return _Content(zlib.compress(data, 1), spans, _lines_of(text, spans))
+
+    def measure(content: _Content) -> int:
+        return len(content.packed) + _SPAN_BYTES * len(content.spans) + sum(map(len, content.secrets))
+
+    return memo.remember(("secrets", hashlib.sha256(data).digest()), search, measure)
 
 
 def _lines_of(text: str, secrets: Iterable[tuple[int, int]]) -> set[str]:

@@ -35,6 +35,8 @@ class Redactor:
         """A source, a repository, and the number of its secrets that the source was searched for."""
         self._identities: dict[str, dict[str, int]] = {}
         """Redacted ID -> the IDs that it stands for, with a number."""
+        self._repositories: dict[str, str] = {}
+        """The URI of a source -> its repository."""
         context.ledger.take_secrets()
 
     def record(self, record: T, sources: Iterable[str] = ()) -> T:
@@ -82,7 +84,10 @@ class Redactor:
         return [self._by_repository[repository] for repository in repositories]
 
     def _repository(self, source: str) -> str:
-        return self._context.place_of(self._context.root / self._context.sources[source].uri).name
+        uri = self._context.sources[source].uri
+        if uri not in self._repositories:
+            self._repositories[uri] = self._context.place_of(self._context.root / uri).name
+        return self._repositories[uri]
 
 
 def without_secrets(record: T) -> T:
