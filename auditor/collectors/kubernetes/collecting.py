@@ -10,7 +10,6 @@ from auditor.analysis import rollouts
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.analysis.kubernetes.releases import mesh_provider
 from auditor.analysis.production.declared import matches_any
-from auditor.analysis.rollouts.evaluation import rollout_facts
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes import KINDS, WORKLOAD_KINDS, Config, excluded_kinds
 from auditor.collectors.kubernetes.admission.namespaces import is_production_assumed, namespaces
@@ -26,9 +25,7 @@ from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.object_ids import object_ids
 from auditor.collectors.kubernetes.ownership import Ownership
 from auditor.collectors.kubernetes.people.facts import people_in_manifests
-from auditor.collectors.kubernetes.production_policies import ProductionPolicies
 from auditor.collectors.kubernetes.unpinned_sources import fetched_facts
-from auditor.collectors.kubernetes.workload_refusals import refusal_facts
 from auditor.collectors.kubernetes.workloads import first_party_images, workloads
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Production
@@ -93,6 +90,9 @@ def policy_facts(
                 yield from deployed_branch_facts(config.cluster, manifests, facts, ownership, context)
         yield from signers(context)
         if admission:
+            from auditor.collectors.kubernetes.production_policies import ProductionPolicies
+            from auditor.collectors.kubernetes.workload_refusals import refusal_facts
+
             cluster = ProductionPolicies(config.cluster, context, manifests, engines, identities)
             cluster.images = first_party_images(facts)
             yield from cluster.facts() if manifests.live is None else cluster.live_facts()
@@ -102,8 +102,11 @@ def policy_facts(
         hidden = next(
             (trouble.reason for trouble in manifests.unread if trouble.workloads and not trouble.spares_rollouts), ""
         )
-        items = _rollout_items(manifests, identities)
-        yield from rollout_facts(items, hidden, mesh_provider(manifests.objects), manifests.past)
+        items = list(_rollout_items(manifests, identities))
+        if any(item.kind in rollouts.OBJECTS for item in items):
+            from auditor.analysis.rollouts.evaluation import rollout_facts
+
+            yield from rollout_facts(items, hidden, mesh_provider(manifests.objects), manifests.past)
 
 
 def is_production(cluster: str, production: Production) -> bool:

@@ -16,7 +16,6 @@ from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes, excluded_requests
 from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, never
-from auditor.collectors.kubernetes.admission.match_conditions import exempt_unless_met
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
@@ -74,6 +73,8 @@ class Webhook(Struct, frozen=True):
             yield exemption("objectSelector", self.object.at(objects), how, some_requests)
         conditions = list(items(self.node, "matchConditions"))
         if conditions:
+            from auditor.collectors.kubernetes.admission.match_conditions import exempt_unless_met
+
             how = "The match conditions of the webhook exclude certain Pods"
             yield exemption("matchConditions", at, how, exempt_unless_met(conditions, at))
 
