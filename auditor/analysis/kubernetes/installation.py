@@ -22,7 +22,7 @@ _OBJECTS = frozenset({"HelmRelease", "Application", "ApplicationSet", "HelmChart
 CHARTS = _OBJECTS | {HELMFILE, HELM_RELEASE}
 """Kinds of objects that install a chart: of Flux, Argo CD, K3s, kustomize, helmfile and Terraform."""
 _FETCHING = (b"helm.toolkit.fluxcd.io/", b"source.toolkit.fluxcd.io/", b"helm.cattle.io/")
-_RELEASES = re.compile(rb"releases:(?<![^\n]releases:)")
+_RELEASES = compile_lazily(rb"releases:(?<![^\n]releases:)")
 _OBJECT = compile_lazily(rb"^apiVersion:", re.MULTILINE)
 _TELLING = _OBJECTS | {"HelmChartConfig", "OCIRepository", "ConfigMap", "Secret", "Deployment", "List"}
 
@@ -83,7 +83,7 @@ def applies_folders(data: bytes) -> bool:
 
 def is_helmfile(data: bytes) -> bool:
     """Return whether a text, which can be a template, lists releases of helmfile."""
-    return _RELEASES.search(data) is not None and not _OBJECT.search(data)
+    return b"releases:" in data and _RELEASES.search(data) is not None and not _OBJECT.search(data)
 
 
 def controller_of_chart(chart: str) -> str:

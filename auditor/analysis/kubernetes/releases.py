@@ -316,4 +316,5 @@ def _texts(node: Node | None) -> Iterator[str]:
         current = pending.pop()
         if current.kind == "scalar":
             yield current.text
-        pending += [*current.children(), *(value for _, value in current.pairs())]
+        else:
+            pending += [*current.children(), *(current.entries or {}).values()]

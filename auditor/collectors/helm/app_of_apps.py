@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -15,14 +14,14 @@ from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode
 
-_DELIVERY = re.compile(rb"""kind:(?<![^\n]kind:)[ \t]*["']?(?:Application|ApplicationSet|HelmRelease)\b""")
+_DELIVERY = compile_lazily(rb"""kind:(?<![^\n]kind:)[ \t]*["']?(?:Application|ApplicationSet|HelmRelease)\b""")
 _MISSING_ENVIRONMENT = compile_lazily(r"(?<=[-_./])(?=\.ya?ml$)")
 """Matches the place of an environment that is missing in the name of a file."""
 
 
 def renders_deployments(data: bytes) -> bool:
     """Return whether a template creates objects through which Argo CD or Flux deploys something."""
-    return _DELIVERY.search(data) is not None
+    return (b"Application" in data or b"HelmRelease" in data) and _DELIVERY.search(data) is not None
 
 
 def find_rendered_deliveries(

@@ -37,7 +37,7 @@ _DELIVERY_INPUT = frozenset(
 )
 """Keys under which an object that deploys something sets values of charts, or changes objects."""
 
-_PRODUCTION = compile_lazily(rb"(?<![a-z])(?:prod|prd|production|live)(?![a-z])")
+_PRODUCTION = compile_lazily(rb"(?:pr(?<![a-z]pr)(?:od|d|oduction)|live(?<![a-z]live))(?![a-z])")
 
 
 def namespaces_in_file(data: bytes, *, kustomization: bool = False) -> set[str]:

@@ -127,7 +127,9 @@ class Node(msgspec.Struct, gc=False):
         """Return the text of the scalar at a path, "" if it is missing, null or no scalar. To tell these apart, use
         `get`."""
         node = self.get(*path)
-        return node.text if node is not None and node.kind == "scalar" and not node.is_null else ""
+        return (
+            node.text if node is not None and node.entries is None and node.items is None and node.tag != "null" else ""
+        )
 
     def raw_text_at(self, *path: str) -> str:
         """Return the text at a path like `text_at`, but null as it is written: `null` or `~`."""
@@ -256,7 +258,7 @@ def is_template(data: bytes) -> bool:
 
     Only template actions at the beginning of a line or value count. In quotes they are text, as in policies.
     """
-    return _ACTION.search(data) is not None
+    return (b"{{" in data or b"{%" in data) and _ACTION.search(data) is not None
 
 
 def _build_documents(text: str, limit: int | None) -> tuple[list[Node], int]:

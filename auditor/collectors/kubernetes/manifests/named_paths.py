@@ -15,12 +15,15 @@ from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 
 _DOCUMENTS = frozenset({".md", ".rst", ".adoc", ".txt", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".pdf", ".ico"})
-_EXPRESSION = compile_lazily(r"\$?\{\{[^{}\n]{0,200}\}\}|\$\{[^{}\n]{0,200}\}|\$\([^()\n]{0,200}\)|\$\w+")
+_EXPRESSION = compile_lazily(
+    r"\$\{\{[^{}\n]{0,200}\}\}|\{\{[^{}\n]{0,200}\}\}|\$\{[^{}\n]{0,200}\}|\$\([^()\n]{0,200}\)|\$\w+"
+)
 _WORD = compile_lazily(r"[\w.*/-]+")
 _APPLIES = compile_lazily(r"\b(?:kubectl|oc)\b.{0,200}\b(?:apply|create|replace)\b")
 _SETTINGS = frozenset({".yaml", ".yml", ".tf", ".tfvars", ".toml", ".env", ""})
-_TOOLS = compile_lazily(rb"ustomiz|kubectl|\boc |argocd|argoproj|flux|overlay")
-"""Matches other files that can deploy a kustomization, such as scripts."""
+_TOOLS = (b"ustomiz", b"kubectl", b"argocd", b"argoproj", b"flux", b"overlay")
+"""Texts in other files that can deploy a kustomization, such as scripts."""
+_OPENSHIFT_CLIENT = compile_lazily(rb"oc (?<!\woc )")
 _MAX_LINE = 1_000
 
 
@@ -52,7 +55,11 @@ class NamedPaths:
         except files.Unreadable:
             self._is_complete = self._is_complete and _is_harmless(path)
             return
-        if path.suffix not in _SETTINGS and not _TOOLS.search(data):
+        if (
+            path.suffix not in _SETTINGS
+            and not any(tool in data for tool in _TOOLS)
+            and not _OPENSHIFT_CLIENT.search(data)
+        ):
             return
         text = without_definitions(data).decode(errors="replace").replace("\\\n", " ")
         lines = [

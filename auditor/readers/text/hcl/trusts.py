@@ -10,6 +10,8 @@ _FEDERATION = compile_lazily(
     rb"workload_identity_pool|openid_connect_provider|oidc-provider/|AssumeRoleWithWebIdentity"
     rb"|federated_identity_credential|assume_role_policy[^\n]{0,200}file\(|\benable_(?:github_|bitbucket_)?oidc\b"
 )
+_FEDERATION_PARTS = (b"dentity", b"openid", b"oidc", b"assume_role_policy")
+"""Each match of `_FEDERATION` contains one of these texts."""
 _FEDERATED_IDENTITY = compile_lazily(
     rb"principal(?:Set)?://iam\.googleapis\.com/(?![^\n]{0,300}(?:svc\.id\.goog|workforce))|token\.actions\.githubusercontent\.com"
 )
@@ -37,7 +39,7 @@ _IMPERSONATION_ROLE = compile_lazily(
 def has_external_trust(data: bytes) -> bool:
     """Return whether external identities, or everyone, can access a cloud account."""
     return (
-        _FEDERATION.search(data) is not None
+        (any(part in data for part in _FEDERATION_PARTS) and _FEDERATION.search(data) is not None)
         or names_federated_identity(data)
         or (b"roles/iam.workloadIdentityUser" in data and b"svc.id.goog" not in data)
         or (b"sts:AssumeRole" in data and _PUBLIC_PRINCIPAL.search(data) is not None)
@@ -47,7 +49,7 @@ def has_external_trust(data: bytes) -> bool:
 
 def names_federated_identity(data: bytes) -> bool:
     """Return whether a text contains an identity of a CI system, or its issuer."""
-    return _FEDERATED_IDENTITY.search(data) is not None
+    return (b"://iam." in data or b"token.actions." in data) and _FEDERATED_IDENTITY.search(data) is not None
 
 
 def list_module_sources(data: bytes) -> list[str]:
