@@ -18,6 +18,7 @@ from auditor.api.store import open_history
 from auditor.model.notification import Destination
 from auditor.model.report import Report
 from auditor.policy.evaluation import LoadedPolicies
+from auditor.readers.folders import list_once
 from auditor.readers.text import memo
 
 
@@ -48,10 +49,13 @@ def audit(
     """
     with runtime or Runtime() as run, Alerts(folder, run, store=store, save=save) as alerts:
         publication.check(publish, run)
-        imported = read_imports(as_list(imports), current_folder() if folder is None else Path(folder).absolute())
-        with memo.share_caches():
+        root = current_folder() if folder is None else Path(folder).absolute()
+        imported = read_imports(as_list(imports), root)
+        with memo.share_caches(), list_once(root) as end_listing:
             project = load_project(folder, run)
             history = open_history(project, run, alerts, place=str(store or ""), save=save, reuse=reuse)
+            if history.has_store or run.record:  # their files can be in the folder
+                end_listing()
             project = history.with_previous_run()
             cache = None if run.record else history.cache  # a recording must contain all archives
             evidence = collect_project(project, run, probe=probe, cache=cache, store=str(store or ""), use_store=save)

@@ -3,18 +3,24 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import lru_cache
+from itertools import chain, islice
 from operator import attrgetter
 from pathlib import Path
 from typing import NamedTuple
 
 from msgspec import Struct
 
+from auditor.readers import inputs
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import excluded_store
 from auditor.readers.text.files import MAX_ENTRIES, MAX_LEVELS, PRUNED, describe_error
 
+MAX_SHARED = 50_000
+"""The number of files up to which `list_once` keeps a listing."""
 _NAME = attrgetter("name")
 
 
@@ -34,6 +40,22 @@ class ListedFile(Struct, frozen=True):
     entry: os.DirEntry[str]
 
 
+_Listing = list[ListedFile | tuple[Path, str]]
+_shared: ContextVar[dict[Path, _Listing] | None] = ContextVar("listings", default=None)
+
+
+@contextmanager
+def list_once(root: Path) -> Iterator[Callable[[], None]]:
+    """Share one listing among all walks of `root` within the context. Call the returned function to end this before a
+    file may be added or removed."""
+    listings: dict[Path, _Listing] = {root: []}
+    token = _shared.set(listings)
+    try:
+        yield listings.clear
+    finally:
+        _shared.reset(token)
+
+
 def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
     """Yield every file below `root`, in the order of the folders.
 
@@ -47,6 +69,18 @@ def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
 
 def walk_names(root: Path) -> Iterator[ListedFile | tuple[Path, str]]:
     """Like `walk`, but without a `Path` for each file, which takes most of the time."""
+    listings = _shared.get()
+    if not listings or root not in listings or inputs.state.recorder is not None:
+        return _walk(root)
+    if not listings[root]:
+        items = _walk(root)
+        listings[root] = list(islice(items, MAX_SHARED))
+        if len(listings[root]) == MAX_SHARED:
+            return chain(listings.pop(root), items)
+    return iter(listings[root])
+
+
+def _walk(root: Path) -> Iterator[ListedFile | tuple[Path, str]]:
     yield from missing_parts(root)
     budget = MAX_ENTRIES
     pending: list[tuple[Path, str, int, tuple[Path, ...]]] = [(root, "", 0, ())]
@@ -94,7 +128,7 @@ def parents_of(path: Path) -> tuple[Path, ...]:
 @lru_cache(maxsize=4096)
 def _with_parents(folder: str) -> tuple[Path, ...]:
     path = Path(folder)
-    return path, *path.parents
+    return path, *(parents_of(path) if len(path.parts) <= MAX_LEVELS else path.parents)
 
 
 def is_below(path: Path, folder: Path) -> bool:

@@ -84,13 +84,13 @@ def contains(path: Path, pattern: re.Pattern[bytes], *, root: Path, limit: int =
         return False
 
 
-def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES, is_tracked: bool = True) -> bytes:
+def read(path: Path | str, *, root: Path | None = None, limit: int = MAX_BYTES, is_tracked: bool = True) -> bytes:
     """Return the content of a regular file.
 
     Raises Unreadable if the file is larger than `limit` bytes, or outside `root` after links are followed.
     """
     try:
-        if root is not None and not is_inside(path, root):
+        if root is not None and not is_inside(Path(path) if isinstance(path, str) else path, root):
             if Path(os.path.relpath(path, root)).parts[:1] != ("..",):
                 raise Unreadable("a symbolic link to a file outside the audited folder")
             raise Unreadable(
@@ -124,7 +124,7 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES, is_tra
     if len(data) > limit:
         raise Unreadable(f"larger than {limit // 1024} KiB")
     for watcher in _watchers:
-        watcher(path, data)
+        watcher(Path(path) if isinstance(path, str) else path, data)
     if data.startswith(PLACEHOLDER):
         raise Unreadable("not in this partial clone")
     if data.startswith(_LFS_POINTER) and len(data) < _MAX_LFS_POINTER:
@@ -134,7 +134,7 @@ def read(path: Path, *, root: Path | None = None, limit: int = MAX_BYTES, is_tra
     return data
 
 
-def read_listed(path: Path, *, root: Path, limit: int = MAX_BYTES) -> bytes:
+def read_listed(path: Path | str, *, root: Path, limit: int = MAX_BYTES) -> bytes:
     """Like `read`, for a file from a walk of `root`. A walk follows no links, so only the file itself can be one."""
     return read(path, root=root if os.path.islink(path) else None, limit=limit)  # noqa: PTH114 - faster
 
