@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterator
-from fnmatch import fnmatchcase
 from pathlib import Path
 
 from auditor.readers.text import files
+from auditor.readers.text.globs import matches_pieces
 from auditor.readers.text.yaml import Node, TextError, parse
 
 PRODUCTS = {
@@ -50,9 +50,10 @@ def find(
             if folder not in listed:
                 may_exist = present is None or folder.partition("/")[0].lower() in present
                 listed[folder] = _list_files(root, folder, unread) if may_exist else []
-            for name in listed[folder]:
-                if fnmatchcase(name, pattern):
-                    names.add(folder + name)
+            pieces = pattern.split("*")
+            names.update(
+                folder + name for name in listed[folder] if pieces[-1] in name and matches_pieces(pieces, name)
+            )
         if names:
             files[product] = [f"{prefix}{name}" for name in sorted(names)]
     return files

@@ -3,9 +3,8 @@ that they were evaluated."""
 
 from __future__ import annotations
 
-import re
+import os
 from collections.abc import Iterator
-from fnmatch import fnmatchcase
 from functools import lru_cache
 from pathlib import Path
 
@@ -13,6 +12,7 @@ from auditor.analysis.production.names import names_production
 from auditor.discovery.base import ARCHIVES, NOT_LIVE
 from auditor.readers.folders import ListedFile, walk_names
 from auditor.readers.text import files
+from auditor.readers.text.globs import matches_pieces
 from auditor.readers.text.regex import compile_lazily
 
 COMPOSE = "Docker Compose"
@@ -109,10 +109,10 @@ _SUFFIXES = tuple(_YAML | _HCL)
 _UNUSED_FOLDERS = NOT_LIVE | ARCHIVES
 _OPENSHIFT = compile_lazily(rb"""apiVersion["']?\s*:\s*["']?(?:template\.openshift\.io/)?v1["']?\s*(?:[,}#\n]|$)""")
 """The API version of OpenShift templates. Other products have objects of the same kind."""
-_MARK = compile_lazily(
-    "|".join(re.escape(max(pattern.split("*"), key=len)) for patterns in _NAMES.values() for pattern in patterns)
-)
-"""Matches a part of each path that a pattern in `_NAMES` matches. Most paths have none."""
+_ENDINGS = tuple({*_SUFFIXES, *(name.rpartition("*")[2] for names in _NAMES.values() for name in names)} - {""})
+"""Endings of all files that a product can use, except those in `helmfile.d`."""
+_MARKS = [(max(name.split("*"), key=len), product, name) for product, names in _NAMES.items() for name in names]
+"""A part of each path that a pattern in `_NAMES` matches, the product and the pattern."""
 
 PRODUCTS = tuple(dict.fromkeys([*_NAMES, *(product for product, *_ in _TEXTS)]))
 
@@ -124,7 +124,7 @@ def find(root: Path, prefix: str = "") -> dict[str, list[str]]:
     """
     files_by_product: dict[str, list[str]] = {}
     for file in walk_names(root):
-        if isinstance(file, ListedFile):
+        if isinstance(file, ListedFile) and (file.name.endswith(_ENDINGS) or "helmfile.d/" in file.name):
             for product in _products_of(file):
                 files_by_product.setdefault(product, []).append(f"{prefix}{file.name}")
     return files_by_product
@@ -135,15 +135,18 @@ def _products_of(file: ListedFile) -> Iterator[str]:
     name = file.name
     if _is_unused(name.rpartition("/")[0]):
         return
-    parts, known = tuple(name.split("/")), set()
-    for product, patterns in _NAMES.items() if _MARK.search(name) else ():
-        if any(_matches(parts, pattern) for pattern in patterns) and (
-            product != COMPOSE or any(map(names_production, parts)) or parts[-1].startswith("docker-stack")
+    parts, known = tuple(name.split("/")), set[str]()
+    for mark, product, pattern in _MARKS:
+        if (
+            mark in name
+            and product not in known
+            and _matches(parts, pattern)
+            and (product != COMPOSE or any(map(names_production, parts)) or parts[-1].startswith("docker-stack"))
         ):
             known.add(product)
             yield product
     if name.endswith(_SUFFIXES) and not file.entry.is_symlink():
-        yield from _products_in(file.folder / file.entry.name, known)
+        yield from _products_in(file.entry, known)
 
 
 @lru_cache(maxsize=1)  # the files of a folder follow each other
@@ -151,13 +154,13 @@ def _is_unused(folder: str) -> bool:
     return any(part.lstrip("._").lower() in _UNUSED_FOLDERS for part in folder.split("/"))
 
 
-def _products_in(path: Path, known: set[str]) -> Iterator[str]:
+def _products_in(entry: os.DirEntry[str], known: set[str]) -> Iterator[str]:
     """Yield the products that the content of a file identifies."""
     try:
-        data = files.read(path)
+        data = files.read(entry.path)
     except files.Unreadable:
         return
-    suffix = path.suffix
+    suffix = entry.name[dot:] if (dot := entry.name.rfind(".")) > 0 else ""
     for product, suffixes, text, pattern in _PATTERNS:
         if product in known or suffix not in suffixes or text not in data or not pattern.search(data):
             continue
@@ -168,5 +171,5 @@ def _products_in(path: Path, known: set[str]) -> Iterator[str]:
 
 def _matches(parts: tuple[str, ...], pattern: str) -> bool:
     """Return whether the end of a path matches a pattern, part by part."""
-    wanted = pattern.split("/")
-    return len(parts) >= len(wanted) and all(map(fnmatchcase, parts[-len(wanted) :], wanted))
+    wanted = [part.split("*") for part in pattern.split("/")]
+    return len(parts) >= len(wanted) and all(map(matches_pieces, wanted, parts[-len(wanted) :]))

@@ -8,13 +8,16 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from datetime import UTC, datetime
 from itertools import groupby
+from typing import TYPE_CHECKING
 
 from auditor.analysis.migrations.finding import goes_back
-from auditor.analysis.migrations.releases import Release
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.evidence import Assumed
 from auditor.model.facts.migrations import SchemaChange
 from auditor.words import plural, shorten_list
+
+if TYPE_CHECKING:
+    from auditor.analysis.migrations.releases import Release
 
 MOST_NAMED = 5
 _OTHERS = frozenset({"vendor", "third_party", "site-packages", "node_modules"})

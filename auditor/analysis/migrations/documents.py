@@ -46,6 +46,7 @@ _KEYWORDS = {
 }
 """Each match of a pattern in `_SAYS` contains one of these texts. Searching for them first is much faster."""
 _KEYWORD = compile_lazily("|".join(word for words in _KEYWORDS.values() for word in words))
+_SUFFIXES = (".md", ".markdown", ".rst", ".adoc", ".txt")
 _PATH = compile_lazily(
     r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)|(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
     r"|[^/]*migration[^/]*\.(?:md|markdown|rst|adoc|txt)"
@@ -56,7 +57,9 @@ _PATH = compile_lazily(
 
 def may_be(path: str) -> bool:
     """Return whether a file with this path may document migration policies."""
-    return _PATH.fullmatch(path) is not None
+    lower = path.lower()
+    may_match = lower.endswith(_SUFFIXES) or "readme" in lower or "contributing" in lower or not path.isascii()
+    return may_match and _PATH.fullmatch(path) is not None
 
 
 def documented_policies(text: str) -> tuple[list[str], int]:
@@ -85,7 +88,15 @@ def documented_policies(text: str) -> tuple[list[str], int]:
 
 
 def _is_about_migrations(text: str) -> bool:
-    return any(map(text.casefold().__contains__, _TOPICS)) and _ABOUT.search(text) is not None
+    lower = text.casefold()
+    if len(lower) != len(text) or "\N{LATIN SMALL LETTER DOTLESS I}" in text:  # `lower` does not show each position
+        return any(map(lower.__contains__, _TOPICS)) and _ABOUT.search(text) is not None
+    for topic in _TOPICS:
+        position = -1
+        while (position := lower.find(topic, position + 1)) >= 0:
+            if _ABOUT.match(text, position):
+                return True
+    return False
 
 
 def _sentences(lines: list[str]) -> Iterator[tuple[int, str, bool]]:

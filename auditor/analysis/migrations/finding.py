@@ -113,8 +113,11 @@ def _may_run(path: str) -> bool:
 
 def _language_by_path(path: str) -> str:
     """Return the language of a migration that its path identifies, "" for other files."""
-    may_match = "igrat" in path or "alembic" in path or "__" in path  # much faster than the patterns
-    return next((language for pattern, language in _CODE if pattern.fullmatch(path)), "") if may_match else ""
+    may_match = "igrat" in path or "alembic" in path or ("__" in path and path.endswith((".java", ".kt")))
+    if not may_match:
+        return ""
+    suffix = path.rpartition(".")[2]  # each pattern contains its suffixes, so the others need not be compiled
+    return next((language for pattern, language in _CODE if suffix in pattern.pattern and pattern.fullmatch(path)), "")
 
 
 def may_be_marked(path: str) -> bool:
@@ -173,7 +176,7 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
     settings.read(files, read, NOT_RUN)
     settings.homes |= {path.rpartition("/")[0] for path in files if declared.is_home(path)}
     migrations = MigrationFiles(unread=dict(settings.unread), settings=settings)
-    for path in files:
+    for path in files if declared.places else filter(_is_candidate, files):
         *folders, name = path.split("/")
         if NOT_RUN.intersection(_deciding_folders(declared.folders(path), name)):
             continue
@@ -206,6 +209,13 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
         migrations.folders[home] = of_dialect(both, home.dialect)
     _marked_code(files, read, migrations)
     return migrations
+
+
+def _is_candidate(path: str) -> bool:
+    """Return whether `find` can recognize a file without a declaration, and without the markers of a library."""
+    if path.endswith((".xml", ".yaml", ".yml", ".json")):
+        return _may_log(path)
+    return path.endswith(".sql") or "versions" in path or bool(_language_by_path(path))
 
 
 def _deciding_folders(folders: list[str], name: str) -> list[str]:

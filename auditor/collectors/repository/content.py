@@ -87,22 +87,22 @@ def find_by_content(globs: Iterable[str], paths: Iterable[str], path_hits: Itera
     excluded = {
         path for hit in find_hits([glob[1:] for glob in globs if glob.startswith("!")], paths) for path in hit.files
     }
-    result = ContentHits()
+    result, prefix = ContentHits(), str(root).rstrip("/") + "/"
     names_by_path: dict[str, list[str]] = {}
-    archives = set(map(_archive_of, paths)) - {""}
+    archives = set(map(_archive_of, {path[: path.rfind("/") + 1] for path in paths})) - {""}
     applied_archives: set[str] = set()
     for path in paths:
         if path in excluded:
             continue
         possible_names = [glob for glob in content_names if path.endswith(CONTENTS[glob][0])]
         try:
-            data = files.read_listed(root / path, root=root, limit=MAX_SIZE)
+            data = files.read_listed(prefix + path, root=root, limit=MAX_SIZE)
         except Unreadable as error:
             if not _can_be_ignored(root / path):
                 result.unreadable[path] = error.reason
             continue
-        if not _archive_of(path):
-            applied_archives |= {archive for archive in archives if _refers_to(archive, data)}
+        if archives and not _archive_of(path):
+            applied_archives |= {archive for archive in archives - applied_archives if _refers_to(archive, data)}
         if matching_names := [glob for glob in possible_names if _matches_outside_comments(data, CONTENTS[glob][1])]:
             names_by_path[path] = matching_names
     for path in list(names_by_path):

@@ -7,7 +7,7 @@ from functools import lru_cache
 
 from msgspec import Struct
 
-from auditor.collectors.repository.patterns import ANY_DEPTH, Pattern, tree_pattern
+from auditor.collectors.repository.patterns import ANY_DEPTH, ANY_NAME, Pattern, tree_pattern
 
 PARENT_SUFFIX = "/.."
 """Suffix of a glob that selects the folder of the matching files."""
@@ -79,7 +79,7 @@ def _find_hits(globs: _Globs, files: Iterable[str]) -> list[Hit]:
         state, enclosing_hits = states.get(parent) or _enter_folder(
             parent, globs, states, hits_by_path, globs_by_folder
         )
-        matching_globs = _match_file(globs, state, name)
+        matching_globs = _match_file(globs, state, _simplify_name(globs, state, name))
         if matching_globs and not _has_exclusion(matching_globs):
             hits_by_path[path] = Hit(path, folder=False, patterns=[*matching_globs], files=[path])
         for folder in enclosing_hits:
@@ -108,6 +108,24 @@ def _parse_globs(texts: tuple[str, ...]) -> _Globs:
         excluded_beside=[tree_pattern(glob[1:].removesuffix(PARENT_SUFFIX)) for glob in beside],
         excluded_files=[tree_pattern(glob[1:]) for glob in exclusions if not glob.endswith("/")],
     )
+
+
+def _simplify_name(globs: _Globs, state: _State, name: str) -> str:
+    """Return "" for a name that only `*` and `**` can match, so that all such names share one result."""
+    literals, marks = _list_expected(globs, state)
+    return name if name in literals or any(map(name.__contains__, marks)) else ""
+
+
+@lru_cache(_MAX_CACHED)
+def _list_expected(globs: _Globs, state: _State) -> tuple[set[str], set[str]]:
+    """Return the names that match in a folder with this state, and a text of each name that a wildcard matches."""
+    segments = [
+        segment
+        for (_, pattern, _), positions in zip(globs.patterns, state, strict=True)
+        for position, segment in enumerate(pattern.segments)
+        if positions >> position & 1 and segment is not ANY_DEPTH and segment is not ANY_NAME
+    ]
+    return {item.literal for item in segments if item.literal}, {item.mark for item in segments if not item.literal}
 
 
 @lru_cache(_MAX_CACHED)
@@ -212,7 +230,7 @@ def _enter_folder(
         path = path.rpartition("/")[0]
     for folder in reversed(missing):
         before, enclosing_hits = states[folder.rpartition("/")[0]]
-        after, matching = _match_folder(globs, before, folder.rpartition("/")[2])
+        after, matching = _match_folder(globs, before, _simplify_name(globs, before, folder.rpartition("/")[2]))
         patterns = [*matching, *(globs_by_folder.get(folder, ()) if not enclosing_hits else ())]
         if _has_exclusion(patterns):
             after = (0,) * len(after)
