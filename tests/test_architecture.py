@@ -134,8 +134,10 @@ def test_discovery_imports_nothing_for_sources_that_it_does_not_find(tmp_path):
         "auditor.collectors.github.api",
         "auditor.collectors.github_actions.collecting",
         "auditor.collectors.gocdnext.files",
+        "auditor.collectors.helm.discovery",
         "auditor.collectors.helm.prepare",
         "auditor.collectors.helm.render",
+        "auditor.collectors.kubernetes.discovery",
         "auditor.collectors.kubernetes.manifests.kustomization",
         "auditor.readers.oci.trust",
     ]
@@ -213,7 +215,9 @@ def test_the_collector_of_contributing_works(tmp_path):
     (tmp_path / "renovate.json").write_text("{")
     assert [gap.kind for gap in collect()] == ["update_bot"]
     bots = names["discover"](Tree(tmp_path, tmp_path))
-    bots.see(File(tmp_path / "renovate.json", tmp_path, [bots]))
+    file = File(bots.tree, tmp_path, "renovate.json", "renovate.json")
+    file.owners = (bots,) if bots.owns(file) else ()
+    bots.see(file)
     assert bots.sources() == [{"path": "renovate.json"}]
 
 

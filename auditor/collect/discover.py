@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection
 from pathlib import Path
 
 from auditor import collectors
-from auditor.discovery.base import Discovery, File, Tree
+from auditor.discovery.base import Discovery, File, Presence, Tree
 from auditor.model.evidence import KINDS, Assumed
-from auditor.readers.folders import BeyondLimit, walk
+from auditor.readers.folders import BeyondLimit, ListedFile, walk_names
 from auditor.readers.text.flow_style import flow_style
 from auditor.words import and_more
 
@@ -29,15 +30,16 @@ class DiscoveryResult:
             for collector in sorted(collectors.load_all().values(), key=_evidence_order)
             if collector.discover is not None
         }
-        discoveries = list(self.by_collector.values())
-        for entry in walk(root):
-            path, reason = entry if isinstance(entry, tuple) else (entry, "")
-            file = File(path, root, [discovery for discovery in discoveries if discovery.owns(path)])
-            for discovery in discoveries:
-                if reason:
-                    discovery.add_unlisted_folder(file, bounded=isinstance(entry, BeyondLimit))
-                else:
-                    discovery.see(file)
+        files, unlisted = _list_files(self.tree, self.by_collector.values())
+        _show_files(files, unlisted, self.by_collector.values())
+        if loaded := {
+            name: discovery.load()
+            for name, discovery in self.by_collector.items()
+            if isinstance(discovery, Presence) and discovery.is_present
+        }:
+            _show_files(files, unlisted, loaded.values())
+            self.by_collector |= loaded
+        discoveries = self.by_collector.values()
         while added := {path for discovery in discoveries for path in discovery.leads_to()} - self.tree.used:
             self.tree.used |= added
         for discovery in discoveries:
@@ -55,6 +57,34 @@ class DiscoveryResult:
     def incomplete(self) -> bool:
         """Return whether an unreadable file may define what counts as production."""
         return any(discovery.incomplete() for discovery in self.by_collector.values())
+
+
+def _list_files(tree: Tree, discoveries: Collection[Discovery]) -> tuple[list[File], dict[File, bool]]:
+    """Return the files and the folders that cannot be listed, and for each such folder whether a limit is the cause."""
+    files, unlisted = [], {}
+    for item in walk_names(tree.root):
+        if isinstance(item, ListedFile):
+            file = File(tree, item.folder, item.entry.name, item.name, is_link=item.entry.is_symlink())
+        else:
+            file = File(tree, item[0].parent, item[0].name, tree.relative_path(item[0]))
+            unlisted[file] = isinstance(item, BeyondLimit)
+        files.append(file)
+    for discovery in discoveries:
+        for file in filter(discovery.owns, files):
+            file.owners += (discovery,)
+    return files, unlisted
+
+
+def _show_files(files: list[File], unlisted: dict[File, bool], discoveries: Collection[Discovery]) -> None:
+    """Pass each file to all discoveries."""
+    readers = [discovery.see for discovery in discoveries]
+    for file in files:
+        if file in unlisted:
+            for discovery in discoveries:
+                discovery.add_unlisted_folder(file, bounded=unlisted[file])
+        else:
+            for see in readers:
+                see(file)
 
 
 def _evidence_order(collector: collectors.Collector) -> int:

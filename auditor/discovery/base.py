@@ -7,7 +7,8 @@ names, `owns` and `options` are sufficient.
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from abc import ABC, abstractmethod
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from fnmatch import fnmatch
 from functools import cache, cached_property
@@ -25,6 +26,9 @@ from auditor.readers.text.yaml import TextError, decode
 
 MAX_FILE = 2 * 1024 * 1024
 """Maximum size of a file in bytes."""
+MAX_KEPT = 16 * 1024 * 1024
+"""Bytes of content that stay in memory during a search. Further files are read again if necessary."""
+MANIFEST_SUFFIXES = frozenset({".yaml", ".yml", ".json"})
 ENCRYPTED = b"\0GITCRYPT\0"
 """Beginning of files that git-crypt encrypts. They are treated as empty, because they contain secrets, not policies."""
 NOT_LIVE = frozenset({"example", "examples", "sample", "samples", "test", "tests", "testdata", "fixtures", "hack"})
@@ -64,15 +68,19 @@ class Tree:
         """Files and folders that other files in use refer to."""
         self.rendered: dict[Path, list[bytes]] = {}
         """Template of a chart -> the objects of Argo CD and Flux that it renders, unless for another environment."""
+        self.kept_bytes = 0
+        self.latest_file: tuple[str, bytes | None] = "", None
+        """The relative path and the content of the last file that was read beyond MAX_KEPT."""
         self._submodules: dict[Path, str] | None = None
         self._has_git = cache(lambda folder: lexists(folder / ".git"))
         self._tests: set[Path] = set()
+        self._is_excluded = cache(self._has_excluded_name)
         self._environments: dict[Path, bool] = {}
         self._test_data: dict[Path, set[str]] = {}
 
     def relative(self, path: Path) -> str:
         """Return a path as in `sources`."""
-        return path.relative_to(self.base).as_posix()
+        return self.relative_path(path) if self.base is self.root else path.relative_to(self.base).as_posix()
 
     def relative_path(self, path: Path) -> str:
         """Return a path relative to the searched folder, for messages."""
@@ -103,20 +111,26 @@ class Tree:
     def in_use(self, path: Path) -> bool:
         """Return whether a file is outside examples, tests and archives, or a file in use refers to it. The name of a
         folder that is itself a source does not matter (`charts/archive`)."""
-        parts = self.relative_path(path).split("/")
+        folder, _, name = self.relative_path(path).rpartition("/")
         return path in self.used or not (
-            any(part in NOT_LIVE and not self._is_environment(path, depth) for depth, part in enumerate(parts))
-            or any(part.lstrip("._").lower() in ARCHIVES for part in parts[:-1])
+            name in NOT_LIVE
+            or self._is_excluded(folder)
             or (self._tests and not self._tests.isdisjoint(parents_of(path)))
             or (self._test_data and any(fnmatch(path.name, name) for name in self._test_data.get(path.parent, ())))
         )
 
-    def _is_environment(self, path: Path, depth: int) -> bool:
-        """Return whether a folder in a path is a test environment, because production has a folder beside it, or
-        because it is an overlay of the base beside it."""
-        folder = self.root.joinpath(*path.relative_to(self.root).parts[: depth + 1])
-        if folder.name != "test" or folder == path:
-            return False
+    def _has_excluded_name(self, folder: str) -> bool:
+        """Return whether the relative path of a folder names examples, tests or an archive."""
+        parts = folder.split("/")
+        return any(
+            part.lstrip("._").lower() in ARCHIVES
+            or (part in NOT_LIVE and not (part == "test" and self._is_environment(self.root.joinpath(*parts[:depth]))))
+            for depth, part in enumerate(parts, 1)
+        )
+
+    def _is_environment(self, folder: Path) -> bool:
+        """Return whether a folder `test` is an environment, because production has a folder beside it, or because it is
+        an overlay of the base beside it."""
         if folder not in self._environments:
             try:
                 others = [other.name for other in folder.parent.iterdir() if other.is_dir()]
@@ -144,18 +158,42 @@ class Tree:
 class File:
     """A file in the searched folder. `owners` are the discoveries that recognize it by its name."""
 
-    def __init__(self, path: Path, root: Path, owners: Collection[Discovery] = ()) -> None:
-        self.path, self.name, self.suffix = path, path.name, path.suffix
-        self.relative = "/".join(path.parts[len(root.parts) :])
+    def __init__(self, tree: Tree, folder: Path, name: str, relative: str, *, is_link: bool = False) -> None:
+        self.folder, self.name = folder, name
+        self.suffix = name[dot:] if (dot := name.rfind(".")) > 0 else ""
+        self.relative = relative
         """Its path from the searched folder."""
-        self.owners = owners
-        self._root = root
+        self.owners: tuple[Discovery, ...] = ()
+        self._tree, self._is_link = tree, is_link
+        self._data: bytes | None = None
+        self._is_kept = False
 
     @cached_property
+    def path(self) -> Path:
+        return self.folder / self.name
+
+    @property
     def data(self) -> bytes | None:
         """Content of the file in UTF-8. None if it cannot be read."""
+        if self._is_kept:
+            return self._data
+        tree = self._tree
+        if tree.kept_bytes < MAX_KEPT:
+            self._data, self._is_kept = self._read(), True
+            tree.kept_bytes += len(self._data or b"")
+            return self._data
+        if tree.latest_file[0] != self.relative:
+            tree.latest_file = self.relative, self._read()
+        return tree.latest_file[1]
+
+    def contains(self, marks: Iterable[bytes]) -> bool:
+        """Return whether the file contains one of these texts. Its beginning counts as a line break."""
+        return any(map((b"\n" + (self.data or b"")).__contains__, marks))
+
+    def _read(self) -> bytes | None:
+        root = self._tree.root if self._is_link else None  # a walk follows no links to folders
         try:
-            data = files.read_listed(self.path, root=self._root, limit=MAX_FILE)
+            data = files.read(f"{str(self.folder).rstrip('/')}/{self.name}", root=root, limit=MAX_FILE)
         except files.Unreadable:
             return None
         if data.startswith(ENCRYPTED):
@@ -165,13 +203,14 @@ class File:
         except (TextError, UnicodeEncodeError):
             return data if _SETTING.search(data) else None
 
-    @cached_property
+    @property
     def data_unless_plain_workflow(self) -> bytes:
         """`data`, but empty for a workflow of the searched folder without WORKFLOW_MARKS. Such a file does not count as
         opened, so that `auditor check` need not search the folder again if it changes."""
-        if self.owners and parents_of(self.path)[0] == self._root / ".github/workflows":
+        if self.owners and self.relative == f".github/workflows/{self.name}":
             with suppress(files.Unreadable):
-                if not WORKFLOW_MARKS.search(files.read(self.path, root=self._root, limit=MAX_FILE, is_tracked=False)):
+                data = files.read(self.path, root=self._tree.root, limit=MAX_FILE, is_tracked=False)
+                if not WORKFLOW_MARKS.search(data):
                     return b""
         return self.data or b""
 
@@ -201,7 +240,7 @@ class Discovery:
         self.left_out: list[Path] = []
         """Files and folders that are not in use."""
 
-    def owns(self, path: Path) -> bool:
+    def owns(self, file: File) -> bool:
         """Return whether a file, or a folder that cannot be listed, belongs to this source according to its name."""
         return False
 
@@ -255,3 +294,23 @@ class Discovery:
     def incomplete(self) -> bool:
         """Return whether a file that may define what counts as production could not be read."""
         return False
+
+
+class Presence(Discovery, ABC):
+    """Stands for a slow discovery. If a file indicates its source, that discovery is loaded and gets all files."""
+
+    is_present = False
+
+    @abstractmethod
+    def is_indicated_by(self, file: File) -> bool:
+        """Return whether the discovery may find something, or change the tree, because of a file."""
+
+    @abstractmethod
+    def load(self) -> Discovery:
+        """Import and return the discovery."""
+
+    def see(self, file: File) -> None:
+        self.is_present = self.is_present or self.is_indicated_by(file)
+
+    def add_unlisted_folder(self, folder: File, *, bounded: bool) -> None:
+        """Ignore folders that cannot be listed."""

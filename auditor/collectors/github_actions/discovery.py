@@ -14,12 +14,14 @@ from auditor.readers.text import files
 class Workflows(Discovery):
     """Finds the folders with workflows. Each of them belongs to a repository of its own."""
 
-    def owns(self, path: Path) -> bool:
-        return "/".join(path.parts[-3:-1] if path.suffix in SUFFIXES else path.parts[-2:]) == PIPELINES
+    def owns(self, file: File) -> bool:
+        if file.suffix in SUFFIXES:
+            return "/".join(file.folder.parts[-2:]) == PIPELINES
+        return file.name in PIPELINES and f"{file.folder.name}/{file.name}" == PIPELINES
 
     def see(self, file: File) -> None:
-        if self in file.owners and file.path.parent not in self.found:
-            self.found.append(file.path.parent)
+        if self in file.owners and file.folder not in self.found:
+            self.found.append(file.folder)
 
     def in_use(self, path: Path) -> bool:
         """Return whether GitHub reads the folder: a repository has only one, in its root. Others are templates or copies

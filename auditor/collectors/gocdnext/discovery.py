@@ -19,12 +19,12 @@ class Pipelines(Discovery):
     )
     defaults: Mapping[str, str] = {"version": "0.93"}
 
-    def owns(self, path: Path) -> bool:
-        return path.name == PIPELINES or (path.parts[-2:-1] == (PIPELINES,) and path.suffix in {".yaml", ".yml"})
+    def owns(self, file: File) -> bool:
+        return file.name == PIPELINES or (file.suffix in {".yaml", ".yml"} and file.folder.name == PIPELINES)
 
     def see(self, file: File) -> None:
-        if self in file.owners and file.path.parent not in self.found:
-            self.found.append(file.path.parent)
+        if self in file.owners and file.folder not in self.found:
+            self.found.append(file.folder)
 
     def repositories(self) -> Iterable[Path]:
         return [path.parent for path in self.found]

@@ -104,9 +104,9 @@ def programs() -> Iterator[Program]:
 
 def discover(tree: Tree) -> Discovery:
     """Return the discovery of charts for a folder without auditor.yaml."""
-    from auditor.collectors.helm.discovery import Charts
+    from auditor.collectors.helm.presence import ChartPresence
 
-    return Charts(tree)
+    return ChartPresence(tree)
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:

@@ -20,13 +20,11 @@ from auditor.collectors.helm.kustomize_charts import find_kustomize_charts
 from auditor.collectors.helm.terraform_charts import find_terraform_charts
 from auditor.collectors.helm.unused_charts import find_unused_charts
 from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
-from auditor.discovery.base import Discovery, File, Tree
+from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below
 from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.yaml import TextError
-
-_SUFFIXES = frozenset({".yaml", ".yml", ".json"})
 
 
 def _is_helmfile(file: File) -> bool:
@@ -47,33 +45,48 @@ class Charts(Discovery):
         self._unread: dict[Path, bytes] = {}
         self._helmfiles: dict[Path, HelmfileListing] = {}
         self._unused: set[Path] = set()
-
-    def owns(self, path: Path) -> bool:
-        return path.name == CHART_FILE
+        self._pending: list[File] = []
+        """Files that may deploy something, and that are not read yet."""
+        self._others: list[File] = []
+        """All files except those that define a chart."""
 
     def see(self, file: File) -> None:
-        if self in file.owners:
-            if not any(file.path.parent.is_relative_to(chart) for chart in self.found):
-                self.found.append(file.path.parent)
-        elif is_script(file):
-            self._commands += find_commands(file.data_unless_plain_workflow, file.path)
-        elif file.name.endswith(TERRAFORM):
-            self._add_terraform(file)
-        elif (not file.owners and (file.suffix in _SUFFIXES or file.name in KUSTOMIZATIONS)) or _is_helmfile(file):
-            if file.data is None:
-                self._unread |= {} if file.passed_over else {file.path: b""}
-                return
-            try:
-                if renders_deployments(file.data):
-                    self._templates.add(file.path)
-                root = self._root(file.path)
-                for find in (find_deliveries, find_kustomize_charts):
-                    self._deliveries += find(file.data, file.path, root)
-                if is_helmfile(file.data):
-                    self._deliveries += find_helmfile_charts(file.data, file.path, root)
-                    self._helmfiles[file.path] = list_helmfile_charts(file.data, file.path, root)
-            except TextError:
-                self._unread[file.path] = file.data
+        if file.name == CHART_FILE:
+            if not any(file.folder.is_relative_to(chart) for chart in self.found):
+                self.found.append(file.folder)
+            return
+        self._others.append(file)
+        is_manifest = not file.owners and (file.suffix in MANIFEST_SUFFIXES or file.name in KUSTOMIZATIONS)
+        if (is_manifest or file.name.endswith(TERRAFORM) or _is_helmfile(file)) and not is_script(file):
+            self._pending.append(file)
+
+    def _read_pending(self) -> None:
+        """Read the files in use. If there are charts, read all: each installation of a chart affects its rendering."""
+        pending, self._pending = self._pending, []
+        for file in pending:
+            if not self.found and not self.tree.in_use(file.path):
+                self._pending.append(file)
+            elif file.name.endswith(TERRAFORM):
+                self._add_terraform(file)
+            elif (data := file.data) is not None:
+                self._add_manifest(file.path, data)
+            elif not file.passed_over:
+                self._unread[file.path] = b""
+
+    def _add_manifest(self, path: Path, data: bytes) -> None:
+        """Add the folders that a manifest, kustomization or helmfile deploys."""
+        try:
+            if self.found and renders_deployments(data):
+                self._templates.add(path)
+            root = self._root(path)
+            for find in (find_deliveries, find_kustomize_charts):
+                self._deliveries += find(data, path, root)
+            if is_helmfile(data):
+                self._deliveries += find_helmfile_charts(data, path, root)
+                if self.found:
+                    self._helmfiles[path] = list_helmfile_charts(data, path, root)
+        except TextError:
+            self._unread[path] = data
 
     def _root(self, path: Path) -> Path:
         """Return the repository of a path. Its files deploy only its own charts."""
@@ -96,6 +109,7 @@ class Charts(Discovery):
 
     def leads_to(self) -> Iterable[Path]:
         """Return the folders that deployments refer to, except charts that are only deployed to other environments."""
+        self._read_pending()
         self._render_app_of_apps()
         return [
             path
@@ -128,6 +142,8 @@ class Charts(Discovery):
             if self.tree.in_use(path) and not any(path.is_relative_to(chart) for chart in self.found)
         }
         super().settle()
+        for file in filter(is_script, self._others if self.found else ()):
+            self._commands += find_commands(file.data_unless_plain_workflow, file.path)
         for root in sorted({self._root(chart) for chart in self.found}):
             self._remove_unused(root)
         self.tree.mentions.add_deliveries(delivery.namespace for delivery in self._deliveries if delivery.production)

@@ -205,9 +205,9 @@ def paths(config: Config) -> list[str]:
 def discover(tree: Tree) -> Discovery:
     """Find the manifests in a folder without auditor.yaml that decide what a cluster admits or how it rolls out
     changes."""
-    from auditor.collectors.kubernetes.discovery import Manifests
+    from auditor.collectors.kubernetes.presence import ManifestPresence
 
-    return Manifests(tree)
+    return ManifestPresence(tree)
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap | Assumed]:

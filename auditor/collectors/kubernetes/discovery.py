@@ -44,7 +44,7 @@ from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
 from auditor.collectors.kubernetes.production_folders import ProductionFolders
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.collectors.kubernetes.used_namespaces import ARGO_CD, namespaces_in_file, runs_in_own_namespace
-from auditor.discovery.base import MAX_FILE, Discovery, File, Tree
+from auditor.discovery.base import MANIFEST_SUFFIXES, MAX_FILE, Discovery, File, Tree
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files
@@ -68,7 +68,8 @@ _RUNS = compile_lazily(
 _OBJECT = re.compile(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with Kubernetes objects."""
 _TARGETS = (b"kind: Application", b"targetNamespace:")
-_SUFFIXES = frozenset({".yaml", ".yml", ".json"})
+_ENDINGS = (*MANIFEST_SUFFIXES, *KUSTOMIZATIONS, *TERRAFORM, ".gotmpl")
+"""Endings of the names of all files that can declare objects, except helmfiles."""
 _REMOTE = compile_lazily(
     rb"""^\s*(?:-|resources:|bases:|components:)[^#\n]*?["'\s\[,-](?:https?://|ssh://|git@|github\.com/)""",
     re.MULTILINE,
@@ -83,7 +84,7 @@ class Manifests(Discovery):
     kustomizations that can change them. Unreadable files and folders are included, so that they are reported as gaps.
     Files that may install an admission controller, and roles and bindings, are added only if there are other manifests.
     If there are only workloads, applications and remote content, the policies of the cluster are assumed to be in
-    another repository.
+    another repository. `presence.py` must list each name and text that makes a file a manifest.
     """
 
     def __init__(self, tree: Tree) -> None:
@@ -91,6 +92,8 @@ class Manifests(Discovery):
         self._charts: set[Path] = set()
         self._installing: list[Path] = []
         """Files that may install an admission controller, through which Flux applies folders, or with roles."""
+        self._undecided: list[File] = []
+        """Other files. Only those in use are parsed to find out whether they install an admission controller."""
         self._fetching: list[Path] = []
         """Files that install charts or list manifests of other repositories. They are read even if there is nothing
         else."""
@@ -121,15 +124,21 @@ class Manifests(Discovery):
     def see(self, file: File) -> None:
         if may_build_images(file.name):
             self._building.append(file.path)
+        if not file.name.endswith(_ENDINGS) and "helmfile." not in file.name and file.folder.name != "helmfile.d":
+            return
         if file.name == CHART:
-            self._charts.add(file.path.parent)
-        if file.suffix in _SUFFIXES and "templates" in file.path.parts:
-            self._templates.setdefault(file.path.parent, set()).update(_created_objects(file.data or b""))
+            self._charts.add(file.folder)
+        if file.suffix in MANIFEST_SUFFIXES and "templates" in file.path.parts:
+            self._templates.setdefault(file.folder, set()).update(_created_objects(file.data or b""))
         if may_declare_releases(file.path) and installs_policy_chart(file.data or b"", file.path, self.tree.root):
             self._installing.append(file.path)
-        if not file.owners and (file.suffix in _SUFFIXES or file.suffix == ".gotmpl") and is_helmfile(file.data or b""):
+        if (
+            not file.owners
+            and (file.suffix in MANIFEST_SUFFIXES or file.suffix == ".gotmpl")
+            and is_helmfile(file.data or b"")
+        ):
             self._add_helmfile(file)
-        elif not file.owners and (file.suffix in _SUFFIXES or file.name in KUSTOMIZATIONS):
+        elif not file.owners and (file.suffix in MANIFEST_SUFFIXES or file.name in KUSTOMIZATIONS):
             if self._is_read(file):
                 self.found.append(file.path)
                 return
@@ -138,9 +147,9 @@ class Manifests(Discovery):
         ):
             self._installing.append(file.path)
         if (
-            file.suffix in _SUFFIXES
+            file.suffix in MANIFEST_SUFFIXES
             and file.path not in self._kustomizations
-            and parents_of(file.path)[0] not in self._others
+            and file.folder not in self._others
             and not _has_other_objects(file.data_unless_plain_workflow)
         ):
             self._others.update(parents_of(file.path))
@@ -175,7 +184,8 @@ class Manifests(Discovery):
         try:
             if data is not None:
                 names = namespaces_in_file(data, kustomization=file.name in KUSTOMIZATIONS)
-                self._names.append((file.path, names, set(rollout_namespaces(data))))
+                if (rolled := set(rollout_namespaces(data))) or names:
+                    self._names.append((file.path, names, rolled))
         except TextError:
             data = None if file.suffix != ".json" else data
         if data is None:
@@ -202,8 +212,10 @@ class Manifests(Discovery):
             self._fetching.append(file.path)
         if applies_folders(data):
             self._applying.append(file.path)
-        if fetches_charts or may_install_controller(data, file.name) or file.path in self._applying[-1:]:
+        if fetches_charts or file.path in self._applying[-1:]:
             self._installing.append(file.path)
+        else:
+            self._undecided.append(file)
         return False
 
     def leads_to(self) -> Iterable[Path]:
@@ -240,6 +252,13 @@ class Manifests(Discovery):
         self._installing += sorted({chart / CHART for chart in self._charts if self._configures_cluster(chart)})
         roles = [path for path in self._roles if self.tree.in_use(path) and not self._in_chart(path)]
         self._installing += roles if any(self._roles[path] for path in roles) else []
+        self._installing += [
+            file.path
+            for file in (self._undecided if self.found else ())
+            if self.tree.in_use(file.path)
+            and not self._in_chart(file.path)
+            and may_install_controller(file.data or b"", file.name)
+        ]
         found_paths = set(self.found)
         self._installing = [
             path
@@ -324,7 +343,7 @@ class Manifests(Discovery):
         self._others.update(
             parent
             for path in self._kustomizations
-            if path not in kustomizations or path.suffix not in _SUFFIXES
+            if path not in kustomizations or path.suffix not in MANIFEST_SUFFIXES
             for parent in parents_of(path)
         )
 

@@ -32,20 +32,20 @@ class Repositories(Discovery):
         )
         return (comment,) if self.sql else ()
 
-    def owns(self, path: Path) -> bool:
-        return path.name == "CODEOWNERS" or looks_like_migration(self.tree.relative_path(path))
+    def owns(self, file: File) -> bool:
+        return file.name == "CODEOWNERS" or looks_like_migration(file.relative)
 
     def see(self, file: File) -> None:
         """Look for the first file that makes the folder a repository. Some migrations are recognized only by their
         content."""
         self.sql = self.sql or file.suffix == ".sql"
         may_be_source = (file.owners or file.suffix in _SOURCE_SUFFIXES) and not file.name.startswith("auditor")
-        if may_be_source and not self._has_git and (folder := file.path.parent) not in self._checkouts:
+        if may_be_source and not self._has_git and (folder := file.folder) not in self._checkouts:
             self._checkouts[folder] = self._find_checkout(folder)
-        if not self.found:
-            super().see(file)
-            if not self.found and may_be_marked(file.relative) and is_marked(file.relative, file.data or b""):
-                self.found.append(file.path)
+        if not self.found and (
+            self in file.owners or (may_be_marked(file.relative) and is_marked(file.relative, file.data or b""))
+        ):
+            self.found.append(file.path)
 
     def _find_checkout(self, folder: Path) -> Path:
         """Return the outermost checkout that contains a folder, or the searched folder."""

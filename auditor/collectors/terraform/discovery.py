@@ -12,11 +12,11 @@ from auditor.readers.text.hcl.trusts import has_external_trust
 class TrustDiscovery(Discovery):
     """Finds folders with external trust policies."""
 
-    def owns(self, path: Path) -> bool:
-        return path.name.endswith(TERRAFORM)
+    def owns(self, file: File) -> bool:
+        return file.name.endswith(TERRAFORM)
 
     def see(self, file: File) -> None:
-        if self not in file.owners or (folder := file.path.parent) in self.found:
+        if self not in file.owners or (folder := file.folder) in self.found:
             return
         if file.data is None or has_external_trust(file.data):
             self.found.append(folder)

@@ -1,0 +1,27 @@
+"""Decide whether a folder needs the discovery of charts, which is slow to import."""
+
+from __future__ import annotations
+
+from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Presence
+from auditor.readers.text.hcl.files import TERRAFORM
+
+_MARKS = (b"argoproj.io/", b"toolkit.fluxcd.io/", b"repoURL", b"elmChart", b"\nreleases:")
+"""Each manifest or helmfile in which `Charts` finds a deployment contains one of these texts."""
+
+
+class ChartPresence(Presence):
+    """Looks for a chart, or for a file that may deploy a folder."""
+
+    def owns(self, file: File) -> bool:
+        return file.name == "Chart.yaml"
+
+    def is_indicated_by(self, file: File) -> bool:
+        if file.owners and file.name.endswith(TERRAFORM):
+            return file.contains((b"helm_release",))
+        is_manifest = not file.owners and (file.suffix in MANIFEST_SUFFIXES or file.name == "Kustomization")
+        return file.contains(_MARKS) if is_manifest or file.suffix == ".gotmpl" else self in file.owners
+
+    def load(self) -> Discovery:
+        from auditor.collectors.helm.discovery import Charts
+
+        return Charts(self.tree)
