@@ -1,0 +1,46 @@
+"""The shortcuts of discovery do not change what it finds."""
+
+import pytest
+
+from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, TEST_GROUPS, TESTS
+from auditor.collect.discover import DiscoveryResult, sources
+from auditor.collectors.helm import gitops, kustomize_charts
+from auditor.collectors.kubernetes import discovery
+from auditor.discovery import base
+from auditor.readers import folders
+from tests import auditing
+
+MANIFEST_MARKS = (*discovery._ENGINE_MARKS, *discovery._TARGETS, *map(str.encode, TEST_GROUPS), b"releases:")
+CHART_MARKS = (*gitops._API_GROUPS, *kustomize_charts._CHART_KEYS, b"releases:")
+
+
+@pytest.mark.parametrize(
+    ("collector", "name", "data"),
+    [
+        *(("kubernetes", name, b"") for name in (*KUSTOMIZATIONS, *sorted(TESTS))),
+        *(("kubernetes", "a.yaml", mark) for mark in MANIFEST_MARKS),
+        *(("helm", "a.yaml", mark) for mark in CHART_MARKS),
+    ],
+)
+def test_each_mark_loads_its_discovery(tmp_path, collector, name, data):
+    (tmp_path / name).write_bytes(data)
+    assert not isinstance(DiscoveryResult(tmp_path).by_collector[collector], base.Presence)
+
+
+def test_limits_of_memory_do_not_change_the_sources(monkeypatch):
+    root = auditing.FIXTURES / "demo"
+    expected = sources(DiscoveryResult(root))
+    monkeypatch.setattr(base, "MAX_KEPT", 0)
+    monkeypatch.setattr(folders, "MAX_SHARED", 3)
+    with folders.list_once(root):
+        assert sources(DiscoveryResult(root)) == sources(DiscoveryResult(root)) == expected
+
+
+def test_a_folder_is_listed_once_until_the_listing_ends(tmp_path):
+    (tmp_path / "a").touch()
+    with folders.list_once(tmp_path) as end_listing:
+        before = list(folders.walk(tmp_path))
+        (tmp_path / "b").touch()
+        assert list(folders.walk(tmp_path)) == before
+        end_listing()
+        assert list(folders.walk(tmp_path)) == [*before, tmp_path / "b"]
