@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, field
 from typing import Literal
+
+from msgspec import Struct, structs
 
 from auditor.readers.text.regex import compile_lazily
 
@@ -56,8 +57,7 @@ class Opaque(Exception):
     """The effect of a statement is unknown. The message contains the reason."""
 
 
-@dataclass(frozen=True, slots=True)
-class Type:
+class Type(Struct, frozen=True):
     """A column type. `name`: its name in `datatypes.py`, "" if unknown; `sizes`: the length, or precision and scale;
     `values`: the values of an inline enum."""
 
@@ -66,8 +66,23 @@ class Type:
     values: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class Column:
+class _PartlyCompared(Struct, frozen=True):
+    """A record with fields that do not affect comparisons."""
+
+    def _compared(self) -> tuple[object, ...]:
+        raise NotImplementedError
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, _PartlyCompared) and self._compared() == other._compared()
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    def __hash__(self) -> int:
+        return hash(self._compared())
+
+
+class Column(_PartlyCompared, frozen=True):
     """A column of a table or view."""
 
     name: str
@@ -80,12 +95,14 @@ class Column:
     """Whether statements can set the column."""
     computed: bool = False
     """Whether the values are calculated from other columns of the row."""
-    reads: frozenset[str] = field(default=frozenset(), compare=False)
+    reads: frozenset[str] = frozenset()
     """The functions and sequences that the default or the calculation uses, as in `Action.reads`."""
 
+    def _compared(self) -> tuple[object, ...]:
+        return structs.astuple(structs.replace(self, reads=frozenset()))
 
-@dataclass(frozen=True, slots=True)
-class Action:
+
+class Action(_PartlyCompared, frozen=True):
     """A change to an object in the schema."""
 
     verb: Verb
@@ -116,12 +133,15 @@ class Action:
     what: str = ""
     """A detail, such as `CHECK` or `DETACH PARTITION`."""
     slow: str = ""
-    does: tuple[Action, ...] = field(default=(), compare=False)
+    does: tuple[Action, ...] = ()
     """The actions of a stored program, if its whole body can be read."""
     some: bool = False
     """Whether a condition on the values of rows can exclude rows from the copy."""
-    of_model: str = field(default="", compare=False)
+    of_model: str = ""
     """The Django model and field that the object belongs to, such as `user.mail`."""
+
+    def _compared(self) -> tuple[object, ...]:
+        return structs.astuple(structs.replace(self, does=(), of_model=""))
 
     @property
     def object(self) -> str:

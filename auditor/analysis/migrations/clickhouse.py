@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from auditor.analysis.migrations import dialects
 from auditor.analysis.migrations.actions import Action, Column, normalize_name

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import GENERATED, Column, Type
 from auditor.analysis.migrations.datatypes import fits, takes_calls
@@ -19,8 +21,7 @@ _CHANGES: dict[str, Change] = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class Loss:
+class Loss(Struct, frozen=True):
     """An object that `done` removes or restricts.
 
     `outside`: no migration created the object. `unsure`: why the loss is uncertain, or "" if it is certain. `maybe`:

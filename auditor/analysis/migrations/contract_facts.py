@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+
+from msgspec import Struct
 
 from auditor.analysis.migrations.comparing import Loss
 from auditor.analysis.migrations.history import Past
@@ -28,8 +29,7 @@ _UNKNOWN = Usage(unsure=NOT_SEARCHED)
 _SHARED = Usage(unsure="other repositories also use the database")
 
 
-@dataclass(frozen=True, slots=True)
-class Removal:
+class Removal(Struct, frozen=True):
     """A loss, with the current migration that causes it, the release that introduced it (None: not released yet) and
     the previous release."""
 
@@ -40,8 +40,7 @@ class Removal:
     before: Release | None
 
 
-@dataclass(frozen=True, slots=True)
-class _Claim:
+class _Claim(Struct, frozen=True):
     """A declaration, the migration that it names (None: there is no such migration) and the reasons to doubt it.
     `unsure`: why the declaration cannot be checked, or "" if it can."""
 

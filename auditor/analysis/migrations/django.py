@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable, Iterator
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action, Column, Opaque, Type
 from auditor.analysis.migrations.datatypes import type_by_name

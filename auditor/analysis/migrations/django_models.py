@@ -4,8 +4,6 @@ determine what an operation changes in the database."""
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
-from dataclasses import replace as replace_action
 from typing import Any
 
 from msgspec import Struct
@@ -22,8 +20,7 @@ class FieldColumn(Struct, frozen=True):
     pattern: str = "{}"
 
 
-@dataclass(frozen=True, slots=True)
-class ModelAction(Action):
+class ModelAction(Action, frozen=True):
     """An operation on a model. `name` is the default name of its table, and `column` the name of a field."""
 
     model: str = ""
@@ -154,4 +151,4 @@ def _to_database_action(action: Action, **changes: Any) -> Action:
         what=action.what,
         of_model=action.of_model,
     )
-    return replace_action(plain, **changes)
+    return replace(plain, **changes)

@@ -45,6 +45,15 @@ _KEYWORDS = {
     "destructive gate": ("destructive",),
 }
 """Each match of a pattern in `_SAYS` contains one of these texts. Searching for them first is much faster."""
+_REQUIRED = {
+    "forward-only": ("forward", "no", "never", "correct"),
+    "expand/contract": ("contract", "parallel"),
+    "compatible": ("backward", "previous", "before", "prior", "old", "last"),
+    "destructive gate": ("destructive",),
+}
+"""Each match also contains one of these texts, unless it has a letter of `_SPECIAL_I`."""
+_SPECIAL_I = "\u0130\u0131"
+"""Letters that match `i` in patterns, but not after `casefold`."""
 _KEYWORD = compile_lazily("|".join(word for words in _KEYWORDS.values() for word in words))
 _SUFFIXES = (".md", ".markdown", ".rst", ".adoc", ".txt")
 _PATH = compile_lazily(
@@ -68,6 +77,7 @@ def documented_policies(text: str) -> tuple[list[str], int]:
     text = _ASIDE.sub(lambda comment: "\n" * comment[0].count("\n"), text) if "<!--" in text else text
     if not _is_about_migrations(text):
         return [], 0
+    is_regular = not any(letter in text for letter in _SPECIAL_I)
     lines: dict[str, int] = {}
     about = False
     for number, line, title in _sentences(text.split("\n")):
@@ -78,6 +88,7 @@ def documented_policies(text: str) -> tuple[list[str], int]:
             if (
                 word not in lines
                 and any(map(lower.__contains__, _KEYWORDS[word]))
+                and (not is_regular or any(map(lower.__contains__, _REQUIRED[word])))
                 and any(_is_requirement(line, match) for match in pattern.finditer(line))
                 and not _OPEN.search(line)
             ):
@@ -89,7 +100,7 @@ def documented_policies(text: str) -> tuple[list[str], int]:
 
 def _is_about_migrations(text: str) -> bool:
     lower = text.casefold()
-    if len(lower) != len(text) or "\N{LATIN SMALL LETTER DOTLESS I}" in text:  # `lower` does not show each position
+    if len(lower) != len(text) or any(letter in text for letter in _SPECIAL_I):  # `lower` does not show each position
         return any(map(lower.__contains__, _TOPICS)) and _ABOUT.search(text) is not None
     for topic in _TOPICS:
         position = -1

@@ -6,9 +6,9 @@ from __future__ import annotations
 import posixpath
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable
-from dataclasses import dataclass, field, replace
 
-from msgspec import Struct
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from auditor.analysis.migrations import scripts
 from auditor.analysis.migrations.comparing import Loss, losses
@@ -88,8 +88,7 @@ class _Log(Struct):
     """The author, ID and content hash of each changeset."""
 
 
-@dataclass
-class History:
+class History(Struct):
     """The migration history of a repository.
 
     `since` is the start of the audit period, in seconds since 1970. `kept` contains the current changelogs.
@@ -99,14 +98,14 @@ class History:
     readings: Readings
     since: int = 0
     kept: ChangelogCache = field(default_factory=ChangelogCache)
-    _steps: dict[tuple[str, str, str, str], Step] = field(default_factory=dict)
-    _logs: dict[tuple[str, ...], _Log] = field(default_factory=dict)
-    _others: dict[tuple[str, str], list[_Log]] = field(default_factory=dict)
-    _wanted: dict[str, frozenset[tuple[str, int]]] = field(default_factory=dict)
-    _same: dict[tuple[str, int], frozenset[tuple[str, int]]] = field(default_factory=dict)
-    _changes: dict[tuple[str, str, str], list[Step]] = field(default_factory=dict)
-    _marked: dict[str, bool] = field(default_factory=dict)
-    _files: dict[str, tuple[str, dict[str, str]]] = field(default_factory=dict)
+    _steps: dict[tuple[str, str, str, str], Step] = {}
+    _logs: dict[tuple[str, ...], _Log] = {}
+    _others: dict[tuple[str, str], list[_Log]] = {}
+    _wanted: dict[str, frozenset[tuple[str, int]]] = {}
+    _same: dict[tuple[str, int], frozenset[tuple[str, int]]] = {}
+    _changes: dict[tuple[str, str, str], list[Step]] = {}
+    _marked: dict[str, bool] = {}
+    _files: dict[str, tuple[str, dict[str, str]]] = {}
 
     def read_folder(self, folder: Folder, present: Iterable[str]) -> Line:
         """Return the releases that contain migrations of a folder.
@@ -344,13 +343,12 @@ def _without_details(step: Step, name: str, key: Key | None) -> Step:
     )
 
 
-@dataclass
-class FolderHistories:
+class FolderHistories(Struct):
     """The history of each folder, read on first use. `present` are the folders that exist today."""
 
     history: History
     present: list[str]
-    _found: dict[tuple[str, ...], Line | Unreadable] = field(default_factory=dict)
+    _found: dict[tuple[str, ...], Line | Unreadable] = {}
 
     def read_history(self, folder: Folder) -> Line | Unreadable:
         """Return the history of a folder, or the error if it cannot be read."""

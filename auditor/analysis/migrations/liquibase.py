@@ -6,8 +6,10 @@ import posixpath
 import re
 from collections import Counter
 from collections.abc import Callable, Collection
-from dataclasses import dataclass, field, replace
 from functools import cached_property
+
+from msgspec import Struct, field
+from msgspec.structs import replace
 
 from auditor.analysis.migrations import changes
 from auditor.analysis.migrations.actions import Opaque
@@ -33,21 +35,19 @@ _EMBEDDED = frozenset({"h2", "hsqldb", "derby", "db2"})
 _ASIDE = frozenset({"comment", "preConditions", "rollback", "validCheckSum", "changes", "tagDatabase"})
 
 
-@dataclass
-class ChangelogCache:
+class ChangelogCache(Struct):
     """Parsed changelogs that several releases share."""
 
-    entries: dict[tuple[str, str], list[Element | Step]] = field(default_factory=dict)
+    entries: dict[tuple[str, str], list[Element | Step]] = {}
     """The includes and changesets of each file, by path and object ID. Changesets that were already converted are
     steps."""
-    steps: dict[tuple[str, int, int], Step] = field(default_factory=dict)
+    steps: dict[tuple[str, int, int], Step] = {}
     """Each changeset by file and content."""
     declared_dialect: Callable[[str], str] = lambda _: ""
     """Returns the declared dialect of a file, or an empty string."""
 
 
-@dataclass
-class Changelogs:
+class Changelogs(Struct, dict=True):
     """The changelogs of a repository."""
 
     files: Collection[str]
@@ -58,12 +58,12 @@ class Changelogs:
     """Returns the object ID of a file, or an empty string if it is unknown. The ID is the key in `kept`."""
     kept: ChangelogCache = field(default_factory=ChangelogCache)
     """The changelogs that were parsed for other releases."""
-    used: set[str] = field(default_factory=set)
+    used: set[str] = set()
     """The files that a changelog includes."""
-    broken: dict[str, tuple[str, int]] = field(default_factory=dict)
+    broken: dict[str, tuple[str, int]] = {}
     """The reason and line for each file that cannot be read."""
-    _trees: dict[str, list[Element | Step]] = field(default_factory=dict)
-    _ids: set[str] = field(default_factory=set)
+    _trees: dict[str, list[Element | Step]] = {}
+    _ids: set[str] = set()
 
     @cached_property
     def _by_name(self) -> dict[str, list[str]]:

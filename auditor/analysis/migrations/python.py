@@ -5,7 +5,8 @@ from __future__ import annotations
 import ast
 import warnings
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.analysis.migrations import django
 from auditor.analysis.migrations.actions import GENERATED, Action, Column, Opaque, Type, join_qualified_name
@@ -24,13 +25,12 @@ _COMMENT = compile_lazily(r"[ \t]*#[ \t]*(.*)")
 _FINE = _LISTS.words("harmless_alembic_operations")
 
 
-@dataclass
-class Script:
+class Script(Struct):
     """The operations of a migration."""
 
-    actions: list[tuple[Action | str, int]] = field(default_factory=list)
+    actions: list[tuple[Action | str, int]] = []
     """Actions, or SQL as text, with line numbers."""
-    troubles: list[tuple[str, int]] = field(default_factory=list)
+    troubles: list[tuple[str, int]] = []
     """Problems with line numbers."""
     revision: str = ""
     """The ID of an Alembic migration."""
@@ -199,5 +199,5 @@ _OPERATIONS: dict[str, Callable[[ast.Call, str], Iterator[Action]]] = {
 def comments(text: str) -> Iterator[tuple[str, int]]:
     """Return the text and line number of each comment that has its own line."""
     for number, line in enumerate(text.split("\n"), 1):
-        if (match := _COMMENT.match(line)) is not None:
+        if "#" in line and (match := _COMMENT.match(line)) is not None:
             yield match[1], number

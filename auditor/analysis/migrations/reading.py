@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
+
+from msgspec.structs import replace
 
 from auditor.analysis.migrations import clickhouse, dialects, postgres
 from auditor.analysis.migrations.actions import GENERATED, MADE_UP, Action, Opaque, Type, is_made_up
@@ -43,7 +44,11 @@ def dialect(texts: list[str]) -> str:
     if guessed := guess(rejected) or guess(sample):
         return guessed
     candidates = ("postgres", "sqlite") if any(_NAMED.search(text) for text in sample) else _GRAMMARS
-    counts = {grammar: _count_syntax_errors(rejected[:20], grammar) for grammar in candidates}
+    counts = {}
+    for grammar in candidates:
+        counts[grammar] = _count_syntax_errors(rejected[:20], grammar)
+        if not counts[grammar]:  # each further grammar is slow to import
+            break
     return min(counts, key=lambda grammar: counts[grammar])
 
 

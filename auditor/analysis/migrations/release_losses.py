@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from dataclasses import replace
 from itertools import pairwise
+
+from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import TAKES, Action
 from auditor.analysis.migrations.comparing import Loss, losses

@@ -7,12 +7,13 @@ import mmap
 import re
 import zlib
 from collections.abc import Callable, Collection, Iterator, Sequence
-from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cached_property
 from operator import attrgetter
 from pathlib import Path, PurePosixPath
 from typing import Any, BinaryIO
+
+from msgspec import Struct
 
 from auditor.analysis.migrations.deployment_tags import find_other_tags, names_test_environment
 from auditor.analysis.migrations.dumps import MAX_DUMP
@@ -97,8 +98,7 @@ class TooLarge(Unreadable):
     """An object is larger than `MAX_OBJECT`."""
 
 
-@dataclass(frozen=True, slots=True)
-class Release:
+class Release(Struct, frozen=True):
     """A release, with the object ID of its `tree` and the commit `time` in seconds since 1970, or 0 if unknown.
 
     If `first` is set, this is not a release but the first commit of a young history. It is then unknown whether its

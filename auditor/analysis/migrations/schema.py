@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field, replace
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action, Column, Type
 from auditor.analysis.migrations.django_models import ModelAction, Models
@@ -17,8 +19,7 @@ _EXTENSION_TYPES = {"postgis": ("geography", "geometry"), "vector": ("halfvec", 
 """The column types of extensions. Most other extensions have one type with their own name, such as `citext`."""
 
 
-@dataclass(frozen=True, slots=True)
-class PerformedAction:
+class PerformedAction(Struct, frozen=True):
     """An action that a migration performed. `key` is unique within a replay, and is the same in each replay that
     contains the action."""
 
@@ -31,8 +32,7 @@ class PerformedAction:
         return self.doing.action
 
 
-@dataclass(frozen=True, slots=True)
-class ColumnState:
+class ColumnState(Struct, frozen=True):
     """A column, and the actions that set its properties."""
 
     column: Column
@@ -48,8 +48,7 @@ class ColumnState:
     """Whether no migration created the column."""
 
 
-@dataclass(frozen=True, slots=True)
-class RemovedObject:
+class RemovedObject(Struct, frozen=True):
     """An object that a migration removed."""
 
     done: PerformedAction
@@ -62,8 +61,7 @@ class RemovedObject:
     """An earlier action that removed rows, and these rows."""
 
 
-@dataclass(slots=True)
-class Table:
+class Table(Struct):
     """A table or view."""
 
     kind: str
@@ -78,7 +76,7 @@ class Table:
     wanted: frozenset[int] = frozenset()
     """The rows of an earlier table with this name, which `emptied` removed."""
     emptied: PerformedAction | None = None
-    gone: dict[str, RemovedObject] = field(default_factory=dict)
+    gone: dict[str, RemovedObject] = {}
     """The removed columns."""
     reads: frozenset[str] = frozenset()
     of: str = ""
@@ -106,8 +104,7 @@ class Table:
         return replace(self, columns=dict(self.columns), gone=dict(self.gone))
 
 
-@dataclass(frozen=True, slots=True)
-class Thing:
+class Thing(Struct, frozen=True):
     """An object other than a table or view, such as an enum with its values, a routine or a sequence. `inner`: only
     the database itself calls it; `arguments`: None if the statement does not specify them."""
 

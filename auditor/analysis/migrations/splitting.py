@@ -4,7 +4,8 @@ and blocks of stored programs."""
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.analysis.migrations.steps import Statement
 from auditor.readers.text.regex import compile_lazily
@@ -62,13 +63,12 @@ _POSTGRES = compile_lazily(
 )
 
 
-@dataclass(slots=True)
-class Cut:
+class Cut(Struct):
     """The statements of a text, its comments (text, line), and the parts that could not be read (reason, line)."""
 
-    statements: list[Statement] = field(default_factory=list)
-    comments: list[tuple[str, int]] = field(default_factory=list)
-    troubles: list[tuple[str, int]] = field(default_factory=list)
+    statements: list[Statement] = []
+    comments: list[tuple[str, int]] = []
+    troubles: list[tuple[str, int]] = []
 
 
 def guess(texts: list[str]) -> str:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+
+from msgspec import Struct
 
 from auditor.analysis.migrations.actions import Action
 from auditor.analysis.migrations.migration_files import Tool
@@ -19,8 +20,7 @@ MAY_TAKE = "may change the schema or delete rows"
 """The reason that is reported for a call of an unknown program."""
 
 
-@dataclass(frozen=True, slots=True)
-class Statement:
+class Statement(Struct, frozen=True):
     """An SQL statement and its first line, counted from 1.
 
     `dialect`: "" if it is the dialect of the folder. `only`: the databases that run the statement, empty for all.
@@ -32,8 +32,7 @@ class Statement:
     only: frozenset[str] = frozenset()
 
 
-@dataclass(frozen=True, slots=True)
-class StatementAction:
+class StatementAction(Struct, frozen=True):
     """An action of a statement."""
 
     action: Action
@@ -45,8 +44,7 @@ class StatementAction:
     """The databases that run the statement, empty for all."""
 
 
-@dataclass(slots=True)
-class Step:
+class Step(Struct):
     """A migration."""
 
     identity: str
@@ -60,13 +58,13 @@ class Step:
     """The position in the order of execution, None if the order is undefined."""
     document: Document
     line: int = 1
-    statements: list[Statement] = field(default_factory=list)
-    doings: list[StatementAction] = field(default_factory=list)
-    comments: list[tuple[str, At]] = field(default_factory=list)
+    statements: list[Statement] = []
+    doings: list[StatementAction] = []
+    comments: list[tuple[str, At]] = []
     """The comments with their locations."""
-    timeouts: list[tuple[str, int]] = field(default_factory=list)
+    timeouts: list[tuple[str, int]] = []
     """The timeouts that the migration disables, with lines."""
-    troubles: list[tuple[str, int]] = field(default_factory=list)
+    troubles: list[tuple[str, int]] = []
     """The reason and line of each part that could not be read."""
     repeatable: bool = False
     place: Key | None = None
@@ -91,23 +89,22 @@ class Step:
         return key is None, key or (0, (), ""), self.identity
 
 
-@dataclass(slots=True)
-class Folder:
+class Folder(Struct):
     """A folder or changelog with migrations."""
 
     path: str
     """The path below the root of the repository, without a trailing slash. "" for the root."""
     tool: Tool
-    steps: list[Step] = field(default_factory=list)
+    steps: list[Step] = []
     """The migrations in the order in which they run."""
-    unread: list[tuple[str, str, int]] = field(default_factory=list)
+    unread: list[tuple[str, str, int]] = []
     """The file, reason and line of each part that could not be read."""
     dialect: str = ""
     suffix: str = ""
     """The dialect in the names of the files, if the folder also contains files for other dialects."""
     database: str = ""
     """The database to evaluate if some statements run only on one database."""
-    order: dict[str, int] = field(default_factory=dict)
+    order: dict[str, int] = {}
     """The positions of the files that a plan lists."""
     app: str = ""
     """The label of the Django app that the folder belongs to."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, field
 
 from msgspec import Struct
 
@@ -43,21 +42,20 @@ class Usage(Struct, frozen=True):
     unsure: str = ""
 
 
-@dataclass
-class ReleaseCode:
+class ReleaseCode(Struct):
     """The code of releases, without migrations."""
 
     releases: Releases
     aside: frozenset[str]
     """The files and folders of migrations."""
-    tables: set[str] = field(default_factory=set)
+    tables: set[str] = set()
     """The tables of the databases at the last release."""
-    models: dict[str, str] = field(default_factory=dict)
+    models: dict[str, str] = {}
     """The Django model of each table."""
-    counts: dict[str, int] = field(default_factory=dict)
+    counts: dict[str, int] = {}
     """Number of searched files, by the tree of a release."""
-    _found: dict[tuple[str, str], Usage] = field(default_factory=dict)
-    _declared: dict[str, list[ModelDeclaration]] = field(default_factory=dict)
+    _found: dict[tuple[str, str], Usage] = {}
+    _declared: dict[str, list[ModelDeclaration]] = {}
 
     def uses(self, release: Release, loss: Loss) -> Usage:
         """Return whether the code of a release uses a removed object. The result is unsure unless `look` has searched
@@ -71,6 +69,8 @@ class ReleaseCode:
         for release, loss in losses:
             by_tree.setdefault(release.tree, set()).add(loss.object)
             names.setdefault(loss.object, _SearchTarget(loss))
+        if not names:
+            return
         for name, search in names.items():
             search.add_model(self.models.get(search.owner, ""))
             search.add_namesakes(self.models)

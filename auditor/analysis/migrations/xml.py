@@ -3,8 +3,9 @@ nothing is expanded or fetched."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
 from xml.parsers import expat
+
+from msgspec import Struct
 
 from auditor.analysis.migrations.encoding import as_utf8
 
@@ -20,15 +21,14 @@ class XmlError(Exception):
         self.message, self.line = message, line
 
 
-@dataclass(slots=True)
-class Element:
+class Element(Struct):
     """An element. `name` has no namespace, and `text` excludes the text of child elements."""
 
     name: str
     attributes: dict[str, str]
     line: int
     text: str = ""
-    children: list[Element] = field(default_factory=list)
+    children: list[Element] = []
 
     def get(self, name: str) -> str:
         return self.attributes.get(name, "")

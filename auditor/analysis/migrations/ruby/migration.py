@@ -5,8 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action, Column, Opaque
 from auditor.analysis.migrations.ruby.models import table_of_model
@@ -75,17 +77,15 @@ _NOT_RUN = frozenset({"condition", "exceptions", "guard", "pattern", "value", "v
 _METHODS = frozenset({"method", "singleton_method"})
 
 
-@dataclass
-class Script:
+class Script(Struct):
     """The effects of a migration. `actions`: (action or SQL, line). `troubles`: (reason, line) of statements that
     cannot be read."""
 
-    actions: list[tuple[Action | str, int]] = field(default_factory=list)
-    troubles: list[tuple[str, int]] = field(default_factory=list)
+    actions: list[tuple[Action | str, int]] = []
+    troubles: list[tuple[str, int]] = []
 
 
-@dataclass(frozen=True, slots=True)
-class _Table:
+class _Table(Struct, frozen=True):
     """The table of a block. `columns` is None in `change_table`, whose table exists."""
 
     variable: str

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
 from typing import Any
+
+from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action, Column, Opaque, Type
 from auditor.analysis.migrations.datatypes import type_by_name
@@ -42,8 +44,7 @@ _IN_CHANGE_TABLE = {
 """Operations by their names in the block of `change_table`."""
 
 
-@dataclass(slots=True)
-class Call:
+class Call(Struct):
     """The method call `receiver.name(*values, **named)`. Arguments that are not literals are UNREAD; `code` is the
     call as it is written."""
 
