@@ -1,6 +1,7 @@
 import pytest
 
-from auditor.readers.text.hcl import HclError, parse
+from auditor.readers.text.hcl.cursor import HclError
+from auditor.readers.text.hcl.parse import parse
 
 SAMPLE = b"""\
 locals { a = "x" } # one line

@@ -10,8 +10,10 @@ from auditor.analysis.kubernetes.releases import FILE
 from auditor.analysis.kubernetes.values import OPEN
 from auditor.readers.text import scalars
 from auditor.readers.text.document import Document
-from auditor.readers.text.hcl import Body, Expr, HclError, parse
+from auditor.readers.text.hcl.cursor import HclError
 from auditor.readers.text.hcl.json_form import parse_json
+from auditor.readers.text.hcl.parse import parse
+from auditor.readers.text.hcl.tree import Body, Expr
 from auditor.readers.text.yaml import Node, TextError
 
 _READING = frozenset({"file", "templatefile"})

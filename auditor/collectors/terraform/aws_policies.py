@@ -18,7 +18,7 @@ from auditor.collectors.terraform.values import (
     to_text,
 )
 from auditor.model.place import At
-from auditor.readers.text.hcl import Body
+from auditor.readers.text.hcl.tree import Body
 
 _CLAIM = re.compile(r"\}:\w+$")
 """The end of a condition key whose issuer is unknown."""

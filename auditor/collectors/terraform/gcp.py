@@ -25,7 +25,7 @@ from auditor.collectors.terraform.values import (
 )
 from auditor.model.place import At
 from auditor.readers.text.cel import CelError, Term, parse
-from auditor.readers.text.hcl import Body, Expr
+from auditor.readers.text.hcl.tree import Body, Expr
 from auditor.words import clip
 
 PROVIDER = "google_iam_workload_identity_pool_provider"

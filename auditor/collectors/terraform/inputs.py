@@ -14,7 +14,7 @@ from auditor.discovery.base import ARCHIVES, NOT_LIVE
 from auditor.evidence.context import CollectContext
 from auditor.readers.folders import walk
 from auditor.readers.text import files
-from auditor.readers.text.hcl import Expr
+from auditor.readers.text.hcl.tree import Expr
 from auditor.readers.text.hcl.trusts import list_module_sources
 
 

@@ -14,7 +14,7 @@ import msgspec
 from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.values import LOOPS, Values, to_text
 from auditor.collectors.terraform.variable_files import list_variants
-from auditor.readers.text.hcl import Block, Body, Expr
+from auditor.readers.text.hcl.tree import Block, Body, Expr
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "instances.yaml")

@@ -12,8 +12,10 @@ from auditor.model.place import At
 from auditor.readers.folders import walk
 from auditor.readers.text import globs
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.hcl import Block, Body, Expr, HclError, parse
+from auditor.readers.text.hcl.cursor import HclError
 from auditor.readers.text.hcl.json_form import parse_json
+from auditor.readers.text.hcl.parse import parse
+from auditor.readers.text.hcl.tree import Block, Body, Expr
 from auditor.readers.text.yaml import TextError, decode
 
 MISSING = "does not exist"

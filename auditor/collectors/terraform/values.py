@@ -19,9 +19,10 @@ from auditor.collectors.terraform.functions import UnsupportedArguments, call_co
 from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.variable_types import apply_type
 from auditor.model.place import At
-from auditor.readers.text.hcl import Body, Expr, HclError
+from auditor.readers.text.hcl.cursor import HclError
 from auditor.readers.text.hcl.parse import parse_expression
 from auditor.readers.text.hcl.strings import parse_template
+from auditor.readers.text.hcl.tree import Body, Expr
 from auditor.words import clip
 
 MAX_DEPTH = 60

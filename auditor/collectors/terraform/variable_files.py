@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from auditor.collectors.terraform.modules import Folder, is_automatic, order_of_loading
-from auditor.readers.text.hcl import Expr
+from auditor.readers.text.hcl.tree import Expr
 
 _TEMPLATE = re.compile(r"(?:^|[-_.])(?:example|sample|template)s?\.")
 _Values = dict[str, Expr]

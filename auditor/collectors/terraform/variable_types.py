@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from auditor.readers.text.hcl import Expr
+from auditor.readers.text.hcl.tree import Expr
 
 
 def apply_type(value: Any, constraint: Expr, evaluate: Callable[[Expr], Any]) -> Any:

@@ -13,7 +13,7 @@ from auditor.collectors.terraform.instances import expand_dynamic_blocks, instan
 from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.values import Ref, Values, nested_bodies, to_outline
 from auditor.model.facts.federation import WorkloadGrant
-from auditor.readers.text.hcl import Body
+from auditor.readers.text.hcl.tree import Body
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import TextError, parse

@@ -7,7 +7,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.hcl import Expr, HclError, parse
+from auditor.readers.text.hcl.cursor import HclError
+from auditor.readers.text.hcl.parse import parse
+from auditor.readers.text.hcl.tree import Expr
 
 _FILES = ("docker-bake.hcl", "docker-bake.override.hcl")
 _MAX_STEPS = 10_000

@@ -8,7 +8,7 @@ from typing import Any
 from auditor.collectors.terraform.aws_policies import as_list
 from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.values import Values
-from auditor.readers.text.hcl import Block, Body, Expr
+from auditor.readers.text.hcl.tree import Block, Body, Expr
 
 
 class Arguments:
