@@ -6,7 +6,7 @@ Unlike the name of a namespace, such a text also describes work: "Test and deplo
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from functools import partial
 from itertools import takewhile, zip_longest
 from typing import Literal
@@ -77,6 +77,9 @@ _FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})|&& *'[\w.-]*'\)? *\|\|(?=
 _IGNORED_OPTION = compile_lazily(
     r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode|state$)[\w-]*"
 )
+_ASSIGNED_NAME = compile_lazily(r"(?<![^,=\s])[\w.\[\]-]+=(?!=)")
+_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
+_SEPARATOR = compile_lazily(r"[\s:=,'\"]+")
 _STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
 _PULL_REQUEST = compile_lazily(
     r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER|outputs\.pr[_-]name|(?<![a-z])pr-\$"
@@ -95,6 +98,7 @@ def _is_deployment_word(word: str) -> bool:
     return (word.startswith("deploy") and word not in {"deployable", "deployed"}) or word in _DEPLOYMENT
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def names_deployment(text: str) -> bool:
     """Return whether a command or title names a deployment. "Prune deployments" does not."""
     words = _words(text)
@@ -108,6 +112,7 @@ def names_start_of_deployment(title: str) -> bool:
     return names_deployment(title) and (verb in {"deploy", "run", "start", "trigger"} or verb in _DEPLOYMENT)
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def names_other_work(text: str) -> bool:
     """Return whether a command or title names only other work: "Build", "Verify deployment", but not "Build and
     deploy"."""
@@ -202,6 +207,7 @@ def stages_of_name(name: str) -> set[Stage]:
     return {"production"} if names_production(name) else {"other"} if names_other_environment(name) else set()
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def stages_of_secret(name: str) -> set[Stage]:
     """Return what the name of a secret indicates. `CI_KEY` is a key of the CI system, for any environment."""
     return stages_of_name(" ".join(word for word in _words(name) if word not in _ACTIVITIES - {"test"}))
@@ -224,35 +230,34 @@ def stages_of_title(title: str) -> set[Stage]:
 def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
     """Return what the flags, files and hosts in a command indicate."""
     stages: set[Stage] = set()
-    for value in _list_values(arguments):
-        if names_pull_request(value):
-            stages.add("other")
-        for name in re.split(r"[\s:=,'\"]+", value):
-            stages |= _stages_of_path(name)
-    return stages
-
-
-def _list_values(arguments: Iterable[str]) -> Iterator[str]:
-    """Yield the arguments and values of options that can name a target. Of a script for a server, these are its paths."""
     previous, is_swap, is_retag = "", False, False
     for argument in arguments:
         option = argument.partition("=")[0]
         is_swap = is_swap or (previous, argument) == ("slot", "swap") or argument in _PROMOTIONS
         is_source_image = is_retag and ":" in argument
         is_retag = (is_retag and not is_source_image) or (previous, argument) == ("oc", "tag")
-        if is_source_image or (is_swap and not _SOURCE_SLOT.isdisjoint({option, previous})):
-            previous = argument
-            continue
-        text = re.sub(
-            r"(?<![^,=\s])[\w.\[\]-]+=(?!=)", "", _NO_TARGET.sub("", _FALLBACK.sub(_keep_production, argument))
-        )
-        text = "" if text.startswith("-") else text
-        if _STAGE_OPTION.fullmatch(argument) and argument != "--stage":
-            yield option
-        elif not (_IGNORED_OPTION.fullmatch(option) or _IGNORED_OPTION.fullmatch(previous)):
-            is_script = len(re.sub(r"\$\{\{.*?\}\}", "", text).split()) > 1
-            yield from [word for word in text.split() if "/" in word] if is_script else [text]
+        if not (is_source_image or (is_swap and not _SOURCE_SLOT.isdisjoint({option, previous}))):
+            if argument.startswith("--") and _STAGE_OPTION.fullmatch(argument) and argument != "--stage":
+                stages |= _stages_of_path(option)
+            elif (named := _stages_of_argument(argument)) and not _IGNORED_OPTION.fullmatch(previous):
+                stages |= named
         previous = argument
+    return stages
+
+
+@partial(cache_short_texts, entries=4096, length=1000)
+def _stages_of_argument(argument: str) -> set[Stage]:
+    """Return what an argument or the value of an option indicates. In a script for a server, only the paths count."""
+    stages: set[Stage] = set()
+    text = _ASSIGNED_NAME.sub("", _NO_TARGET.sub("", _FALLBACK.sub(_keep_production, argument)))
+    if text.startswith("-") or _IGNORED_OPTION.fullmatch(argument.partition("=")[0]):
+        return stages
+    is_script = len(_EXPRESSION.sub("", text).split()) > 1
+    for value in [word for word in text.split() if "/" in word] if is_script else [text]:
+        if names_pull_request(value):
+            stages.add("other")
+        stages.update(*map(_stages_of_path, _SEPARATOR.split(value)))
+    return stages
 
 
 def _keep_production(fallback: re.Match[str]) -> str:

@@ -210,7 +210,7 @@ class JobSigns(Struct, kw_only=True):
         )  # its environment is the selected option
         has_branch = any("ref_name" in word.lower() for word in arguments)  # the branch selects the target
         levels = [
-            stages_of_arguments(_IMAGE_TAG.sub("", word) for word in arguments) - doubtful,
+            stages_of_arguments(_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments) - doubtful,
             _unite(map(stages_of_title, clues.titles)),
             _unite(map(stages_of_name, [*choices, *(self.branches if has_branch else ())])) & {"production"},
             _unite(map(stages_of_title, self.names)),

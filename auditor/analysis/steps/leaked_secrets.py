@@ -4,6 +4,7 @@ logged."""
 from __future__ import annotations
 
 import re
+from functools import partial
 
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
@@ -14,6 +15,7 @@ from auditor.model.place import At
 from auditor.readers.shell.state import State
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "leaked_secrets.yaml")
@@ -87,11 +89,13 @@ _HOOK = compile_lazily(r"SLACK|TEAMS|DISCORD|HOOK|MATTERMOST|GOOGLE_CHAT|NOTIF|A
 _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def is_public_name(name: str) -> bool:
     """Return whether the name of a secret suggests a public value, such as a user name, an address or an ID."""
     return _PLAIN.search(name) is not None or _IDENTIFIER.search(name) is not None
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def is_confidential(name: str) -> bool:
     """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
     name = name if _KEY.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)

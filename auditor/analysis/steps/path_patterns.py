@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import fnmatch
 import re
+from functools import partial
 
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 MAX_PARTS = 40
 _SPECIAL = compile_lazily(r"[$*?\[{]")
@@ -28,6 +30,7 @@ def find_references(text: str) -> list[tuple[int, int]]:
     return spans
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def split_path(path: str) -> list[str]:
     """Return the parts of a path. A slash in a reference does not separate them."""
     return [path[match.start() : match.end()] for match in re.finditer(r"[^/]+", mask_references(path))]

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 # Words that indicate a key anywhere in a name. A later noun only says what the key is for.
 _KEY = compile_lazily(
@@ -35,11 +38,13 @@ _WORD = compile_lazily(r"\w+")
 _BOUNDARY = compile_lazily(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+")
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def normalize(name: str) -> str:
     """Return a name such as `apiToken` or `api-token` as `API_TOKEN`."""
     return _BOUNDARY.sub("_", name).upper()
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def has_setting_noun(name: str) -> bool:
     """Return whether the last known noun of a name is that of a setting, and no word indicates a key."""
     words = [word for word in normalize(name).split("_") if not _STAGE.fullmatch(word)]
@@ -54,6 +59,7 @@ def has_setting_noun(name: str) -> bool:
     return False
 
 
+@partial(cache_short_texts, entries=256, length=20_000)
 def list_login_names(script: str) -> set[str]:
     """Return the names of the secrets and variables that a script passes as a token or password."""
     return set(_WORD.findall(" ".join(_LOGIN_VALUE.findall(script))))

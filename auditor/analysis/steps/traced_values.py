@@ -149,8 +149,8 @@ def either(values: Iterable[Traced]) -> Traced:
 def join(values: Iterable[Traced], separator: str = "") -> Traced:
     """Return the concatenation of values."""
     values = list(values)
-    if len(values) == 1:
-        return values[0]
+    if len(values) < 2:
+        return values[0] if values else EMPTY
     if math.prod(len(value.texts) for value in values) > MAX_TEXTS:
         values = [blend([value]) if len(value.texts) > 1 else value for value in values]
     texts = tuple(map(separator.join, itertools.product(*(value.texts for value in values))))

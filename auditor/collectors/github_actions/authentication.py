@@ -203,9 +203,9 @@ def _is_login_named_like_setting(secret: Received) -> bool:
 
 def _is_for_container(secret: Received, touch: Touch) -> bool:
     """Return whether Docker only passes a secret to a container that keeps running."""
-    passed = re.compile(rf"\s(?:-e|--env)[ =][\"']?{re.escape(secret.variable)}=")
+    passed = rf"\s(?:-e|--env)[ =][\"']?{re.escape(secret.variable)}="
     lines = secret.usage.splitlines() if touch.unread or touch.tool in {"docker", "podman"} else []
-    return bool(lines) and all(passed.search(line) and _DETACHED.match(line) for line in lines)
+    return bool(lines) and all(_DETACHED.match(line) and re.search(passed, line) for line in lines)
 
 
 def _is_at_other_cloud(login: Login, platform: str) -> bool:
@@ -270,8 +270,8 @@ def _is_passed_as_key(secret: Received, touch: Touch) -> bool:
 def _is_own_login(secret: Received, touch: Touch, platform: str) -> bool:
     """Return whether a secret is the key of a tool, according to the command or input that receives it."""
     tool = re.split(r"[ @]", touch.tool)[0]
-    program = re.compile(rf"(?<![\w-]){re.escape(tool)}\b")
-    for line in filter(program.search, secret.usage.splitlines()):
+    program = rf"(?<![\w-]){re.escape(tool)}\b"
+    for line in (line for line in secret.usage.splitlines() if tool in line and re.search(program, line)):
         values = _TOKEN_OPTION.findall(line)
         if f"{tool} login" in line or not (platform or tool in _WITH_OTHER_PASSWORDS):
             values += _PASSWORD_OPTION.findall(line)

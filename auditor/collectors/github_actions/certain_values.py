@@ -41,8 +41,8 @@ class CertainValues(Struct):
 
         def evaluate(text: Text, position: Lookup) -> Options:
             lowered = text.text.lower()
-            is_passed = any(context in lowered for context in ("env.", "inputs.", "matrix."))
-            if "${{" in lowered and ("result" in lowered or (is_passed and reads_results)):
+            may_be_result = reads_results and any(context in lowered for context in ("env.", "inputs.", "matrix."))
+            if "${{" in lowered and ("result" in lowered or may_be_result):
                 return UNKNOWN
             return UNKNOWN if may_be_replaced and "env." in lowered else _list_options(text, position)
 

@@ -80,7 +80,7 @@ class JobFiles(Struct, kw_only=True):
         if not folders:
             return None, name
         folder = max(folders, key=len)
-        return self._folders[folder], posixpath.relpath(path, folder)
+        return self._folders[folder], path[len(folder) + 1 :] or "."
 
     def _absolute(self, name: str) -> str:
         return posixpath.normpath(posixpath.join(self.workspace.mount, name))

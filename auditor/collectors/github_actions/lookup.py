@@ -365,7 +365,11 @@ class Lookup(Struct, frozen=True, kw_only=True):
 
 def _find(items: Mapping[str, T], name: str) -> T | None:
     """Return an item by its name, without regard to upper and lower case."""
-    return next((item for key, item in items.items() if key.lower() == name.lower()), None)
+    name = name.lower()
+    for key, item in items.items():
+        if key.lower() == name:
+            return item
+    return None
 
 
 def _find_member(value: Value, name: str) -> Value:

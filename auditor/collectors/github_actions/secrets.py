@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
 
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
@@ -31,6 +32,7 @@ from auditor.readers.github_expressions import (
 )
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 AUTOMATIC = "GITHUB_TOKEN"
 """The token that GitHub creates for each job. It is not a stored secret."""
@@ -107,9 +109,14 @@ def find_secrets(text: str, lookup: Lookup) -> list[str]:
     computed from unknown values, return the expression."""
     if "${{" not in text or lookup.level > MAX_LOOKUP_LEVELS:
         return []
-    bodies = dict.fromkeys(body for _, _, body in find_expressions(text) if _MAY_BE_SECRET.search(body))
-    names = (name for body in bodies for name in _evaluate_secrets(body, lookup))
+    names = [name for body in _list_bodies(text) for name in _evaluate_secrets(body, lookup)]
     return [name for name in dict.fromkeys(names) if name.upper() != AUTOMATIC]
+
+
+@partial(cache_short_texts, entries=2048, length=1000)
+def _list_bodies(text: str) -> tuple[str, ...]:
+    """Return the distinct expressions of a text that can contain a secret."""
+    return tuple(dict.fromkeys(body for _, _, body in find_expressions(text) if _MAY_BE_SECRET.search(body)))
 
 
 def _evaluate_secrets(body: str, lookup: Lookup) -> list[str]:

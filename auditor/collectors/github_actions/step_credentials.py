@@ -23,6 +23,7 @@ from auditor.model.facts.actions import Touch
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
+from auditor.readers.text.memo import remember
 from auditor.readers.text.regex import compile_lazily
 
 # Commands that keep a value for later steps: in a file, an agent or the configuration of a tool.
@@ -65,6 +66,9 @@ class Received(Struct, frozen=True):
         """Return whether the script of the step uses the secret only in names and addresses."""
         if not (may_be_identifier(self.name) and may_be_identifier(self.variable)):
             return False
+        return remember(("identifier", self.name, self.variable, self.usage), self._is_used_as_identifier, lambda _: 0)
+
+    def _is_used_as_identifier(self) -> bool:
         names = {self.name, self.variable}
         marked = _VARIABLE.sub(
             lambda found: OTHER_VALUE if names.isdisjoint(re.findall(r"\w+", found[0])) else VALUE, self.usage
@@ -182,7 +186,7 @@ def _target(touch: Touch) -> tuple[str, ...]:
 def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
     """Yield the secrets in the inputs, the script and the variables of a step."""
     for key, value in step.inputs.items():
-        for line in value.text.splitlines():  # such as a list of `NAME=VALUE`
+        for line in value.text.splitlines() if "${{" in value.text else ():  # such as a list of `NAME=VALUE`
             variable = re.match(r"[\s-]*([\w-]+)\s*[=:]", line)
             for name in find_secrets(line if "}}" in line else value.text if "${{" in line else "", lookup):
                 yield Received(name, variable[1] if variable else key, "step", text, value.at, not variable)
@@ -198,8 +202,8 @@ def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
         outer = replace(lookup, env=lookup.env[depth + 1 :])
         for key, value in layer.items():
             for name in find_secrets(value.text, outer) if key not in seen else ():
-                pattern = re.compile(rf"\$\{{?{re.escape(key)}\b")
-                usage = "\n".join(filter(pattern.search, lines))
+                pattern = rf"\$\{{?{re.escape(key)}\b"
+                usage = "\n".join(line for line in lines if key in line and re.search(pattern, line))
                 levels = len(lookup.env) - depth
                 origin: Literal["step", "job", "workflow"] = (
                     "step" if usage or levels > 2 else "job" if levels == 2 else "workflow"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from functools import lru_cache
+from functools import lru_cache, partial
 
 from msgspec import Struct
 
@@ -19,6 +19,7 @@ from auditor.readers.github_expressions.parse import (
 )
 from auditor.readers.github_expressions.values import UNKNOWN, Prefix, Values, known, to_text
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 OPEN = "${{"
 _BODY = re.compile(r"((?:[^'}]++|'[^']*+'|\}(?!\}))*+)\}\}")
@@ -30,6 +31,7 @@ _LINE_END = compile_lazily(r"(?<!\\)\n")
 _SUCCESS = Call("success")
 
 
+@partial(cache_short_texts, entries=2048, length=1000)
 def find_expressions(text: str) -> list[tuple[int, int, str]]:
     """Return the start, end and body of each `${{ }}` in a text. An expression that is not closed is ignored."""
     expressions = []

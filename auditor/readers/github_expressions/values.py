@@ -53,7 +53,7 @@ ANY_TEXT = Values((Prefix(""),))
 
 def known(*values: Value) -> Values:
     """Return the set of the given values. Without values, the result is unknown."""
-    return combine(values) if values else UNKNOWN
+    return Values(values) if len(values) == 1 else combine(values) if values else UNKNOWN
 
 
 def combine(values: Iterable[Value]) -> Values:

@@ -115,14 +115,16 @@ def _run_items(items: tuple[Item, ...], context: Context, state: State) -> str:
     printed, guards, outer = [], [], state.failing_assignments
     if failing := find_failing_assignments(items, state.functions):
         state.failing_assignments |= failing
+    inner = replace(context, status=False, stops=False)
     for index, item in enumerate(items):
         if state.ended:
             break
-        item_context = context if index == len(items) - 1 else replace(context, status=False, stops=False)
+        item_context = context if index == len(items) - 1 else inner
         count = len(state.choices)
         if (shortened := branches.shorten_chain(item, state)) is not None:
             printed.append(_run_item(shortened, item_context, state))
-        guards += [(choice, len(state.commands)) for choice in state.choices[count:][-1:]]
+        if len(state.choices) > count:
+            guards.append((state.choices[-1], len(state.commands)))
     state.failing_assignments = outer
     for choice, first in guards:  # after `|| exit 0`, the remaining commands belong to the other branches
         for arm in choice.arms if not all(arm.continues for arm in choice.arms) else ():
@@ -133,12 +135,14 @@ def _run_items(items: tuple[Item, ...], context: Context, state: State) -> str:
 def _run_item(item: Item, context: Context, state: State) -> str:
     if item.background:
         return _run_in_background(item, context, state)
+    if len(item.pipes) == 1:
+        return _run_pipe(item.pipes[0], context, state)
     printed = ""
     ranges: list[list[Command]] = []
     results: list[Command] = []
     for index, pipe in enumerate(item.pipes):
         first, assigned = len(state.commands), len(state.assigned_variables)
-        pipe_context = _chain_context(item, index, context, state) if len(item.pipes) > 1 else context
+        pipe_context = _chain_context(item, index, context, state)
         skipped = index > 0 and not (context.status and set(item.operators[:index]) == {"&&"})
         run_pipe = partial(_run_pipe, pipe, pipe_context.as_conditional() if skipped else pipe_context, state)
         if index == 0:
@@ -158,8 +162,7 @@ def _run_item(item: Item, context: Context, state: State) -> str:
         results += state.last_commands if ranges[-1] else []
     if set(item.operators) == {"&&"}:  # `$?` is the exit code of the first command that fails
         state.last_commands = results
-    if len(ranges) > 1:
-        outcome.mark_chain(item, ranges)
+    outcome.mark_chain(item, ranges)
     return printed
 
 
@@ -249,6 +252,10 @@ def _is_failure_status(node: SimpleCommand, state: State, *, failed: bool) -> bo
 
 def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
     printed, start, statuses = "", len(state.commands), {}
+    if len(pipe.parts) == 1 and not pipe.negated:
+        printed = _run_part(pipe.parts[0], context, state, "")
+        state.pipe_statuses = {} if len(state.commands) > start else state.pipe_statuses
+        return printed
     for index, part in enumerate(pipe.parts):
         part_context, first = context, len(state.commands)
         if index < len(pipe.parts) - 1 and not state.pipefail:

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from auditor.analysis.production.purposes import names_deployment
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 from auditor.readers.text.word_lists import WordLists
 
 MAX_NAME = 200
@@ -19,6 +22,7 @@ _CONTEXT = compile_lazily(r"(?i)(?<![a-z])(?:after|before|for|post|pre)[ _-](?:t
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+")
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def _split(name: str) -> set[str]:
     return {word.lower() for word in _WORD.findall(_CONTEXT.sub("", _EXPRESSION.sub("", name[:MAX_NAME])))}
 
