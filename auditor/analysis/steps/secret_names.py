@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from functools import cache, lru_cache
+from functools import lru_cache
 from pathlib import Path
 
 import msgspec
@@ -47,23 +47,33 @@ class _Table(Struct, frozen=True):
     platforms: dict[str, _Platform]
 
 
-@cache
-def _table() -> _Table:
-    return msgspec.convert(load_table(Path(__file__).with_suffix(".yaml")), _Table)
-
-
 def _any_of(patterns: list[str]) -> str:
     return f"(?:{'|'.join(patterns) or '(?!)'})"
 
 
-def _has_word(patterns: list[str], name: str) -> bool:
-    return re.search(rf"(?:^|_){_any_of(patterns)}\d*(?:_|$)", normalize(name)) is not None
+def _any_word(patterns: list[str]) -> str:
+    return rf"(?:^|_){_any_of(patterns)}\d*(?:_|$)"
+
+
+_TABLE = msgspec.convert(load_table(Path(__file__).with_suffix(".yaml")), _Table)
+_KEY = compile_lazily(_any_word(_TABLE.keys))
+_SECRET_URL = compile_lazily(_any_word(_TABLE.secret_urls))
+_SETTING = compile_lazily(rf"(?:^|_){_any_of(_TABLE.settings)}$")
+_TOOLS: dict[str, re.Pattern[str]] = {}
+_VARIABLES: dict[str, re.Pattern[str]] = {}
+_WORDS: dict[str, re.Pattern[str]] = {}
+_LOGINS: dict[str, re.Pattern[str]] = {}
+for _name, _platform in _TABLE.platforms.items():  # the startup cache does not keep the patterns of a comprehension
+    _TOOLS[_name] = compile_lazily(_any_of(_platform.tools))
+    _VARIABLES[_name] = compile_lazily(_any_of(_platform.variables))
+    _WORDS[_name] = compile_lazily(_any_word(_platform.words))
+    _LOGINS[_name] = compile_lazily(_any_of(_platform.logins))
 
 
 @lru_cache(maxsize=_CACHED_NAMES)
 def names_key(name: str) -> bool:
     """Return whether a name indicates a token, password or key."""
-    return _has_word(_table().keys, name) and not _names_setting(name)
+    return _KEY.search(normalize(name)) is not None and not _names_setting(name)
 
 
 def names_database_login(name: str) -> bool:
@@ -81,7 +91,7 @@ def _names_setting(name: str) -> bool:
     name = re.sub(r"_(?:PROD|PRD|PRODUCTION|LIVE|\d+)$", "", normalize(name))
     if _is_secret_url(name):
         return False
-    is_setting = re.search(rf"(?:^|_){_any_of(_table().settings)}$", name) is not None
+    is_setting = _SETTING.search(name) is not None
     return is_setting or has_setting_noun(name) or is_public_name(name) or names_switch(name)
 
 
@@ -105,31 +115,29 @@ def _is_for_other_service(name: str) -> bool:
 
 
 def _is_secret_url(name: str) -> bool:
-    return normalize(name).endswith(("URL", "URI")) and _has_word(_table().secret_urls, name)
+    return normalize(name).endswith(("URL", "URI")) and _SECRET_URL.search(normalize(name)) is not None
 
 
 @lru_cache(maxsize=_CACHED_NAMES)
 def platform_of_tool(tool: str) -> str:
     """Return the only platform that a tool changes, "" for tools such as Terraform."""
-    platforms = _table().platforms.items()
-    return next((name for name, platform in platforms if re.fullmatch(_any_of(platform.tools), tool)), "")
+    return next((name for name, pattern in _TOOLS.items() if pattern.fullmatch(tool)), "")
 
 
 @lru_cache(maxsize=_CACHED_NAMES)
 def platform_of_variable(variable: str) -> str:
     """Return the platform whose tools read their key from a variable or input, "" if there is none."""
-    platforms, variable = _table().platforms.items(), normalize(variable).removeprefix("TF_VAR_")
-    return next((name for name, platform in platforms if re.fullmatch(_any_of(platform.variables), variable)), "")
+    variable = normalize(variable).removeprefix("TF_VAR_")
+    return next((name for name, pattern in _VARIABLES.items() if pattern.fullmatch(variable)), "")
 
 
 @lru_cache(maxsize=_CACHED_NAMES)
 def platform_of_name(text: str) -> str:
     """Return the platform that the name of a secret or variable mentions, "" if there is none."""
-    return next((name for name, platform in _table().platforms.items() if _has_word(platform.words, text)), "")
+    return next((name for name, pattern in _WORDS.items() if pattern.search(normalize(text))), "")
 
 
 @lru_cache(maxsize=64)  # each secret of a step has the same text
 def platform_of_login(text: str) -> str:
     """Return the platform for which a command or action stores a key, "" if it shows none."""
-    platforms = _table().platforms.items()
-    return next((name for name, platform in platforms if re.search(_any_of(platform.logins), text.lower())), "")
+    return next((name for name, pattern in _LOGINS.items() if pattern.search(text.lower())), "")

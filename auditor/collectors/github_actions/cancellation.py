@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions
@@ -11,10 +9,11 @@ from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Concurrency
 from auditor.model.facts.actions import HOSTS, Touch
+from auditor.readers.text.regex import compile_lazily
 
 REASON = "`cancel-in-progress` stops it when the next run starts"
-_UNIQUE = re.compile(r"github\.(?:run_id|run_number|sha)\b")
-_REF = re.compile(r"github\.ref(?:_name)?\b")
+_UNIQUE = compile_lazily(r"github\.(?:run_id|run_number|sha)\b")
+_REF = compile_lazily(r"github\.ref(?:_name)?\b")
 
 
 def mark_cancelled_waiting(actions: Actions, lookup: Lookup) -> None:

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.model.facts.actions import JobImage
 from auditor.model.place import At
 from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
 
-COMMIT = re.compile(r"[0-9a-f]{40}")
+COMMIT = compile_lazily(r"[0-9a-f]{40}")
 """A full commit SHA."""
 
 

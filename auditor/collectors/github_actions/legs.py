@@ -24,7 +24,7 @@ from auditor.readers.text.regex import compile_lazily
 
 _NAME = compile_lazily(r"[\w-]+")
 _COMPLEX = (dict, list, Prefix, Anything)
-_INPUT = re.compile(r"\s*\$\{\{\s*(?:github\.event\.)?inputs\.([\w-]+)\s*\}\}\s*", re.IGNORECASE)
+_INPUT = compile_lazily(r"\s*\$\{\{\s*(?:github\.event\.)?inputs\.([\w-]+)\s*\}\}\s*", re.IGNORECASE)
 
 
 class EnvironmentLegs(Struct, frozen=True):

@@ -37,9 +37,9 @@ MAX_LEVELS = 20
 """Inputs and variables can refer to each other to this depth."""
 Path = tuple[str, ...]
 T = TypeVar("T")
-PATH = re.compile(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
+PATH = compile_lazily(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 """An expression that only reads a context value, such as `needs.build.outputs.digest`."""
-_STEP_OUTPUT = re.compile(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
+_STEP_OUTPUT = compile_lazily(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
 _SECRET_INDEX = compile_lazily(r"secrets\[([^\[\]]+)\]")
 
 

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Step
 from auditor.readers.github_expressions import Prefix
+from auditor.readers.text.regex import compile_lazily
 
-_INPUT = re.compile(r"\binputs\.|\bclient_payload\b")
+_INPUT = compile_lazily(r"\binputs\.|\bclient_payload\b")
 
 
 def downloads_into_workspace(step: Step) -> bool:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping
 
 import msgspec
@@ -73,7 +72,7 @@ from auditor.words import clip, sentence
 
 MAX_ACTION_STEPS = 1000
 """Steps of composite actions in one variant of a job. Actions that use each other several times multiply their steps."""
-_VERSION = re.compile(r"v?(\d+)(?:\.|$)")
+_VERSION = compile_lazily(r"v?(\d+)(?:\.|$)")
 # The repository of the run, or a fork of it.
 _RUN_REPOSITORY = compile_lazily(r"\$\{\{.*\bgithub\.(?:repository\b|event\.(?!inputs|client_payload))")
 _CHANGES_COMMIT = compile_lazily(r"\bgit (?:checkout|cherry-pick|merge|pull|rebase|reset|switch)\b")

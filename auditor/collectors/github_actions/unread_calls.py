@@ -39,19 +39,19 @@ from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 # Names of called workflows that manage issues and pull requests, or send messages.
-_HARMLESS_CALL = re.compile(
+_HARMLESS_CALL = compile_lazily(
     r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references|auto-?merge|dependabot"
     r"|asana|jira|slack|notif",
     re.IGNORECASE,
 )
 # Names of calls that publish a chart, or deploy it.
-_CHART = re.compile(r"helm|chart", re.IGNORECASE)
-_TASK = re.compile(r"migrat|restart|run[ _-]task", re.IGNORECASE)
+_CHART = compile_lazily(r"helm|chart", re.IGNORECASE)
+_TASK = compile_lazily(r"migrat|restart|run[ _-]task", re.IGNORECASE)
 _CONTAINERS = compile_lazily(
     r"(?i)image|digest|docker|container|registry|ghcr|helm|chart|kube|k8s|kustomize|argo|gitops|namespace|cluster|cloud.?run"
     r"|(?<![a-z])(?:acr|aks|ecr|ecs|eks|gke|tags?)(?![a-z])"
 )
-_BUILDS = re.compile(r"build|publish|release", re.IGNORECASE)
+_BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
 
 
 def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str, DeclaredAction], scope: Scope) -> None:

@@ -13,6 +13,7 @@ from msgspec import Struct
 
 from auditor.readers.github_expressions.conversions import to_number
 from auditor.readers.github_expressions.values import to_text
+from auditor.readers.text.regex import compile_lazily
 
 MAX_LENGTH = 21_000
 MAX_DEPTH = 50
@@ -98,7 +99,7 @@ FUNCTIONS = {
 """Function -> the numbers of arguments that it accepts."""
 
 _NAME = "[A-Za-z_][A-Za-z0-9_-]*+"
-_OPERAND = re.compile(
+_OPERAND = compile_lazily(
     rf"""\s*+(?:
     '(?P<text>(?:[^']++|'')*+)'
     | (?P<number>[-+.0-9][^][()!<>=&|,\s]*+)
@@ -110,7 +111,7 @@ _OPERAND = re.compile(
     re.VERBOSE,
 )
 """What may stand at the beginning and after an operator. `)` closes a call without arguments."""
-_OPERATOR = re.compile(
+_OPERATOR = compile_lazily(
     rf"""\s*+(?:
     \.\s*+(?:(?P<key>{_NAME})|(?P<filter>\*))
     | (?P<filtered>\[\s*+\*\s*+\])

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from functools import lru_cache, partial
 
 from msgspec import Struct
@@ -22,10 +21,10 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 
 OPEN = "${{"
-_BODY = re.compile(r"((?:[^'}]++|'[^']*+'|\}(?!\}))*+)\}\}")
+_BODY = compile_lazily(r"((?:[^'}]++|'[^']*+'|\}(?!\}))*+)\}\}")
 """An expression and its closing braces. Braces in strings do not count."""
 _QUOTE = "'"
-_BLANK = re.compile(r"'[^']*+'|\s+")
+_BLANK = compile_lazily(r"'[^']*+'|\s+")
 _LINE_END = compile_lazily(r"(?<!\\)\n")
 """A line break that does not continue a shell command."""
 _SUCCESS = Call("success")

@@ -8,7 +8,6 @@ action or ignore its failures.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 
 from auditor.collectors.github_actions.known_actions import (
@@ -27,6 +26,7 @@ from auditor.collectors.github_actions.known_actions import (
 )
 from auditor.collectors.github_actions.known_actions.inputs import run_with_inputs
 from auditor.collectors.github_actions.known_actions.step import ActionStep
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _ACTIONS: dict[str, Callable[[ActionStep], None]] = {
@@ -43,7 +43,7 @@ _ACTIONS: dict[str, Callable[[ActionStep], None]] = {
     **delegating.ACTIONS,
 }
 _QUIET = WordLists(__file__, "quiet.yaml").words("quiet_actions")
-_INSTALLS = re.compile(
+_INSTALLS = compile_lazily(
     r"[^/]+/(?:(?:action-|actions/)?setup-[^/]+|[^/]+-(?:setup|installer)(?:-action)?|install-[^/]*cli-action)"
 )
 _QUIET_PREFIXES = tuple(name[:-1] for name in _QUIET if name.endswith("*"))

@@ -18,7 +18,7 @@ from auditor.model.facts.actions import TagCreation
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
-_OWN_NAMES = re.compile(r"\{[\w\s,]{0,40}\brepo\b[\w\s,]{0,40}\}\s*=\s*context\.repo\b")
+_OWN_NAMES = compile_lazily(r"\{[\w\s,]{0,40}\brepo\b[\w\s,]{0,40}\}\s*=\s*context\.repo\b")
 """Defines the variable `repo` as the name of the repository of the run."""
 _MAX_CALLS = 20
 # The files and values in `changes` of yaml-update-action: `{"FILE": {"PATH": "VALUE"}}`.

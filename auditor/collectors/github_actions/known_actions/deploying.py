@@ -6,7 +6,6 @@ Each one is recorded as the program that has the same effect, such as `aws` or `
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Callable
 from typing import Any
 
@@ -29,9 +28,10 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Check, ImageSetting
 from auditor.model.place import At
 from auditor.readers.text.references import split_words
+from auditor.readers.text.regex import compile_lazily
 
-_VARIABLE = re.compile(r"\$(?:(\w+)|\{(\w+)\})")
-_HAS_SCRIPT_STOP = re.compile(r"v(?:0\.[\d.]+|1\.[01]\.\d+|1\.2\.0)")
+_VARIABLE = compile_lazily(r"\$(?:(\w+)|\{(\w+)\})")
+_HAS_SCRIPT_STOP = compile_lazily(r"v(?:0\.[\d.]+|1\.[01]\.\d+|1\.2\.0)")
 _COPYING_TOOLS = {"ftp-deploy-action": "sftp", "rsync-deployments": "rsync", "scp-action": "scp", "ssh-deploy": "rsync"}
 
 

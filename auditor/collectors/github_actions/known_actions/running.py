@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 
 from auditor.analysis.production.purposes import find_action_tool
@@ -19,11 +18,11 @@ _COMMAND_INPUTS = ("run", "command", "commands")
 _CHECK_INPUT = compile_lazily(r"(?:build|lint|test)(?:[-_]?(?:cmd|commands?|script))?")
 _PROGRAM = compile_lazily(r"\./|[a-z][\w-]*\s+\S")
 """The beginning of a command, unlike a switch or the name of a target."""
-_NAMES = re.compile(r"[\w-]+(?:\s*[,\n]\s*[\w-]+)+")
+_NAMES = compile_lazily(r"[\w-]+(?:\s*[,\n]\s*[\w-]+)+")
 """A list of names, such as the commands of a chat bot."""
 _REQUEST = compile_lazily(r"curl|fetch|hook|http|request")
 _URL_INPUT = compile_lazily(r"(?:\w+[-_])?ur[il]|endpoint|webhook")
-_PLACEHOLDER = re.compile(r"([^{]*)\{([\w-]+)(?::([^}]*))?\}")
+_PLACEHOLDER = compile_lazily(r"([^{]*)\{([\w-]+)(?::([^}]*))?\}")
 
 
 def build_arguments(step: ActionStep, template: str) -> list[str]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 
 from msgspec import Struct
@@ -15,8 +14,9 @@ from auditor.model.place import At
 from auditor.readers.github_expressions import find_expressions
 from auditor.readers.shell.state import Command
 from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
 
-_ITEM = re.compile(r'[^\s,"]+')
+_ITEM = compile_lazily(r'[^\s,"]+')
 
 
 class Start(Struct, frozen=True):

@@ -2,20 +2,20 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.validate import is_expression
 from auditor.collectors.github_actions.workflow import Job, Step
 from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 MAX_EXPRESSION = 21_000
 """Maximum length of a text that contains an expression."""
-_ID = re.compile(r"(?!__)[A-Za-z_][A-Za-z0-9_-]{0,98}")
-_CALLED = re.compile(r"(?:[.$]/|[^/@]+/[^/@]+/)\.github/workflows/[^/@]+\.ya?ml(@.+)?")
-_ACTION = re.compile(r"[^/\\@]+(?:[/\\]+[^/\\@]+)+[/\\]*@[^@]+")
+_ID = compile_lazily(r"(?!__)[A-Za-z_][A-Za-z0-9_-]{0,98}")
+_CALLED = compile_lazily(r"(?:[.$]/|[^/@]+/[^/@]+/)\.github/workflows/[^/@]+\.ya?ml(@.+)?")
+_ACTION = compile_lazily(r"[^/\\@]+(?:[/\\]+[^/\\@]+)+[/\\]*@[^@]+")
 _LOCAL = ("./", ".\\", "$/", "docker://")
 
 

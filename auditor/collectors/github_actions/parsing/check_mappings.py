@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.collectors.github_actions.parsing.diagnostics import describe_path
 from auditor.collectors.github_actions.parsing.scalars import NULLS
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
@@ -13,7 +12,7 @@ NOT_PERMISSIONS = frozenset({"administration", "members", "metadata", "secrets",
 """Permissions of GitHub Apps that `permissions` does not have."""
 _NOT_IN_CALLS = frozenset({"deprecationMessage", "options"})
 """Keys that only the inputs of actions or of `workflow_dispatch` have."""
-_RUNNER_GROUP = re.compile(r"(?:(?:org|organization|ent|enterprise)/)?[^/]+")
+_RUNNER_GROUP = compile_lazily(r"(?:(?:org|organization|ent|enterprise)/)?[^/]+")
 
 
 def explain_invalid_key(kind: str, mapping: Node, key: str) -> str:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.collectors.github_actions.parsing.build import Builder
 from auditor.collectors.github_actions.parsing.check_conditions import check_conditions
 from auditor.collectors.github_actions.parsing.check_jobs import check_jobs
@@ -17,13 +15,14 @@ from auditor.collectors.github_actions.workflow import Workflow, WorkflowFile
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import sort_and_limit
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import EncodingError, Node, TextError, parse
 from auditor.words import clip
 
 MAX_NODES = 50_000
 """Maximum number of keys and values, with those that aliases repeat."""
 MAX_DEPTH = 50
-_COMMENTED_OUT = re.compile(rb"#[ \t]*jobs:")
+_COMMENTED_OUT = compile_lazily(rb"#[ \t]*jobs:")
 _TAG_TYPES = {"bool": "boolean", "int": "number", "float": "number", "null": "null"}
 """The YAML tags that GitHub supports beside `!!str`, with the type of their values."""
 

@@ -12,19 +12,15 @@ A type is either a mapping of keys, or a text with alternatives: `word or list o
 from __future__ import annotations
 
 import functools
-import re
 from pathlib import Path
 
 import msgspec
-import yaml
 from msgspec import Struct
 
-try:
-    from yaml import CBaseLoader as _Loader
-except ImportError:  # PyYAML without libyaml
-    from yaml import BaseLoader as _Loader  # type: ignore[assignment]
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import load_table
 
-_CONTAINER = re.compile(r"(?:^| or )(list|map) of (.+)")
+_CONTAINER = compile_lazily(r"(?:^| or )(list|map) of (.+)")
 SCALARS = frozenset({"text", "word", "boolean", "number", "null", "any"})
 
 
@@ -73,8 +69,7 @@ class _Source(Struct):
 @functools.cache
 def load_schema() -> Schema:
     """Return the schema."""
-    text = Path(__file__).with_name("schema.yaml").read_bytes()
-    source = msgspec.convert(yaml.load(text, _Loader), _Source)  # noqa: S506 - it builds strings only
+    source = msgspec.convert(load_table(Path(__file__).with_name("schema.yaml")), _Source)
     parser = _Parser(source)
     events = {name: frozenset(keys.split()) for name, keys in source.events.items()}
     return Schema(parser.resolve_type("workflow"), parser.resolve_type("workflow-call"), events)

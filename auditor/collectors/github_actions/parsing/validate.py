@@ -6,8 +6,6 @@ GitHub adds keys several times a year. An unknown key is therefore `unclear`, an
 
 from __future__ import annotations
 
-import re
-
 from auditor.collectors.github_actions.parsing.check_expressions import STATUS, check_expressions
 from auditor.collectors.github_actions.parsing.check_mappings import explain_invalid_key, find_problem
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics, describe_path
@@ -16,10 +14,11 @@ from auditor.collectors.github_actions.parsing.scalars import resolve
 from auditor.collectors.github_actions.parsing.schema import Keys, Shape
 from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import clip, join_quoted
 
-_CONSTANT = re.compile(r"\$\{\{\s*'(?:[^']|'')*'\s*\}\}")
+_CONSTANT = compile_lazily(r"\$\{\{\s*'(?:[^']|'')*'\s*\}\}")
 """An expression that is allowed everywhere, because GitHub replaces it by its text."""
 _WORDS = {"boolean": "`true` or `false`", "number": "a number", "word": "text", "text": "text", "null": "empty"}
 _TEXT = Shape(scalars=frozenset({"text"}))
