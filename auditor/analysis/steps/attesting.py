@@ -8,7 +8,7 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.analysis.steps import predicate_body, sboms
+from auditor.analysis.steps import sboms
 from auditor.analysis.steps.context import Actions, Artifacts, JobContext, remove_marks
 from auditor.analysis.steps.digest_origin import NOTHING, covers, locate_file
 from auditor.analysis.steps.predicate_types import COSIGN_TYPES
@@ -164,6 +164,8 @@ def _predicate_from_text(content: str, context: JobContext, files: Mapping[str, 
     sbom = sboms.find_printed_sbom(content, context, files)
     if sbom is not None:
         return _predicate_from_sbom(sbom, maker)
+    from auditor.analysis.steps import predicate_body
+
     body = predicate_body.classify_body(content, files.get)
     return Predicate(
         body=body,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.steps.inputs.fetched import Download, RunArtifact
 from auditor.analysis.steps.inputs.sources import describe_release, name_repository
 from auditor.collectors.github_actions.caches import list_caches
@@ -32,6 +31,8 @@ def record_fetched_files(step: ActionStep, lookup: Lookup) -> None:
             RunArtifact("*", step.at, UPSTREAM_RUN if "workflow_run.id" in script else "*")
         )
     elif "manifests" in step.inputs:
+        from auditor.analysis.steps.inputs import remote_manifests
+
         remote_manifests.record_manifests(step.items("manifests"), [], step.command([step.tool]), step.context)
 
 

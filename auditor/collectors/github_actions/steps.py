@@ -50,7 +50,6 @@ from auditor.collectors.github_actions.known_actions.notifications import is_not
 from auditor.collectors.github_actions.known_actions.similar_images import record_similar_build, record_similar_copy
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup
-from auditor.collectors.github_actions.other_languages import POWERSHELL, record_other_language
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.read_outputs import find_tested_commands, is_output_tested
@@ -64,7 +63,6 @@ from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Scri
 from auditor.model.facts.actions import JobImage, Trace
 from auditor.model.facts.pipelines import Notification
 from auditor.readers.github_expressions import Prefix
-from auditor.readers.shell import powershell
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
@@ -249,6 +247,9 @@ class StepReader(Struct, kw_only=True):
         may_fail = is_optional or step.continue_on_error is not None
         self.value_inputs.run_script(step, script, lookup, is_shell=is_shell, is_optional=may_fail)
         if not is_shell:
+            from auditor.collectors.github_actions.other_languages import POWERSHELL, record_other_language
+            from auditor.readers.shell import powershell
+
             translated = powershell.to_shell(script.text) if program in POWERSHELL else None
             if translated is None:
                 record_other_language(script, program, lookup, self.context)

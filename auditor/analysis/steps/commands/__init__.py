@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from importlib import import_module
 
 from msgspec.structs import replace
 
@@ -14,25 +15,19 @@ from auditor.analysis.steps.commands import (
     authorized_requests,
     builders,
     checks,
-    cluster,
     compose,
     git,
-    helm,
     images,
     indirect_migrations,
-    kamal_hooks,
     kube_contexts,
     launchers,
     local_databases,
     migrations,
     nested,
-    remote,
     scanning,
     servers,
-    signing,
     smoke_tests,
     triggers,
-    wrangler,
 )
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
@@ -55,24 +50,35 @@ _LISTS = WordLists(__file__, "programs.yaml")
 
 Handler = Callable[[Command, JobContext], None]
 
+
+def _load_lazily(module: str, function: str) -> Handler:
+    """Return a handler that imports its module on first use, because most repositories do not use the tool."""
+
+    def run(command: Command, context: JobContext) -> None:
+        getattr(import_module(f"{__name__}.{module}"), function)(command, context)
+
+    return run
+
+
+run_cloud_client = _load_lazily("remote", "cloud")
 TOOLS: dict[str, Handler] = {
-    **dict.fromkeys(("helm", "helm3"), helm.helm),
-    **dict.fromkeys(("kubectl", "oc", "k3s", "kubecolor"), cluster.kubectl),
-    **dict.fromkeys(("kubectl-argo-rollouts", "argo-rollouts"), cluster.argo_rollouts),
-    "kustomize": cluster.kustomize,
-    "argocd": cluster.argocd,
-    "flux": cluster.flux,
+    **dict.fromkeys(("helm", "helm3"), _load_lazily("helm", "helm")),
+    **dict.fromkeys(("kubectl", "oc", "k3s", "kubecolor"), _load_lazily("cluster", "kubectl")),
+    **dict.fromkeys(("kubectl-argo-rollouts", "argo-rollouts"), _load_lazily("cluster", "argo_rollouts")),
+    "kustomize": _load_lazily("cluster", "kustomize"),
+    "argocd": _load_lazily("cluster", "argocd"),
+    "flux": _load_lazily("cluster", "flux"),
     **dict.fromkeys(("kubectx", "kubens"), kube_contexts.kubectx),
     **dict.fromkeys(("kind", "k3d", "minikube", "k0s", "microk8s"), kube_contexts.create_cluster),
-    "helmfile": cluster.helmfile,
-    **dict.fromkeys(("ssh", "scp", "rsync", "sftp"), remote.ssh),
-    **dict.fromkeys(("ansible-playbook", "ansible"), remote.ansible),
-    **dict.fromkeys(("terraform", "tofu", "terragrunt", "pulumi"), remote.terraform),
+    "helmfile": _load_lazily("cluster", "helmfile"),
+    **dict.fromkeys(("ssh", "scp", "rsync", "sftp"), _load_lazily("remote", "ssh")),
+    **dict.fromkeys(("ansible-playbook", "ansible"), _load_lazily("remote", "ansible")),
+    **dict.fromkeys(("terraform", "tofu", "terragrunt", "pulumi"), _load_lazily("remote", "terraform")),
     **dict.fromkeys(
         _LISTS.words("cloud_clients"),
-        remote.cloud,
+        run_cloud_client,
     ),
-    "wrangler": wrangler.wrangler,
+    "wrangler": _load_lazily("wrangler", "wrangler"),
     **dict.fromkeys(
         ("docker", "podman", "nerdctl", "buildah", "img"),
         lambda command, context: images.docker(command, context, _run_image_tool),
@@ -82,9 +88,9 @@ TOOLS: dict[str, Handler] = {
     "ko": images.ko,
     "pack": builders.pack,
     **dict.fromkeys(("buildctl", "buildctl-daemonless.sh", "depot"), builders.build_like_docker),
-    "cosign": signing.cosign,
-    "notation": signing.notation,
-    "syft": signing.syft,
+    "cosign": _load_lazily("signing", "cosign"),
+    "notation": _load_lazily("signing", "notation"),
+    "syft": _load_lazily("signing", "syft"),
     "trivy": scanning.trivy,
     "grype": scanning.grype,
     "snyk": scanning.snyk,
@@ -168,6 +174,8 @@ def interpret(command: Command, context: JobContext) -> None:
     if is_auto_release(command):
         git.release_tool(replace(command, words=command.words[:2]), context)  # its `-v` means verbose
     elif handler is not None and name == "kamal":
+        from auditor.analysis.steps.commands import kamal_hooks
+
         kamal_hooks.run_with_hooks(command, context, handler)
     elif handler is not None:
         handler(command, context)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from auditor.analysis.steps import chart_values, manifests, options
+from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import helm_settings
 from auditor.analysis.steps.commands.cluster_options import ALIASES, HELM
 from auditor.analysis.steps.context import JobContext
@@ -60,6 +60,8 @@ def image_settings(command: Command, arguments: Options, context: JobContext, ch
 
 def _ineffective_reason(image: ImageSetting, arguments: Options, chart: str, context: JobContext) -> str:
     """Return why an image setting has no effect, "" if it has one."""
+    from auditor.analysis.steps import chart_values
+
     if why := chart_values.unused_value(chart, image.key, context):
         return why
     if image.form != "digest":

@@ -11,7 +11,7 @@ from typing import Literal
 
 import msgspec
 
-from auditor.analysis.steps import manifests, options, serverless_images, task_definitions, terraform_variables
+from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.images import UNNAMED_IMAGE, record_build, record_builds, record_push
 from auditor.analysis.steps.progressive_delivery import may_have_rollouts
@@ -216,6 +216,8 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
     if command.name == "aws" and words[:2] == ["lightsail", "push-container-image"]:
         record_push(command, arguments.last("--image") or UNNAMED_IMAGE, context)
     if command.name == "aws" and words[:2] == ["ecs", "register-task-definition"]:
+        from auditor.analysis.steps import task_definitions
+
         definition = arguments.last("--container-definitions") or arguments.last("--cli-input-json")
         context.actions.task_images = task_definitions.find_registered_images(definition, command, context)
     if command.name == "heroku" and words[:1] == ["container:push"]:
@@ -245,6 +247,8 @@ def note_default_target(command: Command, context: JobContext) -> None:
 
 def builds_image(program: str, words: list[str], context: JobContext) -> bool:
     """Return whether a deployment without an option for images builds one. `words`: all arguments."""
+    from auditor.analysis.steps import serverless_images
+
     arguments = options.parse(words, _BUILDER_OPTIONS)
     operands = arguments.positional
     verb = next((word for name, word in pairwise(operands) if name.rpartition("/")[2] == program), "")
@@ -266,6 +270,8 @@ def builds_image(program: str, words: list[str], context: JobContext) -> bool:
 
 def find_images(command: Command, words: list[str], target: Target, context: JobContext) -> list[ImageSetting]:
     """Return the images that a deployment sets without an option for images."""
+    from auditor.analysis.steps import serverless_images, task_definitions, terraform_variables
+
     arguments = options.parse(command.words[1:], _OPTIONS)
     if command.name in serverless_images.PROGRAMS:
         return serverless_images.find_images(command, context)

@@ -12,8 +12,8 @@ from typing import Any
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, resembles_production
-from auditor.analysis.steps import manifests, task_definitions, terraform_images, terraform_variables
-from auditor.analysis.steps.commands import cluster, nested, server_files, servers
+from auditor.analysis.steps import manifests
+from auditor.analysis.steps.commands import nested, servers
 from auditor.analysis.steps.commands.indirect_migrations import record_named_migration, record_server_migrations
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.deployments import (
@@ -77,6 +77,8 @@ def render_task_definition(step: ActionStep) -> None:
 def deploy_to_ecs(step: ActionStep) -> None:
     """Record `amazon-ecs-deploy-task-definition`. Without a service, it only registers the task definition."""
     command = step.command([], at=step.input_location("task-definition"))
+    from auditor.analysis.steps import task_definitions
+
     images = task_definitions.find_images(step.value("task-definition"), command, step.context)
     if step.may_be_enabled("run-task"):  # the task starts before the service is updated
         words = ["aws", "ecs", "run-task", "--task-definition", step.value("task-definition")]
@@ -139,10 +141,12 @@ def deploy_to_kubernetes(step: ActionStep) -> None:
         command.words[1:2] = ["rollout", "undo"]
     settings = step.context.actions.image_settings
     step.context.actions.image_settings = [*settings, *find_images(step, "images")]
-    cluster.kubectl(command, step.context)
+    from auditor.analysis.steps.commands.cluster import kubectl
+
+    kubectl(command, step.context)
     step.context.actions.image_settings = settings
     if action != "reject":
-        cluster.kubectl(step.command(["kubectl", "rollout", "status", *target]), step.context)
+        kubectl(step.command(["kubectl", "rollout", "status", *target]), step.context)
 
 
 def deploy_to_nais(step: ActionStep) -> None:
@@ -180,6 +184,8 @@ def run_over_ssh(step: ActionStep) -> None:
     if not is_dry_run:
         _record_copied_files(step, host)
     step.context.actions.evaluated_commands = 0
+    from auditor.analysis.steps.commands import server_files
+
     commands = nested.evaluate_script(
         client,
         script,
@@ -204,12 +210,16 @@ def _record_copied_files(step: ActionStep, host: str) -> None:
     """Record the files that an action copies to a server."""
     target = step.value("target") or step.value("remote_path")
     if step.tool == "scp-action" and not step.value("strip_components"):
+        from auditor.analysis.steps.commands import server_files
+
         for source in step.items("source"):
             path = source.removesuffix("*")
             server_files.record_copy(host, f"{target}/{path}", path, step.context)
     elif _COPYING_TOOLS.get(step.tool) == "rsync" and target:
         words = [*build_arguments(step, "{switches} {args}"), *(f"--exclude={name}" for name in step.items("exclude"))]
         words += [*(split_words(step.value("source") or step.value("path")) or ["./"]), f"{host}:{target}"]
+        from auditor.analysis.steps.commands import server_files
+
         server_files.record_copy_command(step.command(["rsync", *words]), step.context)
 
 
@@ -308,6 +318,8 @@ def plan_terraform(step: ActionStep) -> None:
 def run_terraform(verb: str) -> Callable[[ActionStep], None]:
     """Return a function that records Terraform. The workspace is usually named after the environment."""
 
+    from auditor.analysis.steps import terraform_variables
+
     def record(step: ActionStep) -> None:
         words = ["terraform", f"-chdir={step.value('path', '.')}", "apply"]
         words += [f"-var-file=/workspace/{path}" for path in step.items("var_file")]
@@ -333,6 +345,8 @@ def run_pulumi(step: ActionStep) -> None:
     if verb or "$" in step.value("command"):
         record_change(step, "pulumi", verb=verb or "change", environment=step.value("stack-name").rpartition("/")[2])
     if step.value("command") in {"up", "update"} and not step.value("target"):
+        from auditor.analysis.steps import terraform_images
+
         terraform_images.note_program_image(step.value("work-dir") or ".", step.command([], at=step.at), step.context)
 
 

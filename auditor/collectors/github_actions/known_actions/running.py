@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from auditor.analysis.production.purposes import find_action_tool
-from auditor.analysis.steps.commands import TOOLS, interpret, remote, triggers
+from auditor.analysis.steps.commands import TOOLS, interpret, run_cloud_client, triggers
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.leaked_secrets import record_arguments
 from auditor.analysis.steps.scripts import run_script
@@ -81,11 +81,11 @@ def run_commands(*names: str, errexit: bool = True, pipefail: bool = False) -> C
 def run_named_client(step: ActionStep) -> bool:
     """Record an unknown action that is named after a cloud client and only receives its arguments, if these deploy."""
     program, names, touches = find_action_tool(step.name), list(step.inputs), step.context.actions.touches
-    if TOOLS.get(program) is not remote.cloud or names not in (["args"], ["command"], ["cmd"]):
+    if TOOLS.get(program) is not run_cloud_client or names not in (["args"], ["command"], ["cmd"]):
         return False
     count, text = len(touches), step.value(names[0])
     if {*";|&\n"}.isdisjoint(text) and not text.startswith(("$", program)):
-        remote.cloud(step.command([program, *split_words(text)]), step.context)
+        run_cloud_client(step.command([program, *split_words(text)]), step.context)
     touches[count:] = [touch for touch in touches[count:] if touch.verb == "deploy"]
     return len(touches) > count
 

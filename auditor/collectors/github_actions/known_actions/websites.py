@@ -8,8 +8,6 @@ from auditor.analysis.production.names import ends_with_other_environment, names
 from auditor.analysis.production.purposes import stages_of_arguments, stages_of_name, stages_of_title
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import interpret
-from auditor.analysis.steps.commands.remote import VERCEL_OPTIONS
-from auditor.analysis.steps.commands.wrangler import pages_environment
 from auditor.analysis.steps.deployments import record_touch
 from auditor.collectors.github_actions.known_actions.deploying import find_images, record_change
 from auditor.collectors.github_actions.known_actions.running import build_arguments
@@ -41,6 +39,8 @@ def _may_run_for(step: ActionStep, *branches: str) -> bool:
 def deploy_to_vercel(step: ActionStep) -> None:
     """Record `amondnet/vercel-action`. An expression among the arguments can contain `--prod`."""
     text = step.value("vercel-args") or step.value("now-args")
+    from auditor.analysis.steps.commands.remote import VERCEL_OPTIONS
+
     arguments = options.parse(split_words(text), VERCEL_OPTIONS)
     target = arguments.last("--target")
     unknown = next((word for word in arguments.positional if word.startswith("$")), "")
@@ -112,6 +112,8 @@ def deploy_azure_app(step: ActionStep) -> None:
 def deploy_to_cloudflare_pages(step: ActionStep) -> None:
     """Record `cloudflare/pages-action`. The default of `branch` is the branch of the run."""
     branch = step.value("branch") or _find_pages_branch(step)
+    from auditor.analysis.steps.commands.wrangler import pages_environment
+
     environment = pages_environment(branch, step.context) if branch else "production"
     if environment == "production":
         environment = _production_of(step, step.value("projectname"))
@@ -123,6 +125,8 @@ def _find_pages_branch(step: ActionStep) -> str:
     if not _may_run_for(step):
         return "pull-request"
     branches = (start.ref.removeprefix("refs/heads/") for start in step.starts if start.ref.startswith("refs/heads/"))
+    from auditor.analysis.steps.commands.wrangler import pages_environment
+
     return next((branch for branch in branches if pages_environment(branch, step.context) == "production"), "")
 
 
