@@ -7,15 +7,17 @@ in them, so that the work grows with the length of the condition and not with th
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.collectors.github_actions.lookup import Lookup
-from auditor.readers.github_expressions import Expression, Status
+from auditor.collectors.github_actions.lookup import Lookup, Path
+from auditor.readers.github_expressions import Expression, Status, Values
 from auditor.readers.github_expressions.evaluate import get_result
-from auditor.readers.github_expressions.parse import Logical
+from auditor.readers.github_expressions.parse import Access, Call, Comparison, Literal, Logical, Not
 
+_RESULTS = Access("needs", (None, "result"))
 Runs = int
 """A set of simulated runs, with one bit for each."""
 
@@ -52,13 +54,30 @@ class ParallelRuns(Struct):
 
     def _evaluate(self, expression: Expression, runs: Runs) -> tuple[Runs, Runs]:
         true = false = 0
+        lookup = replace(self.lookup, find_result=self._find_result)
+        read_context = partial(self._read_unordered, lookup) if runs and _ignores_order(expression) else lookup
         while runs:
             self._run, self._alike = runs & -runs, runs
-            truth = get_result(expression, replace(self.lookup, find_result=self._find_result), self.status).truth
+            truth = get_result(expression, read_context, self.status).truth
             true |= self._alike if True in truth else 0
             false |= self._alike if False in truth else 0
             runs &= ~self._alike
         return true, false
+
+    def _read_unordered(self, lookup: Lookup, path: Path) -> Values:
+        """Return a context value. Runs agree in `needs.*.result` if the same results occur, regardless of the job."""
+        alike, values = self._alike, lookup(path)
+        if len(path) == 1 and path[0].lower() == "needs":
+            failed = skipped = succeeded = 0
+            for job in (lookup.prefix + need.text for need in lookup.node.job.needs):
+                failures, skips = self.failed.get(job, 0), self.skipped.get(job, 0)
+                failed |= failures
+                skipped |= skips & ~failures
+                succeeded |= ~(failures | skips)
+            for runs in (failed, skipped, succeeded):
+                alike &= runs if runs & self._run else ~runs
+            self._alike = alike
+        return values
 
     def _find_result(self, job: str) -> str:
         for result, runs in (("failure", self.failed.get(job, 0)), ("skipped", self.skipped.get(job, 0))):
@@ -67,3 +86,27 @@ class ParallelRuns(Struct):
                 return result
             self._alike &= ~runs
         return "success"
+
+
+def _ignores_order(expression: Expression) -> bool:
+    """Return whether an expression reads the whole context `needs` only to search its results for a word."""
+    match expression:
+        case Call("contains", (results, Literal(str(word)))) if word.isalpha() and _lists_results(results):
+            return True
+        case Call(arguments=parts) | Logical(operands=parts):
+            return all(map(_ignores_order, parts))
+        case Comparison(left=left, right=right):
+            return _ignores_order(left) and _ignores_order(right)
+        case Not(operand=operand):
+            return _ignores_order(operand)
+        case Access(str(), keys):
+            return bool(keys) and all(isinstance(key, str) for key in keys)
+    return isinstance(expression, Literal)
+
+
+def _lists_results(expression: Expression) -> bool:
+    """Return whether an expression is `needs.*.result`, also as a text with separators."""
+    match expression:
+        case Call("join" | "tojson", (results,)) | Call("join", (results, Literal("," | ", " | " "))):
+            return results == _RESULTS
+    return expression == _RESULTS
