@@ -37,9 +37,9 @@ MAX_LEVELS = 20
 """Inputs and variables can refer to each other to this depth."""
 Path = tuple[str, ...]
 T = TypeVar("T")
-PATH = re.compile(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
+PATH = compile_lazily(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 """An expression that only reads a context value, such as `needs.build.outputs.digest`."""
-_STEP_OUTPUT = re.compile(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
+_STEP_OUTPUT = compile_lazily(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
 _SECRET_INDEX = compile_lazily(r"secrets\[([^\[\]]+)\]")
 
 
@@ -365,7 +365,11 @@ class Lookup(Struct, frozen=True, kw_only=True):
 
 def _find(items: Mapping[str, T], name: str) -> T | None:
     """Return an item by its name, without regard to upper and lower case."""
-    return next((item for key, item in items.items() if key.lower() == name.lower()), None)
+    name = name.lower()
+    for key, item in items.items():
+        if key.lower() == name:
+            return item
+    return None
 
 
 def _find_member(value: Value, name: str) -> Value:
