@@ -16,7 +16,7 @@ _LOGINS = _LISTS.mapping("login_options")
 _POSITIONS = {part: compile_lazily(pattern) for part, pattern in _LISTS.mapping("positions").items()}
 _ATTACHED = ("mysql", "mariadb", "7z")
 """Programs for which `-p` followed by a space takes no value."""
-_PROGRAMS = sorted({*_PASSWORDS, *_LOGINS}, key=len, reverse=True)
+_PROGRAMS = sorted({*_PASSWORDS, *_LOGINS}, key=lambda name: (-len(name), name))
 _PROGRAM = compile_lazily(rf"{join_alternatives(_PROGRAMS)}(?=[ \t]|[\"']?,|\r?\n +- )")
 _LETTERS = "".join(
     sorted({word[1] for words in (_PASSWORDS | _LOGINS).values() for word in words.split() if word[0] == "-"})
