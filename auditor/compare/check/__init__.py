@@ -8,6 +8,7 @@ previous versions are therefore restored before the newer side is evaluated.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 
 from msgspec import Struct
@@ -33,7 +34,7 @@ from auditor.policy.library import Library
 from auditor.readers import ci_environment
 from auditor.readers.git import trees
 from auditor.readers.git.checkout import find_checkout
-from auditor.readers.git.commits import Commits
+from auditor.readers.git.commits import Commits, Files
 from auditor.readers.git.repository import git_info
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable
@@ -163,14 +164,17 @@ def check(commits: Commits, change: Change, subfolder: Path, workspace: Path, ev
     new = (
         trees.write_commit(commits, change.head, copies[1]) if change.head else trees.copy_work_tree(commits, copies[1])
     )
-    old = trees.write_commit(commits, change.base, copies[0], new)
+    target_files = commits.files(change.target) if change.target != change.base else None
+    old = trees.write_commit(
+        commits, change.base, copies[0], new, partial(_select_shared, new, target_files, subfolder)
+    )
     sides = _CheckedSides(
         Side(old.folder, old.folder / subfolder), Side(new.folder, new.folder / subfolder), Moves(old, new)
     )
     for side in (sides.old, sides.new):
         side.root.mkdir(parents=True, exist_ok=True)
     report = _compare_sides(change, sides, evaluator)
-    if change.target == change.base or not _has_new_rules(commits, change, sides, old):
+    if target_files is None or not _has_new_rules(target_files, sides, old):
         return report
     target = trees.write_commit(commits, change.target, copies[2], old)
     (target.folder / subfolder).mkdir(parents=True, exist_ok=True)
@@ -185,9 +189,28 @@ class _CheckedSides(Struct, frozen=True):
     moves: Moves
 
 
-def _has_new_rules(commits: Commits, change: Change, sides: _CheckedSides, old: trees.Tree) -> bool:
+def _select_shared(new: trees.Tree, target: Files | None, subfolder: Path, old: Files) -> set[str]:
+    """Return the folders that exist only once for both sides. There are none if rules differ, because rules are then
+    copied from one side to the other."""
+    if not (new.folder / subfolder).is_dir():
+        return set()
+    own = rules.read_rules(Side(new.folder, new.folder / subfolder))
+    if own.error is not None or (own.configuration is not None and own.configuration.leavers):
+        return set()  # only the older side determines the files with rules
+    paths = [path.as_posix() for path in own.paths]
+    changed = trees.list_differences(old, new.files)
+    if "." in paths or any(
+        path.rpartition("/")[2] in NAMES or any(is_within(path, rule) or is_within(rule, path) for rule in paths)
+        for path in (*changed, *(() if target is None else trees.list_differences(old, target)))
+    ):
+        return set()
+    starts = tuple(paths)
+    inside = [path for path in old if path.startswith(starts)]
+    return trees.find_equal_folders(old, [*changed, *paths, *inside, f"{subfolder.as_posix()}/"])
+
+
+def _has_new_rules(target_files: Files, sides: _CheckedSides, old: trees.Tree) -> bool:
     """Return whether the target branch has other rules than the base of the change."""
-    target_files = commits.files(change.target)
     paths = [path.as_posix() for path in rules.read_rules(sides.old).paths]
     return any(
         old.files.get(path) != target_files.get(path)
@@ -247,8 +270,8 @@ def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -
     reports: list[tuple[list[Path], Report | str]] = []
     if main_files and others and not note:  # the effect of the other files, with the previous `auditor.yaml`
         rules.copy_paths(others, rules_copy, new.top)
-        if isinstance(partial := _evaluate_by_own_rules(new, evaluator), Evaluation):
-            reports.append((others, partial.report))
+        if isinstance(evaluation := _evaluate_by_own_rules(new, evaluator), Evaluation):
+            reports.append((others, evaluation.report))
             edited = {path: edited[path] for path in main_files} | edited  # reports name the first file in an error
     rules.copy_paths(paths, rules_copy, new.top)
     own_evaluation = _evaluate_by_own_rules(new, evaluator) if not note else new_evaluation
@@ -277,7 +300,7 @@ def _evaluate_sides(
 ) -> tuple[Configuration, Evaluation, Evaluation]:
     """Return the older configuration and both evaluations. Evidence that the change cannot affect is reused."""
     evaluator.cache.begin()
-    with files.track_opened_files() as opened:
+    with trees.borrow_folders(sides.moves.old, sides.moves.new), files.track_opened_files() as opened:
         old = _load_configuration(sides.old, evaluator.cache)
         old_evaluation = evaluator.evaluate(old, library)
     subfolder = old[0].root.relative_to(sides.old.top)

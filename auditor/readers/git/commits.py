@@ -6,9 +6,11 @@ hooks.
 
 from __future__ import annotations
 
+import hashlib
 import os
 import re
-from collections.abc import Iterator
+from binascii import unhexlify
+from collections.abc import Iterable, Iterator
 from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -45,6 +47,8 @@ class Entry(Struct, frozen=True):
 
 Files = dict[str, Entry]
 """Path -> entry."""
+TreeItem = tuple[bytes, int, bytes]
+"""The name or path, the mode and the hexadecimal ID of a file or folder."""
 
 
 class Commits:
@@ -66,6 +70,7 @@ class Commits:
             self.partial |= key in {"promisor", "partialclonefilter"}
             self.single_branch |= section == "remote.origin" and key == "fetch" and "*" not in value
         self._store = DiskObjectStore(self.common_folder / "objects")
+        self._trees: dict[str, list[TreeItem]] = {}
 
     def resolve(self, name: str) -> str:
         """Return the commit of a branch, a tag or an abbreviated hash, which can be followed by `~2` or `^`. Return ""
@@ -182,19 +187,33 @@ class Commits:
         """Return whether this is a partial clone that has not downloaded an object."""
         return self.partial and to_object_id(identity) not in self._store
 
+    def derive_trees(self, index: Iterable[TreeItem]) -> None:
+        """Compute the trees of the sorted files in the index. A commit shares most of them, and reading them is slower."""
+        stack: list[tuple[bytes, list[TreeItem]]] = [(b"", [])]
+        for path, mode, identity in (*index, (b"", 0, b"")):  # the last item closes all folders
+            while not path.startswith(stack[-1][0]):
+                folder, items = stack.pop()
+                data = b"".join([b"%o %s\0%s" % (bits, name, unhexlify(sha)) for name, bits, sha in items])
+                tree = hashlib.sha1(b"tree %d\0%s" % (len(data), data), usedforsecurity=False).hexdigest()
+                self._trees[tree] = items
+                stack[-1][1].append((folder[len(stack[-1][0]) : -1], FOLDER, tree.encode()))
+            while end := path.find(b"/", len(stack[-1][0])) + 1:
+                stack.append((path[:end], []))
+            stack[-1][1].append((path[len(stack[-1][0]) :], mode, identity))
+
     def walk_tree(self, tree: str, prefix: str = "") -> Iterator[tuple[str, Entry]]:
         """Yield the files of a tree, with `prefix` before their paths. Raises Unreadable."""
-        for entry in self._read_object(tree).items():
-            name = os.fsdecode(entry.path)
+        for path, mode, identity in self._trees.get(tree) or self._read_object(tree).items():
+            name = os.fsdecode(path)
             if name in {"", ".", ".."} or "/" in name or name.lower() == ".git":
                 raise Unreadable(f"the commit contains the invalid file name `{name}`")
-            kind = entry.mode & 0o170000
+            kind = mode & 0o170000
             if name in PRUNED:
                 continue
             if kind == FOLDER:
-                yield from self.walk_tree(entry.sha.decode(), f"{prefix}{name}/")
+                yield from self.walk_tree(identity.decode(), f"{prefix}{name}/")
             else:
-                yield prefix + name, Entry(kind, entry.sha.decode())
+                yield prefix + name, Entry(kind, identity.decode())
 
     def close(self) -> None:
         self._store.close()

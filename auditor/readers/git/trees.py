@@ -1,6 +1,6 @@
 """Write the files of a commit, or of the current work tree, into separate folders for a comparison.
 
-Files that are equal on both sides are linked instead of written twice.
+Files that are equal on both sides are linked instead of written twice. Equal folders can exist only once.
 """
 
 from __future__ import annotations
@@ -10,9 +10,10 @@ import io
 import os
 import stat
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path, PurePosixPath
+from unicodedata import normalize
 
 from msgspec import Struct
 
@@ -32,30 +33,75 @@ class Tree(Struct, frozen=True):
 
     folder: Path
     files: Files
+    shared: list[str] = []
+    """The folders that are symbolic links to those of another tree, except within `borrow_folders`."""
 
 
-def write_commit(commits: Commits, commit: str, folder: Path, other: Tree | None = None) -> Tree:
+def write_commit(
+    commits: Commits,
+    commit: str,
+    folder: Path,
+    other: Tree | None = None,
+    select_shared: Callable[[Files], set[str]] = lambda _: set(),
+) -> Tree:
     """Write the files of a commit into an empty folder, which becomes a work tree of the repository.
 
-    Files with the same content as in `other` are linked. Raises Unreadable.
+    Files with the same content as in `other` are linked. `select_shared`: returns, for the files of the commit, the
+    result of `find_equal_folders`. Raises Unreadable.
     """
     files = commits.files(commit)
+    equal = select_shared(files)
+    shared = sorted(path for path in equal if path.rpartition("/")[0] not in equal)
     created = {""}
     try:
         for path, entry in files.items():
-            if entry.kind == SUBMODULE:
-                continue
             parent = path.rpartition("/")[0]
+            if entry.kind == SUBMODULE or parent in equal:
+                continue
             if parent not in created:
                 (folder / parent).mkdir(parents=True, exist_ok=True)
                 created.add(parent)
             is_equal = other is not None and entry == other.files.get(path)
             if other is None or not is_equal or not _create_hard_link(f"{other.folder}/{path}", f"{folder}/{path}"):
                 _write_object(commits, path, entry, folder)
+        for path in shared:
+            assert other is not None
+            _create_parents(folder, path)
+            (folder / path).symlink_to(other.folder / path)
     except (OSError, ValueError) as error:  # an unsupported file name, or a full disk
         raise Unreadable(f"a file of {commit[:12]} could not be written: {error}") from None
     _add_git_folder(commits, folder, commit)
-    return Tree(folder, files)
+    return Tree(folder, files, shared)
+
+
+def list_differences(first: Files, second: Files) -> list[str]:
+    """Return the paths whose content can differ. These include all links, because their targets can differ."""
+    changed = [path for path, entry in first.items() if entry.kind == LINK or entry != second.get(path)]
+    return [*changed, *(second.keys() - first.keys())]
+
+
+def find_equal_folders(files: Files, separate: Iterable[str]) -> set[str]:
+    """Return the folders that two trees can share. `separate`: the files that each tree needs for itself."""
+    folders = _parent_folders(path for path, entry in files.items() if entry.kind != SUBMODULE)
+    different = _parent_folders(separate) | {""}
+    names = folders | different
+    if os.name != "posix" or len({normalize("NFC", name).casefold() for name in names}) < len(names):
+        return set()  # Windows restricts symbolic links, and macOS treats similar names as one folder
+    return folders - different
+
+
+@contextmanager
+def borrow_folders(tree: Tree, other: Tree) -> Iterator[None]:
+    """Move the shared folders from `other` to `tree` within the context, because collectors do not follow links."""
+    for path in tree.shared:
+        (tree.folder / path).unlink()
+        (other.folder / path).rename(tree.folder / path)
+    try:
+        yield
+    finally:
+        for path in tree.shared:
+            (tree.folder / path).rename(other.folder / path)
+            (tree.folder / path).symlink_to(other.folder / path)
 
 
 def copy_work_tree(commits: Commits, folder: Path) -> Tree:
@@ -82,7 +128,7 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
             source, target = f"{commits.root}/{path}", f"{folder}/{path}"
             entry = index.find_unchanged(path, source)
             if entry is None or not _create_hard_link(source, target):
-                entry = _copy_file(source, target, folder)
+                entry = _copy_file(source, target, folder, index.find_id(path))
             if entry is not None:
                 files[path] = entry
         for path, entry in index.list_omitted(commits):
@@ -112,6 +158,13 @@ class _Index:
                     raise Unreadable("the index is split", "Run `git update-index --no-split-index`.")
         self.tracked = set(map(os.fsdecode, entries))
         self._entries = {os.fsdecode(path): entry for path, entry in entries.items() if isinstance(entry, IndexEntry)}
+        commits.derive_trees(
+            (path, item.mode, item.sha) for path, item in entries.items() if isinstance(item, IndexEntry)
+        )
+
+    def find_id(self, path: str) -> str:
+        """Return the hash of a file's content in the index, "" if the file is not tracked."""
+        return self._entries[path].sha.decode() if path in self._entries else ""
 
     def list_omitted(self, commits: Commits) -> Iterator[tuple[str, Entry]]:
         """Yield the files that a sparse checkout leaves out. A sparse index has one entry for a whole folder."""
@@ -126,7 +179,7 @@ class _Index:
         A file with the same time as the index can have changed after the index was written.
         """
         entry = self._entries.get(path)
-        if entry is None or not isinstance(entry.mtime, tuple):
+        if entry is None or not isinstance(entry.mtime, tuple) or not 0 < entry.size <= MAX_BYTES:
             return None
         try:
             state = os.lstat(source)
@@ -134,20 +187,15 @@ class _Index:
             return None
         modified = entry.mtime[0] * 10**9 + entry.mtime[1]
         same = stat.S_ISREG(state.st_mode) and state.st_mtime_ns == modified and state.st_size == entry.size
-        is_unchanged = (
-            same
-            and modified < self._updated
-            and 0 < entry.size <= MAX_BYTES
-            and entry.ino in {0, state.st_ino & 0xFFFFFFFF}
-        )
+        is_unchanged = same and modified < self._updated and entry.ino in {0, state.st_ino & 0xFFFFFFFF}
         return Entry(FILE, entry.sha.decode()) if is_unchanged else None
 
 
-def _copy_file(source: str, target: str, folder: Path) -> Entry | None:
+def _copy_file(source: str, target: str, folder: Path, indexed: str) -> Entry | None:
     """Copy a file or link, and return its entry. Return None for other types, and for a file that was deleted
     meanwhile.
 
-    The copy of an unreadable file is unreadable, too.
+    The copy of an unreadable file is unreadable, too. A file whose content has the hash `indexed` is linked.
     """
     try:
         state = os.lstat(source)
@@ -162,18 +210,21 @@ def _copy_file(source: str, target: str, folder: Path) -> Entry | None:
             with Path(source).open("rb") as file:
                 start = hashlib.sha1(b"blob %d\0" % state.st_size, usedforsecurity=False)
                 return Entry(FILE, hashlib.file_digest(file, lambda: start).hexdigest())
-        with _open_descriptor(source, os.O_RDONLY) as old:
-            data = os.read(old, MAX_BYTES + 1)
+        with io.FileIO(source) as old:
+            data = old.read(state.st_size)
     except FileNotFoundError:
         return None  # deleted in the work tree, or right now
     except PermissionError:
         Path(target).touch(mode=0)
         return Entry(FILE, "")
+    entry = Entry(FILE, hash_blob(data))
+    if entry.id == indexed and _create_hard_link(source, target):
+        return entry
     with _open_descriptor(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL) as new:
         size = os.write(new, data)
     if size != len(data):
         raise Unreadable("the disk for temporary files is full")
-    return Entry(FILE, hash_blob(data))
+    return entry
 
 
 @contextmanager
@@ -187,7 +238,9 @@ def _open_descriptor(path: str, flags: int) -> Iterator[int]:
 
 
 def hash_blob(data: bytes) -> str:
-    return hashlib.sha1(b"blob %d\0" % len(data) + data, usedforsecurity=False).hexdigest()
+    digest = hashlib.sha1(b"blob %d\0" % len(data), usedforsecurity=False)
+    digest.update(data)
+    return digest.hexdigest()
 
 
 def _create_sparse_file(path: Path, size: int) -> None:
