@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import Any, TypeVar
 
 import msgspec
@@ -11,14 +11,12 @@ from msgspec import Struct
 
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.discovery.base import WORKFLOW_MARKS
+from auditor.evidence import other_side
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
-from auditor.model.place import SourceLine
 from auditor.readers.text import files
 
 T = TypeVar("T")
-Touched = Callable[[files.Opened, Iterable[SourceLine]], bool]
-"""Whether one of these opened files, or one of these sources, differs in the folder that is read now."""
 _INPUT = (
     "as_of",
     "scope",
@@ -47,14 +45,16 @@ class CollectorCache:
     """Keeps the output of each collector while the first folder is read, and reuses it for the second one."""
 
     def __init__(self) -> None:
-        self.touched: Touched | None = None
+        self.touched: other_side.Touched | None = None
         """Compares the folders, None while the first one is read."""
         self._entries: dict[bytes, _Entry] = {}
+        self._comparison = object()
 
     def begin(self) -> None:
         """Clear the cache before another first folder is read."""
         self.touched = None
         self._entries.clear()
+        self._comparison = object()
 
     def search(self, search: Callable[[], T]) -> T:
         """Return what `search` finds in the folder, or found in the first folder if the change cannot affect it. The
@@ -93,7 +93,8 @@ class CollectorCache:
         if entry is not None and compare is not None and not compare(entry.opened, entry.ledger.sources.values()):
             return entry.output, entry.ledger
         separate = context.separate()
-        with files.track_opened_files() as opened:
+        run = other_side.CollectorRun((self._comparison, key), compare)
+        with other_side.activate(run), files.track_opened_files() as opened:
             output = read(task, separate)
         if self.touched is None:
             self._entries[key] = _Entry(output, separate.ledger, opened)

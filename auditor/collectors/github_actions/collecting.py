@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from functools import partial
+from itertools import islice
 from pathlib import Path
 
 from msgspec import UNSET
@@ -14,11 +15,11 @@ from auditor.analysis.steps.commands import helm_settings
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_actions
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
-from auditor.collectors.github_actions.budget import Budget, TooLargeError
+from auditor.collectors.github_actions.budget import MAX_OPERATIONS, Budget, TooLargeError
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.jobs import analyze_jobs, job_facts
-from auditor.collectors.github_actions.kept_analysis import Analysis, analyze_once
+from auditor.collectors.github_actions.kept_analysis import Analysis, AnalyzedWorkflow, analyze_once
 from auditor.collectors.github_actions.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.parsing.actions import read_action
 from auditor.collectors.github_actions.parsing.check_calls import check_other_calls
@@ -26,6 +27,7 @@ from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFil
 from auditor.collectors.github_actions.pipelines import Pipeline, divide
 from auditor.collectors.github_actions.tag_filters import list_tag_patterns
 from auditor.collectors.github_actions.workflow import Action, Workflow, WorkflowFile, local_path, split_reference
+from auditor.evidence import other_side
 from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.evidence import Assumed
@@ -57,8 +59,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
             for kind in KINDS:
                 yield Gap(kind=kind, path=name, reason=f"{context.uri(path)} does not exist.", source=source, hint=HINT)
             continue
-        analyze = partial(_analyze_folder, path, config, others, context)
-        analysis = analyze_once(config, context, analyze) if len(paths) == 1 else analyze()
+        if len(paths) == 1:
+            analysis = analyze_once(config, context, partial(_analyze_only_folder, path, config, context))
+        else:
+            analysis = _analyze_folder(read_workflows(path, context), config, others, context, {})
         others = analysis.repository.others
         yield from analysis.items
         yield from decide([job.signs for job in analysis.jobs], context.scope)
@@ -67,17 +71,36 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     yield from others.assumed
 
 
-def _analyze_folder(path: Path, config: Config, others: OtherRepositories, context: CollectContext) -> Analysis:
-    """Read and analyze one folder with workflows."""
+def _analyze_only_folder(path: Path, config: Config, context: CollectContext) -> Analysis:
+    """Read and analyze the only folder of a source. Both sides of a change share the unchanged workflows."""
     files = read_workflows(path, context)
+
+    def analyze(unchanged: Mapping[str, AnalyzedWorkflow]) -> Analysis:
+        return _analyze_folder(files, config, OtherRepositories(context), context, unchanged)
+
+    if (run := other_side.current.get()) is None:
+        return analyze({})
+    from auditor.collectors.github_actions.unchanged_workflows import analyze_side
+
+    return analyze_side(run, files, context, analyze)
+
+
+def _analyze_folder(
+    files: WorkflowFiles,
+    config: Config,
+    others: OtherRepositories,
+    context: CollectContext,
+    unchanged: Mapping[str, AnalyzedWorkflow],
+) -> Analysis:
+    """Analyze one folder with workflows. `unchanged`: earlier results by path."""
     analysis = Analysis(_repository(files, config, others, context))
-    analysis.items += _analyze_files(files, analysis, context)
+    analysis.items += _analyze_files(files, analysis, context, unchanged)
     analysis.repository.workspace.memo.clear()
     return analysis
 
 
 def _analyze_files(
-    files: WorkflowFiles, analysis: Analysis, context: CollectContext
+    files: WorkflowFiles, analysis: Analysis, context: CollectContext, unchanged: Mapping[str, AnalyzedWorkflow]
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of the files and pipelines, and add the pipelines to the analysis."""
     repository = analysis.repository
@@ -89,7 +112,7 @@ def _analyze_files(
     by_name: dict[str, list[Workflow]] = {}
     for each in workflows.values():
         by_name.setdefault(each.name, []).append(each)
-    hosted_name, branch = _hosted_name(files), files.repository.default_branch
+    hosted_name = _hosted_name(files)
     called = {
         local_path(job.uses.text) or _find_own_path(job.uses.text, hosted_name, repository.others)
         for workflow in workflows.values()
@@ -98,8 +121,6 @@ def _analyze_files(
     }
     if files.unreadable:  # one of these files may call the others
         called |= workflows.keys()
-    find_workflow = partial(_find_workflow, workflows, repository.others)
-    host = files.repository.remote.partition("/")[0]
     for document, file in sorted(files.parsed, key=lambda parsed: _runs_after_another(parsed[1])):
         workflow = file.workflow
         file_name = document.uri.rsplit("/", 1)[-1]
@@ -109,36 +130,66 @@ def _analyze_files(
         if workflow is None or (_is_only_called(workflow) and workflow.path in called):
             yield from _file_facts(file, file_id, "", document)
             continue
-        job_files = JobFiles(
-            workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others
-        )
-        budget = Budget(is_limited=True)
+        result, has_callers = unchanged.get(workflow.path), workflow.path in called
         try:
-            divided = divide(
-                workflow,
-                by_name,
-                find_workflow,
-                hosted_name,
-                branch,
-                host=host,
-                has_callers=workflow.path in called,
-                files=job_files,
-                budget=budget,
-            )
-            pipelines = {_pipeline_id(repository.name, file_name, pipeline): pipeline for pipeline in divided}
-            results = {name: analyze_jobs(pipeline, name, repository) for name, pipeline in pipelines.items()}
+            if result is None or result.has_callers != has_callers or _runs_after_another(file):
+                result = _analyze_workflow(
+                    workflow, file_name, files, workflows, by_name, analysis, has_callers=has_callers
+                )
         except TooLargeError as error:
+            analysis.operations += MAX_OPERATIONS
             repository.analyzed.pop(workflow.path, None)
             repository.finished.pop(workflow.path, None)
             reason = f"{document.uri} was not evaluated, because {error}."
             yield from _file_gaps(file_id, reason, document.at().source, "Divide the workflow into several files.")
             continue
-        budget.is_limited = False  # building the facts cannot be stopped
-        yield from _file_facts(file, file_id, next(iter(pipelines), ""), document)
-        for identity, pipeline in pipelines.items():
-            jobs = results[identity]
+        analysis.add(workflow.path, result)
+        yield from _file_facts(file, file_id, result.pipelines[0][0] if result.pipelines else "", document)
+        for identity, pipeline, jobs in result.pipelines:
             yield identity, _pipeline_fact(pipeline, jobs, workflow, repository.name)
-            analysis.pipelines.append((identity, pipeline, jobs))
+
+
+def _analyze_workflow(
+    workflow: Workflow,
+    file_name: str,
+    files: WorkflowFiles,
+    by_path: Mapping[str, Workflow],
+    by_name: dict[str, list[Workflow]],
+    analysis: Analysis,
+    *,
+    has_callers: bool,
+) -> AnalyzedWorkflow:
+    """Divide a workflow into pipelines, and analyze their jobs. Raises TooLargeError."""
+    repository, budget, calls = analysis.repository, Budget(is_limited=True), set[str]()
+    sources = repository.workspace.context.sources
+    known = len(sources)
+
+    def find_workflow(reference: str) -> Workflow | None:
+        calls.add(reference)
+        return _find_workflow(by_path, repository.others, reference)
+
+    divided = divide(
+        workflow,
+        by_name,
+        find_workflow,
+        _hosted_name(files),
+        files.repository.default_branch,
+        host=files.repository.remote.partition("/")[0],
+        has_callers=has_callers,
+        files=JobFiles(
+            workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others
+        ),
+        budget=budget,
+    )
+    pipelines = {_pipeline_id(repository.name, file_name, pipeline): pipeline for pipeline in divided}
+    results = [(name, pipeline, analyze_jobs(pipeline, name, repository)) for name, pipeline in pipelines.items()]
+    budget.is_limited = False  # building the facts cannot be stopped
+    analysis.operations += budget.operations
+    added = set(islice(reversed(sources), len(sources) - known))
+    path = workflow.path
+    return AnalyzedWorkflow(
+        results, has_callers, calls, added, repository.analyzed.get(path), repository.finished.get(path)
+    )
 
 
 def _find_own_path(reference: str, hosted_name: str, others: OtherRepositories) -> str:

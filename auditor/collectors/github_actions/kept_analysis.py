@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.mentions import UNDECLARED
 from auditor.analysis.production.unread_steps import find_unread_steps
-from auditor.analysis.steps.context import UnknownList
+from auditor.analysis.steps.context import Actions, UnknownList
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.pipelines import Pipeline
 from auditor.evidence.context import CollectContext
@@ -25,8 +25,22 @@ from auditor.model.configuration import Scope
 from auditor.readers import inputs
 from auditor.readers.text import files, memo
 
-_JOB_BYTES = 60_000
+JOB_BYTES = 60_000
 """Approximate memory for the analysis of a job."""
+
+
+class AnalyzedWorkflow(Struct, frozen=True):
+    """The analysis of a workflow, with its input."""
+
+    pipelines: list[tuple[str, Pipeline, list[AnalyzedJob]]]
+    has_callers: bool
+    calls: set[str]
+    """The paths or references of the workflows that it calls, also indirectly."""
+    sources: set[str]
+    """The IDs of the sources that no earlier workflow read."""
+    analyzed: list[AnalyzedJob] | None
+    finished: list[Actions] | None
+    """Its entries in `Repository.analyzed` and `Repository.finished`."""
 
 
 class Analysis(Struct):
@@ -37,6 +51,19 @@ class Analysis(Struct):
     """The facts and gaps of files and pipelines."""
     pipelines: list[tuple[str, Pipeline, list[AnalyzedJob]]] = []
     """Each pipeline with its ID and its jobs."""
+    workflows: dict[str, AnalyzedWorkflow] = {}
+    """The same by the path of the workflow."""
+    operations: int = 0
+    """The work for all workflows, as in `Budget`."""
+
+    def add(self, path: str, workflow: AnalyzedWorkflow) -> None:
+        """Add a workflow, which can be from another analysis."""
+        self.workflows[path] = workflow
+        self.pipelines += workflow.pipelines
+        if workflow.analyzed is not None:
+            self.repository.analyzed[path] = workflow.analyzed
+        if workflow.finished is not None:
+            self.repository.finished[path] = workflow.finished
 
     @property
     def jobs(self) -> list[AnalyzedJob]:
@@ -63,7 +90,7 @@ def analyze_once(options: object, context: CollectContext, analyze: Callable[[],
         with files.track_opened_files() as opened:
             analysis = analyze()
         unknown = [dict(job.actions.unknown_lists) for job in analysis.jobs]
-        memo.keep(key, _Kept(analysis, list(_copy_lists(analysis)), unknown, opened), _JOB_BYTES * len(analysis.jobs))
+        memo.keep(key, _Kept(analysis, list(_copy_lists(analysis)), unknown, opened), JOB_BYTES * len(analysis.jobs))
         return analysis
     if kept is None or not _restore(kept, context):
         return analyze()
