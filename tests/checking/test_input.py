@@ -108,6 +108,21 @@ def test_sparse_checkout_has_the_results_of_a_complete_one(origin, monkeypatch, 
     assert json.loads(sparse.out) == json.loads(check(capfd, "--format", "json")[1].out)
 
 
+@pytest.mark.parametrize(("path", "expected"), [("media/film.gif", 1), (".gocdnext/prod.yaml", 2)])
+def test_clone_without_a_filter_can_lack_a_file_that_is_not_read(origin, monkeypatch, capfd, path, expected):
+    add_unread_files(origin, "main")
+    folder = clone(origin, monkeypatch, "--filter=blob:none", "--no-checkout")
+    git(folder, "sparse-checkout", "set", "--no-cone", "/*", f"!/{path}")
+    git(folder, "checkout", "-q", "main")
+    for key in ("promisor", "partialclonefilter"):
+        git(folder, "config", "--unset", f"remote.origin.{key}")
+    if expected == 1:
+        weaken(folder)
+    code, output = check(capfd)
+    assert code == expected
+    assert (f"this clone lacks the content of `{path}`" in output.err) == (expected == 2)
+
+
 def test_missing_configuration_is_reported_with_its_download(origin, monkeypatch, capfd):
     for organization in ("before", "after"):
         (origin / "auditor.yaml").write_text(f"organization: {organization}\n")

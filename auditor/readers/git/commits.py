@@ -69,6 +69,8 @@ class Commits:
         for section, key, value in read_settings(self.common_folder):
             self.partial |= key in {"promisor", "partialclonefilter"}
             self.single_branch |= section == "remote.origin" and key == "fetch" and "*" not in value
+        self.missing: set[str] = set()
+        """The objects that could not be read because this clone lacks them."""
         self._store = DiskObjectStore(self.common_folder / "objects")
         self._trees: dict[str, list[TreeItem]] = {}
 
@@ -136,6 +138,7 @@ class Commits:
         try:
             return self._store[identity.encode()]  # type: ignore[index]
         except KeyError:
+            self.missing.add(identity)
             raise self._missing_object_error(identity) from None
         except Exception as error:  # dulwich raises various errors for a damaged repository
             inputs.prevent_reuse()
@@ -182,10 +185,6 @@ class Commits:
         """Return the content of a file. Raises Unreadable."""
         data: bytes = self._read_object(identity).as_raw_string()
         return data
-
-    def lacks(self, identity: str) -> bool:
-        """Return whether this is a partial clone that has not downloaded an object."""
-        return self.partial and to_object_id(identity) not in self._store
 
     def derive_trees(self, index: Iterable[TreeItem]) -> None:
         """Compute the trees of the sorted files in the index. A commit shares most of them, and reading them is slower."""

@@ -24,7 +24,7 @@ def require_read_files(commits: Commits, revisions: Sequence[str]) -> Iterator[N
     missing: set[str] = set()
 
     def add(_: Path, data: bytes) -> None:
-        if commits.partial and data.startswith(PLACEHOLDER):
+        if commits.missing and data.startswith(PLACEHOLDER):
             missing.add(data.removeprefix(PLACEHOLDER).decode(errors="replace"))
 
     try:
@@ -45,6 +45,9 @@ def _require(commits: Commits, revisions: Sequence[str], missing: set[str]) -> N
                 paths.setdefault(commit, []).append(path)
     if paths:
         first, *others = sorted({path for names in paths.values() for path in names})
+        if not commits.partial:  # Git cannot download single objects
+            reason = f"this clone lacks the content of `{first}`{and_more(len(others), ' ')}"
+            raise Unreadable(reason, "Run `git fetch --refetch origin`, or clone the repository again.") from None
         command = " && ".join(_download_command(commit, names) for commit, names in paths.items())
         raise Unreadable(
             f"this partial clone lacks `{first}`{and_more(len(others), ' ')}",

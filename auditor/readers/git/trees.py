@@ -267,14 +267,18 @@ def _create_parents(folder: Path, path: str) -> None:
 
 
 def _write_object(commits: Commits, path: str, entry: Entry, folder: Path) -> None:
-    """Write a file or link of the repository. A file that a partial clone lacks becomes a placeholder."""
-    if commits.lacks(entry.id):
+    """Write a file or link of the repository. A file that the clone lacks becomes a placeholder."""
+    try:
+        data = commits.content(entry.id)
+    except Unreadable:
+        if entry.id not in commits.missing:
+            raise
         _write_entry(folder / path, FILE, PLACEHOLDER + entry.id.encode(), folder)
         if entry.kind == LINK:  # it can lead to a folder, so it is needed even if nothing reads it as a file
             with suppress(Unreadable):
                 read(folder / path)
     else:
-        _write_entry(folder / path, entry.kind, commits.content(entry.id), folder)
+        _write_entry(folder / path, entry.kind, data, folder)
 
 
 def _write_entry(path: Path, kind: int, data: bytes, folder: Path) -> None:
