@@ -147,7 +147,8 @@ class Changes:
         facts = [getattr(evidence, change.kind).get(change.id) for evidence in (self.old, self.new)]
         if not change.field or None in facts:
             return set()
-        old, new = ({text for _, text in leaves(msgspec.to_builtins(getattr(fact, change.field)))} for fact in facts)
+        values = ([] if (value := getattr(fact, change.field)) is msgspec.UNSET else value for fact in facts)
+        old, new = ({text for _, text in leaves(msgspec.to_builtins(value))} for value in values)
         return {text for text in old ^ new if len(text) >= MIN_WORD}
 
     def is_near(self, change: FactChange, result: Result) -> bool:
