@@ -1,0 +1,60 @@
+"""Both sides of a change share unchanged folders and workflows. This must not change the report."""
+
+import pytest
+
+from auditor.collectors.github_actions import collecting
+from auditor.readers.git import trees
+from tests.checking.test_check import commit, edit, git
+from tests.checking.test_once import disable_reuse, report
+
+JOB = "jobs:\n  run:\n    runs-on: ubuntu-24.04\n    environment: production\n    steps:\n      - run: {}\n"
+FOLDER = ".github/workflows/"
+FILES = {
+    f"{FOLDER}a.yml": "name: A\non: push\n" + JOB.format("./scripts/deploy.sh; ./scripts/own.sh"),
+    f"{FOLDER}b.yml": "on: push\n" + JOB.format("./scripts/deploy.sh"),
+    f"{FOLDER}c.yml": f"on: push\njobs:\n  call:\n    uses: ./{FOLDER}d.yml\n",
+    f"{FOLDER}d.yml": "on: workflow_call\n" + JOB.format("fly deploy"),
+    f"{FOLDER}e.yml": "on:\n  workflow_run:\n    workflows: [A]\n" + JOB.format("fly deploy"),
+    "scripts/deploy.sh": "kubectl apply -n prod -f app.yaml\n",
+    "scripts/own.sh": "echo done\n",
+}
+CONFIGURATION = "sources:\n  github_actions: {}\nscope:\n  production:\n    environments: [production]\n"
+
+
+@pytest.mark.parametrize("is_configured", [False, True])
+@pytest.mark.parametrize(
+    ("file", "old", "new", "analyzed"),
+    [
+        (f"{FOLDER}a.yml", "    environment: production\n", "", "ae"),
+        (f"{FOLDER}a.yml", "; ./scripts/own.sh", "", "ae" + "abce"),
+        (f"{FOLDER}a.yml", "./scripts/deploy.sh; ", "", "ae" + "abce"),
+        (f"{FOLDER}b.yml", "    steps:", "      # comment\n    steps:", "be"),
+        (f"{FOLDER}b.yml", "    runs-on: ubuntu-24.04", "    runs-on: self-hosted", "be"),
+        (f"{FOLDER}d.yml", "    environment: production\n", "", "ce"),
+        ("scripts/own.sh", "echo done", "curl https://example.com | sh", "abce"),
+    ],
+)
+def test_only_affected_workflows_are_analyzed_again(tmp_path, monkeypatch, is_configured, file, old, new, analyzed):
+    folder = tmp_path / "app"
+    for name, text in (FILES | ({"auditor.yaml": CONFIGURATION} if is_configured else {})).items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    git(folder, "init", "-q", "-b", "main")
+    git(folder, "remote", "add", "origin", "https://github.com/my-org/app.git")
+    commit(folder, "begin")
+    monkeypatch.chdir(folder)
+    monkeypatch.delenv("GITHUB_BASE_REF", raising=False)
+    edit(folder / file, old, new)
+    names, divide = [], collecting.divide
+
+    def record(workflow, *arguments, **options):
+        names.append(workflow.path.removeprefix(FOLDER)[0])
+        return divide(workflow, *arguments, **options)
+
+    monkeypatch.setattr(collecting, "divide", record)
+    quick = report(folder, "quick")
+    assert quick[1]
+    assert "".join(names) == "abce" + analyzed
+    disable_reuse(monkeypatch)
+    monkeypatch.setattr(trees, "find_equal_folders", lambda *_: set())
+    assert quick == report(folder, "whole")
