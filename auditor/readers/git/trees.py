@@ -1,6 +1,6 @@
 """Write the files of a commit, or of the current work tree, into separate folders for a comparison.
 
-Files that are equal on both sides are linked instead of written twice.
+Files that are equal on both sides are linked instead of written twice. Equal folders can exist only once.
 """
 
 from __future__ import annotations
@@ -10,15 +10,22 @@ import io
 import os
 import stat
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
+from functools import cache, partial
 from pathlib import Path, PurePosixPath
+from typing import TYPE_CHECKING
+from unicodedata import normalize
 
 from msgspec import Struct
 
 from auditor.model.record import group_by
 from auditor.readers.git.commits import FILE, FOLDER, LINK, SUBMODULE, Commits, Entry, Files
+from auditor.readers.git.index import parse_index
 from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, PLACEHOLDER, PRUNED, Unreadable, read
+
+if TYPE_CHECKING:
+    from dulwich.ignore import IgnoreFilterManager
 
 MIN_SIMILARITY = 0.6
 """The share of equal text from which two files count as a renamed file."""
@@ -32,30 +39,73 @@ class Tree(Struct, frozen=True):
 
     folder: Path
     files: Files
+    shared: list[str] = []
+    """The folders that are symbolic links to those of another tree, except within `borrow_folders`."""
 
 
-def write_commit(commits: Commits, commit: str, folder: Path, other: Tree | None = None) -> Tree:
+def write_commit(
+    commits: Commits,
+    commit: str,
+    folder: Path,
+    other: Tree | None = None,
+    select_shared: Callable[[Files], set[str]] = lambda _: set(),
+) -> Tree:
     """Write the files of a commit into an empty folder, which becomes a work tree of the repository.
 
-    Files with the same content as in `other` are linked. Raises Unreadable.
+    Files with the same content as in `other` are linked. `select_shared`: returns, for the files of the commit, the
+    result of `find_equal_folders`. Raises Unreadable.
     """
     files = commits.files(commit)
+    equal = select_shared(files)
+    shared = sorted(path for path in equal if path.rpartition("/")[0] not in equal)
     created = {""}
     try:
         for path, entry in files.items():
-            if entry.kind == SUBMODULE:
-                continue
             parent = path.rpartition("/")[0]
-            if parent not in created:
-                (folder / parent).mkdir(parents=True, exist_ok=True)
-                created.add(parent)
+            if entry.kind == SUBMODULE or parent in equal:
+                continue
+            _create_folder(folder, parent, created)
             is_equal = other is not None and entry == other.files.get(path)
             if other is None or not is_equal or not _create_hard_link(f"{other.folder}/{path}", f"{folder}/{path}"):
                 _write_object(commits, path, entry, folder)
+        for path in shared:
+            assert other is not None
+            _create_parents(folder, path)
+            (folder / path).symlink_to(other.folder / path)
     except (OSError, ValueError) as error:  # an unsupported file name, or a full disk
         raise Unreadable(f"a file of {commit[:12]} could not be written: {error}") from None
     _add_git_folder(commits, folder, commit)
-    return Tree(folder, files)
+    return Tree(folder, files, shared)
+
+
+def list_differences(first: Files, second: Files) -> list[str]:
+    """Return the paths whose content can differ. These include all links, because their targets can differ."""
+    changed = [path for path, entry in first.items() if entry.kind == LINK or entry != second.get(path)]
+    return [*changed, *(second.keys() - first.keys())]
+
+
+def find_equal_folders(files: Files, separate: Iterable[str]) -> set[str]:
+    """Return the folders that two trees can share. `separate`: the files that each tree needs for itself."""
+    folders = _parent_folders(path for path, entry in files.items() if entry.kind != SUBMODULE)
+    different = _parent_folders(separate) | {""}
+    names = folders | different
+    if os.name != "posix" or len({normalize("NFC", name).casefold() for name in names}) < len(names):
+        return set()  # Windows restricts symbolic links, and macOS treats similar names as one folder
+    return folders - different
+
+
+@contextmanager
+def borrow_folders(tree: Tree, other: Tree) -> Iterator[None]:
+    """Move the shared folders from `other` to `tree` within the context, because collectors do not follow links."""
+    for path in tree.shared:
+        (tree.folder / path).unlink()
+        (other.folder / path).rename(tree.folder / path)
+    try:
+        yield
+    finally:
+        for path in tree.shared:
+            (tree.folder / path).rename(other.folder / path)
+            (tree.folder / path).symlink_to(other.folder / path)
 
 
 def copy_work_tree(commits: Commits, folder: Path) -> Tree:
@@ -75,14 +125,11 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
             if kind == SUBMODULE:
                 files[path] = Entry(SUBMODULE, "")
                 continue
-            parent = path.rpartition("/")[0]
-            if parent not in created:
-                (folder / parent).mkdir(parents=True, exist_ok=True)
-                created.add(parent)
+            _create_folder(folder, path.rpartition("/")[0], created)
             source, target = f"{commits.root}/{path}", f"{folder}/{path}"
             entry = index.find_unchanged(path, source)
             if entry is None or not _create_hard_link(source, target):
-                entry = _copy_file(source, target, folder)
+                entry = _copy_file(source, target, folder, index.find_id(path))
             if entry is not None:
                 files[path] = entry
         for path, entry in index.list_omitted(commits):
@@ -101,17 +148,16 @@ class _Index:
     """The files in git's index, with their time, size and content at the last update."""
 
     def __init__(self, commits: Commits) -> None:
-        from dulwich.index import IndexEntry, read_index_dict_with_version
-
-        index, entries = commits.git_folder / "index", {}
+        index = commits.git_folder / "index"
         self._updated = index.stat().st_mtime_ns if index.is_file() else 0
-        if self._updated:
-            with io.BytesIO(index.read_bytes()) as file:  # the class `Index` rejects a sparse index
-                entries = read_index_dict_with_version(file)[0]
-                if file.read(4) == b"link":
-                    raise Unreadable("the index is split", "Run `git update-index --no-split-index`.")
-        self.tracked = set(map(os.fsdecode, entries))
-        self._entries = {os.fsdecode(path): entry for path, entry in entries.items() if isinstance(entry, IndexEntry)}
+        entries = parse_index(index.read_bytes()) if self._updated else []
+        self._entries = {os.fsdecode(entry.path): entry for entry in entries if not entry.has_conflict}
+        self.tracked = self._entries.keys() | {os.fsdecode(entry.path) for entry in entries if entry.has_conflict}
+        commits.derive_trees((entry.path, entry.mode, entry.sha) for entry in entries)
+
+    def find_id(self, path: str) -> str:
+        """Return the hash of a file's content in the index, "" if the file is not tracked."""
+        return self._entries[path].sha.decode() if path in self._entries else ""
 
     def list_omitted(self, commits: Commits) -> Iterator[tuple[str, Entry]]:
         """Yield the files that a sparse checkout leaves out. A sparse index has one entry for a whole folder."""
@@ -126,28 +172,22 @@ class _Index:
         A file with the same time as the index can have changed after the index was written.
         """
         entry = self._entries.get(path)
-        if entry is None or not isinstance(entry.mtime, tuple):
+        if entry is None or not 0 < entry.size <= MAX_BYTES:
             return None
         try:
             state = os.lstat(source)
         except OSError:
             return None
-        modified = entry.mtime[0] * 10**9 + entry.mtime[1]
-        same = stat.S_ISREG(state.st_mode) and state.st_mtime_ns == modified and state.st_size == entry.size
-        is_unchanged = (
-            same
-            and modified < self._updated
-            and 0 < entry.size <= MAX_BYTES
-            and entry.ino in {0, state.st_ino & 0xFFFFFFFF}
-        )
+        same = stat.S_ISREG(state.st_mode) and state.st_mtime_ns == entry.modified and state.st_size == entry.size
+        is_unchanged = same and entry.modified < self._updated and entry.inode in {0, state.st_ino & 0xFFFFFFFF}
         return Entry(FILE, entry.sha.decode()) if is_unchanged else None
 
 
-def _copy_file(source: str, target: str, folder: Path) -> Entry | None:
+def _copy_file(source: str, target: str, folder: Path, indexed: str) -> Entry | None:
     """Copy a file or link, and return its entry. Return None for other types, and for a file that was deleted
     meanwhile.
 
-    The copy of an unreadable file is unreadable, too.
+    The copy of an unreadable file is unreadable, too. A file whose content has the hash `indexed` is linked.
     """
     try:
         state = os.lstat(source)
@@ -162,18 +202,21 @@ def _copy_file(source: str, target: str, folder: Path) -> Entry | None:
             with Path(source).open("rb") as file:
                 start = hashlib.sha1(b"blob %d\0" % state.st_size, usedforsecurity=False)
                 return Entry(FILE, hashlib.file_digest(file, lambda: start).hexdigest())
-        with _open_descriptor(source, os.O_RDONLY) as old:
-            data = os.read(old, MAX_BYTES + 1)
+        with io.FileIO(source) as old:
+            data = old.read(state.st_size)
     except FileNotFoundError:
         return None  # deleted in the work tree, or right now
     except PermissionError:
         Path(target).touch(mode=0)
         return Entry(FILE, "")
+    entry = Entry(FILE, hash_blob(data))
+    if entry.id == indexed and _create_hard_link(source, target):
+        return entry
     with _open_descriptor(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL) as new:
         size = os.write(new, data)
     if size != len(data):
         raise Unreadable("the disk for temporary files is full")
-    return Entry(FILE, hash_blob(data))
+    return entry
 
 
 @contextmanager
@@ -187,7 +230,9 @@ def _open_descriptor(path: str, flags: int) -> Iterator[int]:
 
 
 def hash_blob(data: bytes) -> str:
-    return hashlib.sha1(b"blob %d\0" % len(data) + data, usedforsecurity=False).hexdigest()
+    digest = hashlib.sha1(b"blob %d\0" % len(data), usedforsecurity=False)
+    digest.update(data)
+    return digest.hexdigest()
 
 
 def _create_sparse_file(path: Path, size: int) -> None:
@@ -205,6 +250,15 @@ def _create_hard_link(source: str, target: str) -> bool:
     return True
 
 
+def _create_folder(root: Path, path: str, created: set[str]) -> None:
+    """Create a folder below `root` with its parents, except those in `created`."""
+    if path not in created:
+        _create_folder(root, path.rpartition("/")[0], created)
+        with suppress(FileExistsError):
+            os.mkdir(f"{root}/{path}")  # noqa: PTH102 - there are many
+        created.add(path)
+
+
 def _create_parents(folder: Path, path: str) -> None:
     """Create the folders of a path from the index. Raises Unreadable if they lead out of `folder`."""
     parent = (folder / path).parent
@@ -214,14 +268,18 @@ def _create_parents(folder: Path, path: str) -> None:
 
 
 def _write_object(commits: Commits, path: str, entry: Entry, folder: Path) -> None:
-    """Write a file or link of the repository. A file that a partial clone lacks becomes a placeholder."""
-    if commits.lacks(entry.id):
+    """Write a file or link of the repository. A file that the clone lacks becomes a placeholder."""
+    try:
+        data = commits.content(entry.id)
+    except Unreadable:
+        if entry.id not in commits.missing:
+            raise
         _write_entry(folder / path, FILE, PLACEHOLDER + entry.id.encode(), folder)
         if entry.kind == LINK:  # it can lead to a folder, so it is needed even if nothing reads it as a file
             with suppress(Unreadable):
                 read(folder / path)
     else:
-        _write_entry(folder / path, entry.kind, commits.content(entry.id), folder)
+        _write_entry(folder / path, entry.kind, data, folder)
 
 
 def _write_entry(path: Path, kind: int, data: bytes, folder: Path) -> None:
@@ -248,10 +306,7 @@ def _add_git_folder(commits: Commits, folder: Path, commit: str) -> None:
 
 def _list_files(commits: Commits, tracked: set[str]) -> Iterator[tuple[str, int]]:
     """Yield the tracked files, and the untracked files that are not ignored. A nested repository is a single entry."""
-    from dulwich.ignore import IgnoreFilter, IgnoreFilterManager
-
-    filters = [IgnoreFilter.from_path(str(path)) for path in _exclude_files(commits) if path.is_file()]
-    ignored = IgnoreFilterManager(str(commits.root), filters, ignorecase=False)
+    ignored = cache(partial(_load_ignore_rules, commits))  # only untracked files need the rules
     tracked_folders = _parent_folders(tracked)
     top = str(commits.root)
     for folder, folders, names in os.walk(top):
@@ -270,14 +325,14 @@ def _list_files(commits: Commits, tracked: set[str]) -> Iterator[tuple[str, int]
             and (
                 prefix + name in tracked_folders
                 or prefix + name in tracked
-                or not ignored.is_ignored(f"{prefix}{name}/")
+                or not ignored().is_ignored(f"{prefix}{name}/")
             )
         )
         for name in [name for name in folders if prefix + name in tracked]:  # a submodule that is not checked out
             folders.remove(name)
             yield prefix + name, SUBMODULE
         for name in sorted([*names, *links]):
-            if name != ".git" and (prefix + name in tracked or not ignored.is_ignored(prefix + name)):
+            if name != ".git" and (prefix + name in tracked or not ignored().is_ignored(prefix + name)):
                 yield prefix + name, FILE
 
 
@@ -290,6 +345,13 @@ def _parent_folders(paths: Iterable[str]) -> set[str]:
                 break
             folders.add(folder)
     return folders
+
+
+def _load_ignore_rules(commits: Commits) -> IgnoreFilterManager:
+    from dulwich.ignore import IgnoreFilter, IgnoreFilterManager
+
+    filters = [IgnoreFilter.from_path(str(path)) for path in _exclude_files(commits) if path.is_file()]
+    return IgnoreFilterManager(str(commits.root), filters, ignorecase=False)
 
 
 def _exclude_files(commits: Commits) -> list[Path]:
