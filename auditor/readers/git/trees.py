@@ -12,20 +12,14 @@ import stat
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
-from functools import cache, partial
 from pathlib import Path, PurePosixPath
-from typing import TYPE_CHECKING
 from unicodedata import normalize
 
 from msgspec import Struct
 
 from auditor.model.record import group_by
 from auditor.readers.git.commits import FILE, FOLDER, LINK, SUBMODULE, Commits, Entry, Files
-from auditor.readers.git.index import parse_index
 from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, PLACEHOLDER, PRUNED, Unreadable, read
-
-if TYPE_CHECKING:
-    from dulwich.ignore import IgnoreFilterManager
 
 MIN_SIMILARITY = 0.6
 """The share of equal text from which two files count as a renamed file."""
@@ -64,7 +58,9 @@ def write_commit(
             parent = path.rpartition("/")[0]
             if entry.kind == SUBMODULE or parent in equal:
                 continue
-            _create_folder(folder, parent, created)
+            if parent not in created:
+                (folder / parent).mkdir(parents=True, exist_ok=True)
+                created.add(parent)
             is_equal = other is not None and entry == other.files.get(path)
             if other is None or not is_equal or not _create_hard_link(f"{other.folder}/{path}", f"{folder}/{path}"):
                 _write_object(commits, path, entry, folder)
@@ -125,7 +121,10 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
             if kind == SUBMODULE:
                 files[path] = Entry(SUBMODULE, "")
                 continue
-            _create_folder(folder, path.rpartition("/")[0], created)
+            parent = path.rpartition("/")[0]
+            if parent not in created:
+                (folder / parent).mkdir(parents=True, exist_ok=True)
+                created.add(parent)
             source, target = f"{commits.root}/{path}", f"{folder}/{path}"
             entry = index.find_unchanged(path, source)
             if entry is None or not _create_hard_link(source, target):
@@ -148,12 +147,20 @@ class _Index:
     """The files in git's index, with their time, size and content at the last update."""
 
     def __init__(self, commits: Commits) -> None:
-        index = commits.git_folder / "index"
+        from dulwich.index import IndexEntry, read_index_dict_with_version
+
+        index, entries = commits.git_folder / "index", {}
         self._updated = index.stat().st_mtime_ns if index.is_file() else 0
-        entries = parse_index(index.read_bytes()) if self._updated else []
-        self._entries = {os.fsdecode(entry.path): entry for entry in entries if not entry.has_conflict}
-        self.tracked = self._entries.keys() | {os.fsdecode(entry.path) for entry in entries if entry.has_conflict}
-        commits.derive_trees((entry.path, entry.mode, entry.sha) for entry in entries)
+        if self._updated:
+            with io.BytesIO(index.read_bytes()) as file:  # the class `Index` rejects a sparse index
+                entries = read_index_dict_with_version(file)[0]
+                if file.read(4) == b"link":
+                    raise Unreadable("the index is split", "Run `git update-index --no-split-index`.")
+        self.tracked = set(map(os.fsdecode, entries))
+        self._entries = {os.fsdecode(path): entry for path, entry in entries.items() if isinstance(entry, IndexEntry)}
+        commits.derive_trees(
+            (path, item.mode, item.sha) for path, item in entries.items() if isinstance(item, IndexEntry)
+        )
 
     def find_id(self, path: str) -> str:
         """Return the hash of a file's content in the index, "" if the file is not tracked."""
@@ -172,14 +179,15 @@ class _Index:
         A file with the same time as the index can have changed after the index was written.
         """
         entry = self._entries.get(path)
-        if entry is None or not 0 < entry.size <= MAX_BYTES:
+        if entry is None or not isinstance(entry.mtime, tuple) or not 0 < entry.size <= MAX_BYTES:
             return None
         try:
             state = os.lstat(source)
         except OSError:
             return None
-        same = stat.S_ISREG(state.st_mode) and state.st_mtime_ns == entry.modified and state.st_size == entry.size
-        is_unchanged = same and entry.modified < self._updated and entry.inode in {0, state.st_ino & 0xFFFFFFFF}
+        modified = entry.mtime[0] * 10**9 + entry.mtime[1]
+        same = stat.S_ISREG(state.st_mode) and state.st_mtime_ns == modified and state.st_size == entry.size
+        is_unchanged = same and modified < self._updated and entry.ino in {0, state.st_ino & 0xFFFFFFFF}
         return Entry(FILE, entry.sha.decode()) if is_unchanged else None
 
 
@@ -250,15 +258,6 @@ def _create_hard_link(source: str, target: str) -> bool:
     return True
 
 
-def _create_folder(root: Path, path: str, created: set[str]) -> None:
-    """Create a folder below `root` with its parents, except those in `created`."""
-    if path not in created:
-        _create_folder(root, path.rpartition("/")[0], created)
-        with suppress(FileExistsError):
-            os.mkdir(f"{root}/{path}")  # noqa: PTH102 - there are many
-        created.add(path)
-
-
 def _create_parents(folder: Path, path: str) -> None:
     """Create the folders of a path from the index. Raises Unreadable if they lead out of `folder`."""
     parent = (folder / path).parent
@@ -306,7 +305,10 @@ def _add_git_folder(commits: Commits, folder: Path, commit: str) -> None:
 
 def _list_files(commits: Commits, tracked: set[str]) -> Iterator[tuple[str, int]]:
     """Yield the tracked files, and the untracked files that are not ignored. A nested repository is a single entry."""
-    ignored = cache(partial(_load_ignore_rules, commits))  # only untracked files need the rules
+    from dulwich.ignore import IgnoreFilter, IgnoreFilterManager
+
+    filters = [IgnoreFilter.from_path(str(path)) for path in _exclude_files(commits) if path.is_file()]
+    ignored = IgnoreFilterManager(str(commits.root), filters, ignorecase=False)
     tracked_folders = _parent_folders(tracked)
     top = str(commits.root)
     for folder, folders, names in os.walk(top):
@@ -325,14 +327,14 @@ def _list_files(commits: Commits, tracked: set[str]) -> Iterator[tuple[str, int]
             and (
                 prefix + name in tracked_folders
                 or prefix + name in tracked
-                or not ignored().is_ignored(f"{prefix}{name}/")
+                or not ignored.is_ignored(f"{prefix}{name}/")
             )
         )
         for name in [name for name in folders if prefix + name in tracked]:  # a submodule that is not checked out
             folders.remove(name)
             yield prefix + name, SUBMODULE
         for name in sorted([*names, *links]):
-            if name != ".git" and (prefix + name in tracked or not ignored().is_ignored(prefix + name)):
+            if name != ".git" and (prefix + name in tracked or not ignored.is_ignored(prefix + name)):
                 yield prefix + name, FILE
 
 
@@ -345,13 +347,6 @@ def _parent_folders(paths: Iterable[str]) -> set[str]:
                 break
             folders.add(folder)
     return folders
-
-
-def _load_ignore_rules(commits: Commits) -> IgnoreFilterManager:
-    from dulwich.ignore import IgnoreFilter, IgnoreFilterManager
-
-    filters = [IgnoreFilter.from_path(str(path)) for path in _exclude_files(commits) if path.is_file()]
-    return IgnoreFilterManager(str(commits.root), filters, ignorecase=False)
 
 
 def _exclude_files(commits: Commits) -> list[Path]:
