@@ -39,8 +39,18 @@ def build_hash() -> str:
     digest = hashlib.sha256()
     for label, root in (("auditor", _PACKAGE), ("policies", data_folder("policies"))):
         for name in sorted(_list_hashed_files(str(root))):
-            digest.update(f"{label}/{name}\0".encode() + hashlib.sha256((root / name).read_bytes()).digest())
+            digest.update(f"{label}/{name}\0".encode() + _hash_file(f"{root}/{name}"))
     return digest.hexdigest()
+
+
+def _hash_file(path: str) -> bytes:
+    digest, descriptor = hashlib.sha256(), os.open(path, os.O_RDONLY | getattr(os, "O_BINARY", 0))
+    try:
+        while data := os.read(descriptor, 65536):  # `Path.read_bytes` takes twice as long for small files
+            digest.update(data)
+    finally:
+        os.close(descriptor)
+    return digest.digest()
 
 
 def _list_hashed_files(folder: str, prefix: str = "") -> Iterator[str]:
