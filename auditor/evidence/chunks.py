@@ -12,7 +12,7 @@ import hashlib
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import cache
+from functools import cache, partial
 from itertools import chain, groupby
 from operator import attrgetter
 from typing import Any
@@ -37,14 +37,15 @@ SMALL = 4096
 COUNTS = "controls.population"
 """The number of resources of each control. It is stored separately, because the other fields of a control rarely
 change."""
-_SOURCE = re.compile(rb'"source":"(s[0-9a-f]{12})"')
+_SOURCE = re.compile(rb'urce":"(?<="source":")(s[0-9a-f]{12})"')  # a search for a quote would stop too often
 _CHANGING_SOURCE = b'"collector":"schedule"'
 """Part of a source that differs in each run. It is stored with the organization, which has few facts."""
 _LISTS = {"gaps": "path", "results": "container"}
 """List -> field of its entries that determines the container."""
-_GAP_NUMBER = re.compile(rb'"gap":(\d+)')
+_GAP_NUMBER = re.compile(rb'gap":(?<="gap":)(\d+)')
 _GAP_HASH = re.compile(rb'"gap":"([0-9a-f]{16})"')
-_COUNT = re.compile(rb'(?<="population":\{"count":)\d+')
+_COUNT_KEY = b'"population":{"count":'
+_COUNT = re.compile(re.escape(_COUNT_KEY) + rb"(\d+)")
 _Raw = msgspec.Raw
 _Records = dict[str, _Raw]
 Read = Callable[[Iterable[str]], Iterable[bytes]]
@@ -89,9 +90,7 @@ def divide(document: Evidence | Report, keep: Callable[[bytes], str]) -> tuple[s
     # A source is stored in the last part that refers to it, and other sources in the part "".
     for container in sorted(by_container, reverse=True):
         part: dict[str, Any] = {
-            name: {identity: _record(maps[name], identity) for identity in keys}
-            if name in maps
-            else _entries(lists[name], keys, gaps)
+            name: _select_records(maps[name], keys) if name in maps else _entries(lists[name], keys, gaps)
             for name, keys in by_container[container].items()
         }
         referenced = set(map(bytes.decode, set(_SOURCE.findall(encode(part))))) if container else set(sources)
@@ -107,7 +106,7 @@ def divide(document: Evidence | Report, keep: Callable[[bytes], str]) -> tuple[s
     encoded = {name: encode(value) for name, value in sorted(fields.items())}
     if "controls" in encoded:
         encoded[COUNTS] = b"[" + b",".join(_COUNT.findall(encoded["controls"])) + b"]"
-        encoded["controls"] = _COUNT.sub(b"0", encoded["controls"])
+        encoded["controls"] = _COUNT.sub(_COUNT_KEY + b"0", encoded["controls"])
     small = {name: _Raw(data) for name, data in encoded.items() if len(data) < SMALL}
     numbers = {container: number for number, container in enumerate(sorted(by_container))}
     tree = Tree(
@@ -148,10 +147,15 @@ def _record(records: Mapping[str, Any], identity: str) -> _Raw:
     return records.raw_json(identity) if isinstance(records, PackedRecords) else _Raw(encode(records[identity]))
 
 
+def _select_records(records: Mapping[str, Any], identities: Sequence[str]) -> _Records:
+    read = records.raw_json if isinstance(records, PackedRecords) else partial(_record, records)
+    return {identity: read(identity) for identity in identities}
+
+
 def _entries(entries: Sequence[Any], indexes: Iterable[int], gaps: Sequence[str]) -> _Raw:
     """Return entries of a list by their indexes, with hashes instead of the numbers of gaps."""
     data = encode([entries[index] for index in indexes])
-    return _Raw(_GAP_NUMBER.sub(lambda match: f'"gap":"{gaps[int(match[1])]}"'.encode(), data) if gaps else data)
+    return _Raw(_GAP_NUMBER.sub(lambda match: f'gap":"{gaps[int(match[1])]}"'.encode(), data) if gaps else data)
 
 
 def _read_times(as_of: str) -> tuple[bytes, bytes]:
@@ -194,7 +198,7 @@ def join_report(
     fields, parts = _read_parts(tree, head, read)
     if COUNTS in fields:
         counts = iter(msgspec.json.decode(fields.pop(COUNTS), type=list[int]))
-        fields["controls"] = _Raw(_COUNT.sub(lambda _: str(next(counts)).encode(), bytes(fields["controls"])))
+        fields["controls"] = _Raw(_COUNT.sub(lambda _: b"%s%d" % (_COUNT_KEY, next(counts)), bytes(fields["controls"])))
     sources: dict[str, SourceLine] = {}
     gaps_by_part: list[list[msgspec.Raw]] = []
     encoded_results: list[bytes] = []

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import zlib
 from collections.abc import Callable, Iterator, Mapping
-from functools import cache
+from functools import cache, partial
 from typing import Any, TypeVar
 
 import msgspec
@@ -116,12 +116,12 @@ class PackedRecords(Mapping[str, R]):
         return True
 
     def _compress_block(self) -> None:
-        """Compress the current block."""
+        """Finish the current block. It stays plain JSON if `keep_open` allows this."""
         if self._filling:
             data = encode(self._filling)
             has_room = len(data) <= self._room
             self._room -= len(data) if has_room else 0
-            self._blocks.append(zlib.compress(data, zlib.Z_NO_COMPRESSION if has_room else zlib.Z_BEST_SPEED))
+            self._blocks.append(data if has_room else zlib.compress(data, zlib.Z_BEST_SPEED))
             self._filling, self._size = {}, 0
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -157,13 +157,18 @@ class PackedRecords(Mapping[str, R]):
         if number == len(self._blocks):
             return self._filling[identity]
         block = self._kept.get(number) or self._opened.get(number)
-        return (block or self._open(number, zlib.decompress(self._blocks[number])))[identity]
+        return (block or self._open(number, self._read_block(number)))[identity]
+
+    def _read_block(self, number: int) -> bytes:
+        block = self._blocks[number]
+        return block if block.startswith(b"{") else zlib.decompress(block)
 
     def _open(self, number: int, data: bytes) -> dict[str, msgspec.Raw]:
         """Return the records in the JSON of a block, and keep them for further lookups."""
         block = _raw(data)
-        if len(self._blocks[number]) < len(data) <= self._room:
-            self._room -= len(data)
+        size = 0 if data is self._blocks[number] else len(data)
+        if size <= self._room:
+            self._room -= size
             self._kept[number], self._kept_json[number] = block, data  # the records refer to these bytes
         else:
             if len(self._opened) >= OPEN_BLOCKS:
@@ -187,7 +192,7 @@ class PackedRecords(Mapping[str, R]):
             return bool(has_mark(self._kept_json[number]))
         if number == len(self._blocks) or number in self._opened:
             return True
-        data = zlib.decompress(self._blocks[number])
+        data = self._read_block(number)
         if (is_marked := bool(has_mark(data))) or len(data) <= self._room:
             self._open(number, data)
         return is_marked
@@ -238,7 +243,14 @@ def with_entries(records: Mapping[str, R], *fields: str, single: str = "") -> It
     """Yield the records that may have a list of records in one of these fields, or one record in the field `single`, at
     any depth, like `candidates`. The caller can replace records meanwhile."""
     marks = [b"%s:[{" % encode(field) for field in fields] + ([b"%s:{" % encode(single)] if single else [])
-    return _select(records, lambda data: any(map(data.__contains__, marks)))
+    return _select(records, partial(_contains_any, marks))
+
+
+def _contains_any(marks: list[bytes], data: bytes) -> bool:
+    for mark in marks:  # noqa: SIM110 - `any` is slower, and this runs for each record
+        if mark in data:
+            return True
+    return False
 
 
 def _select(records: Mapping[str, R], has_mark: Callable[[bytes], object]) -> Iterator[tuple[str, R]]:

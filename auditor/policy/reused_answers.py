@@ -132,7 +132,7 @@ def _keys(query: bytes, document: bytes) -> tuple[bytes, bytes]:
     """Return the hashes of a query and a document, without and with the time of the audit."""
     fields = _decode_fields(document)
     time = {name: fields.pop(name, None) for name in TIME_FIELDS}
-    digest = hashlib.blake2b(query, digest_size=32)  # faster than SHA-256 on processors without SHA instructions
+    digest = hashlib.sha256(query)
     digest.update(msgspec.json.encode(fields))
     timeless = digest.digest()
     digest.update(msgspec.json.encode(time))
