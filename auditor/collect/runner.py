@@ -317,18 +317,16 @@ class EvidenceBuilder(Struct):
             self.gaps.append(Gap(kind=kind, path=where, reason=sentence(reason), hint=hint, origin=origin))
 
     def _add_fact(self, identity: str, fact: Fact, context: CollectContext) -> None:
-        kind = kind_of(fact)
         facts = self._same_type(fact)
-        existing = facts.get(identity)
-        if existing is None:
+        if identity not in facts:
             facts.add(identity, fact)
-        elif existing != fact:
+        elif (existing := facts[identity]) != fact:
             first, second = (
                 context.sources[at.source].uri if at.source in context.sources else self.sources[at.source].uri
                 for at in (existing.at, fact.at)
             )
             raise ConfigurationError(
-                f"Two sources define {kind} {identity}: {first} and {second}.",
+                f"Two sources define {kind_of(fact)} {identity}: {first} and {second}.",
                 "Remove one of the sources, or give their clusters different names.",
             )
 

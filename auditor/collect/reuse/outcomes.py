@@ -177,7 +177,11 @@ class Outcomes:
 
 def digest(values: Iterable[object]) -> bytes:
     """Return the hash of the values of several inputs."""
-    return hashlib.sha256(ascii(list(values)).encode()).digest()
+    listed = list(values)
+    try:
+        return hashlib.sha256(msgspec.msgpack.encode(listed)).digest()
+    except UnicodeEncodeError:  # a file name that is not UTF-8
+        return hashlib.sha256(ascii(listed).encode()).digest()
 
 
 def _status(status: os.stat_result, path: str) -> object:

@@ -96,11 +96,13 @@ class Recording:
                 if subject.startswith(_CODE) or (query in {"stat", "lstat"} and self._folder.is_above(subject)):
                     return
                 self._is_pinned = True
-        with inputs.unrecorded():
-            try:
-                self._values[item] = self._outcomes.of(item)
-            except TypeError:
-                self.is_repeatable = False
+        active, inputs.state.recorder = inputs.state.recorder, None  # like `inputs.unrecorded`, but faster
+        try:
+            self._values[item] = self._outcomes.of(item)
+        except TypeError:
+            self.is_repeatable = False
+        finally:
+            inputs.state.recorder = active
 
     def observe(self, context: CollectContext) -> CollectContext:
         """Return a context that reports what a collector uses of it."""
@@ -147,11 +149,6 @@ class Recording:
 class _ObservedContext(CollectContext, frozen=True):
     """Each field that a collector reads is an input. A method that selects from a field reports only the selection."""
 
-    def __getattribute__(self, name: str) -> Any:
-        if name in _INPUT_FIELDS:
-            inputs.depend_on("field", name)
-        return object.__getattribute__(self, name)
-
     def place_of(self, path: Path) -> RepositoryRoot:
         inputs.depend_on("place", str(path.absolute()))
         with inputs.unrecorded():
@@ -183,6 +180,20 @@ class _ObservedContext(CollectContext, frozen=True):
     def _source(self, *arguments: Any, **fields: Any) -> Source:
         with inputs.unrecorded():  # `read_at` is replaced when the source is reused
             return super()._source(*arguments, **fields)
+
+
+def _observed_field(name: str) -> property:
+    read = getattr(CollectContext, name).__get__
+
+    def get(self: _ObservedContext) -> Any:
+        inputs.depend_on("field", name)
+        return read(self)
+
+    return property(get)
+
+
+for _name in _INPUT_FIELDS:
+    setattr(_ObservedContext, _name, _observed_field(_name))
 
 
 class _ObservedLocations(dict[str, At]):
