@@ -10,6 +10,7 @@ from msgspec import UNSET
 
 from auditor.analysis.production.decision import decide
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.commands import helm_settings
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
@@ -75,9 +76,9 @@ def _collect_folder(
     by_name = {name: identities[path] for path, name in names}
     pipelines = {file.pipeline.name: file.pipeline for _, file in pipeline_files.parsed if file.pipeline is not None}
     trusted = _trusted_projects(pipeline_files, context)
-    find_script = files.script_finder(pipeline_files, context)
     roots = tuple(dict.fromkeys((pipeline_files.root, repository.root, repository.codeowners_root)))
-    workspace = Workspace(roots, context)
+    workspace, find_script = Workspace(roots, context), Workspace(roots, context).script
+    roots_of_values = tuple(dict.fromkeys((pipeline_files.root, repository.root)))
     analyzed: list[tuple[PipelineContext, dict[str, JobSigns]]] = []
     for document, file in pipeline_files.parsed:
         locate, file_id = _locator(document), context.fact_id(pipeline_files.root / file.path)
@@ -105,7 +106,7 @@ def _collect_folder(
             workspace,
             others=pipelines,
         )
-        pipeline_context.read_values = files.values_finder(pipeline_files, context)
+        pipeline_context.read_values = helm_settings.values_reader(Workspace(roots_of_values, context))
         analyzed.append((pipeline_context, analyze_jobs(pipeline_context)))
     workspace.memo.clear()  # its results refer to the workspace, so only the garbage collector would free them
     yield from decide([job for _, jobs in analyzed for job in jobs.values()], context.scope)

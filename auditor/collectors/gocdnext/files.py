@@ -7,15 +7,10 @@ from pathlib import Path
 
 from msgspec import Struct
 
-from auditor.analysis.steps.commands import helm_settings
-from auditor.analysis.steps.workspace import Workspace
-from auditor.collectors.gocdnext import Version, pipeline_files, project
-from auditor.collectors.gocdnext.decode import decode
+from auditor.collectors.gocdnext import Version, pipeline_files
 from auditor.collectors.gocdnext.pipeline import PipelineFile
-from auditor.collectors.gocdnext.starts import normalize_url
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.place import At
-from auditor.readers.shell.state import Script
 from auditor.readers.text import block_lines
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
@@ -46,6 +41,11 @@ def repository_folder(path: Path) -> Path:
 
 def read_pipeline_files(path: Path, version: Version, context: CollectContext) -> PipelineFiles:
     """Read the files that gocdnext loads from a path."""
+    # An audit that reuses all pipelines needs only `repository_folder`.
+    from auditor.collectors.gocdnext import project
+    from auditor.collectors.gocdnext.decode import decode
+    from auditor.collectors.gocdnext.starts import normalize_url
+
     root = repository_folder(path)
     result = PipelineFiles(context.place_of(root), root)
     wanted = path.relative_to(root).as_posix()
@@ -81,20 +81,3 @@ def line_finder(document: Document) -> Callable[[Text], Callable[[int], At]]:
         return lambda number: position(*position_of_line(number), text.at.pointer)
 
     return find_positions
-
-
-def script_finder(pipeline_files: PipelineFiles, context: CollectContext) -> Callable[[str], Script | None]:
-    """Return a function that reads a shell script of the repository. It raises Unreadable if the script exists but
-    cannot be read."""
-    roots = dict.fromkeys(
-        (pipeline_files.root, pipeline_files.repository.root, pipeline_files.repository.codeowners_root)
-    )
-    return Workspace(tuple(roots), context).script
-
-
-def values_finder(pipeline_files: PipelineFiles, context: CollectContext) -> Callable[[str], dict[str, str] | None]:
-    """Return a function that reads the settings of a Helm values file of the repository. It returns None if that is not
-    possible."""
-    return helm_settings.values_reader(
-        Workspace(tuple(dict.fromkeys((pipeline_files.root, pipeline_files.repository.root))), context)
-    )

@@ -22,7 +22,6 @@ class JobOrder:
             self._first.setdefault(stage.text, index)
             self._last[stage.text] = index
         self._bit = {name: 1 << index for index, name in enumerate(self.jobs)}
-        self._needed = self._transitive_needs()
 
     @cached_property
     def _in_earlier_stages(self) -> dict[str, int]:
@@ -36,10 +35,11 @@ class JobOrder:
             for stage in in_stage
         }
 
-    def _transitive_needs(self) -> dict[str, int]:
+    @cached_property
+    def _needed(self) -> dict[str, int]:
         """Return for each job a bit set of the jobs that it needs, directly or through other jobs."""
         needs = {name: [need.text for need in job.needs if need.text in self.jobs] for name, job in self.jobs.items()}
-        closed = {name: sum(self._bit[need] for need in set(names)) for name, names in needs.items()}
+        closed = dict.fromkeys(needs, 0)
         order = sort_by_needs(needs)
         changed = True
         while changed:  # without cycles, the second round changes nothing
@@ -47,7 +47,7 @@ class JobOrder:
             for name in order:
                 needed = closed[name]
                 for need in needs[name]:
-                    needed |= closed[need]
+                    needed |= self._bit[need] | closed[need]
                 if needed != closed[name]:
                     closed[name], changed = needed, True
         return closed
@@ -82,7 +82,11 @@ def sort_by_needs(needs: dict[str, list[str]]) -> list[str]:
     """Sort names so that a job comes after the jobs that it needs. Cycles are ignored. It does not use recursion."""
     order: list[str] = []
     seen: set[str] = set()
-    for root in needs:
+    for root, needed in needs.items():
+        if root not in seen and seen.issuperset(needed):  # most files already have this order
+            seen.add(root)
+            order.append(root)
+            continue
         stack = [(root, False)]
         while stack:
             name, finished = stack.pop()

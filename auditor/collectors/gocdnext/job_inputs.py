@@ -22,10 +22,9 @@ def list_job_inputs(job: Job, jobs: Mapping[str, JobContext], pipeline: Pipeline
         context.actions.fetched.containers.append((context.fill(job.image.text), locate(job.image.at)))
     variables = (pipeline.pipeline.variables | job.variables).values()
     for text in (*job.script, *job.inputs.values(), *(job.settings or {}).values(), *variables):
-        outputs = (
-            [item for item in context.references(text.text) if item.form == "output"] if "needs" in text.text else []
-        )
-        yield from (describe_job_result(item.job, locate(text.at)) for item in outputs if item.resolved)
+        for item in context.references(text.text) if "needs" in text.text else ():
+            if item.form == "output" and item.resolved:
+                yield describe_job_result(item.job, locate(text.at))
     for needed, artifacts in zip(job.needs_artifacts, context.artifacts, strict=True):
         at, upstream = locate(needed.at), needed.from_pipeline
         if upstream is not None:

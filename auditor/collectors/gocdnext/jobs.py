@@ -42,15 +42,17 @@ MAX_MATRIX_CELLS = 32
 def analyze_jobs(pipeline_context: PipelineContext) -> dict[str, JobSigns]:
     """Return the jobs of a pipeline with their effects, by name. Approval gates and notifications are jobs too."""
     pipeline, order = pipeline_context.pipeline, JobOrder(pipeline_context.pipeline)
+    gates = [name for name, job in pipeline.jobs.items() if job.is_gate]
     analyzed: dict[str, JobSigns] = {}
     done: dict[str, Actions] = {}  # by job ID
     needs = {name: _referenced_jobs(job, pipeline) for name, job in pipeline.jobs.items()}
+    deploying = set(filter(names_deployment, pipeline.jobs))
     for name in sort_by_needs(needs):
-        analyzed[name] = _analyze_job(pipeline.jobs[name], pipeline_context, done)
-        analyzed[name].has_gate = any(before.is_gate for before in order.jobs_before(name))
+        analyzed[name] = _analyze_job(pipeline.jobs[name], pipeline_context, done, deploying)
+        analyzed[name].has_gate = any(order.precedes(gate, name) for gate in gates)
         done[pipeline_context.job_id(name)] = analyzed[name].context.actions
     for job in notification_jobs(pipeline, pipeline_context.version):
-        analyzed[f"{NOTIFICATION_STAGE}/{job.name}"] = _analyze_job(job, pipeline_context, {})
+        analyzed[f"{NOTIFICATION_STAGE}/{job.name}"] = _analyze_job(job, pipeline_context, {}, deploying)
     return analyzed
 
 
@@ -109,8 +111,10 @@ def notification_jobs(pipeline: Pipeline, version: Version) -> list[Job]:
     return jobs
 
 
-def _analyze_job(job: Job, pipeline_context: PipelineContext, done: Mapping[str, Actions]) -> JobSigns:
-    """Return a job with its actions."""
+def _analyze_job(
+    job: Job, pipeline_context: PipelineContext, done: Mapping[str, Actions], deploying: set[str]
+) -> JobSigns:
+    """Return a job with its actions. `deploying`: the jobs of the pipeline that are named like a deployment."""
     context = job_context(job, pipeline_context, done)
     # If the server deploys by itself (`deploy.target`), it does not run the script or plugin.
     # upstream: klinux/gocdnext docs/src/content/docs/concepts/native-deploy.md, up to 0.93
@@ -119,7 +123,7 @@ def _analyze_job(job: Job, pipeline_context: PipelineContext, done: Mapping[str,
         record_value_inputs(job, context, pipeline_context)
     if not job.is_gate:
         record_markers(job, context, pipeline_context.locate)
-    signs, actions = _describe_job(job, context, pipeline_context), context.actions
+    signs, actions = _describe_job(job, context, pipeline_context, deploying), context.actions
     if not actions.unreadable_reason and not any(touch.tool == TOOL for touch in actions.touches):
         question = record_unread_steps(find_unread_steps(signs, pipeline_context.scope), signs)
         if question is not None and not (
@@ -131,7 +135,7 @@ def _analyze_job(job: Job, pipeline_context: PipelineContext, done: Mapping[str,
     return signs
 
 
-def _describe_job(job: Job, context: JobContext, pipeline_context: PipelineContext) -> JobSigns:
+def _describe_job(job: Job, context: JobContext, pipeline_context: PipelineContext, deploying: set[str]) -> JobSigns:
     """Return what shows whether a job changes production. Each of its commands can use all of its secrets."""
     actions, starts = context.actions, pipeline_context.pipeline.starts
     for at in {touch.at for touch in actions.touches} | {effect.at for effect in actions.unknown_effects}:
@@ -147,7 +151,7 @@ def _describe_job(job: Job, context: JobContext, pipeline_context: PipelineConte
         pipeline_names=[pipeline_context.pipeline.name],
         causes={start.cause for start in automatic} or {"manual"},
         branches=[branch for start in automatic for branch in start.branches or ()] if has_branches else [],
-        has_deploying_neighbor=any(map(names_deployment, pipeline_context.pipeline.jobs.keys() - {job.name})),
+        has_deploying_neighbor=bool(deploying - {job.name}),
         has_own_runner=not job.secrets and not job.id_tokens and (job.profile is not None or job.cluster is not None),
     )
 

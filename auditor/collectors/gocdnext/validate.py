@@ -43,9 +43,9 @@ class _Validator:
         """Check a value. `path` is its path, "" for a job or the file; `job` is the name of the job that contains it,
         or ""."""
         if node.entries is not None or node.items is not None:
-            if (id(node), id(shape)) in self.seen:
+            if (pair := (id(node), id(shape))) in self.seen:
                 return  # a YAML alias: its value was already checked
-            self.seen.add((id(node), id(shape)))
+            self.seen.add(pair)
         elif shape == "text" and node.tag == "str":
             return
         if isinstance(shape, Either):

@@ -66,16 +66,15 @@ def record_value_inputs(job: Job, context: JobContext, pipeline_context: Pipelin
             at = pipeline_context.locate(command.at)
             origins = variables.trace(command.text, at).free_texts
             context.actions.inputs += [origin.as_input("text", at) for origin in origins]
-    elif job.script:
+    elif any(variables.has_requests or "git" in entry.text or "sh" in entry.text for entry in job.script):
         text, locate = pipeline_context.join_script(job.script)
-        if variables.has_requests or "git" in text or "sh" in text:
-            code = CheckedOutCode(context)
-            ScriptInputs(
-                code=code,
-                read_variable=lambda name: variables.read(name, locate(0)),
-                look_up=variables.look_up,
-                locate=locate,
-            ).run(text)
-            if job.artifacts or job.outputs:
-                code.note_command(None)
-            context.actions.inputs += code.list_inputs()
+        code = CheckedOutCode(context)
+        ScriptInputs(
+            code=code,
+            read_variable=lambda name: variables.read(name, locate(0)),
+            look_up=variables.look_up,
+            locate=locate,
+        ).run(text)
+        if job.artifacts or job.outputs:
+            code.note_command(None)
+        context.actions.inputs += code.list_inputs()
