@@ -18,9 +18,14 @@ def default_place(root: Path) -> str:
     return str(data / "auditor" / "stores" / f"{root.name}-{hashlib.sha256(os.fsencode(root)).hexdigest()[:8]}")
 
 
+def has_default_store(root: Path) -> bool:
+    """Return whether a folder or its Git repository has a store in the user's data directory."""
+    return any(Path(default_place(folder)).is_dir() for folder in (root, git_root(root) or root))
+
+
 def note_default_register(root: Path, runtime: Runtime) -> None:
     """After an audit without a store, report that the register of this folder was not updated, if there is one."""
-    if any(Path(default_place(folder)).is_dir() for folder in (root, git_root(root) or root)):
+    if has_default_store(root):
         runtime.note(
             "The register of changes was not updated, because no run store is configured. Run `auditor changes`, or "
             "add `store: {place: PLACE}` to auditor.yaml."

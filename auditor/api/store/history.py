@@ -8,9 +8,8 @@ from msgspec.structs import replace
 
 from auditor.api.alerts import Alerts
 from auditor.api.projects import Project
-from auditor.api.register.copies import copy_default_register
-from auditor.api.register.updates import update_after_audit
 from auditor.api.store import History
+from auditor.api.store.default_place import has_default_store
 from auditor.api.store.runs import Runs, describe_saved
 from auditor.errors import StoreError
 from auditor.model.evidence import Evidence
@@ -18,6 +17,8 @@ from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.reports import json
 from auditor.runs.store.cache import StoreCache
+from auditor.runs.store.contents import REGISTER
+from auditor.runs.store.objects import BUCKETS
 
 
 class StoredHistory(History):
@@ -30,7 +31,10 @@ class StoredHistory(History):
         self._runs, self._alerts = runs, alerts
         self._saved: Run | None = None
         self._error: StoreError | None = None
-        copy_default_register(project.configuration.root, runs.store, runs.store.organization, runs.runtime)
+        if not runs.runtime.is_replay and has_default_store(project.configuration.root):
+            from auditor.api.register.copies import copy_default_register
+
+            copy_default_register(project.configuration.root, runs.store, runs.store.organization, runs.runtime)
         self.cache = StoreCache(runs.store) if reuse else None
 
     def with_previous_run(self) -> Project:
@@ -58,4 +62,14 @@ class StoredHistory(History):
     def finish(self) -> None:
         if self._error is not None:
             raise self._error
-        update_after_audit(self._runs.store, self._project.configuration, self._runtime)
+        if self._project.configuration.changes is not None or self._may_have_register():
+            from auditor.api.register.updates import update_after_audit
+
+            update_after_audit(self._runs.store, self._project.configuration, self._runtime)
+
+    def _may_have_register(self) -> bool:
+        """Return False if the store is a folder without a register of changes. This needs no request to a bucket."""
+        try:
+            return self._runs.settings.place.startswith(BUCKETS) or any(self._runs.store.objects.names(REGISTER))
+        except StoreError:
+            return True  # `update_after_audit` reports it

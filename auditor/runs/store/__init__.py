@@ -40,7 +40,7 @@ from auditor.model.run import STORE_VERSION, Document, Provenance, Run, StoreFil
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.readers.text.excluded_store import FILE as FILE
 from auditor.readers.text.times import now
-from auditor.runs.store import answers, bucket_errors, contents, objects, origin
+from auditor.runs.store import answers, contents, objects, origin
 from auditor.runs.store.contents import CONTENTS as CONTENTS
 from auditor.runs.store.divided import Divided
 from auditor.workers import Workers
@@ -140,7 +140,9 @@ class Store:
             self.organization = self._read_organization(self.objects.read(FILE) or b"")
             self.check_owner(organization)
         if self.objects.create(FILE, file):
-            raise self.error(*bucket_errors.NO_CONDITIONAL_WRITES)
+            from auditor.runs.store.bucket_errors import NO_CONDITIONAL_WRITES
+
+            raise self.error(*NO_CONDITIONAL_WRITES)
 
     def check_owner(self, organization: str) -> None:
         """Raise StoreError if the store belongs to another organization."""
