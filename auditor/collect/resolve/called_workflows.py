@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from auditor.analysis.production.declared import matches_any, on_production
+from auditor.evidence.compressed import candidates
 from auditor.model.configuration import Scope
 from auditor.model.facts.pipelines import Job, Pipeline
 
@@ -17,7 +18,7 @@ def find_called_pipelines(pipelines: Mapping[str, Pipeline], jobs: Mapping[str, 
     """
     files = {
         identity: _last_parts(pipeline.file.lower())
-        for identity, pipeline in pipelines.items()
+        for identity, pipeline in candidates(pipelines, "cause", "call")
         if pipeline.starts and all(start.cause == "call" for start in pipeline.starts)
     }
     if not files:

@@ -32,8 +32,6 @@ def resolve_commit_targets(
     jobs: list[str], facts: Mapping[str, Any], gaps: list[Gap], repositories: AuditedRepositories
 ) -> Iterator[tuple[str, Job] | Gap]:
     """Yield the jobs with the targets of their commits, and a gap for each job with an unknown target."""
-    if not jobs:
-        return
     index = GapIndex(gaps)
     namespaces = _namespaces_by_file(facts, repositories)
     manifests = sorted(namespaces)

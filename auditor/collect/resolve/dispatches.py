@@ -44,8 +44,6 @@ def resolve_dispatches(
     senders: list[str], facts: Mapping[str, Any], gaps: list[Gap], repositories: AuditedRepositories
 ) -> Iterator[tuple[str, Job | Pipeline] | Gap]:
     """Yield the receiving pipelines and their jobs, and the senders whose dispatch cannot be followed."""
-    if not senders:
-        return
     workflows = _Workflows(facts, gaps, repositories)
     deploying = {
         identity.partition("#")[0]

@@ -6,10 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from auditor.collect.resolve.audited import AuditedRepositories
-from auditor.collect.resolve.commit_targets import resolve_commit_targets
-from auditor.collect.resolve.dispatches import resolve_dispatches
 from auditor.collect.resolve.environment_gates import resolve_environment_gates
-from auditor.collect.resolve.review_gates import resolve_review_gates
 from auditor.evidence.compressed import with_entries
 from auditor.model.gap import Gap
 from auditor.model.record import Fact
@@ -28,8 +25,17 @@ def resolve_handovers(
     for identity, job in with_entries(jobs, "commits", "dispatches"):
         committing += [identity] if any(touch.commits for touch in job.touches or ()) else []
         sending += [identity] if job.dispatches else []
-    yield from resolve_commit_targets(committing, facts, gaps, repositories)
+    if committing:
+        from auditor.collect.resolve.commit_targets import resolve_commit_targets
+
+        yield from resolve_commit_targets(committing, facts, gaps, repositories)
     if has_workflows:
         yield from resolve_environment_gates(jobs, facts["environment"], list(gaps), hosting, repositories.scope)
-    yield from resolve_review_gates(committing, facts, gaps, repositories)
-    yield from resolve_dispatches(sending, facts, gaps, repositories)
+    if committing:
+        from auditor.collect.resolve.review_gates import resolve_review_gates
+
+        yield from resolve_review_gates(committing, facts, gaps, repositories)
+    if sending:
+        from auditor.collect.resolve.dispatches import resolve_dispatches
+
+        yield from resolve_dispatches(sending, facts, gaps, repositories)

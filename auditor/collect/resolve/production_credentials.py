@@ -115,7 +115,7 @@ def _explain_doubt(name: str, user: Job, uses: list[_Use]) -> tuple[str, str]:
 def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
     """Yield the credentials that reach the steps with which a job changes production. Commits do not count, because the
     rules of their branch apply."""
-    twins = _list_other_stage_twins([secret.name for secret in job.secrets])
+    twins = _list_other_stage_twins([secret.name for secret in job.secrets]) if job.touches else set()
     for touch in job.touches or ():
         if touch.verb == "observe" or touch.commits or not on_production(touch, scope):
             continue
@@ -143,8 +143,9 @@ def _list_other_stage_twins(secrets: list[str]) -> set[str]:
     def stem(name: str) -> tuple[str, ...]:
         return tuple(word for word in name.upper().split("_") if not stages_of_name(word))
 
-    production = {stem(name) for name in secrets if names_production(name)}
-    return {name for name in secrets if names_other_environment(name) and stem(name) in production}
+    others = list(filter(names_other_environment, secrets))
+    production = {stem(name) for name in secrets if others and names_production(name)}
+    return {name for name in others if stem(name) in production}
 
 
 def _normalize(name: str, job: Job) -> str:

@@ -42,8 +42,6 @@ def resolve_review_gates(
     jobs: list[str], facts: Mapping[str, Any], gaps: list[Gap], repositories: AuditedRepositories
 ) -> Iterator[tuple[str, Job | Gate] | Gap]:
     """Yield the gates of jobs that change production only through pull requests, and these jobs."""
-    if not jobs:
-        return
     index, merges, rules = GapIndex(gaps), _merges_by_job(facts), _reviews_by_branch(facts)
     for identity in jobs:
         job = facts["job"][identity]

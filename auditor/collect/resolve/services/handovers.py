@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Gate, Group, Unread
 from auditor.analysis.production.names import names_other_environment
-from auditor.collect.resolve.dispatches import receives
 from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.resolve.services.accounts import Accounts
@@ -62,6 +61,8 @@ class Handovers:
         if unread := self._audit.gaps(name, "pipeline", "job"):
             yield (), unread, []
         target = self.other(name, dispatch.at)
+        from auditor.collect.resolve.dispatches import receives
+
         started = {identity for identity, pipeline in target.pipelines.items() if receives(pipeline, dispatch)}
         for identity, job in self._jobs(name).items():
             changes = list_changes(job, self._audit.scope)

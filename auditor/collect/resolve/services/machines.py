@@ -12,7 +12,6 @@ from functools import cache, cached_property
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Fix, Group, Job, Machine, Right, Unread
-from auditor.collect.resolve.dispatches import receives
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.handovers import Handovers
@@ -144,6 +143,8 @@ class Machines:
             for dispatch in job.dispatches:
                 if self._audit.repositories.find(dispatch.repository, identity) != own.name:
                     continue
+                from auditor.collect.resolve.dispatches import receives
+
                 name = f"job `{name_job(job)}`"
                 fix = f"Do not let {name} start the deployment."
                 holding = Holding(own.branches.writers, f"can have {name} start the run", fix, dispatch.at)

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cached_property
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -12,8 +14,6 @@ from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.bot_updates import find_bot_updates
 from auditor.collect.resolve.services.gitops import GitOps
-from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
-from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import add_input_paths
 from auditor.collect.resolve.services.inputs.registries import list_uncounted_images
@@ -23,7 +23,6 @@ from auditor.collect.resolve.services.outsider_credentials import OutsiderCreden
 from auditor.collect.resolve.services.production_jobs import SelectedJob, is_deployment, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
-from auditor.collect.resolve.services.role_access import RoleAccess
 from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
 from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.triggers import ON_PUSH
@@ -31,6 +30,9 @@ from auditor.collect.resolve.services.workflow_credentials import Credentials
 from auditor.collect.resolve.services.workflows import add_workflow_job
 from auditor.model.facts import pipelines
 from auditor.model.facts.services import UNREAD_FILES, Administrators
+
+if TYPE_CHECKING:
+    from auditor.collect.resolve.services.role_access import RoleAccess
 
 _UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
 _UNHELD = "who can use the machine accounts and Apps that no person lists in `scope.people`"
@@ -50,14 +52,22 @@ class PathFinder:
         self._gitops = GitOps(audit, self._handovers)
         self._machines = Machines(audit, self.accounts, self._handovers)
         self._outsiders = OutsiderCredentials(audit, self._handovers, self._machines)
-        self._roles = RoleAccess(audit, self._handovers)
+
+    @cached_property
+    def _roles(self) -> RoleAccess:
+        from auditor.collect.resolve.services.role_access import RoleAccess
+
+        return RoleAccess(self._audit, self._handovers)
 
     def find(self, name: str) -> ServicePaths:
         """Return the paths of a repository. It is a service if they have a location."""
         audit, paths = self._audit, ServicePaths(name)
         jobs = audit.open_jobs(name)
         selected, deployed = select_jobs(jobs, audit), self._gitops.deployed.get(name, [])
-        selected += select_token_holders(name, selected, jobs, audit)
+        if any(item.job.product == "gocdnext" for item in selected):
+            from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
+
+            selected += select_token_holders(name, selected, jobs, audit)
         unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
@@ -75,8 +85,9 @@ class PathFinder:
         self._add_jobs(
             paths, [*((item, self._handovers.find_review(item)) for item in selected), *dispatches], repository
         )
-        for item, owner in self._roles.select_jobs(paths, selected, jobs, repository):
-            self._add_jobs(paths, [(item, ())], owner)
+        if any(item.changes and item.job.cloud_logins for item in selected):
+            for item, owner in self._roles.select_jobs(paths, selected, jobs, repository):
+                self._add_jobs(paths, [(item, ())], owner)
         self._gitops.add_paths(paths, selected, jobs, repository)
         if unread := (*unread, *self._gitops.unread.get("", ())):
             source = repository.branches.resolve(ANY_REF)[0]
@@ -117,6 +128,8 @@ class PathFinder:
             paths.namespaces.update(clusters.list_namespaces(item.changes, self._audit.scope))
             paths.not_evaluated.update(list_uncounted_images(item.job, item.changes))
             if server is not None and item.job.product == "gocdnext":
+                from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
+
                 runs = add_gocdnext_job(paths, item, repository, server, later)
             else:
                 runs = add_workflow_job(paths, item, repository, self._credentials, later)

@@ -117,7 +117,7 @@ def _select_holders(others: Mapping[str, Job], jobs: Mapping[str, Job], audit: A
     secret."""
     signing = {entry.secret for job in jobs.values() for entry in (*(job.signs or ()), *(job.attests or ()))}
     for identity, job in others.items():
-        if job.notification:
+        if job.notification or not (job.secrets or job.production_credentials):
             continue
         # The publishers of an image count only if it is an input of a production job.
         held = (item for item in job.production_credentials or () if item.indirect != "image")
@@ -154,7 +154,7 @@ def _select_holder(
 
 
 def _is_shared(identity: str, secret: Secret, audit: Audit) -> bool | None:
-    is_on_github = audit.facts["job"][identity].product == "GitHub Actions"
+    is_on_github = audit.get_job(identity).product == "GitHub Actions"
     return is_shared_secret(audit, identity.partition("#")[0], secret.name) if is_on_github else None
 
 

@@ -6,15 +6,20 @@ environment; `stored_secrets` checks that they are stored there. A cloud role ne
 
 from __future__ import annotations
 
+from functools import cached_property
+from typing import TYPE_CHECKING
+
 from auditor.analysis.people.permissions import Fix, Unread
 from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import Audit, doubt
-from auditor.collect.resolve.services.cloud_roles import CloudRoles
 from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts.actions import ProductionCredential
+
+if TYPE_CHECKING:
+    from auditor.collect.resolve.services.cloud_roles import CloudRoles
 
 TRUST_POLICIES = "cloud trust policies"
 _TRUST_HINT = "Add the Terraform files with the trust policy to `sources.terraform`."
@@ -25,7 +30,15 @@ class Credentials:
 
     def __init__(self, audit: Audit) -> None:
         self._audit = audit
-        self._roles = CloudRoles(audit)
+
+    @cached_property
+    def _roles(self) -> CloudRoles:
+        from auditor.collect.resolve.services.cloud_roles import CloudRoles
+
+        return CloudRoles(self._audit)
+
+    def _list_role_entrances(self, item: SelectedJob, repository: Repository) -> list[Entrance]:
+        return self._roles.list_entrances(item, repository) if self._audit.facts["federation_trust"] else []
 
     def find(self, item: SelectedJob, repository: Repository, own_refs: list[str]) -> tuple[list[Entrance], str]:
         """Return the runs that get the credentials of a job, and what was not evaluated for them. `own_refs`: the
@@ -46,7 +59,7 @@ class Credentials:
             if any(credential.kind == "role" for touch in item.changes for credential in touch.access or ()):
                 by_role, not_evaluated = self._by_identity(item, repository, own_refs)
                 return [Entrance(ANY_REF, job.environment), *by_role], not_evaluated
-            by_role = self._roles.list_entrances(item, repository) if item.secret is None else []
+            by_role = self._list_role_entrances(item, repository) if item.secret is None else []
             return [Entrance(ANY_REF, job.environment), *by_role], ""
         keys = {key.name for touch in item.changes for key in touch.access or () if key.kind == "key"}
         keys = keys or {touch.credential for touch in item.changes}
@@ -71,7 +84,7 @@ class Credentials:
         """Return the runs of a job that logs in with the production role. Without the trust policy, the login shows that
         the role accepts them."""
         user = SelectedJob(role.used_by, self._audit.facts["job"][role.used_by])
-        if accepted := self._roles.list_entrances(user, repository):
+        if accepted := self._list_role_entrances(user, repository):
             return [entrance for entrance in accepted if entrance.environment.lower() == item.job.environment.lower()]
         text = f"Give job `{item.name}` a role that cannot change production, and let `{role.name}` reject this job."
         fix = Fix(control="credentials.scoped", text=text, at=role.at)
@@ -81,7 +94,7 @@ class Credentials:
         self, item: SelectedJob, repository: Repository, own_refs: list[str]
     ) -> tuple[list[Entrance], str]:
         job = item.job
-        if entrances := self._roles.list_entrances(item, repository):
+        if entrances := self._list_role_entrances(item, repository):
             return entrances, ""
         reason = f"The trust policy of the cloud role that job `{item.name}` uses was not read."
         unread = doubt(reason, _TRUST_HINT, job.at, unconfigured=True)

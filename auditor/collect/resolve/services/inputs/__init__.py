@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.edits import is_same
 from auditor.analysis.people.permissions import Fix, Gate, Job, JobInput
-from auditor.collect.resolve.services.inputs import members, outsiders, refs, registries, runners, third_parties
+from auditor.collect.resolve.services.inputs import members, outsiders, refs, registries, third_parties
 from auditor.collect.resolve.services.inputs.writes import Use, Write, describe
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.model.facts import pipelines
@@ -47,6 +47,12 @@ def _follow_job(use: Use) -> Iterator[Write]:
                 write.actor == "third_party" or origin in _HIDDEN or (write.actor, origin) == ("outsider", "run")
             )
             yield replace(write, is_visible=write.is_visible or (is_reviewed and not is_hidden))
+
+
+def _follow_runner(use: Use) -> Iterator[Write]:
+    from auditor.collect.resolve.services.inputs.runners import list_runner_users
+
+    return list_runner_users(use, list_writes)
 
 
 def _follow_cache(use: Use) -> Iterator[Write]:
@@ -112,7 +118,7 @@ WRITERS: dict[InputOrigin, Callable[[Use], Iterable[Write]]] = {
     "secret": members.list_secret_writers,
     "event": members.list_authors,
     "cache": _follow_cache,
-    "runner": lambda use: runners.list_runner_users(use, list_writes),
+    "runner": _follow_runner,
     "unknown": lambda use: members.list_unknown(use, use.input.source),
 }
 
