@@ -142,14 +142,21 @@ _held[id] := {"job": job, "job_id": job_id, "job_name": data.lib.fixes.name(job_
 	is_array(job.secrets)
 	some secret in job.secrets
 	secret.name in _production_secrets
-	data.lib.credentials.is_production(secret)
+	not _is_setting(secret)
 	data.lib.scope.production_repository(job_id)
 	id := concat("#", [job_id, secret.name])
+}
+
+# Only `setting` can exclude a secret whose name is in `_production_secrets`.
+_is_setting(secret) if {
+	secret.setting == true
+	not data.lib.credentials.is_production(secret)
 }
 
 # The credentials with which a job of the repository changes production.
 _shared[id] := {"job": job, "job_id": job_id, "credential": credential} if {
 	some job_id, job in input.job
+	job.production_credentials
 	some credential in data.lib.credentials.of(job)
 	data.lib.scope.production_repository(job_id)
 	not _is_own_role(job_id, credential)

@@ -111,9 +111,11 @@ subjects contains id if {
 	data.lib.pipelines.open_to_outsiders[job.pipeline]
 }
 
-subjects contains id if {
+subjects contains id if some id, _ in _entries
+
+_entries[id] contains entry if {
 	some id, job in input.job
-	some _ in data.lib.pipelines.entries(job)
+	some entry in data.lib.pipelines.entries(job)
 	data.lib.pipelines.judged[job.pipeline]
 }
 
@@ -277,9 +279,9 @@ failures contains {
 	"risk": "People without write access can use the secrets or token of a workflow",
 	"fix": _advice[kind].fix, "example": _advice[kind].example,
 } if {
-	some id, job in input.job
-	some entry in data.lib.pipelines.entries(job)
-	data.lib.pipelines.judged[job.pipeline]
+	some id, entries in _entries
+	job := input.job[id]
+	some entry in entries
 	kind := _kind(entry)
 	absent := [field | entry.fixed == true; some field in data.lib.gates.undecided(job)]
 	message := sprintf("Job `%v` %v. The job has %v.", [
