@@ -9,7 +9,6 @@ from __future__ import annotations
 import contextlib
 import gzip
 import io
-import re
 import zlib
 from collections.abc import Iterable, Iterator
 
@@ -18,12 +17,13 @@ import msgspec
 from auditor.evidence.reuse import RunCache
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.readers.text import redact
+from auditor.readers.text.regex import compile_lazily
 
 NAME = "github-responses"
 MAX_BYTES = 256 * 1024 * 1024
 """The compressed size from which further responses are omitted."""
-_GITHUB = re.compile(r"POST /graphql#|GET (?:credential-\d+:)?/(?:repos|repositories|orgs|users?)\b")
-_CLONE_TOKEN = re.compile(rb'("temp_clone_token":\s*")[^"]+')
+_GITHUB = compile_lazily(r"POST /graphql#|GET (?:credential-\d+:)?/(?:repos|repositories|orgs|users?)\b")
+_CLONE_TOKEN = compile_lazily(rb'("temp_clone_token":\s*")[^"]+')
 """A token in the settings of each private repository, which no collector reads."""
 _Record = tuple[StoredResponse, str]
 """A response and its audience."""

@@ -12,9 +12,10 @@ from auditor.collect.runner import EvidenceBuilder
 from auditor.evidence.collected import WantedSettings
 from auditor.model.facts.inputs import Input
 from auditor.model.record import prefixes
+from auditor.readers.text.regex import compile_lazily
 
 KINDS = ("deployed_branch", "federation_trust", "job", "pipeline")
-_NO_BRANCH = re.compile(r"|\*+|tag .*|v?\d[\w.+-]*|.*\$.*")
+_NO_BRANCH = compile_lazily(r"|\*+|tag .*|v?\d[\w.+-]*|.*\$.*")
 """The default branch, any ref, tags, and names that are known only when the job runs."""
 
 

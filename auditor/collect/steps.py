@@ -115,19 +115,22 @@ def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBu
         if gap.unapplied and gap.origin == "file":  # a cluster cannot match a manifest that it rejects
             gathered.live["applied"].discard(gap.path)
     for found in (facts, gathered.live):
-        gathered.replace_facts(resolve.resolve_analyses(found["analysis"], found["analysis_template"], containers))
-    gathered.replace_facts(
-        resolve.resolve_pull_request_trusts(
-            facts["federation_trust"], facts["pipeline"], list(gathered.gaps), containers
+        if found["analysis"]:
+            gathered.replace_facts(resolve.resolve_analyses(found["analysis"], found["analysis_template"], containers))
+    if has_trusts := bool(facts["federation_trust"]):
+        gathered.replace_facts(
+            resolve.resolve_pull_request_trusts(
+                facts["federation_trust"], facts["pipeline"], list(gathered.gaps), containers
+            )
         )
-    )
     hosting = resolve.Hosting(
         gathered.hosted_repositories, {place.name: place.remote for place in context.places}, declared
     )
-    gathered.replace_facts(resolve.resolve_role_exposures(facts, list(gathered.gaps), hosting, context.scope))
+    if has_trusts:
+        gathered.replace_facts(resolve.resolve_role_exposures(facts, list(gathered.gaps), hosting, context.scope))
     has_workflows = _has_workflows(gathered)
     repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)
-    if has_workflows and facts["federation_trust"]:
+    if has_workflows and has_trusts:
         from auditor.collect.resolve.role_subjects import resolve_role_subjects
 
         gathered.replace_facts(resolve_role_subjects(facts, gathered.gaps, repositories, context.scope))
@@ -137,7 +140,10 @@ def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBu
         gathered.replace_facts(resolve.find_unread_attestations(facts, list(gathered.gaps), context.scope))
     gathered.gaps, gates = resolve.resolve_server_gates(facts["gate"], facts["server_gate"], gathered.gaps)
     gathered.replace_facts(gates)
-    gathered.replace_facts(resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, containers))
+    if has_trusts:
+        gathered.replace_facts(
+            resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, containers)
+        )
     if not declared or any(assumption.what == "scope.production.namespaces" for assumption in gathered.assumed):
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
     if gathered.hosted_repositories:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Sequence
 from difflib import get_close_matches
 from functools import cached_property
@@ -30,9 +29,10 @@ from auditor.model.place import At
 from auditor.model.record import group_by, prefixes
 from auditor.model.report import Report, Result
 from auditor.readers.text.redact import is_distinctive, remove_secrets
+from auditor.readers.text.regex import compile_lazily
 
 _LONGEST = 400
-_WORD = re.compile(r"[\w.-]{3,}")
+_WORD = compile_lazily(r"[\w.-]{3,}")
 _MOST_COMPARED = 50
 """Maximum number of removed lines among which the earlier version of a line is searched."""
 

@@ -28,6 +28,7 @@ from auditor.model.place import SourceLine
 from auditor.model.record import ORGANIZATION, container_finder
 from auditor.model.report import Report, Result
 from auditor.model.run import Tree
+from auditor.readers.text.regex import compile_lazily
 
 HEAD = ("as_of", "checkout", "evidence_sha256", "period")
 """Fields that differ in each run. They are stored in its record."""
@@ -37,15 +38,15 @@ SMALL = 4096
 COUNTS = "controls.population"
 """The number of resources of each control. It is stored separately, because the other fields of a control rarely
 change."""
-_SOURCE = re.compile(rb'urce":"(?<="source":")(s[0-9a-f]{12})"')  # a search for a quote would stop too often
+_SOURCE = compile_lazily(rb'urce":"(?<="source":")(s[0-9a-f]{12})"')  # a search for a quote would stop too often
 _CHANGING_SOURCE = b'"collector":"schedule"'
 """Part of a source that differs in each run. It is stored with the organization, which has few facts."""
 _LISTS = {"gaps": "path", "results": "container"}
 """List -> field of its entries that determines the container."""
-_GAP_NUMBER = re.compile(rb'gap":(?<="gap":)(\d+)')
-_GAP_HASH = re.compile(rb'"gap":"([0-9a-f]{16})"')
+_GAP_NUMBER = compile_lazily(rb'gap":(?<="gap":)(\d+)')
+_GAP_HASH = compile_lazily(rb'"gap":"([0-9a-f]{16})"')
 _COUNT_KEY = b'"population":{"count":'
-_COUNT = re.compile(re.escape(_COUNT_KEY) + rb"(\d+)")
+_COUNT = compile_lazily(re.escape(_COUNT_KEY) + rb"(\d+)")
 _Raw = msgspec.Raw
 _Records = dict[str, _Raw]
 Read = Callable[[Iterable[str]], Iterable[bytes]]

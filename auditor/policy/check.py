@@ -20,12 +20,13 @@ from auditor.policy.engine.schema import mismatch
 from auditor.policy.frameworks import unknown_references
 from auditor.policy.library import Library
 from auditor.policy.lint import lint
+from auditor.readers.text.regex import compile_lazily
 
 INPUT = frozenset({*KINDS, "as_of", "period", "scope"})
 REQUIRED_TESTS = ("test_pass_", "test_fail_", "test_unknown_")
 
 _KIND_OF = {record: kind for kind, record in KINDS.items()}
-_TESTS = re.compile(r"^(test_[a-z0-9_]+)\b", re.MULTILINE)
+_TESTS = compile_lazily(r"^(test_[a-z0-9_]+)\b", re.MULTILINE)
 
 
 def check(library: Library, *, only_users: bool = False) -> None:

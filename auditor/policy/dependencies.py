@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-import re
+import hashlib
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cache
+from functools import cache, cached_property
+
+import msgspec
 
 from auditor.model.evidence import KINDS
+from auditor.readers.text.prepared import prepare
 from auditor.readers.text.regex import compile_lazily
 
-_PACKAGE = re.compile(r"\npackage\s+(\S+)")
-_RULE = re.compile(r"\n(?=[a-z_])")  # searching for a line break is much faster than searching for `^`
-_HEAD = re.compile(r"(?:default\s+)?([a-z_][a-z0-9_]*)")
-_COMMENT = re.compile(r"\n\s*#.*")
+_PACKAGE = compile_lazily(r"\npackage\s+(\S+)")
+_RULE = compile_lazily(r"\n(?=[a-z_])")  # searching for a line break is much faster than searching for `^`
+_HEAD = compile_lazily(r"(?:default\s+)?([a-z_][a-z0-9_]*)")
+_COMMENT = compile_lazily(r"\n\s*#.*")
 _KIND = compile_lazily(r"\binput\.([a-z_]+)")
-_PRODUCTION = re.compile(r"\binput\.scope\.production\.([a-z_]+)")
-_FULL = re.compile(r"\bdata\.([a-z0-9_.]+)")
-_WORD = re.compile(r"(?<![.\w])[a-z_][a-z0-9_]*")
+_PRODUCTION = compile_lazily(r"\binput\.scope\.production\.([a-z_]+)")
+_FULL = compile_lazily(r"\bdata\.([a-z0-9_.]+)")
+_WORD = compile_lazily(r"(?<![.\w])[a-z_][a-z0-9_]*")
 
 
 class Rules:
@@ -39,7 +42,15 @@ class Rules:
 
     def production_settings(self, control: str) -> set[str]:
         """Return the settings of `scope.production` that a control reads in the same way, such as `namespaces`."""
-        return {name for text in self._texts_of(control) for name in _PRODUCTION.findall(text)}
+
+        def find() -> list[str]:
+            return sorted({name for text in self._texts_of(control) for name in _PRODUCTION.findall(text)})
+
+        return set(prepare(__file__, (self._digest, control), find))
+
+    @cached_property
+    def _digest(self) -> bytes:
+        return hashlib.sha256(msgspec.msgpack.encode(self._sources)).digest()
 
     def texts_at(self, paths: Iterable[str]) -> list[str]:
         """Return the source text of the rules at, below or around paths such as `lib.ci`, and of all rules to which

@@ -14,16 +14,17 @@ from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 import msgspec
 
 from auditor.model.evidence import KINDS
+from auditor.readers.text.regex import compile_lazily
 
 _INDEX = r"\[(?:[^\[\]]|\[[^\[\]]*\])*\]"
 _CHAIN = rf"[a-z_]\w*(?:\.[a-z_]\w*|{_INDEX})*"
-_ITERATION = re.compile(rf"\b(?:some|every)\s+(?:\w+\s*,\s*)?(\w+)\s+in\s+({_CHAIN})(?![\w(])")
-_ASSIGNMENT = re.compile(rf"(?<![\w.])(\w+)\s*:=\s*({_CHAIN})[ \t]*(?=$|[}};#|])", re.MULTILINE)
-_REFERENCE = re.compile(rf"(?<![\w.\"]){_CHAIN}(?!\w*\()")
-_STEP = re.compile(rf"\.([a-z_]\w*)|({_INDEX})")
-_RULE = re.compile(r"^(?=[a-z_])", re.MULTILINE)
-_STRING = re.compile(r'"(?:[^"\\\n]|\\.)*"|`[^`]*`')
-_COMMENT = re.compile(r"#.*")
+_ITERATION = compile_lazily(rf"\b(?:some|every)\s+(?:\w+\s*,\s*)?(\w+)\s+in\s+({_CHAIN})(?![\w(])")
+_ASSIGNMENT = compile_lazily(rf"(?<![\w.])(\w+)\s*:=\s*({_CHAIN})[ \t]*(?=$|[}};#|])", re.MULTILINE)
+_REFERENCE = compile_lazily(rf"(?<![\w.\"]){_CHAIN}(?!\w*\()")
+_STEP = compile_lazily(rf"\.([a-z_]\w*)|({_INDEX})")
+_RULE = compile_lazily(r"^(?=[a-z_])", re.MULTILINE)
+_STRING = compile_lazily(r'"(?:[^"\\\n]|\\.)*"|`[^`]*`')
+_COMMENT = compile_lazily(r"#.*")
 
 
 class FieldRead(NamedTuple):

@@ -7,15 +7,16 @@ from collections.abc import Iterable
 
 from auditor.policy.dependencies import Rules
 from auditor.policy.library import Library
+from auditor.readers.text.regex import compile_lazily
 
 TIME_FIELDS = ("as_of", "period")
 
-_TEXT = re.compile(r'#[^\n]*|"(?:[^"\\\n]|\\.)*"|`[^`]*`')
+_TEXT = compile_lazily(r'#[^\n]*|"(?:[^"\\\n]|\\.)*"|`[^`]*`')
 """A comment or a string."""
-_TIME = re.compile(rf"(?<![.\w])input\b(?!\.(?!(?:{'|'.join(TIME_FIELDS)})\b)\w)|\$")
+_TIME = compile_lazily(rf"(?<![.\w])input\b(?!\.(?!(?:{'|'.join(TIME_FIELDS)})\b)\w)|\$")
 """Any use of `input` except for another field, or a template string, which can contain code."""
-_DATA = re.compile(r"(?<![.\w])data\b((?:\.\w+)*)")
-_PACKAGE = re.compile(r"(?<![.\w])package\s+([\w.]*)")
+_DATA = compile_lazily(r"(?<![.\w])data\b((?:\.\w+)*)")
+_PACKAGE = compile_lazily(r"(?<![.\w])package\s+([\w.]*)")
 
 
 def controls_reading_time(library: Library) -> set[str]:

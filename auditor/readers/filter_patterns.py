@@ -11,8 +11,9 @@ from collections.abc import Sequence
 from functools import lru_cache
 
 from auditor.readers.github_expressions import Prefix, Values, known
+from auditor.readers.text.regex import compile_lazily
 
-_TOKEN = re.compile(r"(\\.|\*+|\[[^][]+\]|.)([?+]?)", re.DOTALL)
+_TOKEN = compile_lazily(r"(\\.|\*+|\[[^][]+\]|.)([?+]?)", re.DOTALL)
 """One character, a wildcard or a set, and the sign that says how often it occurs."""
 _SPECIAL = frozenset("*?+[\\")
 

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import re
-
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, parse
 
 DEFINITION = b"CustomResourceDefinition"
 # These patterns begin with a literal instead of `^`, which makes the search many times as fast.
-SEPARATOR = re.compile(rb"---(?<![^\n]---)")
+SEPARATOR = compile_lazily(rb"---(?<![^\n]---)")
 """Matches the beginning of a document."""
-TOP_LEVEL_KIND = re.compile(
+TOP_LEVEL_KIND = compile_lazily(
     rb"""kind(?:(?<![^\n]kind)|(?<=["']kind)(?<![^\n]["']kind))["']?\s{0,20}:\s{0,20}["']?([^\s"',}#]+)"""
 )
 

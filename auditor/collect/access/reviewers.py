@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping
 
 from auditor.model.access import AccessRecord
 from auditor.model.facts.reviews import Leaver
 from auditor.policy.waivers import person
+from auditor.readers.text.regex import compile_lazily
 
-NAME_BREAK = re.compile(r"[,;&()]| and | - ")
+NAME_BREAK = compile_lazily(r"[,;&()]| and | - ")
 """Separates the names and roles in `by`, as in `sam (team lead)`."""
 
 

@@ -18,9 +18,10 @@ from auditor.model.facts.charts import Chart
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, is_within, parent_folders, prefixes
+from auditor.readers.text.regex import compile_lazily
 
 UNREAD = "a pipeline that may deploy the chart to production could not be read"
-_REFERENCE = re.compile(r"\$\{\{.*?\}\}|\$\{[^{}]*\}|\$\([^()]*\)|\$\w+")
+_REFERENCE = compile_lazily(r"\$\{\{.*?\}\}|\$\{[^{}]*\}|\$\([^()]*\)|\$\w+")
 """Matches variables and expressions in the path of a chart."""
 HINT = "Add the chart to `sources.helm.charts`, with the values for production."
 ELSEWHERE = "Deploy a chart from this repository, or a chart that your organization publishes from these files."

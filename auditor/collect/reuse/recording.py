@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import re
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -21,9 +20,10 @@ from auditor.model.place import At, Source
 from auditor.readers import inputs
 from auditor.readers.inputs import FileQuery, Query
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 
 PATH_QUERIES = frozenset({*get_args(FileQuery), "place"})
-_GIT_OBJECTS = re.compile(r"/\.git/(?!(?:.*/)?refs/)(?:modules/.+/|worktrees/[^/]+/\.\./\.\./)?objects(?:/|$)")
+_GIT_OBJECTS = compile_lazily(r"/\.git/(?!(?:.*/)?refs/)(?:modules/.+/|worktrees/[^/]+/\.\./\.\./)?objects(?:/|$)")
 """Objects are named by their content, so the references that lead to them cover them. Packs differ in each clone."""
 _CODE = (
     f"{Path(auditor.__file__).parent}/",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import re
 from fnmatch import fnmatchcase
 from itertools import islice
 from typing import Any
@@ -21,11 +20,12 @@ from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.redact import MARK
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 MAX_REQUESTS = 50
 """Requests of one run for files and releases of repositories that the audit does not contain."""
-_COMMIT = re.compile(r"[0-9a-f]{40}")
+_COMMIT = compile_lazily(r"[0-9a-f]{40}")
 _NOT_FOUND = frozenset({404, 422})
 
 

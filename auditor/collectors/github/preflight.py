@@ -6,7 +6,6 @@ Each request of the collector names the permission that it requires (`needs=`).
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 from functools import partial
 
@@ -23,6 +22,7 @@ from auditor.evidence.collected import WantedSettings
 from auditor.evidence.context import CollectContext
 from auditor.model.gap import Gap
 from auditor.readers.http.errors import RequestError
+from auditor.readers.text.regex import compile_lazily
 
 MAX_REPOSITORIES = 30
 """Maximum number of repositories per owner that are considered."""
@@ -33,7 +33,7 @@ _FOR_WORKFLOWS = (
     "(secrets in an environment), Variables: read (variables in commands), and of the organization, Administration: read "
     "(keys of Apps) and Self-hosted runners: read."
 )
-_PERMISSION = re.compile(r"[A-Z][a-z]+(?:[ -][a-z]+)*: (?:read|write)(?: \(of the organization\))?")
+_PERMISSION = compile_lazily(r"[A-Z][a-z]+(?:[ -][a-z]+)*: (?:read|write)(?: \(of the organization\))?")
 
 
 def check_access(config: Config, context: CollectContext) -> Iterator[Access | Notice]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import functools
-import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, TypeVar
@@ -18,9 +17,10 @@ from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
+from auditor.readers.text.regex import compile_lazily
 
 T = TypeVar("T")
-_COMMIT = re.compile(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
+_COMMIT = compile_lazily(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
 _OVERVIEW = """query($owner: String!, $repository: String!) { repository(owner: $owner, name: $repository) { isEmpty
   mergeCommitAllowed squashMergeAllowed rebaseMergeAllowed squashMergeCommitTitle planFeatures { codeowners } codeowners { errors { line } }
   refs(refPrefix: "refs/tags/", first: 100, orderBy: {field: TAG_COMMIT_DATE, direction: DESC}) { nodes { name } }

@@ -3,7 +3,6 @@ rules of a branch, so no pattern is matched here."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -25,6 +24,7 @@ from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
+from auditor.readers.text.regex import compile_lazily
 
 _NEEDS_BYPASS = {"Repository": "Administration: write", "Organization": "Administration: write (of the organization)"}
 """GitHub omits `bypass_actors` if the account cannot change the ruleset, which differs from an empty list. No
@@ -35,7 +35,7 @@ _ACTORS = {
     "DeployKey": "deploy keys",
 }
 """Actors that exist only once, independently of their ID."""
-_ALL_FILES = re.compile(r"/?(?:\*\*/)*\*\*?")
+_ALL_FILES = compile_lazily(r"/?(?:\*\*/)*\*\*?")
 """File patterns that match all files, or all whose names do not start with a dot. GitHub does not document which."""
 _WAYS: dict[str, Way] = {"always": "always", "pull_request": "pull requests", "exempt": "unseen"}
 _ROLES = {1: "read", 2: "maintain", 3: "triage", 4: "write", 5: "admin"}

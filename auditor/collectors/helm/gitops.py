@@ -36,7 +36,7 @@ _API_GROUPS = (b"argoproj.io/", b"toolkit.fluxcd.io/")
 _NO_FILE = Document("", "", b"")
 _EXPRESSION = compile_lazily(r"\{\{.*?\}\}")
 _GENERATED_PATH = compile_lazily(r"\{\{ *\.?path(?:\.path)? *\}\}")
-EXTERNAL_FILE = re.compile(r"\$|\w+://")
+EXTERNAL_FILE = compile_lazily(r"\$|\w+://")
 """Matches the beginning of a values file in another repository or on a server."""
 
 

@@ -5,7 +5,6 @@ Only in the first case does a missing policy mean that the cluster has none.
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from pathlib import PurePosixPath
 
@@ -24,7 +23,7 @@ from auditor.readers.git.remotes import remote_name
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_OTHER_POLICY_GROUPS = re.compile(r"\.gatekeeper\.sh$|^policies\.kubewarden\.io$")
+_OTHER_POLICY_GROUPS = compile_lazily(r"\.gatekeeper\.sh$|^policies\.kubewarden\.io$")
 """API groups of admission controllers whose policies are not evaluated."""
 _TELLING = compile_lazily(r"(?i)polic|sigstore|cosign|connaisseur|admission|gatekeeper|security|ratify|kubewarden")
 """Matches names and addresses of remote sources that may contain policies for images."""

@@ -65,7 +65,7 @@ _WORKLOADS = {"apps": {"Deployment", "StatefulSet", "DaemonSet"}, "batch": {"Job
 _RUNS = compile_lazily(
     rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b"""
 )
-_OBJECT = re.compile(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
+_OBJECT = compile_lazily(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with Kubernetes objects."""
 _TARGETS = (b"kind: Application", b"targetNamespace:")
 _ENDINGS = (*MANIFEST_SUFFIXES, *KUSTOMIZATIONS, *TERRAFORM, ".gotmpl")

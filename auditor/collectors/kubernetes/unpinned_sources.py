@@ -48,8 +48,8 @@ _FILE = compile_lazily(r"\.(?:ya?ml|json)$")
 _LOGIN = compile_lazily(r"//[^/@]*@")
 """Matches credentials in an address. They are never copied."""
 _VERSION_KEY = compile_lazily(r"(?i)(?:tag|version|digest)$")
-_DIGIT = re.compile(r"\d")
-_BUILD = re.compile(r"[0-9a-f]{7}|\d+\.\d+\.\d+")
+_DIGIT = compile_lazily(r"\d")
+_BUILD = compile_lazily(r"[0-9a-f]{7}|\d+\.\d+\.\d+")
 """Matches a commit, a date or a full version in a tag."""
 
 

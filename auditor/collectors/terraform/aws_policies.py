@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
 from auditor.collectors.terraform.instances import expand_dynamic_blocks, instances_by_key
@@ -19,8 +18,9 @@ from auditor.collectors.terraform.values import (
 )
 from auditor.model.place import At
 from auditor.readers.text.hcl.tree import Body
+from auditor.readers.text.regex import compile_lazily
 
-_CLAIM = re.compile(r"\}:\w+$")
+_CLAIM = compile_lazily(r"\}:\w+$")
 """The end of a condition key whose issuer is unknown."""
 DOCUMENT = "data.aws_iam_policy_document"
 MAX_DEPTH = 5

@@ -20,6 +20,7 @@ from auditor.collectors.terraform.values import (
     to_text,
 )
 from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 TYPES = frozenset(
@@ -31,7 +32,7 @@ TYPES = frozenset(
 )
 MAX_LENGTH = 4096
 # claims['sub'] eq 'value', joined by `and`; `matches` takes the wildcards * and ?
-_PART = re.compile(
+_PART = compile_lazily(
     r"\s*claims\[(?:'([^'\]]{1,100})'|\"([^\"\]]{1,100})\")\]\s+(eq|matches)\s+'([^']{0,1000})'\s*(and\b|$)",
     re.IGNORECASE,
 )

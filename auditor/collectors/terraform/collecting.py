@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -28,10 +27,11 @@ from auditor.model.facts.federation import FederationTrust
 from auditor.model.gap import gap_at
 from auditor.model.record import Remark
 from auditor.readers.text.hcl.trusts import names_federated_identity, suggests_federation
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 _NO_CONDITION = "There is no condition, so any token from the issuer can assume the role."
-_MAY_TRUST = re.compile(r"aws_iam_role|google_\w*iam_\w+|azure\w+_federated_identity_credential")
+_MAY_TRUST = compile_lazily(r"aws_iam_role|google_\w*iam_\w+|azure\w+_federated_identity_credential")
 """The types of resources that can be a trust policy."""
 
 

@@ -6,7 +6,6 @@ files or outside module calls produce several instances of such a policy, the wo
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import product
@@ -19,8 +18,9 @@ from auditor.collectors.terraform.issuers import GOCDNEXT
 from auditor.model.facts.federation import FederationTrust
 from auditor.model.gap import Gap
 from auditor.model.record import group_by
+from auditor.readers.text.regex import compile_lazily
 
-_KEY = re.compile(r'\[(?:\d+|"(?:[^"\\]|\\.)*")\]')
+_KEY = compile_lazily(r'\[(?:\d+|"(?:[^"\\]|\\.)*")\]')
 _BROAD, _UNKNOWN, _EXACT = range(3)
 _PURPOSES = ("production", "", "another")
 

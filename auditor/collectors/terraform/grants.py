@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Literal
@@ -11,6 +10,7 @@ from auditor.analysis.production.names import names_other_environment, names_pro
 from auditor.collectors.terraform.instances import instances_by_key
 from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.values import Ref, Values, to_outline
+from auditor.readers.text.regex import compile_lazily
 
 _NAMES = ("name", "name_prefix", "account_id", "display_name")
 IDENTITY_ARGUMENTS = (
@@ -22,7 +22,7 @@ IDENTITY_ARGUMENTS = (
 )
 """Arguments that name the identity in a role binding or credential."""
 
-_REFERENCE = re.compile(r"\$\{((?:data\.)?[^.{}]+\.[^.{}]+)\.?([^{}]*)\}")
+_REFERENCE = compile_lazily(r"\$\{((?:data\.)?[^.{}]+\.[^.{}]+)\.?([^{}]*)\}")
 
 
 def find_identity(resource: Resource, folder: Folder) -> str:

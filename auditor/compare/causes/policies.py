@@ -13,11 +13,12 @@ from auditor.compare.causes.context import Audits, Policies, RuleChange, format_
 from auditor.compare.edits import find_edits
 from auditor.compare.policy_logic import has_same_logic
 from auditor.model.cause import Cause
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import plural
 
 MOST_CONTROLS = 3
 """Maximum number of added, changed or removed controls of a build that are named."""
-_PACKAGE = re.compile(r"(?m)^package\s+([\w.]+)")
+_PACKAGE = compile_lazily(r"(?m)^package\s+([\w.]+)")
 
 
 def policy_changes(audits: Audits) -> Iterator[RuleChange]:

@@ -32,6 +32,7 @@ from auditor.model.record import is_within
 from auditor.model.report import Report
 from auditor.policy.library import Library
 from auditor.readers import ci_environment
+from auditor.readers.folders import list_once
 from auditor.readers.git import trees
 from auditor.readers.git.checkout import find_checkout
 from auditor.readers.git.commits import Commits, Files
@@ -300,7 +301,11 @@ def _evaluate_sides(
 ) -> tuple[Configuration, Evaluation, Evaluation]:
     """Return the older configuration and both evaluations. Evidence that the change cannot affect is reused."""
     evaluator.cache.begin()
-    with trees.borrow_folders(sides.moves.old, sides.moves.new), files.track_opened_files() as opened:
+    with (
+        trees.borrow_folders(sides.moves.old, sides.moves.new),
+        list_once(sides.old.root),
+        files.track_opened_files() as opened,
+    ):
         old = _load_configuration(sides.old, evaluator.cache)
         old_evaluation = evaluator.evaluate(old, library)
     subfolder = old[0].root.relative_to(sides.old.top)
@@ -311,8 +316,9 @@ def _evaluate_sides(
     if same_rules and not may_be_affected(opened, old_evaluation.evidence.sources.values()):
         return old[0], old_evaluation, old_evaluation.in_folder(sides.new.root)
     evaluator.cache.touched = may_be_affected
-    new = _keep_production(old, _load_configuration(sides.new, evaluator.cache))
-    return old[0], old_evaluation, evaluator.evaluate(new, library, old_evaluation)
+    with list_once(sides.new.root):
+        new = _keep_production(old, _load_configuration(sides.new, evaluator.cache))
+        return old[0], old_evaluation, evaluator.evaluate(new, library, old_evaluation)
 
 
 def _compare_evaluations(

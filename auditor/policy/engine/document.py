@@ -6,18 +6,18 @@ OPA reads invalid JSON as YAML and allows 10,000 nested levels. The embedded eng
 from __future__ import annotations
 
 import json
-import re
 
 import msgspec
 
 from auditor.errors import EvidenceError
+from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 64
 
 _FOLD = bytes.maketrans(b"{}", b"[]")
 _DROP = bytes(code for code in range(256) if code not in b'[]{}"')
 _NUMBERS = bytes.maketrans(b"123456789E]}", b"000000000e,,")
-_HUGE = re.compile(rb"0e0000*,")  # an exponent with three digits or more, in a document translated with `_NUMBERS`
+_HUGE = compile_lazily(rb"0e0000*,")  # an exponent with three digits or more, in a document translated with `_NUMBERS`
 
 
 def check(document: bytes) -> None:

@@ -24,6 +24,7 @@ from auditor.policy.engine.places import one_line
 from auditor.policy.engine.queries import ControlQueries, check_loadable, control_query, document_error
 from auditor.policy.engine.streaming import default_jobs, in_order
 from auditor.programs import Limits, Result, Server, describe_exit
+from auditor.readers.text.regex import compile_lazily
 
 OLDEST = (1, 17, 0)
 LOAD_TIMEOUT = 30.0
@@ -33,7 +34,7 @@ BATCH_BYTES = 4 * 1024 * 1024
 BATCH_DOCUMENTS = 200
 BATCH_CONTROLS = 400  # Linux allows 128 KiB in one argument
 _HINT = "Install OPA from https://www.openpolicyagent.org/docs/#running-opa and add it to the PATH, or use --engine embedded."
-_VERSION = re.compile(r"^Version: v?(\d+)\.(\d+)\.(\d+)", re.MULTILINE)
+_VERSION = compile_lazily(r"^Version: v?(\d+)\.(\d+)\.(\d+)", re.MULTILINE)
 
 Named = tuple[str, bytes]
 

@@ -72,7 +72,7 @@ class Commits:
         self.missing: set[str] = set()
         """The objects that could not be read because this clone lacks them."""
         self._store = DiskObjectStore(self.common_folder / "objects")
-        self._trees: dict[str, list[TreeItem]] = {}
+        self._derived_trees: dict[str, list[TreeItem]] = {}
 
     def resolve(self, name: str) -> str:
         """Return the commit of a branch, a tag or an abbreviated hash, which can be followed by `~2` or `^`. Return ""
@@ -194,7 +194,7 @@ class Commits:
                 folder, items = stack.pop()
                 data = b"".join([b"%o %s\0%s" % (bits, name, unhexlify(sha)) for name, bits, sha in items])
                 tree = hashlib.sha1(b"tree %d\0%s" % (len(data), data), usedforsecurity=False).hexdigest()
-                self._trees[tree] = items
+                self._derived_trees[tree] = items
                 stack[-1][1].append((folder[len(stack[-1][0]) : -1], FOLDER, tree.encode()))
             while end := path.find(b"/", len(stack[-1][0])) + 1:
                 stack.append((path[:end], []))
@@ -202,7 +202,7 @@ class Commits:
 
     def walk_tree(self, tree: str, prefix: str = "") -> Iterator[tuple[str, Entry]]:
         """Yield the files of a tree, with `prefix` before their paths. Raises Unreadable."""
-        for path, mode, identity in self._trees.get(tree) or self._read_object(tree).items():
+        for path, mode, identity in self._derived_trees.get(tree) or self._read_object(tree).items():
             name = os.fsdecode(path)
             if name in {"", ".", ".."} or "/" in name or name.lower() == ".git":
                 raise Unreadable(f"the commit contains the invalid file name `{name}`")

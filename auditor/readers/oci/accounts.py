@@ -17,7 +17,6 @@ import base64
 import binascii
 import contextlib
 import os
-import re
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from pathlib import Path
@@ -28,6 +27,7 @@ import msgspec
 from auditor import programs
 from auditor.readers.oci.strict_json import get_text, get_value
 from auditor.readers.text import files
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import capitalize
 
 HUB = "docker.io"
@@ -36,7 +36,7 @@ IDENTITY_USER = "<token>"
 """The user name that marks the secret as an identity token instead of a password."""
 HELPER_TIMEOUT = 30.0
 """Seconds to wait for a credential helper."""
-_PROGRAM = re.compile(r"[A-Za-z0-9._-]+")
+_PROGRAM = compile_lazily(r"[A-Za-z0-9._-]+")
 _MAX_BYTES = 1024 * 1024
 
 

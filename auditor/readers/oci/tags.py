@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
-_VERSION = re.compile(r"\D*(\d+(?:\.\d+)*)")
-_PLAIN = re.compile(r"v?\d")
+from auditor.readers.text.regex import compile_lazily
+
+_VERSION = compile_lazily(r"\D*(\d+(?:\.\d+)*)")
+_PLAIN = compile_lazily(r"v?\d")
 
 
 def latest_release(tags: Iterable[str], pattern: str) -> str:

@@ -11,6 +11,7 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from auditor.model.configuration import LeaversFile
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip, plural
 
 MOST_TITLE_ROWS = 20
@@ -29,9 +30,9 @@ _HEADERS = {
 }
 """Type of column -> pattern for the letters of its header, without remarks in parentheses."""
 _MONTHS = "january february march april may june july august september october november december".split()  # noqa: SIM905
-_TIME = re.compile(r"(?:t|,? +)\d{1,2}:\d\d.*")
-_WEEKDAY = re.compile(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
-_SUMMARY = re.compile(
+_TIME = compile_lazily(r"(?:t|,? +)\d{1,2}:\d\d.*")
+_WEEKDAY = compile_lazily(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
+_SUMMARY = compile_lazily(
     r"(?:#|(?:grand |sub)?total|generated|exported|end of report)(?:[ :]|$)|(?:sum|summe|gesamt|count) ?(?:[:\d]|$)"
     r"|\(?\d+ (?:rows|records)",
     re.IGNORECASE,

@@ -1,4 +1,4 @@
-"""Values that depend only on the files of this package: compiled patterns, tables and linked policies.
+"""Values that depend only on this package and the policies: compiled patterns, tables and linked rules.
 
 `cli/startup_cache.py` keeps them between runs. Without it, each value is computed when it is needed.
 """
@@ -29,7 +29,7 @@ values = Prepared()
 
 
 def prepare(module: str, source: object, compute: Callable[[], T]) -> T:
-    """Return the result of `compute`, or that of an earlier run. Never pass text of an audited repository.
+    """Return the result of `compute`, or that of an earlier run. The result must not contain audited text.
 
     `module`: the `__file__` of the code that computes it. `source`: all its input. Both the input and the result
     consist of texts, numbers, lists and dictionaries.

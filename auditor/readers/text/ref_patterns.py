@@ -11,9 +11,11 @@ import re
 from collections import defaultdict
 from functools import lru_cache
 
+from auditor.readers.text.regex import compile_lazily
+
 MAX_LENGTH = 4096
 _ANY_DEPTH, _MANY, _ONE = "**/", "*", "?"
-_TOKEN = re.compile(r"(?:(?<=/)|^)(?:\*\*/)+|\*+|\?|\[[!^]?[^]/]+\]|\\.|.", re.DOTALL)
+_TOKEN = compile_lazily(r"(?:(?<=/)|^)(?:\*\*/)+|\*+|\?|\[[!^]?[^]/]+\]|\\.|.", re.DOTALL)
 
 
 def is_pattern(ref: str) -> bool:

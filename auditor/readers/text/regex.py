@@ -35,8 +35,9 @@ class _LazyPattern(Generic[AnyStr]):
         """Return the arguments from which `re.compile` creates the pattern. Computing them takes nearly all its time."""
         flags = int(self._flags)
         tree = sys.modules["re._parser"].parse(self.pattern, flags)
-        code, state = sys.modules["re._compiler"]._code(tree, flags), tree.state  # noqa: SLF001
-        names = {number: name for name, number in state.groupdict.items()}
+        code: list[int] = sys.modules["re._compiler"]._code(tree, flags)  # noqa: SLF001
+        state: Any = tree.state
+        names: dict[int, str] = {number: name for name, number in state.groupdict.items()}
         return [
             flags | state.flags,
             [*map(int, code)],

@@ -56,7 +56,7 @@ ASPECT_NAMES: dict[Aspect, str] = {
 }
 """Aspect -> type of evidence."""
 
-COMMAND = re.compile(r"(##(?:vso|teamcity)?)\[")
+COMMAND = compile_lazily(r"(##(?:vso|teamcity)?)\[")
 """The start of a command in the logs of CI systems. It can be anywhere in a line."""
 
 _INVISIBLE = compile_lazily(

@@ -6,7 +6,6 @@ GitHub creates a record for each job that uses an environment, and other program
 from __future__ import annotations
 
 import json
-import re
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
@@ -16,6 +15,7 @@ from auditor.collectors.github.repository import GithubRepository
 from auditor.model.evidence import Period
 from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
+from auditor.readers.text.regex import compile_lazily
 
 NEEDS = "Deployments: read"
 PAGE = "/deployments"
@@ -29,7 +29,7 @@ _FIELDS = (
     "databaseId createdAt commitOid state creator { __typename login } "
     "statuses(first: 20) { totalCount nodes { state createdAt logUrl } }"
 )
-_RUN_URL = re.compile(r"https?://[^/]+/[^/]+/[^/]+/actions/runs/(\d{1,18})\b(.*/jobs?/)?")
+_RUN_URL = compile_lazily(r"https?://[^/]+/[^/]+/[^/]+/actions/runs/(\d{1,18})\b(.*/jobs?/)?")
 """The URL of a run or job. It can contain a former name of the repository."""
 _STARTED = {"IN_PROGRESS", "SUCCESS"}
 _SUCCEEDED = {"ACTIVE", "SUCCESS", "INACTIVE", "DESTROYED"}

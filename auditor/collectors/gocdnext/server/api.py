@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator
 from email.utils import parsedate_to_datetime
@@ -19,6 +18,7 @@ from auditor.readers.http.client import MAX_PAGES, RETRY_HINT, Client, Server, T
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.json_locations import ResponseDocument
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.times import now, parse_time
 
 TOKEN = "GOCDNEXT_TOKEN"  # noqa: S105 - the name of a variable
@@ -28,7 +28,7 @@ ADMIN_HINT = "Set `sources.gocdnext.admin_file` or `admin_url`, or use a token w
 MAX_FAILURES = 2
 """Server errors after which requests of the same type are no longer sent, because each is retried for seconds."""
 _NEEDS_MAINTAINER = ("/crons", "/pr-head-config", "/deploy-targets")
-_ID = re.compile(r"[0-9a-f-]{36}")
+_ID = compile_lazily(r"[0-9a-f-]{36}")
 
 T = TypeVar("T")
 E = TypeVar("E", bound=Entry)

@@ -5,7 +5,6 @@ Similar names never make two accounts the same person. They only make the answer
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
@@ -16,10 +15,11 @@ from msgspec import Struct
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.records import User
 from auditor.model.configuration import Scope, find_sole_holders
+from auditor.readers.text.regex import compile_lazily
 
-_PRIVATE_ADDRESS = re.compile(r"(?:\d+\+)?([^@]+)@users\.noreply\.[^@]+")
+_PRIVATE_ADDRESS = compile_lazily(r"(?:\d+\+)?([^@]+)@users\.noreply\.[^@]+")
 """The address that GitHub uses in commits to hide the real one. It contains the login."""
-_TAG = re.compile(r"\+[^@]*(?=@)")
+_TAG = compile_lazily(r"\+[^@]*(?=@)")
 SERVICE_ACCOUNT = "@service-account"
 """The end of the address of a service account."""
 ANONYMOUS = "an anonymous request"

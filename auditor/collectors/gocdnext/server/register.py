@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import re
 from collections import defaultdict
 from collections.abc import Iterator
 
@@ -32,9 +31,10 @@ from auditor.model.readings import (
     Wanted,
 )
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.times import seconds_between
 
-_DIGEST = re.compile(r"sha256:[0-9a-f]{64}\b")
+_DIGEST = compile_lazily(r"sha256:[0-9a-f]{64}\b")
 _RUN_PATH = "/runs/"
 """The part of an error message which shows that the request was for a single run."""
 _DAY = 24 * 60 * 60

@@ -18,10 +18,11 @@ from auditor.collectors.kubernetes.engines import CONNAISSEUR
 from auditor.model.place import At
 from auditor.readers.text.document import Document
 from auditor.readers.text.node_builder import parse_embedded
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError
 
 LABEL = "securesystemsengineering.connaisseur/webhook"
-_NAME = re.compile(r"connaisseur", re.IGNORECASE)
+_NAME = compile_lazily(r"connaisseur", re.IGNORECASE)
 FLAGS = {
     "DETECTION_MODE": "detectionMode",
     "AUTOMATIC_CHILD_APPROVAL": "automaticChildApproval",

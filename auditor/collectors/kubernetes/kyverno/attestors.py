@@ -3,7 +3,6 @@ match."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -18,10 +17,11 @@ from auditor.collectors.kubernetes.admission.attestors import (
 from auditor.collectors.kubernetes.admission.identities import identity, split_identity
 from auditor.collectors.kubernetes.admission.keys import Key
 from auditor.collectors.kubernetes.kyverno.policies import Entry, Rule
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, text_of
 
-_REFERENCE = re.compile(r"^(k8s|awskms|gcpkms|azurekms|hashivault|pkcs11|gitlab|https?)://")
-_VARIABLE = re.compile(r"\{\{\s{0,20}([A-Za-z0-9_]{1,63})")
+_REFERENCE = compile_lazily(r"^(k8s|awskms|gcpkms|azurekms|hashivault|pkcs11|gitlab|https?)://")
+_VARIABLE = compile_lazily(r"\{\{\s{0,20}([A-Za-z0-9_]{1,63})")
 _MAX_NESTING = 8
 
 

@@ -14,6 +14,7 @@ from auditor.collectors.kubernetes.engines import (
     POLICY_CONTROLLER,
 )
 from auditor.readers.text import redact
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 LONGEST = 400
@@ -25,23 +26,23 @@ ROLE = (
 _SEE = "Correct what the message describes, or use a namespace where it does not apply."
 
 # upstream: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/admission/plugin/webhook/errors/statuserror.go, since 1.18
-_DENIED = re.compile(r'admission webhook "([^"]+)" denied the request(?:: | )(.*)', re.DOTALL)
+_DENIED = compile_lazily(r'admission webhook "([^"]+)" denied the request(?:: | )(.*)', re.DOTALL)
 _WEBHOOKS = {
     KYVERNO: re.compile(r"(?:^|\.)kyverno\.svc(?:-|$)"),
     POLICY_CONTROLLER: re.compile(r"^policy\.sigstore\.dev$"),
     CONNAISSEUR: re.compile(r"^connaisseur\b"),
 }
 # upstream: kyverno/kyverno pkg/webhooks/resource/ivpol/handler.go, since 1.14
-_FAILED = re.compile(r"(?:^|; )Policy \S+ failed: ")
+_FAILED = compile_lazily(r"(?:^|; )Policy \S+ failed: ")
 """Matches messages of Kyverno's ImageValidatingPolicies. `error` instead of `failed` means that the image could not be
 read."""
 
 # upstream: sigstore/cosign pkg/cosign/verify.go, since 2.0
-_UNSIGNED = re.compile(
+_UNSIGNED = compile_lazily(
     r"no signatures (?:found|associated)|no signature is associated with|no valid bundles exist in registry"
 )
-_NONE_VALID = re.compile(r"no matching signatures")
-_UNREAD = re.compile(
+_NONE_VALID = compile_lazily(r"no matching signatures")
+_UNREAD = compile_lazily(
     r"dial tcp|connection re(?:fused|set)|no such host|timeout|timed out|deadline exceeded|context canceled|x509: "
     r"|\bEOF\b|UNAUTHORIZED|DENIED|TOOMANYREQUESTS|MANIFEST_UNKNOWN|NAME_UNKNOWN|unexpected status code|"
     r"server gave HTTP"

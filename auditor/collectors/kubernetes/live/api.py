@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
@@ -24,6 +23,7 @@ from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import KEPT_HEADERS, StoredResponse
 from auditor.readers.text import redact, times
 from auditor.readers.text.json_locations import ResponseDocument
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 PAGE = 500
@@ -34,7 +34,7 @@ LONGEST = 300.0
 """Maximum number of seconds for reading a cluster."""
 MAX_STUMBLES = 3
 """Maximum number of server errors, for example if a conversion webhook is unavailable."""
-_VERSION = re.compile(r"v(\d{1,3})\.(\d{1,3})\b")
+_VERSION = compile_lazily(r"v(\d{1,3})\.(\d{1,3})\b")
 LOG_IN = "Log in again, or configure another context."
 ROLE = "Run `auditor init --kubernetes` to print the required role."
 

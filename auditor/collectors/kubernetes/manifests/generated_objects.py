@@ -23,7 +23,7 @@ from auditor.readers.text.yaml import Node
 
 INFLATED = "HelmChartInflationGenerator"
 """Kind of object that stands for an entry of `helmCharts`."""
-SUGGESTS_POLICIES = re.compile(r"(?i)kyverno|polic|sigstore|cosign|connaisseur|admission|gatekeeper")
+SUGGESTS_POLICIES = compile_lazily(r"(?i)kyverno|polic|sigstore|cosign|connaisseur|admission|gatekeeper")
 """Matches names and addresses of remote sources that may contain policies for images."""
 _ADMISSION = frozenset(ADMISSION_KINDS)
 _SETTINGS_GENERATOR = compile_lazily(r"(?i)\w*secrets?(?:generator|from\w+)?|configmapgenerator")
@@ -32,7 +32,7 @@ _DECRYPTING = frozenset({"ksops", "kustomizesops", "sops"})
 """Kinds of generators that decrypt files with objects of any kind."""
 _ENCRYPTED_KIND = compile_lazily(rb"^kind:[ \t\"']*ENC\[.*$", re.MULTILINE)
 _SPEC = compile_lazily(rb"^(?:spec|items|webhooks|rules|subjects):", re.MULTILINE)
-_CONTROLLER_SETTINGS = re.compile(r"^(kyverno|config-policy-controller|.{0,40}connaisseur.{0,40})$")
+_CONTROLLER_SETTINGS = compile_lazily(r"^(kyverno|config-policy-controller|.{0,40}connaisseur.{0,40})$")
 _DECIDING = compile_lazily(
     "|".join([*(re.escape(f"{group}/") for group in sorted(CONTROLLER_GROUPS)), r"kind\W+\w+AdmissionPolicy"])
 )

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from pathlib import Path
 
 from auditor.collectors.kubernetes.manifests.kustomization import exists
 from auditor.readers.text import globs
+from auditor.readers.text.regex import compile_lazily
 
-_GLOB = re.compile(r"[*?\[]")
+_GLOB = compile_lazily(r"[*?\[]")
 
 
 def expand(pattern: str, root: Path) -> Iterator[Path]:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.analysis.kubernetes.objects import VALUES, WORKLOADS, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.analysis.rollouts import KINDS, OBJECTS
@@ -19,7 +17,7 @@ _WEBHOOKS = frozenset({"MutatingWebhookConfiguration", "ValidatingWebhookConfigu
 _POLICIES = frozenset(kind.kind for kind in POLICY_KINDS)
 RELEVANT = WORKLOADS | _POLICIES | _WEBHOOKS | {"Namespace", "ConfigMap", "Secret", VALUES, *OBJECTS}
 """Kinds of objects that controls evaluate, or that affect what they evaluate."""
-CONTROLLERS = re.compile(r"kyverno|sigstore|cosign|policy-controller|connaisseur")
+CONTROLLERS = compile_lazily(r"kyverno|sigstore|cosign|policy-controller|connaisseur")
 """Matches the name or service of a webhook that belongs to an admission controller."""
 _PERSON = compile_lazily(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?(?:User|Group)\b""")
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 
 from msgspec import Struct
@@ -14,7 +13,7 @@ from auditor.readers.text import scalars
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, text_of
 
-_LITERAL = re.compile(r"[\w-]+")
+_LITERAL = compile_lazily(r"[\w-]+")
 _INDEX = compile_lazily(r"-?[0-9]{1,9}")
 
 

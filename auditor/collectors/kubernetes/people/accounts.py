@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from fnmatch import fnmatchcase
 
 from auditor.collectors.kubernetes.live.roles import principals
 from auditor.model.configuration import Scope
+from auditor.readers.text.regex import compile_lazily
 
 _EVERYONE = frozenset(
     {
@@ -29,7 +29,7 @@ _PROVIDERS = {
     "Flux": r"user:gotk:[^:]+:reconciler",
 }
 """Product -> its components, and the administrator accounts that exist in each of its clusters."""
-_BUILT_IN = re.compile("|".join(_PROVIDERS.values()))
+_BUILT_IN = compile_lazily("|".join(_PROVIDERS.values()))
 
 
 class PeopleFilter:

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from msgspec import Struct
@@ -15,7 +14,7 @@ from auditor.readers.text.validation_rules import ValidationRule, Violations, fi
 from auditor.readers.text.yaml import Node
 
 FORMS = ("key", "keyless", "static")
-GLOB = re.compile(r"^[a-zA-Z0-9_:/*.@-]{1,1000}$")
+GLOB = compile_lazily(r"^[a-zA-Z0-9_:/*.@-]{1,1000}$")
 _KMS = compile_lazily(r"^(?:awskms|gcpkms|azurekms|hashivault)://")
 _HASHES = ("sha224", "sha256", "sha384", "sha512")
 _RESOURCES = {"pods", "deployments", "replicasets", "statefulsets", "daemonsets", "jobs", "cronjobs"}

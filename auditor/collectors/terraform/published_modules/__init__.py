@@ -7,7 +7,6 @@ evaluated like resources in files. To support another module, read its source, a
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from dataclasses import replace
 
@@ -16,12 +15,13 @@ from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.published_modules import aws, azure, google
 from auditor.collectors.terraform.published_modules.arguments import Arguments
 from auditor.collectors.terraform.values import Values
+from auditor.readers.text.regex import compile_lazily
 
-_REGISTRY = re.compile(
+_REGISTRY = compile_lazily(
     r"(?:registry\.(?:terraform\.io|opentofu\.org)/)?(?P<owner>[\w-]+)/(?P<name>[\w-]+)/(?P<provider>\w+)"
     r"(?://(?P<folder>[\w/.-]+))?"
 )
-_GITHUB = re.compile(
+_GITHUB = compile_lazily(
     r"(?:git::)?(?:(?:https|ssh)://)?(?:git@)?github\.com[/:](?P<owner>[\w-]+)"
     r"/terraform-(?P<provider>[a-z]+)-(?P<name>[\w-]+?)(?:\.git)?(?://(?P<folder>[\w/.-]+))?(?:\?.*)?"
 )

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from auditor.model.register import Completeness, Register, Row, TestName, TestResult, TestStatus
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.register import marks
 from auditor.reports.common.register.wording import (
     DEVIATIONS,
@@ -22,7 +22,7 @@ from auditor.words import join_quoted, plural, shorten_list
 
 SAMPLE_NAME = "changes"
 """The name in the sort key of the sample, in place of a control."""
-_DATE = re.compile(r"((?:\bon )?\d{4}-\d\d-\d\d(?: \d\d:\d\d)?)")
+_DATE = compile_lazily(r"((?:\bon )?\d{4}-\d\d-\d\d(?: \d\d:\d\d)?)")
 
 
 class Deviation(NamedTuple):

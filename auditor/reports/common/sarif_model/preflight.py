@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import gzip
 import json
-import re
 from collections.abc import Iterator
 from typing import Any
 
 from auditor.errors import EvidenceError
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.sarif_model.identity import GITHUB_KEY
 from auditor.reports.common.sarif_model.locations import ROOT
 from auditor.reports.common.sarif_model.rules import LONGEST_NAME, LONGEST_TEXT, MOST_TAGS
@@ -22,7 +22,7 @@ MOST_BYTES = 10_000_000
 MOST_RESULTS = 5_000
 MOST_RULES = 25_000
 
-_LINK = re.compile(r"(?<!\\)\]\((\d+)\)")
+_LINK = compile_lazily(r"(?<!\\)\]\((\d+)\)")
 
 
 def check(text: str) -> None:

@@ -6,7 +6,6 @@ gocdnext copies the labels of a pull request once, from the webhook. A waiting g
 
 from __future__ import annotations
 
-import re
 from datetime import datetime
 
 from auditor.collectors.gocdnext.server.missing import Missing
@@ -14,8 +13,9 @@ from auditor.collectors.gocdnext.server.projects import Project
 from auditor.collectors.gocdnext.server.records import Run
 from auditor.evidence.context import LabelEvent
 from auditor.readers.http.errors import RequestError
+from auditor.readers.text.regex import compile_lazily
 
-_PULL_REQUEST = re.compile(r"https?://[^/]+/([\w.-]+/[\w.-]+)/pull/\d+")
+_PULL_REQUEST = compile_lazily(r"https?://[^/]+/([\w.-]+/[\w.-]+)/pull/\d+")
 _CHECK_HINT = "Check the timeline of the pull request, and record the result as a waiver."
 
 
