@@ -13,7 +13,7 @@ from auditor.readers.http.response_store import cache_folder, is_private, write_
 from auditor.readers.text.prepared import values
 
 NAME = "startup.bin"
-MAX_BYTES = 3 * 1024 * 1024
+MAX_BYTES = 2 * 1024 * 1024
 """Above this size, the file keeps only the values of the last run."""
 _CHECKSUM_BYTES = 32
 

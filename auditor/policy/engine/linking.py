@@ -7,6 +7,7 @@ interpreter evaluates the same expressions. docs/contributing/engine.md describe
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import hashlib
 import re
@@ -52,7 +53,7 @@ class Linker:
             self._sources.clear()  # another module could add to a built-in rule
         self._numbers = {package: number for number, package in enumerate(self._sources)}
         self._statements = functools.cache(self._split)
-        self._renamed = functools.cache(self._rename)
+        self._renamed = functools.cache(self._rename_package)
         self._resolved = functools.cache(self._resolve)
         self._linked = functools.lru_cache(KEPT_MODULES)(self._link)
 
@@ -78,18 +79,13 @@ class Linker:
         while pending:
             rule = pending.pop()
             if rule not in texts:
-                texts[rule], used = self._renamed(*rule)
-                pending += used
+                if (renamed := self._renamed(rule[0]).get(rule[1])) is None:
+                    raise NotLinkable
+                texts[rule] = renamed[0]
+                pending += ((package, name) for package, name in renamed[1])
         return "\n".join(["package linked", _IMPORT, *texts.values(), ""])
 
     def _link(self, controls: tuple[str, ...]) -> str:
-        return prepare(__file__, (self._digest, controls), lambda: self._build(controls))
-
-    @functools.cached_property
-    def _digest(self) -> bytes:
-        return hashlib.sha256(msgspec.msgpack.encode(self._sources)).digest()
-
-    def _build(self, controls: tuple[str, ...]) -> str:
         answers = ",\n".join(
             f'"{control}": {{"subjects": {self.name(f"controls.{control}", "subjects")}, '
             f'"failures": {self.name(f"controls.{control}", "failures")}}}'
@@ -112,12 +108,26 @@ class Linker:
                     raise NotLinkable
         return rules
 
+    @functools.cached_property
+    def _digest(self) -> bytes:
+        return hashlib.sha256(msgspec.msgpack.encode(self._sources)).digest()
+
+    def _rename_package(self, package: str) -> dict[str, tuple[str, list[Rule]]]:
+        """Return the result of `_rename` for each rule of a package that can be linked."""
+
+        def rename() -> dict[str, tuple[str, list[Rule]]]:
+            renamed = {}
+            for name in self._statements(package):
+                with contextlib.suppress(NotLinkable):
+                    renamed[name] = self._rename(package, name)
+            return renamed
+
+        return prepare(__file__, (self._digest, package), rename)
+
     def _rename(self, package: str, name: str) -> tuple[str, list[Rule]]:
         """Return the text of a rule without comments and with new names, and the rules to which it refers. A variable
         with the name of a rule is also renamed, so that it still hides this rule."""
         rules = self._statements(package)
-        if name not in rules:
-            raise NotLinkable
         parts = _TOKEN.split(rules[name])
         used: list[Rule] = []
         replacements = {}

@@ -32,7 +32,7 @@ def prepare(module: str, source: object, compute: Callable[[], T]) -> T:
     """Return the result of `compute`, or that of an earlier run. The result must not contain audited text.
 
     `module`: the `__file__` of the code that computes it. `source`: all its input. Both the input and the result
-    consist of texts, numbers, lists and dictionaries.
+    consist of texts, numbers, lists and dictionaries. A tuple can come back as a list.
     """
     if values.stored is None:
         return compute()
