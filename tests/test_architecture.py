@@ -216,7 +216,7 @@ def test_the_collector_of_contributing_works(tmp_path):
     assert [gap.kind for gap in collect()] == ["update_bot"]
     bots = names["discover"](Tree(tmp_path, tmp_path))
     file = File(bots.tree, tmp_path, "renovate.json", "renovate.json")
-    file.owners = (bots,) if bots.owns(file) else ()
+    file.owners = (bots,) if bots.owns_file(file) else ()
     bots.see(file)
     assert bots.sources() == [{"path": "renovate.json"}]
 

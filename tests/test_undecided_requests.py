@@ -53,3 +53,8 @@ def test_tests_before_a_deployment_are_no_condition(tmp_path):
 def test_a_self_hosted_runner_needs_no_secret(tmp_path):
     steps = job(DECIDE, step(DEPLOY, ""), step("gh pr comment", "GH_PAT", **GUARD), **{"runs-on": "self-hosted"})
     assert status(tmp_path, {"go": steps}) == "fail"
+
+
+@pytest.mark.parametrize(("code", "expected"), [(0, "unknown"), (1, "fail")])
+def test_a_program_can_end_the_script_early(tmp_path, code, expected):
+    assert status(tmp_path, {"go": job(step(f"python due.py || exit {code}\n{DEPLOY}", "KUBECONFIG"))}) == expected

@@ -70,7 +70,7 @@ def _list_files(tree: Tree, discoveries: Collection[Discovery]) -> tuple[list[Fi
             unlisted[file] = isinstance(item, BeyondLimit)
         files.append(file)
     for discovery in discoveries:
-        for file in filter(discovery.owns, files):
+        for file in filter(discovery.owns_file, files):
             file.owners += (discovery,)
     return files, unlisted
 

@@ -239,9 +239,13 @@ class Discovery:
         self.left_out: list[Path] = []
         """Files and folders that are not in use."""
 
-    def owns(self, file: File) -> bool:
+    def owns(self, path: Path) -> bool:
         """Return whether a file, or a folder that cannot be listed, belongs to this source according to its name."""
         return False
+
+    def owns_file(self, file: File) -> bool:
+        """Return `owns` for a listed file. Override this method instead to avoid the cost of a `Path` for each file."""
+        return type(self).owns is not Discovery.owns and self.owns(file.path)
 
     def options(self, paths: list[str]) -> object:
         """Return the options that read these paths, or a list of options for several entries."""

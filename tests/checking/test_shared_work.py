@@ -1,8 +1,12 @@
 """Both sides of a change share unchanged folders and workflows. This must not change the report."""
 
+from types import SimpleNamespace
+
 import pytest
+from msgspec import UNSET
 
 from auditor.collectors.github_actions import collecting
+from auditor.compare import Changes
 from auditor.readers.git import trees
 from tests.checking.test_check import commit, edit, git
 from tests.checking.test_once import disable_reuse, report
@@ -58,3 +62,9 @@ def test_only_affected_workflows_are_analyzed_again(tmp_path, monkeypatch, is_co
     disable_reuse(monkeypatch)
     monkeypatch.setattr(trees, "find_equal_folders", lambda *_: set())
     assert quick == report(folder, "whole")
+
+
+def test_a_field_that_one_side_omits_has_changed_words():
+    sides = [SimpleNamespace(job={"a": SimpleNamespace(runner=value)}) for value in (UNSET, ["self-hosted"])]
+    changes, change = SimpleNamespace(old=sides[0], new=sides[1]), SimpleNamespace(kind="job", id="a", field="runner")
+    assert Changes.changed_words(changes, change) == {"self-hosted"}

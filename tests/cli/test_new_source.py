@@ -33,8 +33,8 @@ class Config(Record, frozen=True, kw_only=True):
 
 
 class Ships(Discovery):
-    def owns(self, file):
-        return file.folder.name == PIPELINES
+    def owns(self, path):
+        return path.parent.name == PIPELINES
 
     def options(self, paths):
         return {"paths": paths}

@@ -14,7 +14,7 @@ from auditor.readers.text import files
 class Workflows(Discovery):
     """Finds the folders with workflows. Each of them belongs to a repository of its own."""
 
-    def owns(self, file: File) -> bool:
+    def owns_file(self, file: File) -> bool:
         if file.suffix in SUFFIXES:
             return "/".join(file.folder.parts[-2:]) == PIPELINES
         return file.name in PIPELINES and f"{file.folder.name}/{file.name}" == PIPELINES

@@ -19,7 +19,7 @@ class Pipelines(Discovery):
     )
     defaults: Mapping[str, str] = {"version": "0.93"}
 
-    def owns(self, file: File) -> bool:
+    def owns_file(self, file: File) -> bool:
         return file.name == PIPELINES or (file.suffix in {".yaml", ".yml"} and file.folder.name == PIPELINES)
 
     def see(self, file: File) -> None:

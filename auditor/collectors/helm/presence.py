@@ -12,7 +12,7 @@ _MARKS = (b"argoproj.io/", b"toolkit.fluxcd.io/", b"repoURL", b"elmChart", b"\nr
 class ChartPresence(Presence):
     """Looks for a chart, or for a file that may deploy a folder."""
 
-    def owns(self, file: File) -> bool:
+    def owns_file(self, file: File) -> bool:
         return file.name == "Chart.yaml"
 
     def is_indicated_by(self, file: File) -> bool:

@@ -32,7 +32,7 @@ class Repositories(Discovery):
         )
         return (comment,) if self.sql else ()
 
-    def owns(self, file: File) -> bool:
+    def owns_file(self, file: File) -> bool:
         return file.name == "CODEOWNERS" or looks_like_migration(file.relative)
 
     def see(self, file: File) -> None:

@@ -12,7 +12,7 @@ from auditor.readers.text.hcl.trusts import has_external_trust
 class TrustDiscovery(Discovery):
     """Finds folders with external trust policies."""
 
-    def owns(self, file: File) -> bool:
+    def owns_file(self, file: File) -> bool:
         return file.name.endswith(TERRAFORM)
 
     def see(self, file: File) -> None:

@@ -29,6 +29,7 @@ from auditor.readers.shell.tree import (
     ShellError,
     SimpleCommand,
 )
+from auditor.readers.shell.unread_output import ends_successfully, tests_unread_program
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
@@ -151,6 +152,8 @@ def _run_item(item: Item, context: Context, state: State) -> str:
             runs = item.operators[index - 1] == "&&"
             earlier = Item(item.pipes[:index], item.operators[: index - 1])
             truth = conditions.evaluate_item(earlier, state) if index <= MAX_TESTS else conditions.EITHER
+            if not runs and truth.result is None and tests_unread_program([earlier], state):  # `PROGRAM || exit 0`
+                truth = conditions.UNDECIDED if ends_successfully(pipe) else truth
             fork = branches.Fork(state, state.locate(_find_line(item)))
             output = fork.run(run_pipe, occurs=runs in truth.occurring) if runs in truth.possible else printed
             printed = printed if output in _NO_OUTPUT else output

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from auditor.readers.shell import constants
 from auditor.readers.shell.state import State
-from auditor.readers.shell.tree import Item, Piece, SimpleCommand, Word
+from auditor.readers.shell.tree import Item, Piece, Pipe, SimpleCommand, Word
 from auditor.readers.text.regex import compile_lazily
 
 _INTERPRETER = compile_lazily(r"python[\d.]*|node|tsx|ts-node|bun|deno|ruby|perl|php|go|npx|uv|poetry")
@@ -27,9 +27,15 @@ def decides_for_pull_request(words: Sequence[Word], state: State) -> bool:
 
 
 def tests_unread_program(condition: Sequence[Item], state: State) -> bool:
-    """Return whether an `if` tests the exit code of such a program. Tests and builds are expected to succeed."""
+    """Return whether a condition tests the exit code of such a program. Tests and builds are expected to succeed."""
     commands = (words for words in _list_commands(condition) if not _CHECKS.search(" ".join(words[:4])))
     return any(map(is_unread_program, commands)) and _is_for_pull_request(state)
+
+
+def ends_successfully(pipe: Pipe) -> bool:
+    """Return whether a command is `exit 0`."""
+    node = pipe.parts[0].node
+    return isinstance(node, SimpleCommand) and [word.raw for word in node.words] == ["exit", "0"]
 
 
 def _is_for_pull_request(state: State) -> bool:
