@@ -9,7 +9,7 @@ import yaml
 
 from auditor.config import answers
 from auditor.model.report import Report
-from auditor.reports.common import priorities, unverified
+from auditor.reports.common import priorities, unverified, view
 from tests import auditing
 from tests.services.cases import ON_TAG, guarded
 from tests.services.organization import PAY, collect, workflow
@@ -86,6 +86,7 @@ def test_unpinned_action_does_not_fail_a_prerequisite(tmp_path):
     report = auditing.audit(tmp_path)
     assert "digests.plugins_pinned" in auditing.controls_with(report, "fail")
     assert not report.prerequisites["2"].counts["fail"]
+    assert [section.title for section in view.sections(report)].count("Digest pinning") == 1
 
 
 def test_branch_of_a_fork_is_explained(tmp_path):

@@ -23,7 +23,7 @@ other_work: [
 
 # Words that name a change without a new version. Controls about deployments do not apply to it.
 maintenance: [
-  backfill, backup, bootstrap, cleaner, cleanup, clear, dbt, destroy, flush, invalidate, migrate, migration,
+  backfill, backup, bootstrap, cleaner, cleanup, dbt, destroy, invalidate, migrate, migration,
   migrations, prune, purge, reindex, restart, restore, rotate, seed, teardown,
 ]
 

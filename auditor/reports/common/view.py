@@ -86,6 +86,8 @@ def count_statuses(results: Iterable[Result]) -> dict[Status, int]:
 def section_of(report: Report, control: AskedControl) -> str:
     """Return the key of the section that contains a control: its prerequisite or its family."""
     number = str(control.prerequisite or "")
+    if not number and control.family == "digests":  # pinned actions; a prerequisite has the title of this family
+        return "pipelines"
     return number if number in report.prerequisites else control.family
 
 
