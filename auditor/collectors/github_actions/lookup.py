@@ -40,6 +40,7 @@ T = TypeVar("T")
 PATH = compile_lazily(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 """An expression that only reads a context value, such as `needs.build.outputs.digest`."""
 _STEP_OUTPUT = compile_lazily(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
+_ANY_RESULT = known("success", "failure", "cancelled", "skipped")
 _SECRET_INDEX = compile_lazily(r"secrets\[([^\[\]]+)\]")
 
 
@@ -159,11 +160,14 @@ class Lookup(Struct, frozen=True, kw_only=True):
             text = self.leg.get(".".join(rest))
             return self._matrix_values(rest) if text is None else self.value_of(text)
         if context == "needs" and not rest and self.find_result:  # `needs.*.result`
-            names = (need.text for need in self.node.job.needs)
-            return known({name: {"result": self((context, name, "result")), "outputs": UNKNOWN} for name in names})
+            results = {need.text: self.find_result(self.prefix + need.text) for need in self.node.job.needs}
+            self.run.budget.spend(len(results))
+            return known(
+                {job: {"result": result or _ANY_RESULT, "outputs": UNKNOWN} for job, result in results.items()}
+            )
         if context == "needs" and rest[1:] == ("result",):
             result = self.find_result(self.prefix + rest[0]) if self.find_result else "success"
-            return known(result) if result else known("success", "failure", "cancelled", "skipped")
+            return known(result) if result else _ANY_RESULT
         if context == "steps" and len(rest) == 3 and f"{self.step_prefix}{rest[0]}.{rest[2]}" in self.step_outputs:
             return known(self.step_outputs[f"{self.step_prefix}{rest[0]}.{rest[2]}"])
         if context in {"steps", "needs"} and len(rest) == 3 and rest[1].lower() == "outputs":

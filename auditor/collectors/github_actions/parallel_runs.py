@@ -93,6 +93,8 @@ def _ignores_order(expression: Expression) -> bool:
     match expression:
         case Call("contains", (results, Literal(str(word)))) if word.isalpha() and _lists_results(results):
             return True
+        case Call("tojson", (Access("needs", ()),)):  # the text is unknown in each run, because it contains outputs
+            return True
         case Call(arguments=parts) | Logical(operands=parts):
             return all(map(_ignores_order, parts))
         case Comparison(left=left, right=right):

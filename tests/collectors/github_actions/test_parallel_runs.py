@@ -1,6 +1,7 @@
 """Conditions that read the results of all needed jobs, evaluated for many runs at once."""
 
 from itertools import product
+from unittest.mock import patch
 
 import pytest
 
@@ -24,6 +25,7 @@ def after_jobs(names: list[str]) -> Lookup:
         "contains(toJSON(needs.*.result), 'success') == false",
         "!(needs.a.result == 'skipped' || contains(needs.*.result, 'failure') || needs.b.result == 'success')",
         "contains(join(needs.*.result, ' '), 'skipped')",
+        "contains(toJSON(needs), 'failure') == (needs.a.result == 'success')",
         "contains(join(needs.*.result), 'failure,success')",
         "contains(join(needs.*.result, ''), 'failuresuccess')",
         "contains(needs.*.result, 'skipped') == startsWith(join(needs.*.result), 'failure')",
@@ -40,10 +42,19 @@ def test_runs_have_the_same_result_together_and_alone(condition):
     assert parallel.select(parse(condition), 2 ** len(runs) - 1) == (sum(true), sum(false))
 
 
-@pytest.mark.parametrize("results", ["needs.*.result", "join(needs.*.result, ',')", "toJSON(needs.*.result)"])
-def test_work_is_linear_in_the_number_of_needed_jobs(results):
+@pytest.mark.parametrize(
+    ("results", "is_decided"),
+    [
+        ("needs.*.result", True),
+        ("join(needs.*.result, ',')", True),
+        ("toJSON(needs.*.result)", True),
+        ("toJSON(needs)", False),
+    ],
+)
+def test_work_is_linear_in_the_number_of_needed_jobs(results, is_decided):
     failed = {f"job{number}": 1 << number for number in range(50)}
     lookup, runs = after_jobs(list(failed)), sum(failed.values())
-    before = lookup.run.budget.operations
-    assert ParallelRuns(lookup, Status(), failed).select(parse(f"!contains({results}, 'failure')"), runs) == (0, runs)
-    assert lookup.run.budget.operations - before < 2 * len(failed)
+    with patch.object(ParallelRuns, "_find_result", autospec=True, side_effect=ParallelRuns._find_result) as find:
+        selected = ParallelRuns(lookup, Status(), failed).select(parse(f"!contains({results}, 'failure')"), runs)
+    assert selected == (0 if is_decided else runs, runs)
+    assert find.call_count == len(failed)
