@@ -27,6 +27,8 @@ SOURCES = (
     "readers/http/response_store.py",
     "readers/der.py",
     "readers/git/remotes.py",
+    "readers/text/__init__.py",
+    "readers/text/prepared.py",
     "readers/text/regex.py",
     "readers/text/times.py",
     "words.py",
