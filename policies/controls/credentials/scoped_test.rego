@@ -235,6 +235,13 @@ test_pass_settings_with_a_production_name if {
 	}
 }
 
+test_pass_secret_that_is_used_as_a_setting if {
+	every setting, failures in {true: 0, false: 1} {
+		secret := object.union(_held, {"name": "PROD_TIER", "setting": setting})
+		count(_said(_with("main/test", {"secrets": [secret]}))) == failures
+	}
+}
+
 test_pass_upload_with_the_password_of_the_registry if {
 	staging := data.lib.sample_test.deploy("stage", data.lib.sample_test.built)
 	upload := object.union(staging, {"tool": "curl", "verb": "change", "credential": "SHIP"})
