@@ -36,8 +36,15 @@ _names_setting(name) if {
 }
 
 _names_setting(name) if {
+	not _ends_like_credential(name)
 	not regex.match(`(^|_)(CONN[A-Z]*|DSN|KEY|KUBECONFIG|PASS[A-Z]*|PWD|SECRET|TOKEN)_|SQL_SERVER$`, name)
 	_ends_like_setting(name)
+}
+
+# The usual endings of credentials need none of the slow patterns below.
+_ends_like_credential(name) if {
+	some ending in ["CONFIG", "KEY", "PASSWORD", "SECRET", "TOKEN"]
+	endswith(name, ending)
 }
 
 _ends_like_setting(name) if regex.match(`(^|_)(REGION|BUCKET|DOMAIN|PROJECT|CLUSTER|ZONE|SPACE|TABLE)$`, name)

@@ -199,19 +199,15 @@ _can_run_images(touch) if {
 } else if data.lib.platforms.may_run_images(touch)
 
 _pushed contains {"job": id, "pipeline": job.pipeline, "image": build.image, "at": build.at} if {
-	some id, job in input.job
-	job.builds != []
-	is_array(job.builds)
+	some id, job in data.lib.jobs.with_builds
 	some build in job.builds
 	build.pushes == true
 }
 
 # An earlier job builds the image and passes it as a file, or an unknown program builds it.
 _pushed contains {"job": id, "pipeline": job.pipeline, "image": publish.image, "at": publish.at} if {
-	some id, job in input.job
-	job.publishes != []
+	some id, job in data.lib.jobs.with_publishes
 	job.builds == []
-	is_array(job.publishes)
 	earlier := data.lib.jobs.before(job)
 	builds := {build | some other in earlier; is_array(other.builds); some build in other.builds}
 	some publish in job.publishes

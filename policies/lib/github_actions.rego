@@ -132,9 +132,7 @@ _other_users(id, job, names) := sprintf(" %v %v.", [_other_jobs, data.lib.words.
 
 # A secret, as repository and name, and a job that uses it -> the locations of the jobs with this name.
 _uses[use] contains job.at if {
-	some id, job in input.job
-	job.secrets != []
-	is_array(job.secrets)
+	some id, job in data.lib.jobs.with_secrets
 	user := regex.replace(data.lib.pipelines.name(id), ` \([^/]*\)`, "")
 	some secret in job.secrets
 	use := {"secret": [data.lib.scope.repository_of(id), secret.name], "user": user}

@@ -2,12 +2,27 @@ package lib.jobs
 
 import future.keywords.not
 
+# The jobs that are known to have entries in a list: id -> job.  Most jobs have none.
+with_attests := {id: job | some id, job in input.job; job.attests != []; is_array(job.attests)}
+
+with_builds := {id: job | some id, job in input.job; job.builds != []; is_array(job.builds)}
+
+with_publishes := {id: job | some id, job in input.job; job.publishes != []; is_array(job.publishes)}
+
+with_secrets := {id: job | some id, job in input.job; job.secrets != []; is_array(job.secrets)}
+
+with_tag_creations := {id: job |
+	some id, job in input.job
+	job.tag_creations != []
+	is_array(job.tag_creations)
+}
+
+with_touches := {id: job | some id, job in input.job; job.touches != []; is_array(job.touches)}
+
 # Production jobs: id -> job.  They change something in a production namespace, environment or cluster, or use
 # production credentials to do so.
 production[id] := job if {
-	some id, job in input.job
-	job.touches != []
-	is_array(job.touches)
+	some id, job in with_touches
 	data.lib.scope.production_repository(id)
 	some touch in job.touches
 	touch.verb != "observe"
@@ -18,9 +33,7 @@ production[id] := job if {
 # What an action with an unknown target does -> the IDs of the jobs with such actions.  A control that applies
 # to it lists these jobs as resources, and `job.touches.namespace` in `reads`.
 undecided[effect] contains id if {
-	some id, job in input.job
-	job.touches != []
-	is_array(job.touches)
+	some id, job in with_touches
 	some touch in job.touches
 	touch.namespace == null
 	data.lib.scope.production_repository(id)
@@ -98,9 +111,7 @@ deploys_images_to_production[id] := job if {
 deploys[id] := job if some id, job in deploys_images_to_production
 
 deploys[id] := job if {
-	some id, job in input.job
-	job.touches != []
-	is_array(job.touches)
+	some id, job in with_touches
 	data.lib.scope.production_repository(id)
 	some touch in deployments(job)
 	deploys_images(touch)
@@ -182,9 +193,7 @@ signing[id] := job if {
 }
 
 signing[id] := job if {
-	some id, job in input.job
-	job.attests != []
-	is_array(job.attests)
+	some id, job in with_attests
 	data.lib.scope.production_repository(id)
 }
 

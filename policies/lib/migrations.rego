@@ -4,9 +4,7 @@ import future.keywords.not
 
 # Jobs that migrate a database: id -> job.
 migrating[id] := job if {
-	some id, job in input.job
-	job.touches != []
-	is_array(job.touches)
+	some id, job in data.lib.jobs.with_touches
 	some touch in job.touches
 	touch.verb == "migrate"
 	data.lib.scope.production_repository(id)

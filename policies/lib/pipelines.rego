@@ -54,15 +54,11 @@ prod[id] := judged[id] if {
 }
 
 _releasing_pipelines contains job.pipeline if {
-	some job in input.job
-	job.tag_creations != []
-	is_array(job.tag_creations)
+	some job in data.lib.jobs.with_tag_creations
 }
 
 _releasing_pipelines contains job.pipeline if {
-	some job in input.job
-	job.publishes != []
-	is_array(job.publishes)
+	some job in data.lib.jobs.with_publishes
 	some publish in job.publishes
 	released(publish)
 	not mirrored(publish)
@@ -81,9 +77,7 @@ mirrored(publish) if {
 }
 
 _built contains build.image if {
-	some job in input.job
-	job.builds != []
-	is_array(job.builds)
+	some job in data.lib.jobs.with_builds
 	some build in job.builds
 }
 

@@ -6,9 +6,7 @@ import future.keywords.not
 
 # Images that are published for users, one entry for each tag, with the job and its pipeline.
 publications contains {"id": id, "pipeline": job.pipeline, "job": job, "publish": publish} if {
-	some id, job in input.job
-	job.publishes != []
-	is_array(job.publishes)
+	some id, job in data.lib.jobs.with_publishes
 	data.lib.pipelines.release[job.pipeline]
 	some publish in job.publishes
 	data.lib.pipelines.released(publish)
@@ -17,9 +15,7 @@ publications contains {"id": id, "pipeline": job.pipeline, "job": job, "publish"
 
 # Jobs of release pipelines that build an image and push it: id -> job.
 building[id] := job if {
-	some id, job in input.job
-	job.builds != []
-	is_array(job.builds)
+	some id, job in data.lib.jobs.with_builds
 	data.lib.pipelines.release[job.pipeline]
 	some build in job.builds
 	build.pushes == true
@@ -104,9 +100,7 @@ predicate_of(attest) := "provenance" if {
 
 # Predicate -> the attestations of these pipelines, with the ID, name and pipeline of their job.
 attestations[predicate] := {{"id": id, "job": job.name, "pipeline": job.pipeline, "attest": attest} |
-	some id, job in input.job
-	job.attests != []
-	is_array(job.attests)
+	some id, job in data.lib.jobs.with_attests
 	_delivers(job.pipeline)
 	some attest in job.attests
 	predicate_of(attest) == predicate

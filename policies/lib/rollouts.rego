@@ -38,9 +38,7 @@ watches(deployment) := {{"job": id, "touch": touch} |
 
 # The IDs of the jobs with a command that waits for a rollout, an application or a Deployment.
 waiting_jobs contains id if {
-	some id, job in input.job
-	job.touches != []
-	is_array(job.touches)
+	some id, job in data.lib.jobs.with_touches
 	some touch in job.touches
 	touch.waits in {"rollout", "application", "deployment"}
 }

@@ -5,31 +5,47 @@ import future.keywords.not
 # What the configuration declares as production and stage.  Names are matched as globs in which * also matches
 # separators.  An empty name never matches.
 
-named(patterns, name) if {
+named(patterns, name) if _matches(_divide(patterns), name)
+
+_matches(patterns, name) if {
+	patterns.names[name]
+} else if {
+	some pattern in patterns.globs
 	name != ""
 	is_string(name)
-	some pattern in patterns
-	not contains(pattern, "$")
 	glob.match(pattern, null, name)
-} else if {
-	# An assumed name can contain a variable, such as `prod-${{ inputs.region }}`.  It is not a glob.
-	name in patterns
-	contains(name, "$")
 }
 
-production_namespace(name) if named(input.scope.production.namespaces, name)
+# Most patterns are names, which need no slow call of `glob.match`.
+_divide(patterns) := {"globs": globs, "names": ({name | some name in patterns} - globs) - {""}} if {
+	globs := {pattern | some pattern in patterns; _is_glob(pattern)}
+}
 
-production_environment(name) if named(input.scope.production.environments, name)
+# An assumed name can contain a variable, such as `prod-${{ inputs.region }}`.  It is not a glob.
+_is_glob(pattern) if {
+	not contains(pattern, "$")
+	trim(pattern, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_- ") != ""
+}
 
-production_cluster(name) if named(input.scope.production.environments, name)
+_production := {key: _divide(input.scope.production[key]) |
+	some key in ["clusters", "environments", "namespaces", "secrets"]
+}
 
-production_cluster(name) if named(input.scope.production.clusters, name)
+_stage := {key: _divide(input.scope.stage[key]) | some key in ["environments", "namespaces"]}
 
-production_secret(name) if named(input.scope.production.secrets, name)
+production_namespace(name) if _matches(_production.namespaces, name)
 
-stage_namespace(name) if named(input.scope.stage.namespaces, name)
+production_environment(name) if _matches(_production.environments, name)
 
-stage_environment(name) if named(input.scope.stage.environments, name)
+production_cluster(name) if _matches(_production.environments, name)
+
+production_cluster(name) if _matches(_production.clusters, name)
+
+production_secret(name) if _matches(_production.secrets, name)
+
+stage_namespace(name) if _matches(_stage.namespaces, name)
+
+stage_environment(name) if _matches(_stage.environments, name)
 
 # A repository in scope; `id` belongs to it or to something in it.
 production_repository(id) if {

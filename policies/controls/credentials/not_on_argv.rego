@@ -95,9 +95,7 @@ _where := {
 }
 
 _jobs[id] := job if {
-	some id, job in input.job
-	job.secrets != []
-	is_array(job.secrets)
+	some id, job in data.lib.jobs.with_secrets
 	data.lib.scope.production_repository(id)
 }
 

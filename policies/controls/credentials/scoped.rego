@@ -137,9 +137,7 @@ failures contains {
 }
 
 _held[id] := {"job": job, "job_id": job_id, "job_name": data.lib.fixes.name(job_id), "secret": secret} if {
-	some job_id, job in input.job
-	job.secrets != []
-	is_array(job.secrets)
+	some job_id, job in data.lib.jobs.with_secrets
 	some secret in job.secrets
 	secret.name in _production_secrets
 	not _is_setting(secret)
@@ -349,8 +347,7 @@ _does_not_need(held) if {
 
 # Pipelines that deploy, but not to production.
 _other_deployments contains job.pipeline if {
-	some job in input.job
-	is_array(job.touches)
+	some job in data.lib.jobs.with_touches
 	some touch in job.touches
 	touch.verb == "deploy"
 	not data.lib.jobs.is_commit(touch)
@@ -426,9 +423,7 @@ _production_secrets contains name if {
 }
 
 _secret_names := {secret.name |
-	some job in input.job
-	job.secrets != []
-	is_array(job.secrets)
+	some job in data.lib.jobs.with_secrets
 	some secret in job.secrets
 }
 

@@ -64,9 +64,7 @@ failures contains {"subject": id, "message": message, "at": publish.at} if {
 }
 
 _jobs[id] := job if {
-	some id, job in input.job
-	job.publishes != []
-	is_array(job.publishes)
+	some id, job in data.lib.jobs.with_publishes
 	data.lib.pipelines.release[job.pipeline]
 }
 

@@ -132,8 +132,7 @@ _possible_releases contains job.pipeline if {
 
 # A variable contains the whole reference, so the tag is unknown.
 _possible_releases contains job.pipeline if {
-	some job in input.job
-	is_array(job.publishes)
+	some job in data.lib.jobs.with_publishes
 	some publish in job.publishes
 	publish.tag == ""
 	regex.match(`\$|\{\{`, publish.image)

@@ -119,9 +119,7 @@ failures contains {
 }
 
 failures contains {"subject": job.pipeline, "message": message, "at": creation.at, "fix": fix} if {
-	some job in input.job
-	job.tag_creations != []
-	is_array(job.tag_creations)
+	some job in data.lib.jobs.with_tag_creations
 	data.lib.pipelines.judged[job.pipeline]
 	some creation in job.tag_creations
 	creation.revision != ""
@@ -148,9 +146,7 @@ _tests_first(cut) if cut.tested == true
 
 # The jobs that create a release: with a tag, or by publishing an image if no tag started the pipeline.
 _cuts contains _cut(job, creation, what) if {
-	some job in input.job
-	job.tag_creations != []
-	is_array(job.tag_creations)
+	some job in data.lib.jobs.with_tag_creations
 	data.lib.pipelines.judged[job.pipeline]
 	some creation in job.tag_creations
 	_cuts_anew(job.pipeline, creation)
@@ -205,9 +201,7 @@ _cuts_anew(id, creation) if {
 
 # Repositories with a pipeline that creates tags.
 _tagging contains data.lib.scope.repository_of(job.pipeline) if {
-	some job in input.job
-	job.tag_creations != []
-	is_array(job.tag_creations)
+	some job in data.lib.jobs.with_tag_creations
 	is_string(job.pipeline)
 	some creation in job.tag_creations
 	creation.what == "tag"

@@ -93,17 +93,21 @@ failures contains {
 	"absent": absent, "fix": fix,
 } if {
 	some id, job in _jobs
-	is_array(job.touches)
-	some touch in job.touches
-	is_string(touch.verb)
-	touch.verb != "observe"
-	data.lib.jobs.on_production(touch)
+	data.lib.jobs.with_touches[id]
+	changes := [change |
+		some change in job.touches
+		is_string(change.verb)
+		change.verb != "observe"
+		data.lib.jobs.on_production(change)
+	]
+	changes != []
 	not _reviewed(job)
 	absent := _undecided(job)
-	program := data.lib.platforms.program(touch)
-	message := sprintf("Pipeline `%v` runs on pushes and changes production with %v.", [_name(job), program])
 	cause := data.lib.fixes.by_credential(id, job)
 	fix := [text | some text in [cause, _move(id, job, "production")]; text != ""][0]
+	some touch in changes
+	program := data.lib.platforms.program(touch)
+	message := sprintf("Pipeline `%v` runs on pushes and changes production with %v.", [_name(job), program])
 }
 
 _name(job) := data.lib.pipelines.name(job.pipeline)
@@ -128,9 +132,7 @@ _approved(id, job) if {
 }
 
 _release_please contains id if {
-	some id, job in input.job
-	job.tag_creations != []
-	is_array(job.tag_creations)
+	some id, job in data.lib.jobs.with_tag_creations
 	some creation in job.tag_creations
 	startswith(creation.tool, "release-please")
 }

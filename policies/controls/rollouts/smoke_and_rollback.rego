@@ -261,8 +261,7 @@ _later_rollbacks(job) := [id |
 ]
 
 _rolling_back[id] := job if {
-	some id, job in input.job
-	is_array(job.touches)
+	some id, job in data.lib.jobs.with_touches
 	some touch in job.touches
 	touch.verb == "rollback"
 }

@@ -200,9 +200,7 @@ failures contains {"subject": deployment.job, "message": message, "at": at, "abs
 }
 
 failures contains {"subject": deployment.job, "message": message, "at": touch.at} if {
-	some job in input.job
-	job.touches != []
-	is_array(job.touches)
+	some job in data.lib.jobs.with_touches
 	some touch in job.touches
 	touch.command == "promote --full"
 	some deployment in _deployments

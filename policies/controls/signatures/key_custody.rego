@@ -149,11 +149,9 @@ failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} 
 }
 
 failures contains {"subject": id, "message": message, "at": secret.at, "risk": risk, "fix": fix} if {
-	some other_id, other in input.job
-	other.secrets != []
+	some other_id, other in data.lib.jobs.with_secrets
 	other.signs == []
 	other.attests == []
-	is_array(other.secrets)
 	some secret in other.secrets
 	some id in _signers_by_key[secret.name]
 	is_string(secret.name)
