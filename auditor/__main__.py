@@ -5,6 +5,7 @@ from __future__ import annotations
 import gc
 import sys
 
+from auditor import importing
 from auditor.version import full_version
 
 
@@ -15,6 +16,7 @@ def main() -> None:
         return
     # Nearly all objects are kept until the end, so frequent searches only cost time. A small audit needs none.
     gc.set_threshold(500_000, 10)
+    importing.install()
     try:
         from auditor.cli import run
         from auditor.cli.startup_cache import keep_prepared_values
