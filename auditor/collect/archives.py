@@ -47,22 +47,6 @@ def file_collectors() -> dict[str, Collector]:
     return {name: collector for name, collector in collectors.load_all().items() if collector.discover is not None}
 
 
-def without_inherited(tasks: list[Task], root: Path) -> list[Task]:
-    """Return the tasks without those that only contain settings for archives: they name no path, and their default path
-    does not exist."""
-    if not any(task.collector.has_files(task.options) for task in tasks):
-        return tasks
-    return [task for task in tasks if not _is_inherited(task, root)]
-
-
-def _is_inherited(task: Task, root: Path) -> bool:
-    collector = task.collector
-    if collector.inherit is None:
-        return False
-    paths = list(collector.paths(task.options))
-    return paths == list(collector.paths(collector.Config())) and not any((root / path).exists() for path in paths)
-
-
 def settle_scope(
     context: CollectContext, gathered: EvidenceBuilder, workers: Workers, known: dict[str, Mentions] | None = None
 ) -> CollectContext:

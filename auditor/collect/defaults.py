@@ -8,14 +8,13 @@ import os
 from collections.abc import Mapping, Sequence
 from copy import deepcopy
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import collectors, config
 from auditor.analysis.production.mentions import UNDECLARED, Mentions
-from auditor.collect.cache import CollectorCache
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task, create_tasks, find_file_server
@@ -29,6 +28,9 @@ from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, Fact
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.flow_style import flow_style
+
+if TYPE_CHECKING:
+    from auditor.collect.cache import CollectorCache
 
 
 class _Found(Struct, frozen=True):

@@ -200,4 +200,8 @@ def repository_folders(context: CollectContext) -> dict[Path, str]:
     """Return the folders of the checked out repositories, with the prefix of their files in reports."""
     roots = {root for place in context.places for root in (place.root, place.codeowners_root)}
     top = context.root.resolve()
-    return {root: "" if root.resolve() == top else f"{context.uri(root)}/" for root in sorted(roots)}
+
+    def is_top(root: Path) -> bool:
+        return (root.name in {top.name, "", ".."} or root.is_symlink()) and root.resolve() == top
+
+    return {root: "" if is_top(root) else f"{context.uri(root)}/" for root in sorted(roots)}

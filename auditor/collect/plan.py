@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+from typing import TYPE_CHECKING
+
 from msgspec import Struct
 
-from auditor.collect.baseline_evidence import BaselineSelection
 from auditor.collect.runner import Task
 from auditor.config import Configuration
 from auditor.model.evidence import Evidence
+
+if TYPE_CHECKING:
+    from auditor.collect.baseline_evidence import BaselineSelection
 
 
 class Plan(Struct, frozen=True):
@@ -30,3 +35,19 @@ class Plan(Struct, frozen=True):
     def complete(self, evidence: Evidence) -> Evidence:
         """Return the evidence with the aspects and containers of the earlier document, if there is one."""
         return evidence if self.earlier is None else self.earlier.complete(evidence)
+
+
+def without_inherited(tasks: list[Task], root: Path) -> list[Task]:
+    """Return the tasks without those that only contain settings for archives: they name no path, and their default path
+    does not exist."""
+    if not any(task.collector.has_files(task.options) for task in tasks):
+        return tasks
+    return [task for task in tasks if not _is_inherited(task, root)]
+
+
+def _is_inherited(task: Task, root: Path) -> bool:
+    collector = task.collector
+    if collector.inherit is None:
+        return False
+    paths = list(collector.paths(task.options))
+    return paths == list(collector.paths(collector.Config())) and not any((root / path).exists() for path in paths)

@@ -10,10 +10,8 @@ from typing import TYPE_CHECKING
 from msgspec import Struct, field
 from msgspec.structs import replace
 
-from auditor.collect import archives, parallel, resolve, steps
-from auditor.collect.baseline_evidence import BaselineEvidence
-from auditor.collect.cache import CollectorCache
-from auditor.collect.plan import Plan
+from auditor.collect import parallel, resolve, steps
+from auditor.collect.plan import Plan, without_inherited
 from auditor.collect.runner import EvidenceBuilder, Task, create_tasks, find_file_server, find_label_reader
 from auditor.config import Configuration
 from auditor.evidence.collected import gaps_of_searches
@@ -24,6 +22,8 @@ from auditor.readers.text import memo
 from auditor.workers import Workers
 
 if TYPE_CHECKING:
+    from auditor.collect.baseline_evidence import BaselineEvidence
+    from auditor.collect.cache import CollectorCache
     from auditor.collect.reuse import Reuse
 
 OPEN_JOBS = 64 * 1024 * 1024
@@ -57,7 +57,7 @@ class Reader(Struct, frozen=True, kw_only=True):
             earlier = self.earlier_evidence.select(configuration, library)
             configuration = self.earlier_evidence.with_scope(configuration)
         configured = create_tasks(configuration, only, probe=probe)
-        selected = archives.without_inherited(configured, configuration.root)
+        selected = without_inherited(configured, configuration.root)
         if self.collector_cache is not None and earlier is None:  # the two folders of a change have no Git history
             selected = [task for task in selected if not task.compares_with_git]
         tasks = [task for task in selected if earlier is None or "design" in task.aspects]
@@ -77,8 +77,10 @@ class Reader(Struct, frozen=True, kw_only=True):
             is_large = len(context.places) >= parallel.REPOSITORIES_PER_PROCESS and self.collector_cache is None
             with memo.share_caches(SHARED_RESULTS) if is_large else nullcontext():
                 gathered = self._read_sources(plan.tasks, context, reuse)
-            with memo.share_caches(SHARED_RESULTS):
-                context = self._read_archives(plan, context, gathered, reuse)
+            if gathered.archives:
+                with memo.share_caches(SHARED_RESULTS):
+                    context = self._read_archives(plan, context, gathered, reuse)
+            gathered.assumed = list(dict.fromkeys(gathered.assumed))  # several parts can make the same assumption
             steps.read_immutable_releases(context, gathered)
         finally:
             steps.close_collectors()
@@ -140,6 +142,8 @@ class Reader(Struct, frozen=True, kw_only=True):
         self, plan: Plan, context: CollectContext, gathered: EvidenceBuilder, reuse: Reuse | None
     ) -> CollectContext:
         """Read the repositories without a checkout. Return the context with the production names that they use."""
+        from auditor.collect import archives
+
         create: Callable[..., archives.UnpackedRepositories] = archives.UnpackedRepositories
         if reuse is not None:
             from auditor.collect.reuse.archives import ReusedRepositories
@@ -148,5 +152,4 @@ class Reader(Struct, frozen=True, kw_only=True):
         if not any("design" in task.aspects for task in plan.tasks):
             context = archives.settle_scope(context, gathered, self.workers, None if reuse is None else reuse.mentions)
         plan.tasks.extend(archives.read(context, gathered, plan.configured, self.workers, create))
-        gathered.assumed = list(dict.fromkeys(gathered.assumed))  # several parts can make the same assumption
         return context

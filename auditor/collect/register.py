@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 
 from msgspec.structs import replace
 
-from auditor.collect import archives
+from auditor.collect.plan import without_inherited
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import create_tasks, find_label_reader
 from auditor.config import Configuration
@@ -25,7 +25,7 @@ class ChangeSources:
     def __init__(self, configuration: Configuration) -> None:
         """Raises ConfigurationError."""
         self._configuration = configuration
-        self._all = archives.without_inherited(create_tasks(configuration), configuration.root)
+        self._all = without_inherited(create_tasks(configuration), configuration.root)
         self.tasks = [task for task in self._all if task.collector.read_changes is not None and task.reads_server]
 
     def read(

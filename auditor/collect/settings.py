@@ -7,7 +7,6 @@ from typing import Any
 
 import msgspec
 
-from auditor.collect import baseline_evidence
 from auditor.collect.repositories import expand_subject as meant_subject
 from auditor.collect.repositories import repository_at
 from auditor.config import Configuration
@@ -94,6 +93,8 @@ def reconfigure(evidence: Evidence, configuration: Configuration, library: Libra
 
     Raises ConfigurationError if other evidence would have been collected with it.
     """
+    from auditor.collect import baseline_evidence
+
     check_controls(configuration, library)
     configuration = msgspec.structs.replace(
         configuration, scope=baseline_evidence.with_assumptions(configuration.scope, evidence)
@@ -115,6 +116,8 @@ def reconfigure(evidence: Evidence, configuration: Configuration, library: Libra
 
 def _read_with(scope: Scope, resolved: Resolved, library: Library) -> dict[str, Any]:
     """Return the settings that decide what is collected, by their names."""
+    from auditor.collect import baseline_evidence
+
     parameters = (RISK_PARAMETER, OLDER_PARAMETER)
     read = {".".join(("controls.parameters", *name)): parameter(name, resolved, library) for name in parameters}
     return baseline_evidence.collection_settings(scope) | read

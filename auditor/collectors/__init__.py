@@ -208,10 +208,11 @@ class Collector(Struct, frozen=True):
 def load(name: str) -> Collector:
     """Return a collector by its name. Raises ModuleNotFoundError."""
     module = load_module(name)
-    offered = {field: getattr(module, field) for field in Collector.__struct_fields__[1:] if hasattr(module, field)}
-    if hasattr(module, "unasked"):  # an alias
+    members = vars(module)
+    offered = {field: members[field] for field in Collector.__struct_fields__[1:] if field in members}
+    if "unasked" in members:  # an alias
         offered.setdefault("excluded_kinds", module.unasked)
-    if hasattr(module, "ASPECTS"):
+    if "ASPECTS" in members:
         offered.setdefault("aspects", lambda _: module.ASPECTS)
     return Collector(name, **offered)
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import zlib
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache, partial
@@ -184,8 +183,8 @@ class PackedRecords(Mapping[str, R]):
             number = self._block_of[identity]
             if number not in is_marked:
                 is_marked[number] = self._may_have_mark(number, has_mark)
-            if is_marked[number] and has_mark(bytes(self.raw_json(identity))):
-                yield identity, self[identity]
+            if is_marked[number] and has_mark(data := bytes(self.raw_json(identity))):
+                yield identity, _decoder(self._kind).decode(data)
 
     def _may_have_mark(self, number: int, has_mark: Callable[[bytes], object]) -> bool:
         if number in self._kept:
@@ -216,7 +215,7 @@ class PackedRecords(Mapping[str, R]):
 
     def __iter__(self) -> Iterator[str]:
         if not self._sorted:
-            self._block_of = dict(sorted(self._block_of.items()))
+            self._block_of = {identity: self._block_of[identity] for identity in sorted(self._block_of)}
             self._sorted = True
         return iter(self._block_of)
 
@@ -234,9 +233,7 @@ def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: s
 def candidates(records: Mapping[str, R], field: str, *values: str | None) -> Iterator[tuple[str, R]]:
     """Yield the records that may have one of these values in a field of this name, at any depth. This only avoids
     decoding the others: the caller must still check the field."""
-    name = encode(field)[1:]  # a search for a quote would stop too often
-    pattern = re.compile(b"%s:(?:%s)" % (name, b"|".join(re.escape(encode(value)) for value in values)))
-    return _select(records, pattern.search)
+    return _select(records, partial(_contains_any, [b"%s:%s" % (encode(field), encode(value)) for value in values]))
 
 
 def with_entries(records: Mapping[str, R], *fields: str, single: str = "") -> Iterator[tuple[str, R]]:
@@ -248,7 +245,7 @@ def with_entries(records: Mapping[str, R], *fields: str, single: str = "") -> It
 
 def _contains_any(marks: list[bytes], data: bytes) -> bool:
     for mark in marks:  # noqa: SIM110 - `any` is slower, and this runs for each record
-        if mark in data:
+        if data.rfind(mark) >= 0:  # twice as fast as `in` for blocks
             return True
     return False
 

@@ -166,7 +166,9 @@ class SourceLedger(Struct):
         """Include these lines in the excerpts of their sources."""
         for at in locations:
             if at.line > 0:
-                self._quoted_lines.setdefault(at.source, array("Q")).append(at.line)
+                if at.source not in self._quoted_lines:
+                    self._quoted_lines[at.source] = array("Q")
+                self._quoted_lines[at.source].append(at.line)
 
     def excerpts(self, identities: Iterable[str] | None = None) -> Iterator[tuple[str, Source]]:
         """Yield these sources (default: all) by ID, with their quoted lines and the lines around them. Secrets are

@@ -16,7 +16,7 @@ from auditor.model.control import Control, Trap
 from auditor.policy.annotations import package_of
 from auditor.policy.dependencies import Rules
 from auditor.policy.metadata_cache import MetadataCache, control_of
-from auditor.readers.folders import walk
+from auditor.readers.folders import walk_names
 from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode
 
@@ -35,7 +35,7 @@ class Library(Struct, frozen=True, dict=True):
     """ID -> control."""
     ours: frozenset[str]
     """Paths of the built-in modules."""
-    test_files: dict[str, tuple[Path, Path | None]]
+    test_files: dict[str, tuple[str, Path | None]]
     """Path -> test file, and the folder that must contain it. None for built-in tests."""
 
     @cached_property
@@ -61,7 +61,7 @@ def load(folders: Iterable[Path] = ()) -> Library:
     """Load the built-in policies and those in the user's folders. Raises PolicyError with file and line, for example
     for invalid METADATA or a duplicate ID."""
     modules: dict[str, str] = {}
-    tests: dict[str, tuple[Path, Path | None]] = {}
+    tests: dict[str, tuple[str, Path | None]] = {}
     controls: dict[str, Control] = {}
     ours: set[str] = set()
     remembered = MetadataCache()
@@ -121,22 +121,22 @@ def _traps() -> dict[str, list[Trap]]:
     return msgspec.json.decode((package_data.data_folder("policies") / TRAPS).read_bytes(), type=dict[str, list[Trap]])
 
 
-def _files(folder: Path, label: str) -> Iterator[tuple[str, Path]]:
+def _files(folder: Path, label: str) -> Iterator[tuple[str, str]]:
     """Yield the modules of a folder, as path in messages and file."""
-    count, depth = 0, len(folder.parts)
-    for entry in walk(folder):
+    count = 0
+    for entry in walk_names(folder):
         if isinstance(entry, tuple):
             raise PolicyError(f"{label}/{entry[0].name}", 0, 0, "policies", entry[1])
-        if entry.suffix != ".rego":
+        if not entry.entry.name[1:].endswith(".rego"):
             continue
         count += 1
-        path = "/".join((label, *entry.parts[depth:]))
+        path = f"{label}/{entry.name}"
         if count > MAX_MODULES:
             raise PolicyError(path, 0, 0, "policies", f"the folder contains more than {MAX_MODULES} policy files")
-        yield path, entry
+        yield path, entry.entry.path
 
 
-def _text(path: str, file: Path, root: Path | None) -> str:
+def _text(path: str, file: str, root: Path | None) -> str:
     """Return the source text of a module, which must be in `root`. Raises PolicyError."""
     try:
         return decode(files.read(file, root=root, limit=MAX_MODULE_BYTES))
