@@ -17,3 +17,5 @@ class Entrance(Struct, frozen=True):
     unreviewed: Unread = ()
     """Why it is unknown whether runs of any branch get them, if the environment allows these."""
     fix: Fix | None = None
+    secret: str = ""
+    """The secret of the repository that `fix` protects."""

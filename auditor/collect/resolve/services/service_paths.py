@@ -70,10 +70,11 @@ class ServicePaths(Struct):
             yield from filter(None, (job.starters, *(group for g in job.gates for group in (g.approvers, g.bypass))))
         yield from (access.group for access in self.direct)
 
-    def add(self, job: Job, pipeline: str = "") -> None:
-        """Add a job, unless an earlier job of the same pipeline needs the same actions."""
+    def add(self, job: Job, pipeline: str = "", secret: str = "") -> None:
+        """Add a job, unless an earlier job of the same pipeline needs the same actions. `secret`: the unprotected secret
+        of the job, because each one needs its own fix."""
         definition = job.definition and job.definition.name
-        key = pipeline or job.name, job.source.name, definition, job.trigger, job.gates, bool(job.unread), job.owners
-        if (key, job.definition_owners, job.needs_edit, job.input) not in self._keys:
-            self._keys.add((key, job.definition_owners, job.needs_edit, job.input))
+        actions = job.source.name, definition, job.trigger, job.gates, bool(job.unread), job.needs_edit, job.input
+        if (key := (pipeline or job.name, secret, job.owners, job.definition_owners, actions)) not in self._keys:
+            self._keys.add(key)
             self.jobs.append(job)

@@ -71,7 +71,8 @@ class Credentials:
                 if item.secret is None
                 else f"In `{item.name}`, replace {name} with a secret that cannot change production, or remove it."
             )
-            return [Entrance(ANY_REF, fix=Fix(control="credentials.scoped", text=text, at=(secret or job).at))], ""
+            fix = Fix(control="credentials.scoped", text=text, at=(secret or job).at)
+            return [Entrance(ANY_REF, fix=fix, secret=secret.name if secret is not None else "")], ""
         if item.changes and all(touch.commits and not touch.commits[0].repository for touch in item.changes):
             return own, ""  # the rules of the branch also apply to `GITHUB_TOKEN`
         reason = f"It is unknown whether a workflow on any branch can use the credentials of job `{item.name}`."

@@ -71,9 +71,9 @@ def add_workflow_job(
             template = replace(template, unread=(*item.unread, *unread))
             fix = entrance.fix or _restrict(entrance.environment, protection, item, runs)
             for job in _build_jobs(template, ref, runs, fix, repository):
-                added += repository.with_owners(job, FOLDER)
-    for job in added:
-        paths.add(job, item.job.pipeline)
+                for owned in repository.with_owners(job, FOLDER):
+                    paths.add(owned, item.job.pipeline, entrance.secret if owned.protected else "")
+                    added.append(owned)
     return added
 
 
