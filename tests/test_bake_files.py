@@ -10,6 +10,10 @@ group "default" { targets = ["web"] }
 target "base" { tags = ["ghcr.io/acme/web:${TAG}"] }
 target "web" { inherits = ["base"] }
 target "computed" { tags = tags("web") }
+target "attested" {
+  inherits = ["base"]
+  attest = ["type=provenance"]
+}
 target "loop" { inherits = ["loop"] }
 """
 
@@ -20,6 +24,7 @@ target "loop" { inherits = ["loop"] }
         (step("docker buildx bake --push", ""), "fail"),
         (step("docker/bake-action@v6", "", **{"with": {"push": True, "targets": "web"}}), "fail"),
         (step("docker buildx bake --push web computed", ""), "unknown"),
+        (step("docker buildx bake --push attested", ""), "fail"),
         (step("docker buildx bake --push loop", ""), "unknown"),
         (step("docker buildx bake --push --set web.tags=$NAME", ""), "unknown"),
         (step("docker buildx bake --push -f docker-bake.hcl -f generated.json", ""), "unknown"),

@@ -56,7 +56,7 @@ class _Definition:
             yield from (tag for member in self._list(group.get("targets")) for tag in self.list_tags(member))
             return
         target = self._blocks.get(("target", name))
-        if target is None or not target.keys().isdisjoint({"attest", "matrix", "output"}):
+        if target is None or not target.keys().isdisjoint({"matrix", "output"}):
             raise _UnknownError
         inherited = [tags for parent in self._list(target.get("inherits")) if (tags := list(self.list_tags(parent)))]
         yield from self._list(target.get("tags")) or (inherited[-1] if inherited else ())
