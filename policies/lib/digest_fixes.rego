@@ -24,7 +24,7 @@ _keep := "Keep your own expressions for the repository and the tag."
 
 _next := "Then run the audit again to get the next fix, which deploys this digest."
 
-_kamal := "Kamal deploys tags. Make them immutable in the registry, and add a waiver."
+_kamal := "Kamal deploys tags, so make them immutable in the registry, and add a waiver."
 
 _release := concat(" ", [
 	"Add a job that outputs the released digest. Then deploy the image by this digest.",

@@ -137,7 +137,7 @@ test_a_service_needs_a_digest_and_a_command_that_waits if {
 test_kamal_gets_no_advice_to_set_a_digest if {
 	doc := _alone([_touch("kamal", {"images": [_image("tag", "tag", "", "")]})])
 	some failure in data.controls.digests.deploy_by_digest.failures with input as doc
-	startswith(failure.fix, "Kamal deploys tags.")
+	startswith(failure.fix, "Kamal deploys tags, so make them immutable")
 }
 
 test_a_task_has_no_rollout if {

@@ -60,7 +60,7 @@ test_a_deployment_uses_the_step_that_builds_its_image if {
 	advice := _digest({"tool": "kubectl"}, {"step": "docker"}, _setting)
 	advice.example == "ghcr.io/my-org/my-app@${{ steps.docker.outputs.digest }}"
 	contains(_digest({"tool": "kubectl"}, {"step": ""}, _setting).fix, "Add `id: push`")
-	startswith(_digest({"tool": "kamal"}, {}, _setting).fix, "Kamal deploys tags.")
+	startswith(_digest({"tool": "kamal"}, {}, _setting).fix, "Kamal deploys tags, so make them immutable")
 }
 
 test_the_digest_needs_an_output_of_the_other_job if {
