@@ -295,3 +295,54 @@ def test_the_selected_configuration_of_fly_names_the_target(tmp_path, app, expec
     (tmp_path / "web.toml").write_text(f"app = '{app}'\n")
     write(tmp_path, {"ship": PRODUCTION, "go": job(step("flyctl deploy -c web.toml", "OTHER_TOKEN"))})
     assert statuses(tmp_path)["go"] == expected
+
+
+RELEASE, MANUAL = {"release": {"types": ["published"]}}, {"workflow_dispatch": {}}
+
+
+@pytest.mark.parametrize(
+    ("production", "other", "expected"),
+    [(MAIN, RELEASE, "assumed"), (RELEASE, MAIN, "unknown"), (MAIN, MANUAL, "unknown")],
+)
+def test_staging_does_not_wait_for_releases_if_production_gets_each_push(tmp_path, production, other, expected):
+    write(tmp_path, {"ship": PRODUCTION}, production)
+    write(tmp_path, {"other": job(step("flyctl deploy", "API_FLY_TOKEN"))}, other, "extra")
+    assert statuses(tmp_path)["other"] == expected
+
+
+@pytest.mark.parametrize(("has_staging", "expected"), [(False, "assumed"), (True, "unknown")])
+def test_a_manual_migration_changes_the_only_stage(tmp_path, has_staging, expected):
+    staging = {"try": job(step("flyctl deploy --app shop-staging", "STAGING_TOKEN"))} if has_staging else {}
+    write(tmp_path, {"ship": PRODUCTION, **staging})
+    write(tmp_path, {"migrate": job(step("npx prisma migrate deploy", "DATABASE_URL"))}, MANUAL, "extra")
+    write(tmp_path, {"test": job(step("npx jest", "DATABASE_URL"))}, REQUEST, "pr")
+    assert statuses(tmp_path)["migrate"] == expected
+    results = (each for each in auditing.audit(tmp_path).results if each.control == "pipelines.pr_never_publishes")
+    assert [each.status for each in results] == ["unknown" if has_staging else "fail"]
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [("pnpm go", "unknown"), ("npm run go", "unknown"), ("pnpm i", "no"), ("npm ci", "no"), ("yarn lint", "no")],
+)
+def test_a_script_of_an_invalid_package_may_deploy_with_its_key(tmp_path, command, expected):
+    write(tmp_path, {"other": job(step(command, "CLOUDFLARE_API_TOKEN"))})
+    (tmp_path / "package.json").write_text('{"scripts": {"go": "wrangler deploy",}}')
+    assert statuses(tmp_path)["other"] == expected
+
+
+@pytest.mark.parametrize("second", ["WEB_FLY_TOKEN", "API_FLY_TOKEN"])
+def test_each_unprotected_secret_of_a_workflow_has_one_fix(tmp_path, second):
+    write(tmp_path, {"web": job(step("flyctl deploy", "WEB_FLY_TOKEN")), "api": job(step("flyctl deploy", second))})
+    (service,) = auditing.audit(tmp_path).services.values()
+    assert sorted(fix.text.split("`")[1] for fix in service.fixes) == sorted({"WEB_FLY_TOKEN", second})
+
+
+@pytest.mark.parametrize(
+    "event",
+    [{"push": {"tags": ["staging-*"]}}, {"push": {"tags": ["v*-rc*"]}}, {"release": {"types": ["prereleased"]}}],
+)
+def test_a_release_for_another_stage_is_not_production(tmp_path, event):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {"other": job(step("flyctl deploy", "API_FLY_TOKEN"))}, event, "extra")
+    assert statuses(tmp_path)["other"] in {"no", "unknown"}

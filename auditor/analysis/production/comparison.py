@@ -212,7 +212,7 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bo
 
 def _is_other_component(touch: Touch, job: JobSigns, others: Repository, *, is_same_push: bool) -> bool:
     """Return whether a change without a target belongs to the release of a production job. Staging uses the same tool,
-    and runs before production or for other events."""
+    and runs before production or for more frequent events."""
     if touch.commits or list_targets(touch) or touch.tool in PAGES_TOOLS or job.pipeline in others.staging_pipelines:
         return False
     is_before = not others.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
@@ -221,5 +221,7 @@ def _is_other_component(touch: Touch, job: JobSigns, others: Repository, *, is_s
     if touch.verb != "deploy" and (has_tests or any(map(names_other_work, job.telling_names))):
         return False
     if others.tools and touch.tool not in others.tools:
-        return touch.verb == "deploy" or is_together or is_before
-    return is_together and not is_before
+        has_one_database = touch.verb == "migrate" and not (others.staging_pipelines or others.stage_credentials)
+        return touch.verb == "deploy" or is_together or is_before or has_one_database
+    is_rarer = job.is_for_final_releases and not others.has_only_releases
+    return (is_together or is_rarer) and not is_before

@@ -83,6 +83,8 @@ class JobSigns(Struct, kw_only=True):
     """The default branch, if it is the only branch whose pushes start the job."""
     is_for_feature_branches: bool = False
     """Whether pushes to arbitrary branches start the job, but those to the default branch do not."""
+    is_for_final_releases: bool = False
+    """Whether only releases, version tags without a suffix, and people start the job."""
     choices: Collection[str] = ()
     """The targets from which the person who starts the job can choose."""
     selection: Selection | None = None

@@ -44,7 +44,8 @@ class _Use(Struct, frozen=True):
     authenticates: bool = True
     indirect: Literal["image", "secrets"] | UnsetType = UNSET
     is_certain: bool = True
-    """False if the job may change production with an OIDC role instead."""
+    """False if the job may change production with an OIDC role instead, or if its target is unknown."""
+    has_known_target: bool = True
 
 
 def resolve_production_credentials(
@@ -70,10 +71,14 @@ def _resolve_repository(
         if (key := ("secret", _normalize(name, jobs[identity]))) not in direct:
             use = _Use("secret", name, identity, jobs[identity], authenticates=False, indirect="image")
             uses.setdefault(key, []).append(use)
+    for identity, job in jobs.items():
+        for use in _list_possible_uses(identity, job):
+            uses.setdefault((use.kind, _normalize(use.name, job)), [use])
     for identity, job in jobs.items() if uses else ():
         found = [
             credential
             for candidates in uses.values()
+            if candidates[0].has_known_target or _tests_requests(job, pipelines.get(job.pipeline))
             if (credential := _find_credential(identity, job, candidates, jobs, scope, stored)) is not None
         ]
         if any(item.same is None for item in found) and _has_no_caller(pipelines.get(job.pipeline)):
@@ -90,6 +95,12 @@ def _resolve_repository(
             yield build_gap("job.production_credentials.same", identity, credential.at, reason, hint)
 
 
+def _tests_requests(job: Job, pipeline: Pipeline | None) -> bool:
+    """Return whether a job runs the code of pull requests, and has no change of its own that explains its secrets."""
+    starts = (pipeline.starts if pipeline is not None else None) or ()
+    return bool(job.runs_request_code) and not job.touches and any(start.cause == "pull_request" for start in starts)
+
+
 def _has_no_caller(pipeline: Pipeline | None) -> bool:
     """Return whether a pipeline is a reusable workflow that no workflow of its repository calls."""
     return pipeline is not None and {start.cause for start in pipeline.starts or ()} == {"call"}
@@ -97,6 +108,9 @@ def _has_no_caller(pipeline: Pipeline | None) -> bool:
 
 def _explain_doubt(name: str, user: Job, uses: list[_Use]) -> tuple[str, str]:
     """Return why it is unknown whether a job receives a credential of the production job `user`, and what to do."""
+    if not uses[0].has_known_target:
+        reason = f"The job receives `{name}`, with which job `{user.name}` may change production."
+        return reason, f"Answer the question about job `{user.name}`, or give this job a separate secret."
     if any(use.job is user and not use.is_certain for use in uses):
         reason = (
             f"The job receives `{name}`. Production job `{user.name}` passes it to a workflow that was not read, which "
@@ -135,6 +149,15 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
                 )
         elif touch.credential and not is_public_name(touch.credential):
             yield _Use("secret", touch.credential, identity, job)
+
+
+def _list_possible_uses(identity: str, job: Job) -> Iterator[_Use]:
+    """Yield the secrets of deployments and migrations with an unknown target. They count only for jobs that run the code
+    of pull requests, so that the doubt does not spread."""
+    for touch in job.touches or ():
+        is_possible = touch.namespace is None and touch.verb in {"deploy", "migrate"} and not touch.commits
+        if is_possible and touch.credential and not is_public_name(touch.credential):
+            yield _Use("secret", touch.credential, identity, job, is_certain=False, has_known_target=False)
 
 
 def _list_other_stage_twins(secrets: list[str]) -> set[str]:

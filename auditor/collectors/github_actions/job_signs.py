@@ -53,6 +53,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         branches=[] if default in branches and not names_stage(default or "") else branches,
         default_branch=branches[0] if branches == [default] else "",
         is_for_feature_branches=_is_for_feature_branches(pipeline),
+        is_for_final_releases=_is_for_final_releases(pipeline),
         choices=[target] if target else _list_choices(lookup),
         condition=lookup.node.job.condition.text if lookup.node.job.condition is not None else "",
         has_gate=lookup.node.job.environment is not None,
@@ -65,6 +66,16 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
 
 def _names_deployment(node: JobNode) -> bool:
     return names_deployment(node.id)
+
+
+def _is_for_final_releases(pipeline: Pipeline) -> bool:
+    events = [event for event in pipeline.events if event.cause != "manual"]
+    return bool(events) and all(
+        event.cause == "tag"
+        and "prereleased" not in event.trigger.types
+        and not any(map(str.isalpha, "".join(tag.removeprefix("v") for tag in event.trigger.tags if tag[:1] != "!")))
+        for event in events
+    )
 
 
 def _list_branches(pipeline: Pipeline, job: str) -> list[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from itertools import pairwise
 
+from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.production.purposes import find_action_tool, names_deployment, names_documentation
 from auditor.analysis.steps import exit_codes, ineffective_checks, options
 from auditor.analysis.steps.commands import compose, launchers, smoke_tests
@@ -164,6 +165,9 @@ def record_check(command: Command, context: JobContext) -> bool:
     has_task = (
         name in _GRADLE | _MANY_TASKS and kinds and not command.is_expanded and any(map(_DEPLOY_TASK.fullmatch, tasks))
     )
+    has_task = has_task or (
+        not kinds and _runs_unread_script(command) and any(map(is_for_infrastructure, context.secrets))
+    )
     if has_task or (name in {"mvn", "mvnw"} and any(map(_MAVEN_DEPLOYMENT.fullmatch, words))):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     for kind in kinds:
@@ -177,6 +181,15 @@ def record_check(command: Command, context: JobContext) -> bool:
     ):
         return False
     return bool(kinds) or (name in _HARMLESS_BUILDS and not runs_own_program(command))
+
+
+def _runs_unread_script(command: Command) -> bool:
+    """Return whether a command starts a script of a `package.json` that is missing or invalid."""
+    if command.name not in {"npm", "pnpm", "yarn"} or command.is_expanded:
+        return False
+    from auditor.readers.shell.runners import package_json
+
+    return package_json.names_script(command.name, command.words[1:])
 
 
 def _note_unread_tasks(command: Command, context: JobContext) -> None:

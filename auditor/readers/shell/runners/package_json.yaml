@@ -37,6 +37,7 @@ builtins:
   - create
   - dlx
   - exec
+  - i
   - init
   - install
   - link
