@@ -23,9 +23,9 @@
 #   step: 3
 #   aspects: [design]
 #   sources: [job]
-#   subjects: [migration_folder, pipeline.name, pipeline.product, job.pipeline, job.touches]
+#   subjects: [migration_folder, pipeline.name, pipeline.product, job.pipeline]
 #   subjects_description: production pipelines with an approval gate, in repositories with migrations
-#   reads: [job.gates, gate.required]
+#   reads: [job.gates, job.touches.namespace, gate.required]
 #   looks_up: [absent quorum_override, absent job.gates, absent job.touches]
 #   per: repository
 #   prerequisite: 3
@@ -70,6 +70,13 @@
 package controls.migrations.destructive_gate
 
 import future.keywords.not
+
+subjects contains id if some id in data.lib.jobs.undecided.migrate
+
+subjects contains id if {
+	some id in data.lib.jobs.undecided.change
+	_migrates(data.lib.scope.repository_of(id))
+}
 
 subjects contains id if {
 	some id, _ in _pipelines

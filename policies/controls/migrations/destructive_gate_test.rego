@@ -108,3 +108,11 @@ test_fail_the_same_reviewers_approve if {
 	some failure in _github({})
 	contains(failure.fix, "an environment of its own")
 }
+
+test_unknown_only_if_there_may_be_migrations if {
+	every case in [[{}, "deploy", 0], [{}, "migrate", 1], [_folder, "deploy", 1]] {
+		job := {"touches": null, "possible_changes": ["change", case[1]]}
+		doc := object.union(_document(case[0], [], 1, {}), {"job": {"o/r#prod/deploy": job}})
+		count(data.controls.migrations.destructive_gate.subjects) == case[2] with input as doc
+	}
+}

@@ -18,9 +18,9 @@
 #   severity: medium
 #   step: 3
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.pipeline]
 #   subjects_description: jobs that migrate a production database
-#   reads: [job.environment]
+#   reads: [job.environment, job.touches.namespace]
 #   looks_up: [pipeline.starts]
 #   in_pipeline: true
 #   per: repository
@@ -53,6 +53,15 @@ package controls.migrations.environment_declared
 import future.keywords.not
 
 subjects contains id if some id, _ in data.lib.migrations.production
+
+subjects contains id if some id in data.lib.jobs.undecided.migrate
+
+# A migration without a target belongs to the deployment of its pipeline.
+subjects contains id if {
+	some id in data.lib.jobs.undecided.deploy
+	some job in data.lib.migrations.migrating
+	job.pipeline == input.job[id].pipeline
+}
 
 failures contains {
 	"subject": id, "message": message, "at": job.at,

@@ -43,8 +43,8 @@ test_unknown_unread if {
 	count(data.controls.migrations.environment_declared.failures) == 0 with input as doc
 }
 
-test_not_applicable_touches_unread if {
-	doc := _document("", null)
+test_not_applicable_without_changes if {
+	doc := _document("", [])
 	count(data.controls.migrations.environment_declared.subjects) == 0 with input as doc
 }
 
@@ -60,4 +60,13 @@ test_pass_github_ignores_case if count(_github("Production")) == 0
 test_fail_other_environment if {
 	some failure in _github("stage")
 	failure.example == "jobs:\n  deploy:\n    environment: production"
+}
+
+test_unknown_only_if_the_job_may_migrate if {
+	deploy := object.union(_touches[0], {"verb": "deploy", "tool": "fly", "namespace": null, "credential": ""})
+	migrate := object.union(_touches[0], {"credential": ""})
+	every case in [[null, 1], [[deploy], 0], [[migrate, deploy], 1]] {
+		doc := _document("", case[0])
+		count(data.controls.migrations.environment_declared.subjects) == case[1] with input as doc
+	}
 }

@@ -16,7 +16,7 @@
 #   severity: low
 #   step: 3
 #   aspects: [design]
-#   subjects: [job.touches, migration]
+#   subjects: [job.pipeline, migration]
 #   subjects_description: migrations, and jobs that run a migration tool
 #   reads: [migration.disabled_timeouts, job.touches.command]
 #   per: repository
@@ -40,6 +40,11 @@
 package controls.migrations.lock_timeouts
 
 subjects contains id if some id, _ in data.lib.migrations.migrating
+
+subjects contains id if {
+	some id in data.lib.jobs.undecided.migrate
+	input.job[id].touches == null
+}
 
 subjects contains id if some id, _ in _migrations
 

@@ -36,3 +36,11 @@ test_not_applicable_nothing if {
 	doc := {"scope": {"production": {"repositories": []}}, "job": {}, "migration": {}}
 	count(data.controls.migrations.lock_timeouts.subjects) == 0 with input as doc
 }
+
+test_unknown_only_if_the_job_may_migrate if {
+	every change, expected in {"deploy": 1, "migrate": 2} {
+		job := {"touches": null, "possible_changes": [change]}
+		doc := object.union(_document([], []), {"job": {"o/r#prod/migrate": job}})
+		count(data.controls.migrations.lock_timeouts.subjects) == expected with input as doc
+	}
+}
