@@ -103,6 +103,7 @@ class CollectorCache:
 
 def _gather(task: Task, context: CollectContext) -> EvidenceBuilder:
     gathered = EvidenceBuilder()
+    gathered.compress_late()
     gathered.run(task, context)
     return gathered
 

@@ -135,6 +135,7 @@ class Reader(Struct, frozen=True, kw_only=True):
             gathered, remaining = self.collector_cache.read(tasks, context)
         else:
             gathered, remaining = parallel.read(tasks, context, self.workers)
+        gathered.compress_late()
         steps.run_collectors(remaining, context, gathered)
         return gathered
 

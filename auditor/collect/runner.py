@@ -34,6 +34,8 @@ from auditor.readers.text.files import Unreadable
 from auditor.words import sentence
 from auditor.workers import Workers
 
+PLAIN_BYTES = 512 * 1024
+
 log = logging.getLogger("auditor")
 
 
@@ -208,6 +210,11 @@ class EvidenceBuilder(Struct):
     """Name and text of those files that set images. The text is None if it is unreadable."""
     stopped: bool = False
     """Whether a collector failed because of an internal error."""
+
+    def compress_late(self) -> None:
+        """Leave the first records of each type uncompressed. These are all records of most repositories."""
+        for records in (*self.facts.values(), self.sources):
+            records.keep_open(PLAIN_BYTES)
 
     def run(self, task: Task, context: CollectContext, where: str = ORGANIZATION) -> None:
         """Run a collector and add its output without secrets. `where`: the repository that it reads.

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from functools import partial
 from typing import Any
 
 import msgspec
@@ -14,6 +15,7 @@ from auditor.model.place import At
 from auditor.policy.engine import Answers, Policies, QueryFailure, Value
 from auditor.policy.fold import FAILURE_KEYS, ControlOutput, EvidenceIndex, Failure
 from auditor.policy.shards import Shards
+from auditor.readers.text import memo
 
 
 def run_shards(
@@ -28,9 +30,17 @@ def run_shards(
             same_document[next(reversed(same_document))].append(name)
         else:
             same_document[name] = []
+    identities = [control.id for control in controls]
     documents = ((name, shards.document(name)) for name in same_document)
+    ask = partial(policies.ask_many, identities, timeout=timeout, jobs=jobs)
+
+    def ask_once(name: str, document: bytes) -> list[tuple[str, Answers]]:
+        """Evaluate a document only once for both sides of a change."""
+        key = ("answers", policies, *identities, name, document)
+        return memo.remember(key, lambda: list(ask([(name, document)])), lambda _: len(document))
+
     shared: list[_ShardOutput] = []
-    for name, answers in policies.ask_many([control.id for control in controls], documents, timeout=timeout, jobs=jobs):
+    for name, answers in ask_once(*next(documents)) if len(same_document) == 1 else ask(documents):
         outputs = [_ShardOutput(control, answers, index) for control in controls]
         shared = outputs if name == first else shared
         yield name, [output.for_container(name) for output in outputs]
