@@ -346,3 +346,12 @@ def test_a_release_for_another_stage_is_not_production(tmp_path, event):
     write(tmp_path, {"ship": PRODUCTION})
     write(tmp_path, {"other": job(step("flyctl deploy", "API_FLY_TOKEN"))}, event, "extra")
     assert statuses(tmp_path)["other"] in {"no", "unknown"}
+
+
+@pytest.mark.parametrize(
+    ("tags", "expected"),
+    [(["staging-*"], "no"), (["prod-*"], "named"), (["staging-*", "v*"], "assumed"), (["v*", "!*-staging"], "assumed")],
+)
+def test_tags_can_name_the_stage(tmp_path, tags, expected):
+    write(tmp_path, {"ship": job(step("flyctl deploy", "FLY_API_TOKEN"))}, {"push": {"tags": tags}})
+    assert statuses(tmp_path)["ship"] == expected

@@ -51,6 +51,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         }
         or {"pull_request"},
         branches=[] if default in branches and not names_stage(default or "") else branches,
+        tags=_list_tags(pipeline),
         default_branch=branches[0] if branches == [default] else "",
         is_for_feature_branches=_is_for_feature_branches(pipeline),
         is_for_final_releases=_is_for_final_releases(pipeline),
@@ -66,6 +67,12 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
 
 def _names_deployment(node: JobNode) -> bool:
     return names_deployment(node.id)
+
+
+def _list_tags(pipeline: Pipeline) -> list[str]:
+    if not all(event.cause == "tag" and event.trigger.tags for event in pipeline.events):
+        return []
+    return [tag for event in pipeline.events for tag in event.trigger.tags if not tag.startswith("!")]
 
 
 def _is_for_final_releases(pipeline: Pipeline) -> bool:
