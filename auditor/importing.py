@@ -16,6 +16,7 @@ from types import CodeType, ModuleType
 _HEADER_BYTES = 16
 """The size of the header of a `.pyc` file (PEP 552)."""
 _MAX_BYTES = 120 * 1024
+"""Python imports larger files."""
 
 
 class _Loader(SourceFileLoader):
@@ -60,7 +61,7 @@ def _read_code(source: str, cached: str) -> CodeType | None:
         finally:
             os.close(descriptor)
         stamp = int(state.st_mtime).to_bytes(4, "little") + state.st_size.to_bytes(4, "little")
-        if data[:_HEADER_BYTES] != MAGIC_NUMBER + bytes(4) + stamp:
+        if len(data) == _MAX_BYTES or data[:_HEADER_BYTES] != MAGIC_NUMBER + bytes(4) + stamp:
             return None
         code = marshal.loads(data[_HEADER_BYTES:])  # noqa: S302 - Python loads the same file
     except (OSError, OverflowError, EOFError, ValueError, TypeError):

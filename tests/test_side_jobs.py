@@ -310,15 +310,13 @@ def test_staging_does_not_wait_for_releases_if_production_gets_each_push(tmp_pat
     assert statuses(tmp_path)["other"] == expected
 
 
-@pytest.mark.parametrize(("has_staging", "expected"), [(False, "assumed"), (True, "unknown")])
-def test_a_manual_migration_changes_the_only_stage(tmp_path, has_staging, expected):
-    staging = {"try": job(step("flyctl deploy --app shop-staging", "STAGING_TOKEN"))} if has_staging else {}
-    write(tmp_path, {"ship": PRODUCTION, **staging})
+def test_a_pull_request_with_the_secret_of_a_possible_production_migration_does_not_pass(tmp_path):
+    write(tmp_path, {"ship": PRODUCTION})
     write(tmp_path, {"migrate": job(step("npx prisma migrate deploy", "DATABASE_URL"))}, MANUAL, "extra")
     write(tmp_path, {"test": job(step("npx jest", "DATABASE_URL"))}, REQUEST, "pr")
-    assert statuses(tmp_path)["migrate"] == expected
+    assert statuses(tmp_path)["migrate"] == "unknown"
     results = (each for each in auditing.audit(tmp_path).results if each.control == "pipelines.pr_never_publishes")
-    assert [each.status for each in results] == ["unknown" if has_staging else "fail"]
+    assert [each.status for each in results] == ["unknown"]
 
 
 @pytest.mark.parametrize(
@@ -340,7 +338,12 @@ def test_each_unprotected_secret_of_a_workflow_has_one_fix(tmp_path, second):
 
 @pytest.mark.parametrize(
     "event",
-    [{"push": {"tags": ["staging-*"]}}, {"push": {"tags": ["v*-rc*"]}}, {"release": {"types": ["prereleased"]}}],
+    [
+        {"push": {"tags": ["staging-*"]}},
+        {"push": {"tags": ["v*-rc*"]}},
+        {"push": {"tags": ["v*.*.*-*"]}},
+        {"release": {"types": ["prereleased"]}},
+    ],
 )
 def test_a_release_for_another_stage_is_not_production(tmp_path, event):
     write(tmp_path, {"ship": PRODUCTION})
@@ -350,8 +353,20 @@ def test_a_release_for_another_stage_is_not_production(tmp_path, event):
 
 @pytest.mark.parametrize(
     ("tags", "expected"),
-    [(["staging-*"], "no"), (["prod-*"], "named"), (["staging-*", "v*"], "assumed"), (["v*", "!*-staging"], "assumed")],
+    [
+        (["staging-*"], "no"),
+        (["prod-*"], "named"),
+        (["dev-portal-v*"], "assumed"),
+        (["staging-*", "v*"], "assumed"),
+        (["v*", "!*-staging"], "assumed"),
+    ],
 )
 def test_tags_can_name_the_stage(tmp_path, tags, expected):
     write(tmp_path, {"ship": job(step("flyctl deploy", "FLY_API_TOKEN"))}, {"push": {"tags": tags}})
     assert statuses(tmp_path)["ship"] == expected
+
+
+@pytest.mark.parametrize("command", ["yarn workspaces focus --production", "pnpm store path", "yarn global add tsx"])
+def test_commands_of_package_managers_are_no_scripts(tmp_path, command):
+    write(tmp_path, {"other": job(step(command, "AWS_SECRET_ACCESS_KEY"))})
+    assert statuses(tmp_path)["other"] == "no"

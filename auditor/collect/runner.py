@@ -35,6 +35,7 @@ from auditor.words import sentence
 from auditor.workers import Workers
 
 PLAIN_BYTES = 512 * 1024
+"""Bytes of JSON for each type of record that `compress_late` leaves uncompressed."""
 
 log = logging.getLogger("auditor")
 

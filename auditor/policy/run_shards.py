@@ -37,7 +37,7 @@ def run_shards(
     def ask_once(name: str, document: bytes) -> list[tuple[str, Answers]]:
         """Evaluate a document only once for both sides of a change."""
         key = ("answers", policies, *identities, name, document)
-        return memo.remember(key, lambda: list(ask([(name, document)])), lambda _: len(document))
+        return memo.remember(key, lambda: list(ask([(name, document)])), lambda _: len(document))  # an estimate
 
     shared: list[_ShardOutput] = []
     for name, answers in ask_once(*next(documents)) if len(same_document) == 1 else ask(documents):

@@ -221,7 +221,6 @@ def _is_other_component(touch: Touch, job: JobSigns, others: Repository, *, is_s
     if touch.verb != "deploy" and (has_tests or any(map(names_other_work, job.telling_names))):
         return False
     if others.tools and touch.tool not in others.tools:
-        has_one_database = touch.verb == "migrate" and not (others.staging_pipelines or others.stage_credentials)
-        return touch.verb == "deploy" or is_together or is_before or has_one_database
+        return touch.verb == "deploy" or is_together or is_before
     is_rarer = job.is_for_final_releases and not others.has_only_releases
     return (is_together or is_rarer) and not is_before

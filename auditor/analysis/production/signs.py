@@ -80,7 +80,7 @@ class JobSigns(Struct, kw_only=True):
     branches: Collection[str] = ()
     """The branches whose pushes start the job. Empty if they include the default branch."""
     tags: Collection[str] = ()
-    """The patterns of the tags that start the job. Empty if other tags or events also do."""
+    """The only word in each pattern of the tags that start the job. Empty if other tags, events or people also do."""
     default_branch: str = ""
     """The default branch, if it is the only branch whose pushes start the job."""
     is_for_feature_branches: bool = False
@@ -222,8 +222,9 @@ class JobSigns(Struct, kw_only=True):
             _unite(map(stages_of_title, self.pipeline_names)),
             stages_of_arguments(arguments) - doubtful,
             _agree(list(map(stages_of_name, choices))),
-            _agree(list(map(stages_of_name, self.branches or self.tags))),
+            _agree(list(map(stages_of_name, self.branches))),
             set() if len(_unite(credentials)) > 1 else _agree(credentials),
+            _agree(list(map(stages_of_name, self.tags))),
         ]
         decided = next((stages for stages in levels if len(stages) == 1), None)
         return min(decided) if decided else "production" if any(levels) else None

@@ -46,6 +46,7 @@ class _Use(Struct, frozen=True):
     is_certain: bool = True
     """False if the job may change production with an OIDC role instead, or if its target is unknown."""
     has_known_target: bool = True
+    """False if it is an open question whether the job changes production."""
 
 
 def resolve_production_credentials(

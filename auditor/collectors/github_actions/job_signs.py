@@ -20,11 +20,15 @@ from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target
 from auditor.collectors.github_actions.workflow import Step
 from auditor.model.place import At
 from auditor.readers.text.references import split_words
+from auditor.readers.text.regex import compile_lazily
 
 _TEXT_INPUTS = frozenset(
     {"body", "message", "text", "title", "description", "envs", "exclude", "payload", "user", "username", "remote_user"}
 )
 """Inputs of actions whose text does not name a target."""
+_VERSION = compile_lazily(r"v?(?:[\d.*+]|\[0-9\])+")
+_PREFIXED_VERSION = compile_lazily(rf"([a-z]+)[-_/]{_VERSION.pattern}")
+"""A pattern such as `staging-v*`. With more words, as in `dev-portal-v*`, it names a component."""
 
 
 def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> JobSigns:
@@ -54,7 +58,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         tags=_list_tags(pipeline),
         default_branch=branches[0] if branches == [default] else "",
         is_for_feature_branches=_is_for_feature_branches(pipeline),
-        is_for_final_releases=_is_for_final_releases(pipeline),
+        is_for_final_releases=_is_for_final_releases(pipeline) and all(node.job.condition is None for node in nodes),
         choices=[target] if target else _list_choices(lookup),
         condition=lookup.node.job.condition.text if lookup.node.job.condition is not None else "",
         has_gate=lookup.node.job.environment is not None,
@@ -72,7 +76,8 @@ def _names_deployment(node: JobNode) -> bool:
 def _list_tags(pipeline: Pipeline) -> list[str]:
     if not all(event.cause == "tag" and event.trigger.tags for event in pipeline.events):
         return []
-    return [tag for event in pipeline.events for tag in event.trigger.tags if not tag.startswith("!")]
+    tags = [tag for event in pipeline.events for tag in event.trigger.tags if not tag.startswith("!")]
+    return [match[1] if (match := _PREFIXED_VERSION.fullmatch(tag)) else "" for tag in tags]
 
 
 def _is_for_final_releases(pipeline: Pipeline) -> bool:
@@ -80,7 +85,7 @@ def _is_for_final_releases(pipeline: Pipeline) -> bool:
     return bool(events) and all(
         event.cause == "tag"
         and "prereleased" not in event.trigger.types
-        and not any(map(str.isalpha, "".join(tag.removeprefix("v") for tag in event.trigger.tags if tag[:1] != "!")))
+        and all(tag.startswith("!") or _VERSION.fullmatch(tag) for tag in event.trigger.tags)
         for event in events
     )
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from itertools import pairwise
 
@@ -165,9 +166,7 @@ def record_check(command: Command, context: JobContext) -> bool:
     has_task = (
         name in _GRADLE | _MANY_TASKS and kinds and not command.is_expanded and any(map(_DEPLOY_TASK.fullmatch, tasks))
     )
-    has_task = has_task or (
-        not kinds and _runs_unread_script(command) and any(map(is_for_infrastructure, context.secrets))
-    )
+    has_task = has_task or (not kinds and _runs_unread_script(command, context))
     if has_task or (name in {"mvn", "mvnw"} and any(map(_MAVEN_DEPLOYMENT.fullmatch, words))):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     for kind in kinds:
@@ -183,13 +182,19 @@ def record_check(command: Command, context: JobContext) -> bool:
     return bool(kinds) or (name in _HARMLESS_BUILDS and not runs_own_program(command))
 
 
-def _runs_unread_script(command: Command) -> bool:
-    """Return whether a command starts a script of a `package.json` that is missing or invalid."""
-    if command.name not in {"npm", "pnpm", "yarn"} or command.is_expanded:
+def _runs_unread_script(command: Command, context: JobContext) -> bool:
+    """Return whether a job with the key of a server or cloud starts a script of `package.json` that was not found.
+    Without `run`, the word can also be a command of pnpm or Yarn, so it counts only if the file is invalid."""
+    words = command.words[1:]
+    if command.name not in {"npm", "pnpm", "yarn"} or command.is_expanded or not words or words[0] in _BUILT_IN_TASKS:
         return False
-    from auditor.readers.shell.runners import package_json
-
-    return package_json.names_script(command.name, command.words[1:])
+    if not any(map(is_for_infrastructure, context.secrets)):
+        return False
+    try:
+        json.loads((context.read_text("package.json", command.files) or "{}").removeprefix("\ufeff"))
+    except (RecursionError, Unreadable, ValueError):
+        return True
+    return words[0] == "run"
 
 
 def _note_unread_tasks(command: Command, context: JobContext) -> None:

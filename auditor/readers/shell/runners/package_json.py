@@ -66,12 +66,6 @@ def read_tasks(call: Call) -> list[Task] | None:
     return tasks if (tasks or "--if-present" in options) and len(tasks) <= MAX_TASKS else None
 
 
-def names_script(program: str, words: list[str]) -> bool:
-    """Return whether the arguments of a package manager name a script, and not one of its own commands."""
-    request = _parse_request(program, words)
-    return request is not None and bool(request.names)
-
-
 def _parse_request(program: str, words: list[str]) -> _Request | None:
     if program == "node":
         options, operands, arguments = split_all_options(words, {"--run"})

@@ -37,7 +37,6 @@ builtins:
   - create
   - dlx
   - exec
-  - i
   - init
   - install
   - link
