@@ -22,7 +22,7 @@ from auditor.readers.text.yaml import Node, TextError, parse_for_editing
 
 MAX_STEPS = 100_000
 _ACTION = compile_lazily(
-    r'(?s)\{\{(-\s)?\s*+(/\*.*?\*/|(?:"(?:[^"\\\n]|\\.)*+"|`[^`]*+`|(?!\s-\}\}|\}\})[^"`])*+)\s*?(\s-)?\}\}'
+    r'(?s)\{\{(-\s)?\s*+(/\*.*?\*/|(?>"(?>[^"\\\n]|\\.)*+"|`[^`]*+`|(?!\s-\}\}|\}\})[^"`])*+)\s*?(\s-)?\}\}'
 )
 _KEYWORD = compile_lazily(r"(?s)(?:(if|with|range|define|block|else|end)\b)?\s*(?:(\$[\w$, ]*+)(:?=))?(.*)")
 _BLOCKS = frozenset({"if", "with", "range", "define", "block"})

@@ -14,7 +14,7 @@ UNKNOWN = OPEN
 MAX_TEXT = 1024 * 1024
 """Maximum length of a value, and of the output of a template."""
 MAX_DEPTH = 30
-_TOKEN = compile_lazily(r'"(?:[^"\\\n]|\\.)*+"|`[^`]*+`|\)(?:\.\w+)*|[(|]|[^\s()|"`]+')
+_TOKEN = compile_lazily(r'"(?>[^"\\\n]|\\.)*+"|`[^`]*+`|\)(?:\.\w+)*|[(|]|[^\s()|"`]+')
 _CONSTANTS = {"true": True, "false": False, "nil": None}
 _ENVIRONMENT_VARIABLES = ("ENV", "ENVIRONMENT")
 """Variables that usually contain the name of the environment."""

@@ -12,16 +12,16 @@ MAX_DUMP = 64 * 1024 * 1024
 MAX_DUMPS = 2 * MAX_DUMP
 """Maximum size of all dumps of a repository."""
 
-_TEXT = r"""'(?:[^'\\]|''|\\[^'])*+'"""
-_TEXT_MYSQL = r"""'(?:[^'\\]|''|\\.)*+'|"(?:[^"\\]|""|\\.)*+\""""
-_INSERT = r"^INSERT\s+INTO\s+{name}\s*(?:\([^'();]*+\)\s*)?VALUES\b(?:[^'\";$#/-]|{text}|-(?!-)|/(?!\*))*+;[ \t\r]*$"
+_TEXT = r"""'(?>[^'\\]|''|\\[^'])*+'"""
+_TEXT_MYSQL = r"""'(?>[^'\\]|''|\\.)*+'|"(?>[^"\\]|""|\\.)*+\""""
+_INSERT = r"^INSERT\s+INTO\s+{name}\s*(?:\([^'();]*+\)\s*)?VALUES\b(?>[^'\";$#/-]|{text}|-(?!-)|/(?!\*))*+;[ \t\r]*$"
 _ROWS = compile_lazily(_INSERT.format(name=r"[\w.\"]+", text=_TEXT), re.IGNORECASE | re.MULTILINE)
 _ROWS_MYSQL = compile_lazily(
     _INSERT.format(name=r"(?:`[^`;']+`\.)?`[^`;']+`", text=_TEXT_MYSQL), re.IGNORECASE | re.MULTILINE | re.DOTALL
 )
 """Only MySQL uses backticks. There, a backslash before a quote does not end the text."""
 _COPY = compile_lazily(
-    r"^COPY\s[^;']*?\sFROM\s+stdin\b[^;]*+;[ \t\r]*\n(?:(?!\\\.\r?$).*+\n)*+\\\.\r?$", re.IGNORECASE | re.MULTILINE
+    r"^COPY\s[^;']*?\sFROM\s+stdin\b[^;]*+;[ \t\r]*\n(?>(?!\\\.\r?$).*+\n)*+\\\.\r?$", re.IGNORECASE | re.MULTILINE
 )
 
 

@@ -101,7 +101,7 @@ FUNCTIONS = {
 _NAME = "[A-Za-z_][A-Za-z0-9_-]*+"
 _OPERAND = compile_lazily(
     rf"""\s*+(?:
-    '(?P<text>(?:[^']++|'')*+)'
+    '(?P<text>(?>[^']++|'')*+)'
     | (?P<number>[-+.0-9][^][()!<>=&|,\s]*+)
     | (?P<function>{_NAME})\s*+\(
     | (?P<name>{_NAME})

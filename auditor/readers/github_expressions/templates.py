@@ -21,7 +21,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 
 OPEN = "${{"
-_BODY = compile_lazily(r"((?:[^'}]++|'[^']*+'|\}(?!\}))*+)\}\}")
+_BODY = compile_lazily(r"((?>[^'}]++|'[^']*+'|\}(?!\}))*+)\}\}")
 """An expression and its closing braces. Braces in strings do not count."""
 _QUOTE = "'"
 _BLANK = compile_lazily(r"'[^']*+'|\s+")

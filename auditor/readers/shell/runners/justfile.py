@@ -18,9 +18,9 @@ _OPTIONS = frozenset({"-f", "--justfile", "-d", "--working-directory", "--color"
 _RUNS_NOTHING = frozenset({"-n", "--dry-run", "-l", "--list", "--fmt", "--evaluate", "--summary", "--version", "--set"})
 _STRING = r"""'[^']*+'|"[^"]*+"|`[^`]*+`"""
 _ASSIGNMENT = compile_lazily(r"(?:(export|alias|set)\s+)?([\w-]+)\s*(?::=\s*(.*))?")
-_HEADER = compile_lazily(rf"@?([\w-]++)((?:{_STRING}|[^:'\"`])*+):(?!=)([^#]*).*")
+_HEADER = compile_lazily(rf"@?([\w-]++)((?>{_STRING}|[^:'\"`])*+):(?!=)([^#]*).*")
 _PARAMETER = compile_lazily(rf"([*+]?)(\$?)([\w-]++)(?:\s*=\s*({_STRING}|\(.*\)|[\w-]+))?")
-_DEPENDENCY = compile_lazily(rf"\(((?:{_STRING}|[^()])*+)\)|([\w:-]+)")
+_DEPENDENCY = compile_lazily(rf"\(((?>{_STRING}|[^()])*+)\)|([\w:-]+)")
 _TERM = compile_lazily(rf"{_STRING}|[\w-]++(?:\([^()]*+\))?|\S")
 _INTERPOLATION = compile_lazily(r"\{\{\{\{|(?<!\$)\{\{(.{0,400}?)\}\}")
 _FILE = compile_lazily(r"""(import|mod)\??\s+(?:([\w-]+)\s*)?(?:['"](.*)['"])?""")

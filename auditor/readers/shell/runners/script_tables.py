@@ -30,7 +30,7 @@ _WITHOUT_EFFECT = frozenset(
 _KEYS = frozenset({*_NEEDS, *_COMMANDS, *_SETTINGS, *_WITHOUT_EFFECT})
 _ARGUMENTS = compile_lazily(r"\{args(?::([^{}]*))?\}")
 _TEMPLATE = compile_lazily(r"(?<!\$)\{\{(?! ?(?:\.|json ))[^{}]*\}\}")
-_STRING = r'("(?:[^"\\]|\\.)*+"?)'
+_STRING = r'("(?>[^"\\]|\\.)*+"?)'
 _COMMENT = compile_lazily(rf"(?s){_STRING}|//[^\n]*|/\*.*?(?:\*/|\Z)")
 _TRAILING_COMMA = compile_lazily(rf"(?s){_STRING}|,(?=\s*[}}\]])")
 

@@ -14,7 +14,7 @@ _FILES = (
     "package.json",
 )
 _PHASES = ("prepareCmd", "publishCmd", "successCmd")
-_LITERAL = compile_lazily(r"""\b(\w{7}Cmd)["']?:\s*(["'`])((?:\\.|(?!\2)[^\\])*+)\2\s*[,}]""")
+_LITERAL = compile_lazily(r"""\b(\w{7}Cmd)["']?:\s*(["'`])((?>\\.|(?!\2)[^\\])*+)\2\s*[,}]""")
 """A setting in JavaScript whose value is a single string."""
 _COMMENT = compile_lazily(r"(?ms)^[ \t]*//[^\n]*|(?<!\S)/\*.*?(?:\*/|\Z)")
 _SCRIPT = compile_lazily(r"module\.exports|export default")

@@ -27,7 +27,7 @@ _ARGUMENTS = compile_lazily(
     r"(?:\$\{\{.{0,500}?\}\}|'[^'\n]{0,500}'|\\\r?\n|\r?\n(?=[ \t]+(?:-[\w-]|- +[\"']?-|- [^:\n]{1,200}(?:\n|$)))|[^\n;|&]|&(?=\w)){0,1000}"
 )
 """The rest of a command. It continues on the next line after a backslash, with an option, or with an item of a list."""
-_CONTINUED_LINES = compile_lazily(r".*+(?:(?:(?<=\\)\n|(?<=\\\r)\n|\n(?=[ \t]+-)).*+)*+")
+_CONTINUED_LINES = compile_lazily(r".*+(?>(?:(?<=\\)\n|(?<=\\\r)\n|\n(?=[ \t]+-)).*+)*+")
 """The rest of a line, and all lines on which `_ARGUMENTS` can continue."""
 _ITEM = compile_lazily(r"[ \t]+-")
 _OPTION = compile_lazily(

@@ -11,10 +11,10 @@ from contextlib import suppress
 from auditor.readers.text.redact.values import Span
 from auditor.readers.text.regex import compile_lazily
 
-_STRING = compile_lazily(r'"(?P<content>[^"\\\n]*+(?:\\.[^"\\\n]*+)*+)"?')
+_STRING = compile_lazily(r'"(?P<content>[^"\\\n]*+(?>\\.[^"\\\n]*+)*+)"?')
 _ESCAPE = compile_lazily(r'\\[nrt"\\]')
 _UNESCAPED = {"\\n": "\n", "\\r": "\r", "\\t": "\t", '\\"': '"', "\\\\": "\\"}
-_BASE64 = compile_lazily(r"[A-Za-z0-9+/]++(?:\r?\n[ \t]*[A-Za-z0-9+/]++(?=[\r\n=]|\Z))*+={0,2}")
+_BASE64 = compile_lazily(r"[A-Za-z0-9+/]++(?>\r?\n[ \t]*[A-Za-z0-9+/]++(?=[\r\n=]|\Z))*+={0,2}")
 _BASE64_AS_A = bytes.maketrans(f"{string.ascii_lowercase}{string.digits}+/".encode(), b"a" * 38)
 _SHORTEST_BASE64 = b"a" * 40
 

@@ -53,7 +53,7 @@ _PRIVATE_KEY = compile_lazily(
     r"(?:(?:(?!-----)[\s\S]){0,20000}-----END [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----"
     r"|(?:(?:\s|\\[nr]){1,80}[A-Za-z0-9+/=]{16,})+)"  # or a key that is cut off
 )
-_PUBLIC_KEY = compile_lazily(r"-----BEGIN (PUBLIC KEY|CERTIFICATE)-----(?:[\sA-Za-z0-9+/=]|\\n)*+-----END \1-----")
+_PUBLIC_KEY = compile_lazily(r"-----BEGIN (PUBLIC KEY|CERTIFICATE)-----(?>[\sA-Za-z0-9+/=]|\\n)*+-----END \1-----")
 _URL_LOGIN = compile_lazily(
     r"://(?P<login>[\w.%+-]{0,100}:(?![\d$]|//)(?:[^\s'\"`\\/,]|/(?!/)){1,200}(?=@[\w.-]+[:/])|[^\s/'\"`\\]{1,512})"
     r"@(?!sha\d+:)"

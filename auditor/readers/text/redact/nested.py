@@ -14,7 +14,7 @@ _FOLLOWS = compile_lazily(
     r"(?:&[\w-]+ *)?(?P<text>[|>][-+\d]{0,2})?[ \t]*(?:#[^\n]{0,500})?\r?\n|(?P<flow>\{(?!\{))|(?P<list>\[)"
 )
 _LINE = compile_lazily(r"(?P<indent>[ \t]*)(?P<item>- +)?(?P<content>[^\r\n]*)\r?\n?")
-_WITH_NESTED_LINES = compile_lazily(r"( ++)(?!\t)[^\r\n]*+\r?\n(?:\1 [^\r\n]*+\r?\n)++")
+_WITH_NESTED_LINES = compile_lazily(r"( ++)(?!\t)[^\r\n]*+\r?\n(?>\1 [^\r\n]*+\r?\n)++")
 _KEY = compile_lazily(r"[\"']?(?P<key>[\w./-]{1,253})[\"']?:(?:[ \t]+|(?=[\"'\r\n])|$)")
 _FLOW_MAPPING = compile_lazily(r"\{(?:\$?\{\{[^{}]{0,500}\}\}|\$\{[^{}]{0,500}\}|[^{}]){0,8192}")
 _FLOW_LIST = compile_lazily(r"\[[^\[\]{}]{0,8192}")
@@ -45,7 +45,7 @@ _VALUE_BEFORE = compile_lazily(r"(?:- |\{)\s*[\"']?value[\"']?:[ \t]*(?=[^\n]*(?
 _SECRET_KIND = compile_lazily(r"kind[\"']?: *[\"']?Secret\b")
 _SECRET_DATA = compile_lazily(r"(?<![\w-])(?:data|stringData)[\"']?:[ \t]*")
 _DOCUMENT = compile_lazily(r"\n---|\Z")
-_GENERATORS = compile_lazily(r"secretGenerator:.*(?:\n(?![A-Za-z]|---).*)*+")
+_GENERATORS = compile_lazily(r"secretGenerator:.*(?>\n(?![A-Za-z]|---).*)*+")
 _LITERAL = compile_lazily(r"(?:- |[\[,]) *[\"']?[\w.-]+=")
 _HERE_DOCUMENT = compile_lazily(r"<<-?(?P<end>\w+)\r?\n(?P<text>(?:(?!<<)[\s\S]){0,8192}?)\n[ \t]*(?P=end)\b")
 _CONTINUATION = compile_lazily(r"\\?\r?\n(?P<indent> ++)(?!#|- |\S+:\s)(?P<text>[^\r\n]*[^\s\"'\\])")
