@@ -1,4 +1,4 @@
-"""Import the modules of this package from their byte code, in half the steps of Python's own finder and loader.
+"""Import the modules of this package from their byte code, in fewer steps than Python's own finder and loader.
 
 An audit imports more than 600 small modules. Python handles each one whose byte code is missing or outdated.
 """

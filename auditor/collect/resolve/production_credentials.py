@@ -73,7 +73,7 @@ def _resolve_repository(
             use = _Use("secret", name, identity, jobs[identity], authenticates=False, indirect="image")
             uses.setdefault(key, []).append(use)
     for identity, job in jobs.items():
-        for use in _list_possible_uses(identity, job):
+        for use in _list_possible_uses(identity, job, scope):
             uses.setdefault((use.kind, _normalize(use.name, job)), [use])
     for identity, job in jobs.items() if uses else ():
         found = [
@@ -152,12 +152,12 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
             yield _Use("secret", touch.credential, identity, job)
 
 
-def _list_possible_uses(identity: str, job: Job) -> Iterator[_Use]:
+def _list_possible_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
     """Yield the secrets of deployments and migrations with an unknown target. They count only for jobs that run the code
     of pull requests, so that the doubt does not spread."""
     for touch in job.touches or ():
         is_possible = touch.namespace is None and touch.verb in {"deploy", "migrate"} and not touch.commits
-        if is_possible and touch.credential and not is_public_name(touch.credential):
+        if is_possible and touch.credential and not (is_public_name(touch.credential) or on_production(touch, scope)):
             yield _Use("secret", touch.credential, identity, job, is_certain=False, has_known_target=False)
 
 

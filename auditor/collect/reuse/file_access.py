@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
+from auditor import importing
 from auditor.readers import inputs
 from auditor.readers.inputs import FileQuery
 
@@ -24,6 +25,7 @@ _EVENTS: dict[str, FileQuery] = {"open": "content", "os.scandir": "list", "os.li
 _GLOBS = {"pathlib.Path.glob": "", "pathlib.Path.rglob": "**/"}
 _UNREPEATABLE = frozenset({"subprocess.Popen", "os.system", "os.posix_spawn", "os.fork", "socket.connect"})
 _WATCHED = frozenset({*_EVENTS, *_GLOBS, *_UNREPEATABLE})
+_IMPORTERS = ("<frozen importlib", importing.__file__)
 _lock = threading.RLock()
 
 
@@ -68,7 +70,7 @@ def _on_event(event: str, arguments: tuple[Any, ...]) -> None:
         _report("glob", arguments[0], f"{_GLOBS[event]}{arguments[1]}")
     elif arguments[0] == f"/proc/{os.getpid()}/statm":
         return  # Dask measures the memory after each full garbage collection, in the thread that it interrupts
-    elif not sys._getframe(1).f_code.co_filename.startswith("<frozen importlib"):  # noqa: SLF001 - imports are no input
+    elif not sys._getframe(1).f_code.co_filename.startswith(_IMPORTERS):  # noqa: SLF001 - imports are no input
         _report(_EVENTS[event], "." if arguments[0] is None else arguments[0])
 
 
