@@ -27,25 +27,32 @@ _is_glob(pattern) if {
 	trim(pattern, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_- ") != ""
 }
 
-_production := {key: _divide(input.scope.production[key]) |
-	some key in ["clusters", "environments", "namespaces", "secrets"]
-}
+# Each list has its own rule, because `auditor` finds the controls that depend on it by these references.
+_production_clusters := _divide(input.scope.production.clusters)
 
-_stage := {key: _divide(input.scope.stage[key]) | some key in ["environments", "namespaces"]}
+_production_environments := _divide(input.scope.production.environments)
 
-production_namespace(name) if _matches(_production.namespaces, name)
+_production_namespaces := _divide(input.scope.production.namespaces)
 
-production_environment(name) if _matches(_production.environments, name)
+_production_secrets := _divide(input.scope.production.secrets)
 
-production_cluster(name) if _matches(_production.environments, name)
+_stage_environments := _divide(input.scope.stage.environments)
 
-production_cluster(name) if _matches(_production.clusters, name)
+_stage_namespaces := _divide(input.scope.stage.namespaces)
 
-production_secret(name) if _matches(_production.secrets, name)
+production_namespace(name) if _matches(_production_namespaces, name)
 
-stage_namespace(name) if _matches(_stage.namespaces, name)
+production_environment(name) if _matches(_production_environments, name)
 
-stage_environment(name) if _matches(_stage.environments, name)
+production_cluster(name) if _matches(_production_environments, name)
+
+production_cluster(name) if _matches(_production_clusters, name)
+
+production_secret(name) if _matches(_production_secrets, name)
+
+stage_namespace(name) if _matches(_stage_namespaces, name)
+
+stage_environment(name) if _matches(_stage_environments, name)
 
 # A repository in scope; `id` belongs to it or to something in it.
 production_repository(id) if {
