@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from auditor import config
 from auditor.api.runtime import Runtime, current_folder
 from auditor.collect import settings
-from auditor.collect.defaults import assume, with_detected_sources
+from auditor.collect.defaults import assume, omits_servers, with_detected_sources
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.errors import UsageError
@@ -61,6 +61,11 @@ def _load_configuration(folder: str | Path | None, runtime: Runtime) -> tuple[Co
     if not configuration.sources:
         error = config.missing_sources(path)
         runtime.note(f"{error}. {error.hint}")
+    if omits_servers(configuration, runtime.responses):
+        runtime.note(
+            f"The settings on GitHub are not read, because {path} has no `sources`. "
+            "Copy this key from the output of `auditor init --stdout`."
+        )
     if not (runtime.offline or runtime.is_replay):
         servers = [task.collector for task in create_tasks(configuration) if task.reads_server]
         for note in sorted({collector.without_credentials() for collector in servers} - {""}):

@@ -77,6 +77,15 @@ def with_detected_sources(configuration: Configuration) -> tuple[Configuration, 
     return replace(configuration, sources=detected.sources), notes(discovered)
 
 
+def omits_servers(configuration: Configuration, answers: ResponseStore) -> bool:
+    """Return whether `auditor.yaml` lacks the key `sources`, and a server would be read without this file."""
+    if not configuration.omits_sources or all(entry.collector != "github_actions" for entry in configuration.sources):
+        return False
+    root = configuration.root.absolute()
+    remote = repository_at(root, root, ORGANIZATION, named=True).remote
+    return collectors.load("github").for_checkouts([remote], answers) is not None
+
+
 def _server_sources(discovered: DiscoveryResult, answers: ResponseStore) -> dict[str, Mapping[str, Any]]:
     """Return the sources that read the settings of the repositories from their server. They decide whether the
     environments of workflows require an approval."""

@@ -243,3 +243,11 @@ def test_a_called_workflow_is_analyzed_once_and_remains_a_source(audit, github, 
     assert any(source["uri"].startswith("vendor/ci@") for source in shared["sources"].values())
     monkeypatch.setattr(memo, "share_caches", nullcontext)
     assert audit().report == shared
+
+
+@pytest.mark.parametrize("has_token", [True, False])
+def test_an_answer_in_a_new_file_does_not_silently_end_reading_github(audit, github, has_token):
+    (audit.folder / "auditor.yaml").write_text("scope: {production: {jobs: [deploy.yml/deploy]}}\n")
+    got = audit(**({"GITHUB_TOKEN": compliant.AUDITOR} if has_token else {}))
+    assert ("The settings on GitHub are not read" in got.err) is has_token
+    assert github.log == []
