@@ -17,6 +17,21 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 	not image in (_deployed | _of_others)
 }
 
+# Nothing connects the images of a repository with its deployments, which can still run them.
+images contains object.union(image, {"absent": ["unread origins"]}) if {
+	count(_pushed) > 0
+	connected := {data.lib.scope.repository_of(other.job) | some other in (_deployed | _of_others)}
+	some deployment in _deployments
+	not deployment.touch.builds_image
+	count([setting | some setting in deployment.touch.images; _names_image(setting)]) == 0
+	repository := data.lib.scope.repository_of(deployment.job)
+	not repository in (connected | _releasing_repositories)
+	some image in _pushed_in[repository]
+	not _is_of_request(image)
+	not _is_for_staging(image, deployment)
+	not _has_own_deployment(image)
+}
+
 # Deployments to production that build their image, so that no step can sign or attest it first.
 built_by_tools contains {"resource": resource, "at": touch.at, "text": text, "fix": fix} if {
 	some id, job in data.lib.jobs.deploys_production
@@ -173,6 +188,10 @@ _is_meant(image, deployment, _) if {
 # The run deploys the image itself, and an unread job can push another one for production.
 _has_alternative(image) if {
 	data.lib.scope.repository_of(image.job) in _with_unread_pushes
+	_has_own_deployment(image)
+}
+
+_has_own_deployment(image) if {
 	some job in data.lib.pipelines.jobs(image.pipeline)
 	data.lib.jobs.deployments(job) != []
 }

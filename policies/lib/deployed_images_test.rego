@@ -166,3 +166,17 @@ test_a_loaded_image_with_a_version_is_listed_once if {
 	_versioned("build") == {"r/web"}
 	_versioned("promotion") == {"r/web:1.0.0"}
 }
+
+_unconnected(touch) := {[image.image, image.absent] | some image in found} if {
+	doc := _document({
+		"o/r#build/job": _job("o/r#build", {"builds": [_build("r/web", "abc"), _build("r/worker", "abc")]}),
+		"o/r#ship/job": _job("o/r#ship", {"touches": [touch]}),
+	})
+	found := data.lib.deployed_images.images with input as doc
+}
+
+test_a_deployment_that_names_no_image_may_run_any_of_its_repository if {
+	touch := _deploy("prod", "tag", "$TAG")
+	_unconnected(touch) == {["r/web", ["unread origins"]], ["r/worker", ["unread origins"]]}
+	_unconnected(object.union(touch, {"builds_image": true})) == set()
+}

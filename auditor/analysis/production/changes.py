@@ -10,6 +10,7 @@ from auditor.analysis.production.purposes import (
     names_publication,
     names_test,
     stages_of_arguments,
+    stages_of_secret,
     stages_of_title,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
@@ -65,6 +66,11 @@ def list_credentials(touch: Touch, job: JobSigns) -> set[str]:
     secrets = {touch.credential, *job.clues(touch.at).credentials, *(login.secret for login in logins)}
     roles = {login.cloud.role for login in logins if login.cloud is not None}
     return {*filter(may_deploy_with, secrets - job.git_credentials), *roles} - {""}
+
+
+def has_production_credential(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a credential of a change is named after production."""
+    return any(stages_of_secret(name) == {"production"} for name in (touch.credential, *list_credentials(touch, job)))
 
 
 def has_access(touch: Touch, job: JobSigns) -> bool:

@@ -11,6 +11,7 @@ from auditor.analysis.production.changes import (
     Status,
     has_access,
     has_declared_targets,
+    has_production_credential,
     is_deployment,
     list_credentials,
 )
@@ -70,7 +71,7 @@ def classify_job(job: JobSigns, scope: Scope) -> Iterator[Change]:
     if set(statuses.values()) == {"other"} and is_named and not is_copied:
         for number, touch in enumerate(touches):
             if not list_targets(touch) and is_deployment(touch, job) and not job.declaration(scope):
-                statuses[number] = "question"
+                statuses[number] = "named" if has_production_credential(touch, job) else "question"
     is_settled = (
         has_declared_targets(scope) or job.declaration(scope) or any(is_deployment(touch, job) for touch in touches)
     )
@@ -177,7 +178,7 @@ def _is_other_work(touch: Touch, job: JobSigns) -> bool:
 def _requests_deployment(touch: Touch, job: JobSigns) -> bool:
     """Return whether an HTTP request is named as a deployment. The name of the pipeline can describe another job."""
     clues = job.clues(touch.at)
-    names = [*clues.titles, *clues.arguments, *job.names, *(() if job.has_deploying_neighbor else job.pipeline_names)]
+    names = [*clues.titles, *clues.arguments, *job.names, *job.unexplained_pipeline_names]
     return touch.verb == "deploy" or bool(touch.environment) or any(map(names_deployment, names))
 
 

@@ -22,7 +22,7 @@ from auditor.analysis.production.changes import (
     Change,
     Status,
     has_declared_targets,
-    list_credentials,
+    has_production_credential,
 )
 from auditor.analysis.production.classification import classify_job
 from auditor.analysis.production.comparison import (
@@ -48,7 +48,6 @@ from auditor.analysis.production.other_stages import (
 from auditor.analysis.production.purposes import (
     stages_of_arguments,
     stages_of_name,
-    stages_of_secret,
     stages_of_title,
 )
 from auditor.analysis.production.pushed_images import add_committed_image, add_requested_images, record_pushed_image
@@ -201,7 +200,7 @@ def _prefer_pipeline_names(changes: list[Change], scope: Scope) -> list[Change]:
         is_release = touch.verb == "deploy" and job.is_releasing and not job.declaration(scope)
         if job.pipeline_names[0] in settled or stages != {"production"} or not is_release:
             return change
-        is_named = any(stages_of_secret(name) == {"production"} for name in list_credentials(touch, job))
+        is_named = has_production_credential(touch, job)
         is_promotion = any(
             title.lower().startswith("promote ") and " to " not in title.lower() for title in job.clues(touch.at).titles
         )

@@ -39,7 +39,9 @@ _AROUND_TOOLS = _LISTS.words("around_tools")
 _WORD = compile_lazily(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _SOURCE_SLOT = frozenset({"--app", "--slot", "-a", "-s", "-SourceSlotName"})
 """Options with the source of a swap in Azure App Service or a promotion on Heroku. The default target is production."""
+_DEPLOY = ("autodeploy", "deploy", "redeploy")
 _PROMOTIONS = frozenset({"Switch-AzWebAppSlot", "pipelines:promote"})
+_STARTING_VERBS = frozenset({"call", "invoke", "run", "start", "trigger"})
 _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
@@ -95,7 +97,7 @@ def _words(text: str) -> list[str]:
 
 
 def _is_deployment_word(word: str) -> bool:
-    return (word.startswith("deploy") and word not in {"deployable", "deployed"}) or word in _DEPLOYMENT
+    return (word.startswith(_DEPLOY) and not word.endswith(("able", "ed"))) or word in _DEPLOYMENT
 
 
 @partial(cache_short_texts, entries=4096, length=200)
@@ -109,7 +111,7 @@ def names_deployment(text: str) -> bool:
 def names_start_of_deployment(title: str) -> bool:
     """Return whether a title says that a step starts a deployment. "Record deployment" does not."""
     verb = "".join(_words(title)[:1])
-    return names_deployment(title) and (verb in {"deploy", "run", "start", "trigger"} or verb in _DEPLOYMENT)
+    return names_deployment(title) and (verb in _STARTING_VERBS or verb in {*_DEPLOY, *_DEPLOYMENT})
 
 
 @partial(cache_short_texts, entries=4096, length=200)

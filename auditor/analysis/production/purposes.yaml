@@ -1,7 +1,7 @@
 # Words in commands, and in the names of steps, jobs and workflows. Keep each list sorted.
 
-# Words that name a deployment. Every word that starts with `deploy` does so too.
-deployment: [autodeploy, cd, deliver, delivery, promote, redeploy, rollback, rollout, ship]
+# Words that name a deployment. Every word that starts with `deploy`, `autodeploy` or `redeploy` does so too.
+deployment: [cd, deliver, delivery, promote, rollback, rollout, ship]
 
 # Nouns after `deployment` that name something else, as in "Update the deployment status".
 around_deployments: [

@@ -144,6 +144,11 @@ class JobSigns(Struct, kw_only=True):
         return [name for name in self.names if name.lower() != "build" or self.has_deploying_neighbor]
 
     @property
+    def unexplained_pipeline_names(self) -> list[str]:
+        """The names of its pipeline, unless they can describe another job that is named like a deployment."""
+        return [] if self.has_deploying_neighbor else self.pipeline_names
+
+    @property
     def has_commits(self) -> bool:
         """Whether the job commits manifests. Their review is a gate only if the job makes no other change."""
         return any(touch.commits for touch in self.context.actions.touches)

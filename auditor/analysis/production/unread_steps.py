@@ -24,6 +24,7 @@ from auditor.analysis.production.purposes import (
     names_other_work,
     names_publication,
     names_secret_reading,
+    names_start_of_deployment,
     stages_of_arguments,
     stages_of_name,
     stages_of_title,
@@ -55,6 +56,7 @@ _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _IMAGES = compile_lazily(r"(?i)docker|container|image")
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
+_FOLDER = compile_lazily(r"(?<![\w-])deploy\w{0,5}/")
 _WORKFLOWS = "/.github/workflows/"
 """What precedes this in a call is the name of a repository, such as `ci-cd`, which shows no purpose."""
 _MAX_CREDENTIALS = 3
@@ -221,7 +223,7 @@ def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
 
 def _is_task(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
     """Return whether a script of the application runs with its secrets, and no name suggests a deployment."""
-    names = [*_list_names(effect, job), *(() if job.has_deploying_neighbor else job.pipeline_names)]
+    names = [*_list_names(effect, job), *job.unexplained_pipeline_names]
     is_script = _SCRIPT.search(effect.command) is not None or "schedule" in job.causes
     has_access = job.has_own_runner or any(not name or is_for_infrastructure(name) for name in credentials)
     return is_script and not has_access and not any(names_deployment(name) or names_publication(name) for name in names)
@@ -263,8 +265,11 @@ def limit_question(
 
 
 def _is_named_deployment(effect: UnknownCommand, job: JobSigns) -> bool:
-    """Return whether a command or its step is named like a deployment."""
-    texts = [effect.command, *job.clues(effect.at).titles]
+    """Return whether a command or its step is named like a deployment. The folder `deploy/` can also contain
+    the scripts of a build, while another job deploys."""
+    titles = job.clues(effect.at).titles
+    is_explained = job.has_deploying_neighbor and any(map(names_other_work, titles))
+    texts = [_FOLDER.sub("", effect.command) if is_explained else effect.command, *titles]
     is_known = effect.runs == "deployment" or _is_listed_deployment(effect.command)
     return is_known or any(names_deployment(text) and not names_other_work(text) for text in texts)
 
@@ -339,17 +344,20 @@ def _rate_without_key(
         return UnreadStep(effect, [""], True)
     if job.is_elsewhere(effect.at) and not _is_production_deployment(job):
         return None
+    hooks = sorted(filter(may_be_deploy_hook, clues.credentials)) if _REQUEST.search(effect.command) else []
+    if hooks and is_in_deployment and any(map(names_start_of_deployment, clues.titles[:1])):
+        return UnreadStep(effect, hooks, not clues.is_possible)
     secrets = [name for name in sorted(clues.credentials) if is_named and _may_be_misnamed(name, effect, job)]
     if is_named and is_in_deployment and job.is_releasing:  # an earlier step can leave its access to this one
         secrets = secrets or sorted(filter(may_deploy_with, context.secrets - job.git_credentials))
+    if is_in_deployment or (job.is_releasing and context.actions.publishes):
+        secrets = secrets or hooks
     is_server = job.has_own_runner and job.is_releasing
     is_suggested = (is_server and _names_production(effect, job)) or (
         job.is_releasing and effect.runs == "deployment" and bool(context.secrets or context.actions.logins)
     )
     if not (secrets or context.actions.touches) and (is_suggested or _is_production_deployment(job)):
         secrets = [_RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
-    if _REQUEST.search(effect.command) and (is_in_deployment or (job.is_releasing and context.actions.publishes)):
-        secrets = secrets or sorted(filter(may_be_deploy_hook, clues.credentials))
     return UnreadStep(effect, secrets, False) if secrets else None
 
 
@@ -393,7 +401,8 @@ def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool
 
 def _builds_for_neighbor(job: JobSigns) -> bool:
     """Return whether a job builds an image, and only another job of its pipeline is named like a deployment."""
-    is_building = bool(job.context.actions.builds) and not job.context.environment
+    actions = job.context.actions
+    is_building = bool(actions.builds or actions.possible_pushes) and not job.context.environment
     return is_building and job.has_deploying_neighbor and not any(map(names_deployment, job.names))
 
 

@@ -12,8 +12,9 @@ OTHER_VALUE = "0"
 """Replaces all other references."""
 _MAX_WORD = 500
 _NAME_OPTION = compile_lazily(
-    r"--(?:[\w-]+-(?:email|id|name|server)|account|app|application|bucket|cluster|domain|email|environment|host|hostname"
-    r"|image|name|namespace|org|project|region|registry|role|server|services?|space|stack|stage|table|tag|username)"
+    r"--(?:[\w-]+-(?:email|id|name|server)|account|app|application|bucket|cluster|(?:kube-)?context|domain|email"
+    r"|environment|host|hostname|image|name|namespace|org|project|region|registry|role|server|services?|space|stack"
+    r"|stage|table|tag|username)"
 )
 _KEY_OPTION = compile_lazily(r"(?i)^-[pPHu]$|auth|bearer|cred|key|pass|pwd|secret|token")
 _PART = rf"[\w.{VALUE}-]"

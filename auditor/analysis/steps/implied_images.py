@@ -42,6 +42,8 @@ _NAMES_DIGEST = compile_lazily(
 """An explicit reference to a digest. It applies to whole jobs, in which most outputs and files have other purposes."""
 _LITERAL_IMAGE = compile_lazily(r"[\w.-]+/[\w./-]+:[\w.-]+")
 _SCRIPT = compile_lazily(r"[\w./-]+\.(?:[cm]?[jt]s|go|php|pl|ps1|py|rb)")
+_IMAGE_TOOL = compile_lazily(r"buildah|docker|nerdctl|podman")
+_PUSH = compile_lazily(r"""(?<!git)[ "'-]push\b|images?\.push\(""")
 _STATIC_SITE = compile_lazily(r"(?<![a-z])(?:assets|cdn|docs|frontend|pages|s3|static|storybook|website)(?![a-z])")
 _ONLY_PULLS = compile_lazily(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
 _REMOVALS = frozenset({"-destroy", "-refresh-only", "delete", "destroy", "import", "refresh", "state"})
@@ -235,14 +237,22 @@ def note_digests(actions: Actions, outputs: Collection[Trace], texts: Iterable[s
     actions.may_have_digest |= may_export or any(map(_NAMES_DIGEST.search, (*texts, *written)))
 
 
-def note_script_digests(command: Command, context: JobContext) -> None:
-    """Note whether a script in another language refers to a digest after the run has pushed an image."""
-    name = next(filter(_SCRIPT.fullmatch, command.words[:4]), "")
-    if name and any(job.publishes or job.possible_pushes for job in (*context.earlier_jobs.values(), context.actions)):
-        try:
-            context.actions.may_have_digest |= bool(_NAMES_DIGEST.search(context.read_text(name, command.files) or ""))
-        except Unreadable:
-            context.actions.may_have_digest = True
+def note_script_images(command: Command, context: JobContext) -> None:
+    """Note whether a script in another language may push an image after a registry login, and whether it refers to a
+    digest after the run has pushed one."""
+    actions, name = context.actions, next(filter(_SCRIPT.fullmatch, command.words[:4]), "")
+    if not name:
+        return
+    has_login = any(login.target == "registry" for login in actions.logins)
+    has_pushed = any(job.publishes or job.possible_pushes for job in (*context.earlier_jobs.values(), actions))
+    try:
+        text = (context.read_text(name, command.files) or "") if has_login or has_pushed else ""
+    except Unreadable:
+        actions.may_have_digest |= has_pushed
+        return
+    if has_login and _IMAGE_TOOL.search(text) and _PUSH.search(text):
+        actions.possible_pushes.append(command.at)
+    actions.may_have_digest |= bool((has_pushed or actions.possible_pushes) and _NAMES_DIGEST.search(text))
 
 
 def _may_have_digest(job: Actions) -> bool:

@@ -8,7 +8,7 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import is_harmless
+from auditor.analysis.production.access import is_harmless, may_be_deploy_hook
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_secret_reading
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
@@ -140,7 +140,8 @@ def _list_push_keys(touch: Touch, steps: StepCredentials) -> list[Credential]:
 def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Credential]:
     """Return the keys, roles and other secrets of one step."""
     platform = secret_names.platform_of_tool(touch.tool)
-    secrets = [item for item in reach.secrets if _may_give_access(item)]
+    hook = touch.credential if touch.verb == "deploy" and may_be_deploy_hook(touch.credential) else ""
+    secrets = [item for item in reach.secrets if _may_give_access(item) or item.name == hook]
     if touch.tool == "curl":  # it reads no variables, and the address alone can start a deployment
         secrets = [item for item in secrets if item.origin in {"step", "earlier"}]
         secrets = secrets or [

@@ -51,6 +51,8 @@ _CONTAINERS = compile_lazily(
     r"(?i)image|digest|docker|container|registry|ghcr|helm|chart|kube|k8s|kustomize|argo|gitops|namespace|cluster|cloud.?run"
     r"|(?<![a-z])(?:acr|aks|ecr|ecs|eks|gke|tags?)(?![a-z])"
 )
+_BESIDE_DEPLOYMENT = compile_lazily(r"(?i)(?<![a-z])(?:pre|post|before|after)[ _-]deploy")
+_IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
 _BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
 
 
@@ -74,7 +76,9 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     if has_secrets or not skips_target_requests(lookup):
         context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
     _record_possible_changes(name, node, job, scope, at)
-    if NAMES_IMAGE_PUSH.search(file_name):  # the token of the job can be enough
+    inputs = node.job.inputs if job.has_identity and job.is_releasing and "build" in file_name else ()
+    names = [file_name, *(name for name in inputs if _IMAGE_NAME.fullmatch(name))]
+    if NAMES_IMAGE_PUSH.search(" ".join(names)):  # the token of the job can be enough
         context.mark_unknown(("publishes",), node.problem, at, node.hint)
     elif (job.is_unread_deployment and not context.actions.touches) or _BUILDS.search(file_name):
         _record_possible_push(node, job, at)
@@ -101,9 +105,15 @@ def _has_image(node: JobNode, job: JobSigns) -> bool:
     return is_built or has_registry or any(map(_CONTAINERS.search, texts)) or context.workspace.has_dockerfile()
 
 
+def _list_purposes(file_name: str, job: JobSigns) -> list[str]:
+    """Return the names that can show a deployment. A build or test only runs before or after one, as in `pre-deploy`."""
+    is_beside = job.has_deploying_neighbor and names_other_work(file_name)
+    return [file_name, *(name for name in job.purpose_names if not (is_beside and _BESIDE_DEPLOYMENT.search(name)))]
+
+
 def _is_for_deployment(file_name: str, node: JobNode, job: JobSigns) -> bool:
     """Return whether the names of a call, or an environment together with a key, indicate a deployment."""
-    names = [*job.purpose_names, file_name]
+    names = _list_purposes(file_name, job)
     has_target = "environment" in node.job.inputs and any(map(is_for_infrastructure, job.context.secrets))
     return has_target or any(names_deployment(name) and not names_other_work(name) for name in names)
 
@@ -119,7 +129,7 @@ def _only_reports(file_name: str, node: JobNode, job: JobSigns) -> bool:
 def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope: Scope, at: At) -> None:
     """Record a call as a deployment or as a question, if its credentials and names permit this."""
     context, file_name = job.context, workflow.rpartition("/")[2]
-    is_named = any(map(names_deployment, [file_name, *job.purpose_names]))
+    is_named = any(map(names_deployment, _list_purposes(file_name, job)))
     secrets = [name for name in context.secrets.difference(job.git_tokens) if may_deploy_with(name)]
     secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
     may_log_in = is_named or job.is_releasing or "schedule" in job.causes or suggests_deployment(file_name)

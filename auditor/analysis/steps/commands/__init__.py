@@ -34,7 +34,7 @@ from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.digest_checks import record_comparison
 from auditor.analysis.steps.digest_origin import note_lookup
 from auditor.analysis.steps.github_writes import is_auto_release, record_github_write
-from auditor.analysis.steps.implied_images import note_script_digests
+from auditor.analysis.steps.implied_images import note_script_images
 from auditor.analysis.steps.inputs.verifications import record_image_verification
 from auditor.analysis.steps.manifest_edits import record_image_edit, record_manifest_command
 from auditor.analysis.steps.options import HTTP_CLIENTS
@@ -286,7 +286,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         checks.record_unknown_check(command, context)
         indirect_migrations.record_unknown_migration(command, context)
     if name in _INTERPRETERS or name not in HARMLESS:
-        note_script_digests(command, context)
+        note_script_images(command, context)
     script = "".join(command.words[1:2]) if name in _INTERPRETERS else command.words[0]
     if "/" in script or (name in _INTERPRETERS and "." in script):
         checks.record_named_checks(script.rpartition("/")[2], command, context, since=len(context.actions.checks))

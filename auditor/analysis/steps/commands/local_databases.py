@@ -19,6 +19,7 @@ _PROXY = compile_lazily(r"(?i)proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
 _SETTING = compile_lazily(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGRES|^PG|MYSQL|JDBC")
 _ADDRESS = compile_lazily(r"(?i)(?:HOST(?:NAME)?|UR[IL]|DSN|STRING)$")
 _LOCAL_HOST = compile_lazily(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
+_MODES = ("APP_ENV", "MIX_ENV", "NODE_ENV", "RACK_ENV", "RAILS_ENV")
 _LOCAL_PORTS = "local ports"
 """Key in `Actions.current`: `database` after the job has started one, `elsewhere` behind a tunnel or on a server."""
 
@@ -47,14 +48,15 @@ def note_server(context: JobContext) -> None:
 
 
 def is_temporary(command: Command, text: str, context: JobContext) -> bool:
-    """Return whether a migration connects to a service of the job, or to a database that the job has started and whose
-    settings contain no secret."""
+    """Return whether a migration connects to a service of the job, or to a local database whose settings contain no
+    secret, if the job has started it or runs in test mode."""
     actions = context.actions
     has_service = actions.has_services and not actions.has_tunnel
     usual = map(command.variable, ("PGHOST", "MYSQL_HOST", "DB_HOST", "DATABASE_URL"))
     if has_service and any(map(_LOCAL_HOST.search, [text, *usual])):
         return True
-    if not (has_service or actions.current.get(_LOCAL_PORTS) == "database"):
+    is_test = "test" in map(command.variable, _MODES) and not actions.has_tunnel
+    if not (has_service or actions.current.get(_LOCAL_PORTS, "database" if is_test else "") == "database"):
         return False
     names = [name for name in (*command.variables, *command.prefix) if _SETTING.search(name)]
     addresses = [command.variable(name) for name in names if _ADDRESS.search(name)]

@@ -1,0 +1,83 @@
+"""Webhooks that start a deployment, and the builds and tests around one."""
+
+import pytest
+
+from tests import auditing
+from tests.test_production_jobs import job, statuses, step, write
+from tests.test_side_jobs import PRODUCTION, call
+
+CHECKOUT = {"uses": "actions/checkout@v4"}
+LOGIN = {"uses": "docker/login-action@v3", "with": {"username": "ci", "password": "${{ secrets.HUB_KEY }}"}}
+
+
+def results(root, control):
+    return {result.status for result in auditing.audit(root).results if result.control == control}
+
+
+@pytest.mark.parametrize(
+    ("title", "secret", "expected"),
+    [
+        ("Invoke redeployment", "WEBHOOK_SECRET", "assumed"),
+        ("Send the event", "WEBHOOK_SECRET", "unknown"),
+        ("Invoke redeployment", "SLACK_WEBHOOK", "no"),
+    ],
+)
+def test_a_webhook_deploys_if_its_step_starts_a_deployment(tmp_path, title, secret, expected):
+    write(tmp_path, {"ship": job(step("someone/webhook@v1", secret, name=title))})
+    assert statuses(tmp_path) == {"ship": expected}
+    assert ("fail" in results(tmp_path, "credentials.workload_identity")) is (expected == "assumed")
+
+
+@pytest.mark.parametrize(("secret", "expected"), [("LIVE_TOKEN", "named"), ("API_TOKEN", "unknown")])
+def test_the_job_and_its_credential_count_more_than_a_copied_title(tmp_path, secret, expected):
+    write(tmp_path, {"production": job(step("zork deploy", secret, name="Deploy to staging"))})
+    assert statuses(tmp_path) == {"production": expected}
+
+
+@pytest.mark.parametrize(("title", "deploys"), [("Build the images", False), ("Run the script", True)])
+def test_a_folder_does_not_make_a_build_a_deployment(tmp_path, title, deploys):
+    write(tmp_path, {"first": job(step("deploy/images.py", "AWS_SECRET_ACCESS_KEY", name=title)), "ship": PRODUCTION})
+    assert (statuses(tmp_path)["first"] != "no") is deploys
+
+
+@pytest.mark.parametrize(("file", "deploys"), [("build", False), ("apply", True)])
+def test_a_called_build_before_a_deployment_does_not_deploy(tmp_path, file, deploys):
+    write(tmp_path, {"pre-deploy": call(file, "API_TOKEN"), "ship": PRODUCTION})
+    assert (statuses(tmp_path)["pre-deploy"] != "no") is deploys
+
+
+@pytest.mark.parametrize(("name", "expected"), [("image-name", "unknown"), ("runner-image", "not_applicable")])
+def test_a_called_build_may_push_the_image_that_it_names(tmp_path, name, expected):
+    build = call("build", "API_TOKEN", **{name: "shop"}) | {"permissions": {"id-token": "write"}}
+    write(tmp_path, {"first": build, "ship": job(step("ssh app@prod.example ./start", "SSH_KEY"), needs="first")})
+    assert results(tmp_path, "signatures.release_signs_digest") == {expected}
+
+
+@pytest.mark.parametrize(("verb", "expected"), [("push", "unknown"), ("pull", "not_applicable")])
+def test_a_script_in_another_language_may_push_an_image(tmp_path, verb, expected):
+    (tmp_path / "images.py").write_text(f'run(["docker", "{verb}", name])\n')
+    build = job(CHECKOUT, LOGIN, step("python images.py", ""))
+    write(tmp_path, {"build": build, "ship": job(step("ssh app@prod.example ./start", "SSH_KEY"), needs="build")})
+    assert results(tmp_path, "signatures.release_signs_digest") == {expected}
+
+
+@pytest.mark.parametrize(
+    ("mode", "host", "before", "fails"),
+    [
+        ("test", "localhost", "true", False),
+        ("production", "localhost", "true", True),
+        ("test", "db.example", "true", True),
+        ("test", "localhost", "ssh -fN -L 5432:db:5432 app@bastion.example", True),
+    ],
+)
+def test_a_local_database_for_tests_can_be_dropped(tmp_path, mode, host, before, fails):
+    variables = {"RAILS_ENV": mode, "DATABASE_URL": f"postgres://app@{host}/shop"}
+    reset = job(step(f"{before}\nbin/rails db:drop", "RAILS_MASTER_KEY"), env=variables, **{"runs-on": "self-hosted"})
+    write(tmp_path, {"reset": reset, "ship": PRODUCTION})
+    assert ("fail" in results(tmp_path, "migrations.forward_only")) is fails
+
+
+@pytest.mark.parametrize(("option", "expected"), [("--context", "pass"), ("--token", "fail")])
+def test_the_name_of_a_context_is_not_confidential(tmp_path, option, expected):
+    write(tmp_path, {"ship": job(step(f'zork deploy {option} "$KUBE_CONTEXT"', "KUBE_CONTEXT"))})
+    assert results(tmp_path, "credentials.not_on_argv") == {expected}
