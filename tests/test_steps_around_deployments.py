@@ -3,6 +3,7 @@
 import pytest
 
 from tests import auditing
+from tests.reports.test_first_screen import screen
 from tests.test_production_jobs import job, statuses, step, write
 from tests.test_side_jobs import PRODUCTION, call
 
@@ -81,3 +82,48 @@ def test_a_local_database_for_tests_can_be_dropped(tmp_path, mode, host, before,
 def test_the_name_of_a_context_is_not_confidential(tmp_path, option, expected):
     write(tmp_path, {"ship": job(step(f'zork deploy {option} "$KUBE_CONTEXT"', "KUBE_CONTEXT"))})
     assert results(tmp_path, "credentials.not_on_argv") == {expected}
+
+
+@pytest.mark.parametrize(("name", "expected"), [("prod", "named"), ("tools", "unknown"), ("staging", "no")])
+def test_maintenance_changes_the_stage_that_its_job_names(tmp_path, name, expected):
+    write(tmp_path, {name: job(step("zork bootstrap", "AWS_SECRET_ACCESS_KEY"))})
+    assert statuses(tmp_path) == {name: expected}
+
+
+@pytest.mark.parametrize(("name", "deploys"), [("deploy", False), ("announce", True)])
+def test_a_build_does_not_deploy_if_a_later_job_starts_the_deployment(tmp_path, name, deploys):
+    build = job(LOGIN, step("docker build --push -t acme/shop:latest .", ""))
+    sender = job(step("gh workflow run roll.yml -R acme/platform", "GH_PAT"), needs="image")
+    write(tmp_path, {"image": build, name: sender}, file="production")
+    assert (statuses(tmp_path)["image"] != "no") is deploys
+
+
+@pytest.mark.parametrize(("code", "expected"), [("image = ", "fail"), ("# ", "not_applicable")])
+def test_the_cdk_builds_its_image_assets(tmp_path, code, expected):
+    (tmp_path / "Dockerfile").write_text("FROM scratch\n")
+    (tmp_path / "infra").mkdir()
+    (tmp_path / "infra/stack.py").write_text(f'{code}ecs.ContainerImage.from_asset(".")\n')
+    write(tmp_path, {"ship": job(CHECKOUT, step("cdk deploy --all", "AWS_SECRET_ACCESS_KEY"))})
+    assert results(tmp_path, "signatures.release_signs_digest") == {expected}
+
+
+@pytest.mark.parametrize(("tag", "expected"), [("${{ github.sha }}", "pass"), ("latest", "fail")])
+def test_an_image_in_lower_case_keeps_its_tag(tmp_path, tag, expected):
+    name = step(f"echo \"REF=$(echo ghcr.io/acme/shop:{tag} | tr '[:upper:]' '[:lower:]')\" >> $GITHUB_ENV", "")
+    push = {"uses": "docker/build-push-action@v6", "with": {"push": True, "tags": "${{ env.REF }}"}}
+    write(tmp_path, {"image": job(name, push)})
+    assert results(tmp_path, "pipelines.main_never_releases") == {expected}
+
+
+@pytest.mark.parametrize(("file", "expected"), [("title-lint", "fail"), ("lint", "unknown"), ("docs-scan", "unknown")])
+def test_a_workflow_for_titles_cannot_be_the_missing_check(tmp_path, file, expected):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {"test": job(CHECKOUT, step("pytest", "")), "other": call(file)}, "pull_request", "requests")
+    assert results(tmp_path, "pipelines.pr_validates") == {expected}
+
+
+def test_the_first_screen_lists_the_deployment_before_maintenance(tmp_path):
+    restart = job(step("kubectl -n prod delete pod cache-0", "KUBECONFIG"))
+    write(tmp_path, {"cache": restart, "ship": PRODUCTION})
+    text = screen(auditing.audit(tmp_path)).partition("The files show")[2]
+    assert text.index("main.yml/ship") < text.index("main.yml/cache")

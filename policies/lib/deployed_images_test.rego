@@ -180,3 +180,15 @@ test_a_deployment_that_names_no_image_may_run_any_of_its_repository if {
 	_unconnected(touch) == {["r/web", ["unread origins"]], ["r/worker", ["unread origins"]]}
 	_unconnected(object.union(touch, {"builds_image": true})) == set()
 }
+
+test_the_fix_for_the_cdk_names_no_option if {
+	touch := object.union(_deploy("prod", "", ""), {"tool": "cdk", "images": [], "builds_image": true})
+	doc := _document({"o/r#ship/job": _job("o/r#ship", {"touches": [touch]})})
+	some image in data.lib.deployed_images.built_by_tools with input as doc
+	contains(image.fix, "instead of an image asset")
+}
+
+test_docker_hub_has_several_names if {
+	not data.lib.releases.other_image("index.docker.io/Acme/web", "acme/web")
+	data.lib.releases.other_image("docker.io/acme/web", "ghcr.io/acme/web")
+}

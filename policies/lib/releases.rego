@@ -254,7 +254,11 @@ other_image(image, other) if {
 	is_string(image)
 	is_string(other)
 	count([name | some name in [image, other]; _has_no_variable(name)]) == 2
+	_short_name(image) != _short_name(other)
 }
+
+# Docker Hub is the default registry, and actions convert names to lower case.
+_short_name(name) := regex.replace(lower(name), `^((index\.|registry-1\.)?docker\.io|registry\.hub\.docker\.com)/`, "")
 
 _has_no_variable(name) if {
 	name != ""

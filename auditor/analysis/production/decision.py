@@ -50,7 +50,12 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
     stages_of_title,
 )
-from auditor.analysis.production.pushed_images import add_committed_image, add_requested_images, record_pushed_image
+from auditor.analysis.production.pushed_images import (
+    add_committed_image,
+    add_requested_images,
+    list_last_builders,
+    record_pushed_image,
+)
 from auditor.analysis.production.questions import (
     ask_about_images,
     ask_about_pulled_images,
@@ -88,7 +93,8 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         changes = [change for job in jobs for change in _classify_as_phase(job, scope)]
         changes = [change._replace(status=_reconsider(change, scope)) for change in changes]
     if is_complete and not has_declared_targets(scope) and not any(_may_deploy(change) for change in changes):
-        changes += [Change(job, number, "unnamed") for job in jobs for number in record_pushed_image(job, scope)]
+        builders = list_last_builders(jobs)
+        changes += [Change(job, number, "unnamed") for job in builders for number in record_pushed_image(job, scope)]
     if not has_declared_targets(scope):
         changes = _prefer_pipeline_names(changes, scope)
     assumptions = {item.what: item for item in mark_other_options(changes, scope)}

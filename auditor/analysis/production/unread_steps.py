@@ -315,9 +315,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if effect.runs == "deployment":  # another system deploys, and may have its own approval gate
         return None if job.is_elsewhere(effect.at) else UnreadStep(effect, credentials, False)
     is_typed = _is_typed(effect) and any(map(is_for_infrastructure, credentials))
-    if not is_other_work and (
-        is_named or is_in_deployment or names_production or is_typed or _applies(effect, credentials, job)
-    ):
+    is_change = is_typed or _applies(effect, credentials, job) or _maintains_production(effect, credentials, job)
+    if not is_other_work and (is_named or is_in_deployment or names_production or is_change):
         return UnreadStep(effect, credentials, not clues.is_possible)
     if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
         return UnreadStep(effect, credentials, False)
@@ -356,7 +355,9 @@ def _rate_without_key(
     is_suggested = (is_server and _names_production(effect, job)) or (
         job.is_releasing and effect.runs == "deployment" and bool(context.secrets or context.actions.logins)
     )
-    if not (secrets or context.actions.touches) and (is_suggested or _is_production_deployment(job)):
+    if not (secrets or context.actions.touches or context.actions.dispatches) and (
+        is_suggested or _is_production_deployment(job)
+    ):
         secrets = [_RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
     return UnreadStep(effect, secrets, False) if secrets else None
 
@@ -379,6 +380,14 @@ def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> b
         return find_target(find_action_tool(effect.command), []).action
     verbs = {"apply", "publish", "push", "up"} if any(map(is_for_hosting, credentials)) else {"apply"}
     return not verbs.isdisjoint(effect.command.split()[1:4])
+
+
+def _maintains_production(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
+    """Return whether a job that is named after production gives the key of a server or cloud to a command such as
+    `TOOL restart`."""
+    has_access = any(not name or is_for_infrastructure(name) for name in credentials)
+    is_named = job.named_stages == {"production"} and not any(map(names_other_work, job.telling_names))
+    return has_access and is_named and names_maintenance(effect.command) and not job.is_for_requests
 
 
 def _runs_other_work(command: str, *, is_named: bool) -> bool:

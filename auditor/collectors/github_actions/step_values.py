@@ -23,6 +23,8 @@ DIGEST_ORIGINS = frozenset({"build", "check", "promotion", "artifact"})
 _SHELL_VALUE = compile_lazily(r"\$(?!\{\{|\{?GITHUB_)|`")
 _SHELL_VARIABLE = compile_lazily(r"\$\{(?!GITHUB_)(\w+)\}")
 _COMMIT_IN_TAG = compile_lazily(r"\$\((?:git rev-parse |echo \$\{*\s*(?:github\.sha|GITHUB_SHA))[^()]*\)")
+# Registries accept only names in lower case.
+_LOWER_CASE = compile_lazily(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?'? '?\[?(?::lower:|a-z)\]?'?\)")
 # Commands that may run only under a condition.
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
@@ -134,7 +136,8 @@ class StepValues(Struct):
 def _name_commit_in_tag(value: str) -> str:
     """Return an image with `${{ github.sha }}` in place of a command that prints the commit or its beginning in the tag.
     Other values stay unchanged."""
-    name, tag, digest = split(value)
-    if "/" not in name or not tag or digest or not value.startswith(name):
+    image = lowered[1] if (lowered := _LOWER_CASE.fullmatch(value)) else value
+    name, tag, digest = split(image)
+    if "/" not in name or not tag or digest or not image.startswith(name):
         return value
     return f"{name}:{_COMMIT_IN_TAG.sub('${{ github.sha }}', tag)}"

@@ -12,6 +12,7 @@ from auditor.analysis.production.purposes import (
     names_database,
     names_deployment,
     names_documentation,
+    names_documentation_site,
     names_maintenance,
     names_other_work,
     stages_of_name,
@@ -53,6 +54,10 @@ _CONTAINERS = compile_lazily(
 )
 _BESIDE_DEPLOYMENT = compile_lazily(r"(?i)(?<![a-z])(?:pre|post|before|after)[ _-]deploy")
 _IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
+_TEXT_CHECK = compile_lazily(
+    r"(?i)title|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
+)
+_CODE_CHECK = compile_lazily(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
 _BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
 
 
@@ -73,8 +78,10 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
     has_secrets = has_secrets or node.job.inherits_secrets
-    if has_secrets or not skips_target_requests(lookup):
-        context.mark_unknown(("checks", "disclosures") if has_secrets else ("checks",), node.problem, at, node.hint)
+    if (has_secrets or not skips_target_requests(lookup)) and not _is_only_for_texts(file_name):
+        context.mark_unknown(("checks",), node.problem, at, node.hint)
+    if has_secrets:
+        context.mark_unknown(("disclosures",), node.problem, at, node.hint)
     _record_possible_changes(name, node, job, scope, at)
     inputs = node.job.inputs if job.has_identity and job.is_releasing and "build" in file_name else ()
     names = [file_name, *(name for name in inputs if _IMAGE_NAME.fullmatch(name))]
@@ -82,6 +89,12 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         context.mark_unknown(("publishes",), node.problem, at, node.hint)
     elif (job.is_unread_deployment and not context.actions.touches) or _BUILDS.search(file_name):
         _record_possible_push(node, job, at)
+
+
+def _is_only_for_texts(file_name: str) -> bool:
+    """Return whether a workflow is named after documentation, titles or commit messages, and not after checks of code."""
+    is_for_texts = _TEXT_CHECK.search(file_name) or names_documentation_site(file_name)
+    return bool(is_for_texts) and not _CODE_CHECK.search(file_name)
 
 
 def _record_possible_push(node: JobNode, job: JobSigns, at: At) -> None:

@@ -140,11 +140,13 @@ def _other_services(others: Sequence[services.Row]) -> Iterator[Line]:
 def _deployments(report: Report, width: int) -> Part:
     """Return the production jobs with what the files prove about each, and how to read the other evidence."""
     order = {"fail": 0, "unknown": 1}
+    releases = {result.subject for result in report.results if result.control == "rollouts.smoke_and_rollback"}
     jobs = sorted(
         unverified.deployments(report),
         key=lambda job: (
             order.get(job.status, 2),
             unverified.has_unknown_target(report, job),
+            job.subject not in releases,  # other jobs only maintain production
             "prod" not in job.subject.lower().partition("#")[2],
         ),
     )

@@ -247,13 +247,15 @@ def note_default_target(command: Command, context: JobContext) -> None:
 
 def builds_image(program: str, words: list[str], context: JobContext) -> bool:
     """Return whether a deployment without an option for images builds one. `words`: all arguments."""
-    from auditor.analysis.steps import serverless_images
+    from auditor.analysis.steps import cdk_images, serverless_images
 
     arguments = options.parse(words, _BUILDER_OPTIONS)
     operands = arguments.positional
     verb = next((word for name, word in pairwise(operands) if name.rpartition("/")[2] == program), "")
     if program in serverless_images.PROGRAMS:
         return serverless_images.builds_image(words, context)
+    if program == "cdk":
+        return cdk_images.builds_image(context.workspace)
     try:
         if (
             program in {"fly", "flyctl"}

@@ -201,6 +201,8 @@ ACTIONS = {
     "golangci/golangci-lint-action": run_program("golangci-lint run {args}"),
     "golang/govulncheck-action": run_program("govulncheck -format={output-format} {go-package:./...}"),
     "pypa/gh-action-pip-audit": run_program("pip-audit {internal-be-careful-extra-flags}"),
+    "pyupio/safety-action": run_program("safety scan {args}"),
+    "aufdenpunkt/python-safety-check": run_program("safety check {safety_args}"),
     "ludeeus/action-shellcheck": run_program("shellcheck"),
     "ibiqlik/action-yamllint": run_program("yamllint"),
     "cypress-io/github-action": run_cypress,

@@ -1,0 +1,35 @@
+"""Determine whether an application of the AWS CDK builds an image when it is deployed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from itertools import islice
+
+from auditor.analysis.steps.workspace import Workspace, join_path
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+
+MAX_FILES = 300
+_FOLDER = compile_lazily(r"(?i)cdk|infra|^(?:constructs|deploy\w*|iac|stacks?)$")
+_SUFFIXES = (".cs", ".go", ".java", ".js", ".py", ".ts")
+_ASSET = compile_lazily(
+    r"(?im)^[^#/*\n]{0,200}(?:DockerImageAsset|ContainerImage[._]from_?Asset|from_?Image_?Asset|from_?Asset_?Image)\("
+)
+
+
+def builds_image(workspace: Workspace) -> bool:
+    """Return whether the infrastructure code of a repository with a Dockerfile defines an image asset."""
+    with suppress(Unreadable):
+        names = islice(_list_sources(workspace), MAX_FILES) if workspace.has_dockerfile() else ()
+        texts = (workspace.text(name, {}) or "" for name in names)
+        return any("sset" in text and _ASSET.search(text) for text in texts)
+    return False
+
+
+def _list_sources(workspace: Workspace) -> Iterator[str]:
+    """Yield the source files in the usual folders of an application. Raises Unreadable."""
+    folders = list(filter(_FOLDER.search, workspace.list_folders(".") or ()))
+    for folder in [*folders, *(["lib"] if workspace.path("cdk.json") else [])]:
+        names = (name for name in workspace.files(folder) if name.endswith(_SUFFIXES))
+        yield from (join_path(folder, name) for name in names if not name.startswith(("cdk.out/", "test")))
