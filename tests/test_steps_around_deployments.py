@@ -127,3 +127,47 @@ def test_the_first_screen_lists_the_deployment_before_maintenance(tmp_path):
     write(tmp_path, {"cache": restart, "ship": PRODUCTION})
     text = screen(auditing.audit(tmp_path)).partition("The files show")[2]
     assert text.index("main.yml/ship") < text.index("main.yml/cache")
+
+
+@pytest.mark.parametrize(("action", "deploys"), [("ghaction-github-pages", True), ("gh-pages-preview", False)])
+def test_an_action_that_is_named_only_after_pages_publishes_the_site(tmp_path, action, deploys):
+    write(tmp_path, {"site": job(step(f"someone/{action}@v1", ""))})
+    assert ("fail" in results(tmp_path, "duties.production_gated")) is deploys
+
+
+@pytest.mark.parametrize(("before", "expected"), [(LOGIN, "unknown"), (CHECKOUT, "not_applicable")])
+def test_an_unknown_tool_may_push_an_image_after_a_registry_login(tmp_path, before, expected):
+    (tmp_path / "Dockerfile").write_text("FROM scratch\n")
+    write(tmp_path, {"ship": job(before, step("zork deploy"))})
+    assert results(tmp_path, "signatures.release_signs_digest") == {expected}
+
+
+@pytest.mark.parametrize(("tool", "has_tag"), [("zork", True), ("./deploy.py", True), ("frob", False)])
+def test_another_tool_does_not_deploy_the_same_image_again(tmp_path, tool, has_tag):
+    jobs = {
+        "image": job(LOGIN, step("docker build --push -t acme/shop:main .", "")),
+        "first": job(step("zork deploy acme/shop:main"), needs="image"),
+        "second": job(step(f"{tool} deploy"), needs="first"),
+    }
+    write(tmp_path, jobs)
+    found = [result for result in auditing.audit(tmp_path).results if result.control == "digests.deploy_by_digest"]
+    assert any(result.subject.endswith("/second") and result.status == "fail" for result in found) is has_tag
+
+
+@pytest.mark.parametrize(("name", "expected"), [("restart", "named"), ("restart-staging", "no")])
+def test_an_input_for_an_environment_offers_production(tmp_path, name, expected):
+    on = {"workflow_dispatch": {"inputs": {"environment": {"type": "environment", "default": "staging"}}}}
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {name: job(step("cf restage shop"), environment="${{ inputs.environment }}")}, on, "manual")
+    assert statuses(tmp_path)[name] == expected
+
+
+def test_a_known_deployment_does_not_hide_the_key_of_an_unknown_tool(tmp_path):
+    write(tmp_path, {"ship": job(step("zork deploy", "ZORK_KEY"), *PRODUCTION["steps"])})
+    found = [result for result in auditing.audit(tmp_path).results if result.control == "credentials.workload_identity"]
+    assert any("`ZORK_KEY`" in finding.message for result in found for finding in result.findings)
+
+
+def test_the_deployment_of_a_language_model_is_no_key(tmp_path):
+    write(tmp_path, {"agent": job(step("someone/agent@v1", "AZURE_OPENAI_DEPLOYMENT_ID")), "ship": PRODUCTION})
+    assert statuses(tmp_path)["agent"] == "no"

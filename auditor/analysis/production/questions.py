@@ -64,9 +64,22 @@ def ask_about_images(jobs: Sequence[JobSigns]) -> None:
     if any(actions.publishes or "publishes" in actions.unknown_lists for actions in releases):
         return
     for job in sorted(jobs, key=lambda job: not job.is_unread_deployment):
-        if (push := job.possible_push) is not None:
+        if (push := job.possible_push or _find_building_deployment(job)) is not None:
             job.context.mark_unknown(("publishes",), push.reason, push.at, push.hint)
             return
+
+
+def _find_building_deployment(job: JobSigns) -> Question | None:
+    """Return a deployment with an unknown tool, if a registry login and a Dockerfile suggest that it pushes an image."""
+    actions = job.context.actions
+    if not job.is_releasing or actions.builds or all(login.target != "registry" for login in actions.logins):
+        return None
+    for touch in actions.touches:
+        is_unknown = touch.verb == "deploy" and touch.unread and not (touch.platform or touch.images)
+        if is_unknown and not job.is_elsewhere(touch.at) and job.context.workspace.has_dockerfile():
+            reason = f"`{touch.tool}` was not evaluated, and may build and push an image"
+            return Question(reason, "Build and push the image in an earlier step.", touch.at)
+    return None
 
 
 def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:

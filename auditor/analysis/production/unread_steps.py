@@ -12,6 +12,7 @@ from auditor.analysis.production.access import (
     may_be_deploy_hook,
     may_deploy_with,
 )
+from auditor.analysis.production.changes import list_credentials
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.named_deployments import mark_named_deployment
 from auditor.analysis.production.purposes import (
@@ -453,12 +454,20 @@ def _is_unexplained(job: JobSigns) -> bool:
     return job.is_releasing and not (has_effects or is_routine or any(map(names_other_work, names)))
 
 
+def _has_own_key(step: UnreadStep, changes: list[Touch], job: JobSigns) -> bool:
+    """Return whether an unknown command gets a secret that no known change of its job gets."""
+    used = {name for touch in changes for name in list_credentials(touch, job)}
+    return any(map(may_deploy_with, job.clues(step.effect.at).credentials - used - job.git_credentials))
+
+
 def _adds_to(changes: list[Touch], step: UnreadStep, job: JobSigns, scope: Scope) -> bool:
     """Return whether the known changes of a job do not explain an unknown command."""
     stage = job.find_stage(step.effect.at)
     deployments = [touch for touch in changes if touch.verb == "deploy" and not touch.commits]
     is_named_action = _ACTION.fullmatch(step.effect.command) and _is_named_deployment(step.effect, job)
     if step.deploys and (is_named_action or names_deployment(step.effect.command)) and not deployments:
+        return True
+    if step.deploys and "deploy" in step.effect.command.split()[1:3] and _has_own_key(step, changes, job):
         return True
     if any(on_production(touch, scope) or job.find_stage(touch.at) == "production" for touch in changes):
         return False

@@ -68,7 +68,7 @@ failures contains {
 	is_array(job.tag_creations)
 	some creation in job.tag_creations
 	absent := _undecided(job)
-	message := sprintf("Pipeline `%v` runs on pushes and creates a %v.", [_name(job), creation.what])
+	message := sprintf("%v and creates a %v.", [_runs(job), creation.what])
 	fix := _move(id, job, "release")
 }
 
@@ -81,8 +81,8 @@ failures contains {
 	some publish in job.publishes
 	_for_users(publish)
 	absent := _undecided(job)
-	message := sprintf("Pipeline `%v` runs on pushes and publishes `%v`.", [
-		_name(job), data.lib.releases.reference(publish),
+	message := sprintf("%v and publishes `%v`.", [
+		_runs(job), data.lib.releases.reference(publish),
 	])
 	example := data.lib.ci.commit_tag(id, job, publish)
 	fix := _tag(id, job, publish, example)
@@ -107,10 +107,16 @@ failures contains {
 	fix := [text | some text in [cause, _move(id, job, "production")]; text != ""][0]
 	some touch in changes
 	program := data.lib.platforms.program(touch)
-	message := sprintf("Pipeline `%v` runs on pushes and changes production with %v.", [_name(job), program])
+	message := sprintf("%v and changes production with %v.", [_runs(job), program])
 }
 
-_name(job) := data.lib.pipelines.name(job.pipeline)
+_runs(job) := sprintf("Pipeline `%v` runs on %v", [data.lib.pipelines.name(job.pipeline), _events(job)])
+
+_events(job) := "merges" if {
+	starts := [start | some start in input.pipeline[job.pipeline].starts; start.cause == "push"]
+	count(starts) > 0
+	every start in starts { start.event in {"pull_request", "pull_request_target"} }
+} else := "pushes"
 
 _jobs[id] := job if {
 	some id, job in input.job

@@ -134,3 +134,10 @@ test_fail_each_merge_is_released if {
 test_unknown_reviewers_unread if {
 	[failure.absent | some failure in _github({"gates": null})] == [["job.gates"]]
 }
+
+test_fail_names_merges_as_the_event if {
+	start := object.union(_start("push", ["main"]), {"event": "pull_request"})
+	deploying := _with_job("main/build", {"touches": [_deploy("prod", _built)]})
+	some message in _said(object.union(deploying, {"pipeline": {"o/r#main": {"starts": [start]}}}))
+	contains(message, "runs on merges")
+}

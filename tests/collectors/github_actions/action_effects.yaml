@@ -251,6 +251,8 @@ rows:
     effects: {scans: [{subject: filesystem, finds: vulnerabilities, fails: false}], checks: *reports-vulnerabilities}
   - {uses: golang/govulncheck-action@v1, effects: *files-scanned}
   - {uses: pypa/gh-action-pip-audit@v1.1.0, with: {inputs: requirements.txt}, effects: *files-scanned}
+  - {uses: pyupio/safety-action@v1, with: {api-key: *secret}, effects: *files-scanned}
+  - {uses: aufdenpunkt/python-safety-check@master, effects: *files-scanned}
   - {uses: hadolint/hadolint-action@v3.3.0, effects: *configuration-scanned}
   - {uses: hadolint/hadolint-action@v3.3.0, with: {no-fail: true}, effects: *configuration-reported}
   - {uses: golangci/golangci-lint-action@v9, effects: *linted}
@@ -442,6 +444,12 @@ rows:
   - {uses: helmfile/helmfile-action@v2, with: {helmfile-args: apply -e production}, effects: {touches: [{verb: deploy, environment: production, images: [unknown], waits: unknown}]}}
   - {uses: serverless/github-action@v3, with: {args: deploy --stage prod}, effects: {touches: [{verb: deploy, namespace: null, waits: deployment}]}}
   - {uses: clowdhaus/argo-cd-action@main, with: {command: app sync shop}, effects: {touches: [{verb: deploy, namespace: null}]}}
+  - uses: igor-alexandrov/kamal-deploy@v0.6.0
+    with: {environment: production}
+    effects:
+      builds: [{image: "${image}", tags: ["${{ github.sha }}"], pushes: true}]
+      publishes: [{image: "${image}", tag: "${{ github.sha }}", by: build}]
+      touches: [{verb: deploy, namespace: null, images: [tag], waits: deployment}]
   - uses: actions-hub/kubectl@master
     env: {KUBE_CONFIG: "${{ secrets.KUBE_CONFIG }}"}
     with: {args: set image deploy/shop shop=ghcr.io/my-org/shop:v1.4.0 -n prod}

@@ -103,6 +103,7 @@ supervisorctl: {platform: other, waits: never}
 surge: {platform: source, waits: always, action: "true"}
 swa: {platform: source, waits: always}
 systemctl: {platform: other, waits: never}
+trigger.dev: {platform: source, waits: always}
 vapor deploy: {platform: source, waits: unless --without-waiting}
 vercel: {platform: source, waits: unless --no-wait}
 zappa: {platform: source, waits: always}

@@ -80,7 +80,7 @@ def run_action(step: ActionStep) -> bool:
     is unknown."""
     step.context.actions.storage.has_unknown_artifacts |= not is_known(step.name)
     if not is_known(step.name):
-        if running.run_named_client(step) or running.call_deploy_hook(step):
+        if running.run_named_client(step) or running.call_deploy_hook(step) or websites.publish_named_pages(step):
             return True
         running.run_possible_commands(step)
         scanning.record_named_check(step)

@@ -120,6 +120,7 @@ ACTIONS = {
     "borales/actions-yarn": run_program("yarn {cmd}"),
     "jtalk/url-health-check-action": run_program("curl --fail {url}"),
     "actions-hub/kubectl": run_program("kubectl {args}"),
+    "igor-alexandrov/kamal-deploy": run_program("kamal deploy --destination={environment}"),
     "azure/cli": run_commands("inlinescript"),
     "azure/k8s-create-secret": run_program(
         "kubectl create secret generic {secret-name} --namespace={namespace:default}"

@@ -14,6 +14,11 @@ from auditor.collectors.github_actions.known_actions.running import build_argume
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Check
 from auditor.readers.text.references import split_words
+from auditor.readers.text.regex import compile_lazily
+
+_PAGES_ACTION = compile_lazily(
+    r"(?:(?:(?:gh|git)?actions?|deploy|publish|to)-)*(?:gh|github)-?pages(?:-(?:action|deploy|publish))*"
+)
 
 
 def _production_of(step: ActionStep, *names: str) -> str:
@@ -146,6 +151,14 @@ def run_wrangler(step: ActionStep) -> None:
 def publish_pages(step: ActionStep) -> None:
     """Record a deployment to GitHub Pages, which only hosts static files."""
     record_touch(step.context, step.at, "deploy", "github-pages", environment="github-pages", why=step.why)
+
+
+def publish_named_pages(step: ActionStep) -> bool:
+    """Record an unknown action that is named only after GitHub Pages. Return False for other actions."""
+    is_named = _PAGES_ACTION.fullmatch(step.name.partition("/")[2]) is not None and not step.is_enabled("dry_run")
+    if is_named:
+        publish_pages(step)
+    return is_named
 
 
 ACTIONS = {
