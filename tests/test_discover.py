@@ -330,7 +330,7 @@ def test_examples_and_tests_are_excluded(tmp_path: Path) -> None:
     assert [(assumption.value, assumption.line) for assumption in assumed if "examples" in assumption.what] == [
         ('["examples/x/.gocdnext"]', 'sources: {gocdnext: {path: examples/x/.gocdnext, version: "0.93"}}'),
         ('["c/tests"]', "sources: {helm: {charts: [{path: c/tests}]}}"),
-        ('["docs/examples/p.yaml"]', "sources: {kubernetes: {cluster: default, manifests: [docs/examples/p.yaml]}}"),
+        ('["docs/examples"]', "sources: {kubernetes: {cluster: default, manifests: [docs/examples]}}"),
     ]
     assert "#   examples/x/.gocdnext\n" in initial_text(tmp_path)
 
@@ -401,7 +401,8 @@ def test_archives_are_excluded(tmp_path: Path, folder: str, read: bool) -> None:
     result = discover.DiscoveryResult(tmp_path)
     assert set(discover.sources(result)) == ({"repository", "kubernetes", "terraform", "helm"} if read else set())
     output = [note.value for note in discover.notes(result) if "archives" in note.what]
-    assert sorted(output) == ([] if read else [f'["{folder}/{name}"]' for name in ("c", "p.yaml", "t")])
+    archive = folder.removesuffix("/kyverno").removesuffix("/k")
+    assert sorted(output) == ([] if read else [f'["{path}"]' for path in (archive, archive, f"{folder}/c")])
 
 
 def test_source_named_archive_is_included(tmp_path: Path) -> None:
@@ -427,11 +428,45 @@ def test_archive_deployed_by_gitops_is_included(tmp_path: Path, text: str, name:
 
 def test_many_excluded_files_are_counted(tmp_path: Path) -> None:
     """The first five are listed."""
-    tree(tmp_path, **{f"tests/p{n}.yaml": POLICY for n in range(7)})
+    tree(tmp_path, **{f"p{n}/tests/p.yaml": POLICY for n in range(7)})
     _, assumed = assume(tmp_path)
     assert next(assumption.value for assumption in assumed if "tests" in assumption.value).endswith(
-        '"tests/p4.yaml", and 2 more]'
+        '"p4/tests", and 2 more]'
     )
+
+
+DEPLOYMENT = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n"
+APPLICATION = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec: {source: {path: %s}}\n"
+
+
+@pytest.mark.parametrize("live", [{}, {"k/d.yaml": DEPLOYMENT, "c/Chart.yaml": "name: c\n"}])
+def test_tests_and_dependencies_are_not_opened(tmp_path: Path, live: dict[str, str]) -> None:
+    unused = {"tests/a/p.yaml": POLICY, "tests/b.json": "{}", "old/a.tf": FEDERATED, "node_modules/p.yaml": POLICY}
+    opened: set[Path] = set()
+    with files.watch_reading(lambda path, _: opened.add(path)):
+        result = discover.DiscoveryResult(tree(tmp_path, **live, **unused))
+    assert opened.isdisjoint(tmp_path / name for name in unused)
+    assert result.left_out == {"kubernetes": [tmp_path / "tests"], "terraform": [tmp_path / "old"]}
+
+
+def test_references_lead_from_one_skipped_folder_to_the_next(tmp_path: Path) -> None:
+    texts = {"k/kustomization.yaml": "resources: [../hack/a.yaml]\n", "hack/a.yaml": APPLICATION % "old/k"}
+    result = discover.DiscoveryResult(tree(tmp_path, **texts, **{"old/k/p.yaml": POLICY, "tests/p.yaml": POLICY}))
+    assert discover.sources(result)["kubernetes"]["manifests"] == ["hack/", "k/", "old/"]
+    assert result.left_out == {"kubernetes": [tmp_path / "tests"]}
+
+
+@pytest.mark.parametrize(("text", "read"), [(POLICY, "k/d.yaml"), ("apiVersion: v1\nkind: Service\n", "k/")])
+def test_folder_with_a_skipped_manifest_is_not_read_as_a_whole(tmp_path: Path, text: str, read: str) -> None:
+    result = discover.DiscoveryResult(tree(tmp_path, **{"k/d.yaml": DEPLOYMENT, "k/tests/a.yaml": text}))
+    assert discover.sources(result)["kubernetes"]["manifests"] == [read]
+
+
+@pytest.mark.parametrize("name", ["chainsaw-test.yaml", "steps.yaml"])
+def test_expected_result_of_a_skipped_test_is_no_policy(tmp_path: Path, name: str) -> None:
+    test = "apiVersion: chainsaw.kyverno.io/v1alpha1\nkind: Test\nspec: {assert: {file: ../k/p.yaml}}\n"
+    result = discover.DiscoveryResult(tree(tmp_path, **{"k/p.yaml": POLICY, f"tests/{name}": test}))
+    assert "kubernetes" not in discover.sources(result)
 
 
 def test_audit_of_an_example_includes_all_files(tmp_path: Path) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection
+from functools import cache
 from pathlib import Path
 
 from auditor import collectors
@@ -31,7 +32,24 @@ class DiscoveryResult:
             if collector.discover is not None
         }
         files, unlisted = _list_files(self.tree, self.by_collector.values())
-        _show_files(files, unlisted, self.by_collector.values())
+        skipped = _skip_unused_folders(self.tree, files)
+        discoveries = self.by_collector.values()
+        _show_files(files, unlisted, discoveries)
+        self._load_present(files, unlisted)
+        while added := {path for discovery in discoveries for path in discovery.leads_to()} - self.tree.used:
+            self.tree.used |= added
+            if _enter_folders(skipped, added):
+                for discovery in discoveries:
+                    discovery.see_entered()
+                self._load_present(files, unlisted)
+        for discovery in discoveries:
+            discovery.settle()
+        self.tree.repositories.update(path for discovery in discoveries for path in discovery.repositories())
+        if repository:
+            self.tree.repositories.add(root)
+
+    def _load_present(self, files: list[File], unlisted: dict[File, bool]) -> None:
+        """Replace each `Presence` that has found a file with its discovery."""
         if loaded := {
             name: discovery.load()
             for name, discovery in self.by_collector.items()
@@ -39,18 +57,10 @@ class DiscoveryResult:
         }:
             _show_files(files, unlisted, loaded.values())
             self.by_collector |= loaded
-        discoveries = self.by_collector.values()
-        while added := {path for discovery in discoveries for path in discovery.leads_to()} - self.tree.used:
-            self.tree.used |= added
-        for discovery in discoveries:
-            discovery.settle()
-        self.tree.repositories.update(path for discovery in discoveries for path in discovery.repositories())
-        if repository:
-            self.tree.repositories.add(root)
 
     @property
     def left_out(self) -> dict[str, list[Path]]:
-        """Return the files in examples, tests and archives that each collector ignores, by collector."""
+        """Return the files and folders with examples, tests and archives that each collector ignores, by collector."""
         return {name: discovery.left_out for name, discovery in self.by_collector.items() if discovery.left_out}
 
     @property
@@ -73,6 +83,30 @@ def _list_files(tree: Tree, discoveries: Collection[Discovery]) -> tuple[list[Fi
         for file in filter(discovery.owns_file, files):
             file.owners += (discovery,)
     return files, unlisted
+
+
+def _skip_unused_folders(tree: Tree, files: list[File]) -> list[File]:
+    """Mark and return the files in examples, tests and archives, except those that are part of a chart in use."""
+    charts = tuple(
+        file.relative.removesuffix(file.name)
+        for file in files
+        if file.name == "Chart.yaml" and (tree.in_use(file.folder) or tree.in_use(file.path))
+    )
+    find_folder = cache(tree.find_unused_folder)
+    for file in files:
+        if (folder := find_folder(file.relative.rpartition("/")[0])) and not file.relative.startswith(charts):
+            file.skipped_folder = folder
+    return [file for file in files if file.skipped_folder]
+
+
+def _enter_folders(skipped: list[File], used: set[Path]) -> bool:
+    """Stop skipping the folders that contain a used file. Return whether there are any."""
+    names = {path.name for path in used} if skipped else set()
+    folders = {file.skipped_folder for file in skipped if file.name in names and file.path in used} - {""}
+    for file in skipped:
+        if file.skipped_folder in folders:
+            file.skipped_folder = ""
+    return bool(folders)
 
 
 def _show_files(files: list[File], unlisted: dict[File, bool], discoveries: Collection[Discovery]) -> None:

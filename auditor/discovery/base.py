@@ -118,6 +118,12 @@ class Tree:
             or (self._test_data and any(fnmatch(path.name, name) for name in self._test_data.get(path.parent, ())))
         )
 
+    def find_unused_folder(self, folder: str) -> str:
+        """Return the outermost folder with examples, tests or an archive in a relative path, "" if there is none."""
+        if not self._is_excluded(folder):
+            return ""
+        return self.find_unused_folder(folder.rpartition("/")[0]) or folder
+
     def _has_excluded_name(self, folder: str) -> bool:
         """Return whether the relative path of a folder names examples, tests or an archive."""
         parts = folder.split("/")
@@ -163,6 +169,9 @@ class File:
         self.relative = relative
         """Its path from the searched folder."""
         self.owners: tuple[Discovery, ...] = ()
+        self.skipped_folder = ""
+        """The relative path of the examples, tests or archive that contain the file, if no reference leads there.
+        Discoveries then avoid opening it."""
         self._tree, self._is_link = tree, is_link
         self._data: bytes | None = None
         self._is_kept = False
@@ -238,6 +247,8 @@ class Discovery:
         """Files and folders that the collector reads. After `settle`, only those in use."""
         self.left_out: list[Path] = []
         """Files and folders that are not in use."""
+        self.skipped: list[File] = []
+        """Files in skipped folders whose content `see` would need."""
 
     def owns(self, path: Path) -> bool:
         """Return whether a file, or a folder that cannot be listed, belongs to this source according to its name."""
@@ -266,6 +277,15 @@ class Discovery:
         if self in folder.owners:
             self.found.append(folder.path)
 
+    def see_entered(self) -> None:
+        """Check the files in `skipped` to whose folders a reference has led."""
+        skipped, self.skipped = self.skipped, []
+        for file in skipped:
+            if file.skipped_folder:
+                self.skipped.append(file)
+            else:
+                self.see(file)
+
     def leads_to(self) -> Iterable[Path]:
         """Return the files and folders that the files in use refer to. It is called again until there are no new
         ones."""
@@ -280,6 +300,11 @@ class Discovery:
         self.left_out = sorted(path for path in self.found if not self.in_use(path))
         left_out = set(self.left_out)
         self.found = [path for path in self.found if path not in left_out]
+
+    def list_skipped_folders(self) -> None:
+        """Add the folders of `skipped` to `left_out`, in place of their files."""
+        folders = {self.tree.root / name for name in {file.skipped_folder for file in self.skipped}}
+        self.left_out = sorted(folders.union(path for path in self.left_out if folders.isdisjoint(parents_of(path))))
 
     def repositories(self) -> Iterable[Path]:
         """Return the repositories of the files that were found."""

@@ -47,7 +47,7 @@ class Charts(Discovery):
         self._unused: set[Path] = set()
         self._pending: list[File] = []
         """Files that may deploy something, and that are not read yet."""
-        self._others: list[File] = []
+        self._others: dict[File, None] = {}
         """All files except those that define a chart."""
 
     def see(self, file: File) -> None:
@@ -55,7 +55,13 @@ class Charts(Discovery):
             if not any(file.folder.is_relative_to(chart) for chart in self.found):
                 self.found.append(file.folder)
             return
-        self._others.append(file)
+        self._others[file] = None
+        if file.skipped_folder:
+            self.skipped.append(file)
+        else:
+            self._add_pending(file)
+
+    def _add_pending(self, file: File) -> None:
         is_manifest = not file.owners and (file.suffix in MANIFEST_SUFFIXES or file.name in KUSTOMIZATIONS)
         if (is_manifest or file.name.endswith(TERRAFORM) or _is_helmfile(file)) and not is_script(file):
             self._pending.append(file)
@@ -63,6 +69,7 @@ class Charts(Discovery):
     def _read_pending(self) -> None:
         """Read the files in use. If there are charts, read all: each installation of a chart affects its rendering."""
         pending, self._pending = self._pending, []
+        earlier = len(self._deliveries)
         for file in pending:
             if not self.found and not self.tree.in_use(file.path):
                 self._pending.append(file)
@@ -72,6 +79,8 @@ class Charts(Discovery):
                 self._add_manifest(file.path, data)
             elif not file.passed_over:
                 self._unread[file.path] = b""
+        if self.found and 0 < earlier < len(self._deliveries):  # restore the order of the walk
+            self._deliveries.sort(key=lambda item: (item.declared_in.parent.parts, item.declared_in.name))
 
     def _add_manifest(self, path: Path, data: bytes) -> None:
         """Add the folders that a manifest, kustomization or helmfile deploys."""
@@ -110,6 +119,11 @@ class Charts(Discovery):
     def leads_to(self) -> Iterable[Path]:
         """Return the folders that deployments refer to, except charts that are only deployed to other environments."""
         self._read_pending()
+        if self.skipped and any(map(self._templates_in_use, self.found)):  # each installation affects their output
+            for file in self.skipped:
+                self._add_pending(file)
+            self.skipped = []
+            self._read_pending()
         self._render_app_of_apps()
         return [
             path
@@ -119,11 +133,14 @@ class Charts(Discovery):
             for path in folder_contents(delivery.folder)
         ]
 
+    def _templates_in_use(self, chart: Path) -> set[Path]:
+        """Return the templates with deployments of a chart in use that are not rendered yet."""
+        return {path for path in self._templates if is_below(path, chart) and self.tree.in_use(chart)}
+
     def _render_app_of_apps(self) -> None:
         """Add the deployments that charts render."""
         for chart in sorted(self.found):
-            templates = {path for path in self._templates if is_below(path, chart)}
-            if templates and self.tree.in_use(chart):
+            if templates := self._templates_in_use(chart):
                 self._templates -= templates
                 self._deliveries = [item for item in self._deliveries if item.declared_in not in templates]
                 installations = [item for item in self._deliveries if item.folder == chart]

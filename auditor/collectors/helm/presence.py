@@ -15,6 +15,12 @@ class ChartPresence(Presence):
     def owns_file(self, file: File) -> bool:
         return file.name == "Chart.yaml"
 
+    def see(self, file: File) -> None:
+        if file.skipped_folder and self not in file.owners:
+            self.skipped.append(file)
+        else:
+            super().see(file)
+
     def is_indicated_by(self, file: File) -> bool:
         if file.owners and file.name.endswith(TERRAFORM):
             return file.contains((b"helm_release",))

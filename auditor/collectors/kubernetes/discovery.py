@@ -22,6 +22,7 @@ from auditor.analysis.kubernetes.installation import (
 from auditor.analysis.kubernetes.names import (
     KUSTOMIZATIONS,
     TEST_GROUPS,
+    TESTS,
     files_compared_by_test,
     folder_contents,
     is_test_object,
@@ -54,6 +55,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, text_of
 
 _MARKS = (b"argoproj.io/", b"flagger.app/", *(f"{group}/".encode() for group in POLICY_GROUPS))
+_POLICY_MARKS = (b"kyverno.io/", b"sigstore.dev/", b"AdmissionPolicy", b"connaisseur")
 _ENGINE_MARKS = (
     b"config-policy-controller",
     b"connaisseur",
@@ -119,6 +121,8 @@ class Manifests(Discovery):
         """Files with Applications in the values of a chart. They are read also in the folder of a chart."""
         self._releases: dict[Path, list[Object]] = {}
         """Helmfile -> its releases."""
+        self._policies: list[Path] = []
+        self._has_all_tests = False
         self._listed: tuple[frozenset[Path], list[Path]] = frozenset(), []
 
     def see(self, file: File) -> None:
@@ -128,6 +132,12 @@ class Manifests(Discovery):
             return
         if file.name == CHART:
             self._charts.add(file.folder)
+        if file.skipped_folder and file.name not in TESTS:  # a test can name files outside of its folder
+            self.skipped.append(file)
+        else:
+            self._add_file(file)
+
+    def _add_file(self, file: File) -> None:
         if file.suffix in MANIFEST_SUFFIXES and "templates" in file.path.parts:
             self._templates.setdefault(file.folder, set()).update(_created_objects(file.data or b""))
         if may_declare_releases(file.path) and installs_policy_chart(file.data or b"", file.path, self.tree.root):
@@ -141,6 +151,8 @@ class Manifests(Discovery):
         elif not file.owners and (file.suffix in MANIFEST_SUFFIXES or file.name in KUSTOMIZATIONS):
             if self._is_read(file):
                 self.found.append(file.path)
+                if file.path not in self._plain and file.contains(_POLICY_MARKS):
+                    self._policies.append(file.path)
                 return
         elif (file.name == CHART or file.name.endswith((*TERRAFORM, ".gotmpl"))) and (
             file.data is None or may_install_controller(file.data, file.name)
@@ -220,13 +232,25 @@ class Manifests(Discovery):
 
     def leads_to(self) -> Iterable[Path]:
         """Return the files and folders that kustomizations list."""
+        self._find_skipped_tests()
         live = frozenset(path for path in self._kustomizations if self.tree.in_use(path))
         if live != self._listed[0]:
             paths = listed_files(self._kustomizations, sorted(live))
             self._listed = live, [path for target in paths for path in folder_contents(target)]
         return self._listed[1]
 
+    def _find_skipped_tests(self) -> None:
+        """Look for tests with unusual names if a policy seems to be in use. It may only be their expected result."""
+        if not self._has_all_tests and any(map(self.tree.in_use, self._policies)):
+            self._has_all_tests = True
+            for file in self.skipped:
+                data = file.data if file.suffix in MANIFEST_SUFFIXES else None
+                if data and (compared := files_compared_by_test(data, file.name)) is not None:
+                    self.tree.add_test(file.path, compared)
+
     def settle(self) -> None:
+        if self.skipped:
+            self._read_skipped_neighbors()
         self.found = [path for path in self.found if not self._in_chart(path)]
         for path, names, rolled in self._names:
             if self.tree.in_use(path):
@@ -248,6 +272,8 @@ class Manifests(Discovery):
                 self.found = [path for path in others if self.tree.in_use(path) and not self._in_chart(path)]
                 self._plain.update(self.found)
         self._others.update(parent for path in self.left_out for parent in parents_of(path))
+        self.skipped = [file for file in self.skipped if not file.owners]
+        self.list_skipped_folders()
         self._lost &= set(self.found)
         self._installing += sorted({chart / CHART for chart in self._charts if self._configures_cluster(chart)})
         roles = [path for path in self._roles if self.tree.in_use(path) and not self._in_chart(path)]
@@ -269,6 +295,17 @@ class Manifests(Discovery):
             and (path.name == CHART or not self._in_chart(path))
         ]
         self._add_kustomizations()
+
+    def _read_skipped_neighbors(self) -> None:
+        """Read the skipped files that decide whether a folder with manifests in use is read as a whole."""
+        manifests = filter(self.tree.in_use, (*self.found, *self._fetching, *self._applying, *self._kustomizations))
+        folders = {folder for path in manifests for folder in parents_of(path)} - self._others
+        folders = {folder for folder in folders if is_below(folder, self.tree.root)}
+        for file in self.skipped if folders else ():
+            if folders.intersection(parents_of(file.path)) - self._others:
+                self._add_file(file)
+                if file.path in self.found[-1:]:
+                    self._others.update(parents_of(file.path))
 
     def _target_namespaces(self) -> Iterable[str]:
         """Return the namespaces to which Argo CD and Flux deploy. In an ApplicationSet, they can be names of folders."""

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Presence
 
-_NAMES = ("Chart.yaml", "kustomization.y", "Kustomization", "kyverno-test.y", "chainsaw-test.y")
+_TESTS = ("kyverno-test.y", "chainsaw-test.y")
+_NAMES = ("Chart.yaml", "kustomization.y", "Kustomization", *_TESTS)
 """Beginnings of the names of files that `Manifests` uses whatever they contain."""
 _MARKS = (
     *(b"apiVersion", b"argoproj.io/", b"flagger.app/", b".kyverno.io"),
@@ -17,6 +18,19 @@ _MARKS = (
 
 class ManifestPresence(Presence):
     """Looks for a file that may be a manifest."""
+
+    def see(self, file: File) -> None:
+        if not file.skipped_folder or file.name.startswith((*_TESTS, "Chart.yaml")):
+            super().see(file)
+        elif not file.owners and (file.suffix in MANIFEST_SUFFIXES or file.name.endswith((".gotmpl", "Kustomization"))):
+            self.skipped.append(file)
+
+    def settle(self) -> None:
+        super().settle()
+        self.list_skipped_folders()
+
+    def options(self, paths: list[str]) -> object:
+        return {"cluster": "default", "manifests": paths}
 
     def is_indicated_by(self, file: File) -> bool:
         if file.name.startswith(_NAMES):

@@ -18,7 +18,9 @@ class TrustDiscovery(Discovery):
     def see(self, file: File) -> None:
         if self not in file.owners or (folder := file.folder) in self.found:
             return
-        if file.data is None or has_external_trust(file.data):
+        if file.skipped_folder:
+            self.skipped.append(file)
+        elif file.data is None or has_external_trust(file.data):
             self.found.append(folder)
 
     def add_unlisted_folder(self, folder: File, *, bounded: bool) -> None:
@@ -27,6 +29,10 @@ class TrustDiscovery(Discovery):
     def in_use(self, path: Path) -> bool:
         """Return whether a folder is in use, judging by a file in it, so that the name of the folder counts."""
         return self.tree.in_use(path / "main.tf")
+
+    def settle(self) -> None:
+        super().settle()
+        self.list_skipped_folders()
 
     def sources(self) -> object:
         """Return the outermost folders, because their subfolders are read with them."""
