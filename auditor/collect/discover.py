@@ -42,6 +42,7 @@ class DiscoveryResult:
                 for discovery in discoveries:
                     discovery.see_entered()
                 self._load_present(files, unlisted)
+        self.tree.require_used_files()
         for discovery in discoveries:
             discovery.settle()
         self.tree.repositories.update(path for discovery in discoveries for path in discovery.repositories())

@@ -19,6 +19,7 @@ from auditor.analysis.production.names import names_production
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.git.missing import submodule_names
+from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode
@@ -67,6 +68,8 @@ class Tree:
         """Files and folders that other files in use refer to."""
         self.rendered: dict[Path, list[bytes]] = {}
         """Template of a chart -> the objects of Argo CD and Flux that it renders, unless for another environment."""
+        self.assumed_empty: list[Path] = []
+        """Files of other tools that a partial clone lacks."""
         self.kept_bytes = 0
         self.latest_file: tuple[str, bytes | None] = "", None
         """The relative path and the content of the last file that was read beyond MAX_KEPT."""
@@ -98,6 +101,12 @@ class Tree:
     @cached_property
     def _is_in_checkout(self) -> bool:
         return files.git_root(self.root) is not None
+
+    def require_used_files(self) -> None:
+        """Open the missing files to which a reference leads, so that a check requires them whatever their name is."""
+        for path in self.used.intersection(self.assumed_empty):
+            with suppress(files.Unreadable):
+                files.read(path)
 
     def may_deploy(self, folder: Path) -> bool:
         """Return whether a folder that could not be listed may contain manifests or charts. For a submodule that is not
@@ -202,8 +211,11 @@ class File:
         root = self._tree.root if self._is_link else None  # a walk follows no links to folders
         try:
             data = files.read(f"{str(self.folder).rstrip('/')}/{self.name}", root=root, limit=MAX_FILE)
-        except files.Unreadable:
-            return None
+        except files.Unreadable as error:
+            if not mark_search(error, self.relative, "sources"):
+                return None
+            self._tree.assumed_empty.append(self.path)
+            return b""
         if data.startswith(ENCRYPTED):
             return b""
         try:

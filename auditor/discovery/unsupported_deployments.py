@@ -3,7 +3,6 @@ that they were evaluated."""
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
@@ -11,6 +10,7 @@ from pathlib import Path
 from auditor.analysis.production.names import names_production
 from auditor.discovery.base import ARCHIVES, NOT_LIVE
 from auditor.readers.folders import ListedFile, walk_names
+from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
 from auditor.readers.text.globs import matches_pieces
 from auditor.readers.text.regex import compile_lazily
@@ -146,7 +146,7 @@ def _products_of(file: ListedFile) -> Iterator[str]:
             known.add(product)
             yield product
     if name.endswith(_SUFFIXES) and not file.entry.is_symlink():
-        yield from _products_in(file.entry, known)
+        yield from _products_in(file, known)
 
 
 @lru_cache(maxsize=1)  # the files of a folder follow each other
@@ -154,11 +154,13 @@ def _is_unused(folder: str) -> bool:
     return any(part.lstrip("._").lower() in _UNUSED_FOLDERS for part in folder.split("/"))
 
 
-def _products_in(entry: os.DirEntry[str], known: set[str]) -> Iterator[str]:
+def _products_in(file: ListedFile, known: set[str]) -> Iterator[str]:
     """Yield the products that the content of a file identifies."""
+    entry = file.entry
     try:
         data = files.read(entry.path)
-    except files.Unreadable:
+    except files.Unreadable as error:
+        mark_search(error, file.name, "unsupported")
         return
     suffix = entry.name[dot:] if (dot := entry.name.rfind(".")) > 0 else ""
     for product, suffixes, text, pattern in _PATTERNS:

@@ -12,6 +12,7 @@ from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import Fact, Gap
 from auditor.model.evidence import Assumed
 from auditor.model.facts.migrations import MigrationContract
+from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode
@@ -99,6 +100,7 @@ def _contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple[str
                 document = reader.open(path)
                 yield identity, MigrationContract(at=document.at(line=line, column=1), says=policies)
         except Unreadable as error:
+            mark_search(error, path, "migration_contract")
             source = reader.context.mention(reader.place.root / path, status=error.reason).source
             reason = describe_read_error(identity, error.reason)
             yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, hint=_READABLE)

@@ -12,6 +12,7 @@ from msgspec import Struct
 from auditor.collectors.repository.patterns import PatternError
 from auditor.collectors.repository.risk_paths import Hit, find_hits, is_content
 from auditor.discovery.base import ARCHIVES
+from auditor.readers.git import placeholders
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.hcl.files import TERRAFORM
@@ -98,13 +99,15 @@ def find_by_content(globs: Iterable[str], paths: Iterable[str], path_hits: Itera
         try:
             data = files.read_listed(prefix + path, root=root, limit=MAX_SIZE)
         except Unreadable as error:
-            if not _can_be_ignored(root / path):
+            if not placeholders.mark_search(error, path, "risk_path") and not _can_be_ignored(root / path):
                 result.unreadable[path] = error.reason
             continue
         if archives and not _archive_of(path):
             applied_archives |= {archive for archive in archives - applied_archives if _refers_to(archive, data)}
         if matching_names := [glob for glob in possible_names if _matches_outside_comments(data, CONTENTS[glob][1])]:
             names_by_path[path] = matching_names
+    if any(map(_archive_of, (*names_by_path, *result.unreadable))):  # the result for one file depends on the others
+        placeholders.require("risk_path")
     for path in list(names_by_path):
         if (archive := _archive_of(path)) and archive not in applied_archives:
             names_by_path[path] = [name for name in names_by_path[path] if name != ADMISSION_POLICIES]

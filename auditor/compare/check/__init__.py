@@ -19,7 +19,7 @@ from auditor.collect.cache import CollectorCache
 from auditor.collect.defaults import assume, with_detected_sources
 from auditor.compare import Changes, Sides, compare
 from auditor.compare.changed_lines import add_locations
-from auditor.compare.check import lines, rules, settings, unknown_files, unread_changes
+from auditor.compare.check import lines, missing_files, rules, settings, unknown_files, unread_changes
 from auditor.compare.check.renames import Moves
 from auditor.compare.check.rules import Rules, Side
 from auditor.config import NAMES, Configuration, merge_production
@@ -87,8 +87,11 @@ class Evaluator(Struct, frozen=True):
         if other is not None:
             digest = documents.sha256(replace(evidence, checkout=other.evidence.checkout))
             if digest == other.report.evidence_sha256:
+                missing_files.require_for_results(evidence, other.report)
                 return other.with_evidence(evidence, documents.sha256(evidence))
-        return Evaluation(evidence, self.evaluate_evidence(evidence, library))
+        report = self.evaluate_evidence(evidence, library)
+        missing_files.require_for_results(evidence, report)
+        return Evaluation(evidence, report)
 
 
 class Change(Struct, frozen=True):
@@ -264,6 +267,7 @@ def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -
     subfolder = configuration.root.relative_to(old.top)
     comparison = _compare_evaluations(old_evaluation, new_evaluation, change, sides, subfolder)
     if not edited:
+        missing_files.require_for_change(sides.moves, edits_rules=False)
         return replace(new_evaluation.report, comparison=comparison)
     owners = rules.find_owners(edited, configuration, old.top)
     main_files = [path for path in edited if path.name in NAMES]
@@ -283,6 +287,7 @@ def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -
         own_comparison = _compare_evaluations(old_evaluation, own_evaluation, change, sides, subfolder)
         if not own_comparison.exit_code:  # the new sources provide the missing evidence
             new_evaluation, comparison = own_evaluation, own_comparison
+    missing_files.require_for_change(sides.moves, edits_rules=True)
     report = new_evaluation.report
     baselines = {*before.baselines, *after.baselines}
     relaxations = settings.assign_relaxations(report, [*reports, (main_files or others, own_report)], baselines)

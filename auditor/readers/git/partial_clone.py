@@ -5,11 +5,12 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from pathlib import Path, PurePosixPath
+from pathlib import PurePosixPath
 
 from auditor.errors import AuditorError
 from auditor.readers.git.commits import Commits
-from auditor.readers.text.files import PLACEHOLDER, Unreadable, watch_reading
+from auditor.readers.git.placeholders import Reading, record_readings
+from auditor.readers.text.files import Unreadable
 from auditor.words import and_more
 
 EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
@@ -19,24 +20,19 @@ MOST_NAMED = 10
 
 @contextmanager
 def require_read_files(commits: Commits, revisions: Sequence[str]) -> Iterator[None]:
-    """Raise Unreadable at the end of the context if a placeholder was read, with the command that downloads the missing
+    """Raise Unreadable at the end of the context if a required file is missing, with the command that downloads the missing
     files. `revisions`: the commits whose files are written within the context."""
-    missing: set[str] = set()
-
-    def add(_: Path, data: bytes) -> None:
-        if commits.missing and data.startswith(PLACEHOLDER):
-            missing.add(data.removeprefix(PLACEHOLDER).decode(errors="replace"))
-
-    try:
-        with watch_reading(add):
+    with record_readings(commits.missing) as readings:
+        try:
             yield
-    except (AuditorError, Unreadable):  # an unreadable configuration or policy ends the comparison early
-        _require(commits, revisions, missing)
-        raise
-    _require(commits, revisions, missing)
+        except (AuditorError, Unreadable):  # an unreadable configuration or policy ends the comparison early
+            _require(commits, revisions, readings)
+            raise
+    _require(commits, revisions, readings)
 
 
-def _require(commits: Commits, revisions: Sequence[str], missing: set[str]) -> None:
+def _require(commits: Commits, revisions: Sequence[str], readings: list[Reading]) -> None:
+    missing = {reading.object_id for reading in readings if reading.is_required} - {""}
     paths: dict[str, list[str]] = {}
     for commit in revisions if missing else ():
         for path, entry in commits.files(commit).items():

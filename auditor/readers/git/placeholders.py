@@ -1,0 +1,83 @@
+"""Record why a comparison opens the placeholders of files that a partial clone lacks.
+
+Each such file is required, unless its reader calls `mark_search`. `compare/check/missing_files.py` decides about those.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from pathlib import Path
+from typing import Literal
+
+from msgspec import Struct
+
+from auditor.readers.text.files import PLACEHOLDER, Unreadable, watch_reading
+from auditor.readers.text.regex import compile_lazily
+
+Search = Literal["sources", "unsupported", "risk_path", "migration_contract"]
+"""What a file is searched for: sources, products that are not supported, or a fact type."""
+_REASON = "not in this partial clone"
+_OTHER_TOOLS = compile_lazily(
+    r"(?:^|/)(?:(?:package(?:-lock)?|npm-shrinkwrap|composer|[jt]sconfig(?:\.[\w.-]+)?|\.?devcontainer)\.json"
+    r"|(?:pnpm-(?:lock|workspace)|\.pre-commit-config|\.golangci|\.readthedocs|\.rubocop|\.yarnrc)\.ya?ml"
+    r"|\.(?:babel|eslint|prettier|stylelint)rc\.(?:json|ya?ml)"
+    r"|\.(?:changeset|claude|vscode)/[^/]+\.json|(?:i18n|locales?)/[a-z]{2}(?:[-_][A-Z]\w+)?(?:/[^/]+)?\.json"
+    r"|(?:\.github/(?:ISSUE_TEMPLATE/[^/]+|FUNDING|dependabot)|config/locales/.+)\.ya?ml)\Z"
+)
+"""Matches files whose path prescribes the format of another tool, so that they are no manifests."""
+
+
+class Reading(Struct):
+    """An attempt to read a missing file."""
+
+    object_id: str
+    """Empty for an audited file that only looks like a placeholder."""
+    is_required: bool = True
+    search: Search | None = None
+    has_other_format: bool = False
+
+
+_readings: ContextVar[list[Reading] | None] = ContextVar("placeholders", default=None)
+
+
+@contextmanager
+def record_readings(missing: Container[str]) -> Iterator[list[Reading]]:
+    """Collect the attempts within the context. `missing`: the IDs of the objects that the clone lacks."""
+    readings: list[Reading] = []
+
+    def add(_: Path, data: bytes) -> None:
+        if data.startswith(PLACEHOLDER):
+            object_id = data.removeprefix(PLACEHOLDER).decode(errors="replace")
+            readings.append(Reading(object_id if object_id in missing else ""))
+
+    token = _readings.set(readings)
+    try:
+        with watch_reading(add):
+            yield readings
+    finally:
+        _readings.reset(token)
+
+
+def mark_search(error: Unreadable, path: str, search: Search) -> bool:
+    """Record that the file which just raised an error was only searched. Return True if it is a placeholder whose
+    relative path shows that the search would find nothing."""
+    readings = _readings.get()
+    if not readings or error.reason != _REASON or not readings[-1].object_id:
+        return False
+    last = readings[-1]
+    last.search, last.has_other_format = search, _OTHER_TOOLS.search(path) is not None
+    last.is_required = search == "sources" and not last.has_other_format
+    return last.has_other_format
+
+
+def list_searches() -> list[Reading]:
+    """Return the attempts whose files are not required so far."""
+    return [reading for reading in _readings.get() or () if not reading.is_required]
+
+
+def require(search: Search) -> None:
+    """Require the missing files in which a search could have found something."""
+    for reading in list_searches():
+        reading.is_required = reading.search == search and not reading.has_other_format

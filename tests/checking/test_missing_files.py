@@ -1,0 +1,89 @@
+"""`auditor check` in shallow, sparse and partial clones, as actions/checkout creates them."""
+
+import json
+
+import pytest
+
+from tests.checking.test_check import check, commit, git
+from tests.checking.test_input import missing_objects, run_hint
+from tests.test_discover import POLICY, tree
+
+CI = ".github/workflows/ci.yml"
+OWNERS = ".github/CODEOWNERS"
+WORKFLOW = "on: issues\npermissions: {}\njobs:\n  a:\n    runs-on: ubuntu-latest\n    steps:\n      - run: echo a\n"
+HARMLESS = {CI: WORKFLOW.replace("echo a", "echo b")}
+HARMFUL = {CI: WORKFLOW.replace("echo a", "kubectl -n production set image deployment/web web=web:latest")}
+SOURCES = {"auditor.yaml": "sources: {repository: {path: .}, github_actions: {path: .github/workflows}}\n"}
+UNREAD = {"docs/a.md": "# A\n", "web/package.json": "{}\n", "tests/p.yaml": POLICY, "fixtures/a.json": "[]\n"}
+MIGRATION = {"db/migrations/1_a.up.sql": "CREATE TABLE a (id int);\n"}
+CONTRACT = {"docs/a.md": "Migrations are forward-only. Drops follow the expand/contract pattern.\n"}
+ARGUMENTS = ("--base", "HEAD^", "--format", "json")
+
+
+@pytest.fixture
+def clone(tmp_path, monkeypatch):
+    """Return a function that clones a change. Only `.github`, `db`, `k/live` and their parents have content."""
+
+    def create(before, change):
+        origin = tree(tmp_path / "origin/web", **{CI: WORKFLOW, OWNERS: "* @my-org/web\n", **before})
+        git(origin, "init", "-q", "-b", "main")
+        git(origin, "config", "uploadpack.allowFilter", "true")
+        commit(origin, "begin")
+        commit(tree(origin, **change), "change")
+        git(tmp_path, "clone", "-q", "--filter=blob:none", "--depth=2", "--sparse", f"file://{origin}")
+        folder = tmp_path / "web"
+        git(folder, "sparse-checkout", "set", ".github", "db", "k/live")
+        git(folder, "diff", "--shortstat", "HEAD^", "--", ".github", "auditor.yaml")
+        monkeypatch.chdir(folder)
+        return folder
+
+    return create
+
+
+@pytest.mark.parametrize(
+    ("before", "change", "expected"),
+    [
+        (UNREAD, HARMLESS, 0),
+        (UNREAD, HARMFUL, 1),
+        (UNREAD, {"docs/a.md": "# B\n", "docs/new.md": "# New\n", "tests/p.yaml": "a: 1\n"}, 0),
+        (SOURCES | {"data/a.yaml": "a: 1\n"}, HARMLESS, 0),
+        (SOURCES | {"data/a.yaml": "a: 1\n"}, HARMFUL, 1),
+        (SOURCES | {OWNERS: "/.github/ @my-org/web\n", "a/a.yaml": "a: 1\n"}, {"db/p.yaml": POLICY}, 1),
+        (SOURCES | {OWNERS: "/.github/ @my-org/web\n", "k/x/a.yaml": "a: 1\n"}, {"k/p.yaml": POLICY}, 1),
+    ],
+)
+def test_files_that_cannot_change_the_comparison_may_be_missing(clone, capfd, before, change, expected):
+    folder = clone(before, change)
+    code, partial = check(capfd, *ARGUMENTS)
+    assert (code, missing_objects(folder) > 0) == (expected, True), partial.err
+    git(folder, "fetch", "-q", "--refetch", "--no-filter", "--depth=2")
+    code, complete = check(capfd, *ARGUMENTS)
+    assert (code, missing_objects(folder)) == (expected, 0)
+    assert _list_findings(partial.out) == _list_findings(complete.out)
+
+
+def _list_findings(report):
+    return [(item["control"], item["subject"]) for item in json.loads(report)["results"] if item["status"] == "fail"]
+
+
+@pytest.mark.parametrize(
+    ("before", "change", "name"),
+    [
+        ({"data/a.yaml": POLICY}, HARMLESS, "data/a.yaml"),
+        ({}, {"web/package.json": POLICY}, "web/package.json"),
+        ({"kustomization.yaml": "resources: [tests/p.yaml]\n", "tests/p.yaml": POLICY}, HARMLESS, "tests/p.yaml"),
+        ({"kustomization.yaml": "resources: [k/package.json]\n", "k/package.json": POLICY}, HARMLESS, "k/package.json"),
+        (MIGRATION | CONTRACT, {"docs/a.md": "# A\n"}, "docs/a.md"),
+        (SOURCES, {"data/a.yaml": POLICY}, "data/a.yaml"),
+        (SOURCES | {"data/a.yaml": POLICY}, {OWNERS: "/.github/ @my-org/web\n"}, "data/a.yaml"),
+        (SOURCES | {"data/a.yaml": POLICY}, {"auditor.yaml": SOURCES["auditor.yaml"] + "# a\n"}, "data/a.yaml"),
+        (SOURCES | {"old/a.yaml": POLICY}, {"db/a.yaml": "path: old/\n"}, "old/a.yaml"),
+    ],
+)
+def test_files_that_could_change_the_comparison_are_required(clone, capfd, before, change, name):
+    clone(before, change)
+    code, output = check(capfd, *ARGUMENTS)
+    assert code == 2
+    assert f"this partial clone lacks `{name}`" in output.err
+    run_hint(output.err)
+    assert check(capfd, *ARGUMENTS)[0] != 2
