@@ -154,6 +154,35 @@ def test_discovery_imports_nothing_for_sources_that_it_does_not_find(tmp_path):
     assert got.stdout.strip() == "[]"
 
 
+def test_an_audit_of_workflows_imports_only_what_looks_for_other_sources(tmp_path):
+    """Manifests in tests and documents about migrations are no sources."""
+    allowed = {
+        "analysis.kubernetes": "",
+        "analysis.migrations": "code_markers collecting declared documents dumps presence repository_reader",
+        "analysis.rollouts": "",
+        "collectors.github": "",
+        "collectors.gocdnext": "discovery",
+        "collectors.helm": "presence value_entries",
+        "collectors.kubernetes": "presence",
+        "collectors.registry": "",
+        "collectors.terraform": "discovery",
+    }
+    for name, text in {
+        ".github/workflows/ci.yml": "on: push\njobs: {a: {runs-on: ubuntu-latest, steps: [{run: make}]}}\n",
+        "docs/migrating.md": "# Upgrade\n",
+        "tests/web.yaml": "apiVersion: apps/v1\nkind: Deployment\n",
+    }.items():
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).write_text(text)
+    code = "import sys; from auditor.cli import run; run(['audit', '--offline']); print(*sys.modules)"
+    got = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
+    modules = sorted(got.stdout.splitlines()[-1].split())
+    assert "auditor.collectors.github_actions.jobs" in modules
+    for package, names in allowed.items():
+        prefix = f"auditor.{package}."
+        assert [name.removeprefix(prefix) for name in modules if name.startswith(prefix)] == names.split()
+
+
 def test_an_audit_of_manifests_imports_no_client_and_no_unused_policy_reader(tmp_path):
     unused = ["auditor.collectors.kubernetes.kyverno.readers", "auditor.readers.http.client"]
     code = (

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 
-from auditor.analysis.migrations import KINDS, MADE, assumptions, documents
+from auditor.analysis.migrations import KINDS, MADE, documents
 from auditor.analysis.migrations.declared import Declarations
-from auditor.analysis.migrations.finding import find, is_home
+from auditor.analysis.migrations.presence import is_home, needs_search
 from auditor.analysis.migrations.repository_reader import RepositoryReader, describe_read_error
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import Fact, Gap
@@ -65,6 +65,11 @@ def _collect_repository(
             path = f"{place.name}/{unread_folder}" if unread_folder else place.name
             yield Gap(kind=kind, path=path, reason=describe_read_error(path, reason), hint=_READABLE)
     yield from _contracts(reader, paths)
+    if not declared.places and not any(map(needs_search, paths)):
+        return
+    from auditor.analysis.migrations import assumptions
+    from auditor.analysis.migrations.finding import find
+
     locations = find(paths, reader.peek, declared)
     if (remaining := declared.for_second_search(locations)) is not None:
         locations.join(find(filter(remaining.is_open, paths), reader.peek, remaining))

@@ -6,14 +6,15 @@ import glob
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.migrations.migration_files import Home, MigrationFiles
-from auditor.analysis.migrations.settings import DIALECTS
 from auditor.model.record import Record
+
+if TYPE_CHECKING:
+    from auditor.analysis.migrations.migration_files import Home, MigrationFiles
 
 _LANGUAGES = {
     "py": "Python",
@@ -90,6 +91,8 @@ class Declarations(Struct, frozen=True):
     def dialect(self, path: str, files: Iterable[str] = ()) -> str:
         """Return the declared SQL dialect of a folder or changelog, or else of the first file that has one. The
         result is "" if no database is declared, or if the path below the declared one names a database."""
+        from auditor.analysis.migrations.settings import DIALECTS
+
         for candidate in (path, *files) if self.places else ():
             for place, declaration in self._find_declarations(candidate):
                 if declaration.database is not None:

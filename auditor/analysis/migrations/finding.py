@@ -1,4 +1,5 @@
-"""Find the migrations of a repository, and the tool and folder that they belong to."""
+"""Find the migrations of a repository, and the tool and folder that they belong to. `presence.py` must accept
+each path that is recognized here."""
 
 from __future__ import annotations
 
@@ -9,6 +10,7 @@ from auditor.analysis.migrations import code_markers
 from auditor.analysis.migrations.declared import Declarations
 from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
+from auditor.analysis.migrations.presence import HOMES, may_be_changelog
 from auditor.analysis.migrations.settings import DIALECTS, Settings
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -19,7 +21,6 @@ _LISTS = WordLists(__file__, "finding.yaml")
 NOT_RUN = _LISTS.words("excluded_folders")
 """Folders with files that are not run against production databases."""
 _BUILT_OR_NOT_RUN = NOT_RUN | {"__tests__", "build", "dist"}
-_HOMES = frozenset({"migrations", "migration", "migrate"})
 _LIKELY = _LISTS.words("schema_folders")
 _READS = frozenset({"report", "reports", "query", "queries", "analytics", "dashboards", "benchmark", "benchmarks"})
 _BACK = frozenset({"down", "rollback", "rollbacks", "revert", "undo", "seeds", "seed"})
@@ -62,7 +63,6 @@ _MARKED = compile_lazily(
 """Lines that only a migration tool reads: sql-migrate, dbmate, Play, MyBatis Migrations, tern."""
 _FORMATTED = compile_lazily(rb"\A\s*--[ \t]*liquibase[ \t]+formatted[ \t]+sql", re.IGNORECASE)
 _LOGS = compile_lazily(r"changelog|liquibase", re.IGNORECASE)
-_LOG_MARKS = ("changelog", "liquibase", "migrat", "/db/", "/database/", "/sql/")
 _CHANGELOG = compile_lazily(rb"databaseChangeLog")
 _VENDORS = _LISTS.words("database_folders")
 _SUFFIX = compile_lazily(rf"\.({'|'.join(DIALECTS)})\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
@@ -80,18 +80,13 @@ def _revises(path: str, read: Callable[[str], bytes]) -> bool:
         return False
 
 
-def is_home(path: str) -> bool:
-    """Return whether the name of a folder is a usual name for a folder with migrations."""
-    return path.rpartition("/")[2].lower() in _HOMES
-
-
 def looks_like_migration(path: str) -> bool:
     """Return whether the path alone suggests that a file is a migration or configures a migration tool."""
     name = path.rpartition("/")[2]
     if name.endswith(".sql"):
         low = {folder.lower() for folder in path.split("/")[:-1]}
         return _may_run(path) and (
-            bool(_HOMES & low)
+            bool(HOMES & low)
             or _FLYWAY.fullmatch(name) is not None
             or _UP.fullmatch(name) is not None
             or _OWN_FOLDER.fullmatch(path) is not None
@@ -126,7 +121,7 @@ def may_be_marked(path: str) -> bool:
     return (
         path.endswith(".sql")
         or code_markers.may_be_migration(path)
-        or (path.endswith((".xml", ".yaml", ".yml", ".json")) and _may_log(path))
+        or (path.endswith((".xml", ".yaml", ".yml", ".json")) and may_be_changelog(path))
     ) and _may_run(path)
 
 
@@ -162,7 +157,7 @@ def was_migration(path: str, data: bytes) -> bool:
             or _NO_MIGRATION.fullmatch(name)
             or _OWN_FOLDER.fullmatch(path)
         )
-        return match is not None or bool(_HOMES.intersection(folder.lower() for folder in folders))
+        return match is not None or bool(HOMES.intersection(folder.lower() for folder in folders))
     if code_markers.may_be_migration(path) and is_marked(path, data):
         return True
     return path.endswith("db/schema.rb") or any(pattern.fullmatch(path) for pattern, _ in _CODE)
@@ -191,7 +186,7 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
             migrations.code.setdefault("/".join(folders), (code, path))
         elif name.endswith(".sql"):
             _sql(path, folders, name, read, migrations, settings)
-        elif name.endswith((".xml", ".yaml", ".yml", ".json")) and (_may_log(path) or declared.tool(path)):
+        elif name.endswith((".xml", ".yaml", ".yml", ".json")) and (may_be_changelog(path) or declared.tool(path)):
             try:
                 data = read(path)
                 if is_changelog(data):
@@ -214,7 +209,7 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
 def _is_candidate(path: str) -> bool:
     """Return whether `find` can recognize a file without a declaration, and without the markers of a library."""
     if path.endswith((".xml", ".yaml", ".yml", ".json")):
-        return _may_log(path)
+        return may_be_changelog(path)
     return path.endswith(".sql") or "versions" in path or bool(_language_by_path(path))
 
 
@@ -223,7 +218,7 @@ def _deciding_folders(folders: list[str], name: str) -> list[str]:
     migration folder, because Flyway also reads subfolders."""
     if "__" in name and _FLYWAY.fullmatch(name):
         for index, folder in enumerate(folders):
-            if folder.lower() in _HOMES:
+            if folder.lower() in HOMES:
                 return folders[:index]
     return folders
 
@@ -255,10 +250,6 @@ def _marked_code(files: list[str], read: Callable[[str], bytes], migrations: Mig
                 migrations.unread[path] = error.reason
 
 
-def _may_log(path: str) -> bool:
-    return path.endswith(".xml") or any(map(f"/{path.lower()}".__contains__, _LOG_MARKS))
-
-
 def _sql(
     path: str,
     folders: list[str],
@@ -271,7 +262,7 @@ def _sql(
     folder = "/".join(folders)
     low = {parent.lower() for parent in folders}
     home = (
-        bool(_HOMES & low)
+        bool(HOMES & low)
         or folder in settings.homes
         or _UP.fullmatch(name) is not None
         or _OWN_FOLDER.fullmatch(path) is not None
@@ -353,12 +344,12 @@ def _delta(folders: list[str]) -> int:
     while count < len(folders) and _VERSION_FOLDER.fullmatch(folders[-1 - count]):
         count += 1
     outer = {folder.lower() for folder in folders[: len(folders) - count]}
-    return count if outer & (_HOMES | {"delta", "deltas"}) else 0
+    return count if outer & (HOMES | {"delta", "deltas"}) else 0
 
 
 def _location(folders: list[str]) -> str:
     """Return the folder that is configured as the location for Flyway, which also reads subfolders."""
-    for names in (_HOMES, {"flyway"}, {"sql", "db"}):
+    for names in (HOMES, {"flyway"}, {"sql", "db"}):
         for index, folder in enumerate(folders):
             if folder.lower() in names:
                 return "/".join(folders[: index + 1])

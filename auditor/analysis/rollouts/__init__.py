@@ -1,17 +1,18 @@
 """Evaluate progressive delivery with Argo Rollouts and Flagger, in manifests and rendered charts.
 
-Every audit imports this module, so it only recognizes objects. `evaluation` returns their facts.
+This module only recognizes objects. `evaluation` returns their facts.
 """
 
 from __future__ import annotations
 
+from auditor.analysis.kinds import ROLLOUTS
 from auditor.analysis.rollouts.scaling import is_relevant
 from auditor.analysis.rollouts.values import Item, find_node
 from auditor.readers.text.yaml import Node, text_of
 
 ARGO, FLAGGER = "argoproj.io", "flagger.app"
 """API groups."""
-KINDS = ("rollout", "analysis", "analysis_template")
+KINDS = ROLLOUTS
 OBJECTS = frozenset({"Rollout", "AnalysisTemplate", "ClusterAnalysisTemplate", "Canary", "MetricTemplate"})
 
 

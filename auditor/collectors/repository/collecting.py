@@ -15,8 +15,7 @@ from msgspec import UNSET, Struct, structs
 from auditor.analysis.migrations import MADE
 from auditor.analysis.migrations.collecting import facts
 from auditor.analysis.migrations.declared import Declaration, Declarations, resolve
-from auditor.analysis.migrations.finding import is_home
-from auditor.analysis.migrations.submodules import select_possible
+from auditor.analysis.migrations.presence import is_home
 from auditor.collectors import pipeline_folders
 from auditor.collectors.repository import KINDS, Config, Part
 from auditor.collectors.repository.build_tools import find_build_tools
@@ -120,8 +119,11 @@ def _migration_facts(
     """Yield the migrations of a repository, and whether it contains those that the entries configure."""
     declarations = [declaration for entry in entries.values() for declaration in entry]
     declared = resolve(declarations, tree.files)
-    missing = select_possible(tree.empty_submodules, tree.repository.root, tree.files, is_declared=bool(declarations))
-    unreadable = tree.unreadable | missing
+    unreadable = dict(tree.unreadable)
+    if missing := tree.empty_submodules:
+        from auditor.analysis.migrations.submodules import select_possible
+
+        unreadable |= select_possible(missing, tree.repository.root, tree.files, is_declared=bool(declarations))
     is_deployed = partial(context.deploys_each_merge, tree.repository.name)
     yield from facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared, is_deployed)
     for path in tree.submodules:

@@ -6,11 +6,17 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from auditor.analysis.migrations.finding import is_marked, looks_like_migration, may_be_marked
+from auditor.analysis.migrations.presence import needs_search
 from auditor.discovery.base import Discovery, File, Tree
 from auditor.readers.text.files import git_root
 
 _SOURCE_SUFFIXES = frozenset({".yaml", ".yml", ".tf", ".sql"})
+
+
+def _is_marked(file: File) -> bool:
+    from auditor.analysis.migrations.finding import is_marked, may_be_marked
+
+    return may_be_marked(file.relative) and is_marked(file.relative, file.data or b"")
 
 
 class Repositories(Discovery):
@@ -33,6 +39,10 @@ class Repositories(Discovery):
         return (comment,) if self.sql else ()
 
     def owns_file(self, file: File) -> bool:
+        if not needs_search(file.relative):
+            return file.name == "CODEOWNERS"
+        from auditor.analysis.migrations.finding import looks_like_migration
+
         return file.name == "CODEOWNERS" or looks_like_migration(file.relative)
 
     def see(self, file: File) -> None:
@@ -42,9 +52,7 @@ class Repositories(Discovery):
         may_be_source = (file.owners or file.suffix in _SOURCE_SUFFIXES) and not file.name.startswith("auditor")
         if may_be_source and not self._has_git and (folder := file.folder) not in self._checkouts:
             self._checkouts[folder] = self._find_checkout(folder)
-        if not self.found and (
-            self in file.owners or (may_be_marked(file.relative) and is_marked(file.relative, file.data or b""))
-        ):
+        if not self.found and (self in file.owners or (needs_search(file.relative) and _is_marked(file))):
             self.found.append(file.path)
 
     def _find_checkout(self, folder: Path) -> Path:
