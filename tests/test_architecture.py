@@ -178,6 +178,7 @@ def test_an_audit_of_workflows_imports_only_what_looks_for_other_sources(tmp_pat
     got = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
     modules = sorted(got.stdout.splitlines()[-1].split())
     assert "auditor.collectors.github_actions.jobs" in modules
+    assert "rich.console" not in modules
     for package, names in allowed.items():
         prefix = f"auditor.{package}."
         assert [name.removeprefix(prefix) for name in modules if name.startswith(prefix)] == names.split()

@@ -17,34 +17,47 @@ from auditor.cli import common
 if TYPE_CHECKING:
     from rich.console import Console
 
+    from auditor.reports.text.lines import PlainOutput
+
+_PIPE_WIDTH = 100
+_FORCING_VARIABLES = ("FORCE_COLOR", "TTY_COMPATIBLE")
+"""With these variables, rich can treat a pipe as a terminal."""
+
 
 @contextlib.contextmanager
-def console() -> Iterator[Console]:
+def console() -> Iterator[Console | PlainOutput]:
     """Return a console for stdout. It has colors on a terminal, unless --color or NO_COLOR disables them. Without a
     terminal, it has 100 columns.
 
     If the reader closes the pipe early, like `head`, this is no error.
     """
+    from auditor.reports.text.lines import PlainOutput
+
+    color, terminal = common.setting("color"), sys.stdout.isatty()
+    may_have_styles = terminal or color == "always" or any(name in os.environ for name in _FORCING_VARIABLES)
+    try:
+        yield _create_console(color, terminal) if may_have_styles else PlainOutput(sys.stdout, _PIPE_WIDTH)
+    except BrokenPipeError:
+        common.silence(sys.stdout)
+
+
+def _create_console(color: str, terminal: bool) -> Console:
     from rich.console import Console
 
     class Pipe(Console):
         def on_broken_pipe(self) -> None:  # by default, rich ends the process
             raise BrokenPipeError
 
-    color, terminal = common.setting("color"), sys.stdout.isatty()
     plain = color == "never" or (color == "auto" and ("NO_COLOR" in os.environ or not terminal))
     forced = {"always": True, "never": False}.get(color)
-    try:
-        yield Pipe(
-            file=sys.stdout,
-            force_terminal=forced,
-            no_color=plain,
-            width=None if terminal else 100,
-            highlight=False,
-            soft_wrap=False,
-        )
-    except BrokenPipeError:
-        common.silence(sys.stdout)
+    return Pipe(
+        file=sys.stdout,
+        force_terminal=forced,
+        no_color=plain,
+        width=None if terminal else _PIPE_WIDTH,
+        highlight=False,
+        soft_wrap=False,
+    )
 
 
 def encode_for_stdout(text: str) -> str:

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-
-from rich.console import Console
+from typing import TYPE_CHECKING
 
 from auditor.model.report import Report, Result
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.priorities import Priority
 from auditor.reports.common.services import Row
 from auditor.reports.text import finding, fixes, lines, summary
+
+if TYPE_CHECKING:
+    from rich.console import Console
 
 suffix = ".txt"
 presentation = Presentation("marked", previous_run=True)
@@ -34,7 +36,12 @@ def pieces(report: Report) -> Iterator[str]:
 
 
 def show(
-    report: Report, console: Console, *, verbose: bool = False, explain: str = EXPLAIN, used_rows: int = 0
+    report: Report,
+    console: Console | lines.PlainOutput,
+    *,
+    verbose: bool = False,
+    explain: str = EXPLAIN,
+    used_rows: int = 0,
 ) -> None:
     """Print the first screen to the console. `verbose` prints all details. `explain` is the command that shows one
     finding, without its arguments. `used_rows` is the number of rows that other messages of the command fill."""
@@ -67,13 +74,13 @@ def _all_lines(report: Report, width: int, explain: str = EXPLAIN) -> Iterator[l
     yield from full.lines(report, width, explain)
 
 
-def show_entry(report: Report, entry: Priority, console: Console) -> None:
+def show_entry(report: Report, entry: Priority, console: Console | lines.PlainOutput) -> None:
     """Print a numbered entry of the first screen with everything that the report contains about it."""
     width = lines.width_of(console)
     lines.show(fixes.explanation(report, entry, width), console, width)
 
 
-def show_results(report: Report, results: list[Result], console: Console) -> None:
+def show_results(report: Report, results: list[Result], console: Console | lines.PlainOutput) -> None:
     """Print everything that the report contains about these results. Results that differ only in the resource are one
     entry."""
     width = lines.width_of(console)
@@ -86,14 +93,14 @@ def show_results(report: Report, results: list[Result], console: Console) -> Non
         lines.show([*([lines.EMPTY] if number else []), *finding.details(report, alike, width)], console, width)
 
 
-def show_paths(report: Report, row: Row, console: Console) -> None:
+def show_paths(report: Report, row: Row, console: Console | lines.PlainOutput) -> None:
     """Print all paths of a service to production."""
     from auditor.reports.text import services
 
     lines.show(services.all_paths(report, row), console, lines.width_of(console))
 
 
-def show_services(report: Report, console: Console) -> None:
+def show_services(report: Report, console: Console | lines.PlainOutput) -> None:
     """Print the number of people for each service."""
     from auditor.reports.text import services
 

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import shutil
 from collections.abc import Iterable, Iterator
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, TextIO, cast
 
+from msgspec import Struct
 from rich.cells import cell_len, set_cell_size
-from rich.console import Console
 from rich.text import Text
 
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.words import KNOWN, encoding_for, replace_unencodable
+
+if TYPE_CHECKING:
+    from rich.console import Console
 
 NARROWEST, WIDEST = 30, 140
 COLORS = {
@@ -27,7 +30,19 @@ COLORS = {
 
 _CODE = compile_lazily(r"`[^`]*`")
 _SPACE_IN_CODE = "\u2420"
-_WRAPPER = Console(width=100, color_system=None, force_terminal=False, legacy_windows=False, _environ={})
+_WRAPPER = cast("Console", None)
+"""`Text.wrap` uses its console only for justified text."""
+
+
+class PlainOutput(Struct, frozen=True):
+    """A pipe or file without styles. It replaces a console, which is slow to import."""
+
+    file: TextIO
+    width: int
+
+    @property
+    def encoding(self) -> str:
+        return (self.file.encoding or "utf-8").lower()
 
 
 class Line(NamedTuple):
@@ -100,21 +115,22 @@ def _fits(text: str, width: int) -> bool:
     return (len(text) if max(text, default="") < "\u1100" else cell_len(text)) <= width
 
 
-def width_of(console: Console) -> int:
+def width_of(console: Console | PlainOutput) -> int:
     """Return the width to fill. For a terminal that calls itself dumb, rich would only guess."""
     columns = console.width
-    if console.is_dumb_terminal:
+    if not isinstance(console, PlainOutput) and console.is_dumb_terminal:
         columns = shutil.get_terminal_size((columns, 25)).columns
     return min(max(columns, NARROWEST), WIDEST)
 
 
-def show(lines: Iterable[Line], console: Console, width: int) -> None:
+def show(lines: Iterable[Line], console: Console | PlainOutput, width: int) -> None:
     """Print the lines to the console. Raises OSError if this is not possible."""
     encoding = encoding_for(console.encoding)
-    is_unicode, is_plain = encoding.lower().startswith("utf"), console.color_system is None
+    is_unicode = encoding.lower().startswith("utf")
     for laid_out in lay_out(lines, width):
         line = laid_out if is_unicode else _encode(encoding, laid_out)
-        if is_plain and "\t" not in line.plain:  # without styles, rich would only expand tabs
+        if isinstance(console, PlainOutput) or console.color_system is None:
+            line.expand_tabs(8)  # without styles, rich would do nothing else
             console.file.write(line.plain + "\n")
             continue
         console.print(
