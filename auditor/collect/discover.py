@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection
-from functools import cache
 from pathlib import Path
 
 from auditor import collectors
@@ -93,9 +92,9 @@ def _skip_unused_folders(tree: Tree, files: list[File]) -> list[File]:
         for file in files
         if file.name == "Chart.yaml" and (tree.in_use(file.folder) or tree.in_use(file.path))
     )
-    find_folder = cache(tree.find_unused_folder)
     for file in files:
-        if (folder := find_folder(file.relative.rpartition("/")[0])) and not file.relative.startswith(charts):
+        folder = tree.find_unused_folder(file.relative.rpartition("/")[0])
+        if folder and not file.relative.startswith(charts):
             file.skipped_folder = folder
     return [file for file in files if file.skipped_folder]
 

@@ -77,6 +77,7 @@ class Tree:
         self._has_git = cache(lambda folder: lexists(folder / ".git"))
         self._tests: set[Path] = set()
         self._is_excluded = cache(self._has_excluded_name)
+        self._unused_folders = {"": ""}
         self._environments: dict[Path, bool] = {}
         self._test_data: dict[Path, set[str]] = {}
 
@@ -129,9 +130,10 @@ class Tree:
 
     def find_unused_folder(self, folder: str) -> str:
         """Return the outermost folder with examples, tests or an archive in a relative path, "" if there is none."""
-        if not self._is_excluded(folder):
-            return ""
-        return self.find_unused_folder(folder.rpartition("/")[0]) or folder
+        if folder not in self._unused_folders:
+            outer = self.find_unused_folder(folder.rpartition("/")[0])
+            self._unused_folders[folder] = outer or (folder if self._is_excluded(folder) else "")
+        return self._unused_folders[folder]
 
     def _has_excluded_name(self, folder: str) -> bool:
         """Return whether the relative path of a folder names examples, tests or an archive."""

@@ -72,7 +72,7 @@ def _list_findings(report):
         ({"data/a.yaml": POLICY}, HARMLESS, "data/a.yaml"),
         ({}, {"web/package.json": POLICY}, "web/package.json"),
         ({"kustomization.yaml": "resources: [tests/p.yaml]\n", "tests/p.yaml": POLICY}, HARMLESS, "tests/p.yaml"),
-        ({"kustomization.yaml": "resources: [k/package.json]\n", "k/package.json": POLICY}, HARMLESS, "k/package.json"),
+        ({"kustomization.yaml": "resources: [m/package.json]\n", "m/package.json": POLICY}, HARMLESS, "m/package.json"),
         (MIGRATION | CONTRACT, {"docs/a.md": "# A\n"}, "docs/a.md"),
         (SOURCES, {"data/a.yaml": POLICY}, "data/a.yaml"),
         (SOURCES | {"data/a.yaml": POLICY}, {OWNERS: "/.github/ @my-org/web\n"}, "data/a.yaml"),

@@ -10,8 +10,8 @@ from auditor.analysis.migrations import code_markers
 from auditor.analysis.migrations.declared import Declarations
 from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
-from auditor.analysis.migrations.presence import HOMES, may_be_changelog
-from auditor.analysis.migrations.settings import DIALECTS, Settings
+from auditor.analysis.migrations.presence import HOMES, may_be_changelog, needs_search
+from auditor.analysis.migrations.settings import DIALECTS, Settings, is_settings_file
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -165,7 +165,7 @@ def was_migration(path: str, data: bytes) -> bool:
 
 def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarations = _NOTHING) -> MigrationFiles:
     """Find the migrations among files. `read` returns the content of a file or raises Unreadable."""
-    files = [path for path in files if declared.tool(path) != "none"]
+    files = [path for path in files if (declared.tool(path) != "none" if declared.places else _may_matter(path))]
     files.sort(key=lambda path: not looks_like_migration(path))  # first, because the total size is limited
     settings = Settings()
     settings.read(files, read, NOT_RUN)
@@ -204,6 +204,11 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
         migrations.folders[home] = of_dialect(both, home.dialect)
     _marked_code(files, read, migrations)
     return migrations
+
+
+def _may_matter(path: str) -> bool:
+    """Return whether `find` can use a file without a declaration. Go files can be beside migrations of goose."""
+    return needs_search(path) or path.endswith(".go") or is_settings_file(path.rpartition("/")[2])
 
 
 def _is_candidate(path: str) -> bool:

@@ -44,6 +44,10 @@ _RAILS = {"postgresql": "postgres", "postgis": "postgres", "pg": "postgres", "my
 _RAILS |= {"sqlite3": "sqlite"}
 
 
+def is_settings_file(name: str) -> bool:
+    return name in _NAMES or name.endswith(".csproj")
+
+
 class Settings(Struct):
     """The settings of migration tools."""
 
@@ -67,7 +71,7 @@ class Settings(Struct):
         of a file or raises Unreadable."""
         for path in files:
             folder, _, name = path.rpartition("/")
-            if (name in _NAMES or name.endswith(".csproj")) and not set(aside).intersection(folder.split("/")):
+            if is_settings_file(name) and not set(aside).intersection(folder.split("/")):
                 try:
                     self._take(folder, name, read(path)[:MAX_READ].decode("utf-8", "replace"))
                 except Unreadable as error:

@@ -27,6 +27,8 @@ class Repositories(Discovery):
         self.sql = False
         """Is there any SQL, which may be a migration or not?"""
         self._has_git = git_root(tree.root) is not None
+        self._candidates: set[File] = set()
+        """Files that may be migrations."""
         self._checkouts: dict[Path, Path] = {}
         """For each folder with possible sources: its checkout, or the searched folder if there is none."""
 
@@ -41,6 +43,7 @@ class Repositories(Discovery):
     def owns_file(self, file: File) -> bool:
         if not needs_search(file.relative):
             return file.name == "CODEOWNERS"
+        self._candidates.add(file)
         from auditor.analysis.migrations.finding import looks_like_migration
 
         return file.name == "CODEOWNERS" or looks_like_migration(file.relative)
@@ -52,7 +55,7 @@ class Repositories(Discovery):
         may_be_source = (file.owners or file.suffix in _SOURCE_SUFFIXES) and not file.name.startswith("auditor")
         if may_be_source and not self._has_git and (folder := file.folder) not in self._checkouts:
             self._checkouts[folder] = self._find_checkout(folder)
-        if not self.found and (self in file.owners or (needs_search(file.relative) and _is_marked(file))):
+        if not self.found and (self in file.owners or (file in self._candidates and _is_marked(file))):
             self.found.append(file.path)
 
     def _find_checkout(self, folder: Path) -> Path:
