@@ -35,7 +35,9 @@ def test_the_job_and_its_credential_count_more_than_a_copied_title(tmp_path, sec
     assert statuses(tmp_path) == {"production": expected}
 
 
-@pytest.mark.parametrize(("title", "deploys"), [("Build the images", False), ("Run the script", True)])
+@pytest.mark.parametrize(
+    ("title", "deploys"), [("Build the images", False), ("Run it", True), ("Build and release", True)]
+)
 def test_a_folder_does_not_make_a_build_a_deployment(tmp_path, title, deploys):
     write(tmp_path, {"first": job(step("deploy/images.py", "AWS_SECRET_ACCESS_KEY", name=title)), "ship": PRODUCTION})
     assert (statuses(tmp_path)["first"] != "no") is deploys
@@ -90,10 +92,10 @@ def test_maintenance_changes_the_stage_that_its_job_names(tmp_path, name, expect
     assert statuses(tmp_path) == {name: expected}
 
 
-@pytest.mark.parametrize(("name", "deploys"), [("deploy", False), ("announce", True)])
+@pytest.mark.parametrize(("name", "deploys"), [("deploy", False), ("e2e", True), ("deploy-docs", True)])
 def test_a_build_does_not_deploy_if_a_later_job_starts_the_deployment(tmp_path, name, deploys):
     build = job(LOGIN, step("docker build --push -t acme/shop:latest .", ""))
-    sender = job(step("gh workflow run roll.yml -R acme/platform", "GH_PAT"), needs="image")
+    sender = job(step(f"gh workflow run {name}.yml -R acme/platform", "GH_PAT"), needs="image")
     write(tmp_path, {"image": build, name: sender}, file="production")
     assert (statuses(tmp_path)["image"] != "no") is deploys
 
@@ -115,7 +117,9 @@ def test_an_image_in_lower_case_keeps_its_tag(tmp_path, tag, expected):
     assert results(tmp_path, "pipelines.main_never_releases") == {expected}
 
 
-@pytest.mark.parametrize(("file", "expected"), [("title-lint", "fail"), ("lint", "unknown"), ("docs-scan", "unknown")])
+@pytest.mark.parametrize(
+    ("file", "expected"), [("title-lint", "fail"), ("entitlements", "unknown"), ("docs-scan", "unknown")]
+)
 def test_a_workflow_for_titles_cannot_be_the_missing_check(tmp_path, file, expected):
     write(tmp_path, {"ship": PRODUCTION})
     write(tmp_path, {"test": job(CHECKOUT, step("pytest", "")), "other": call(file)}, "pull_request", "requests")
@@ -142,26 +146,6 @@ def test_an_unknown_tool_may_push_an_image_after_a_registry_login(tmp_path, befo
     assert results(tmp_path, "signatures.release_signs_digest") == {expected}
 
 
-@pytest.mark.parametrize(("tool", "has_tag"), [("zork", True), ("./deploy.py", True), ("frob", False)])
-def test_another_tool_does_not_deploy_the_same_image_again(tmp_path, tool, has_tag):
-    jobs = {
-        "image": job(LOGIN, step("docker build --push -t acme/shop:main .", "")),
-        "first": job(step("zork deploy acme/shop:main"), needs="image"),
-        "second": job(step(f"{tool} deploy"), needs="first"),
-    }
-    write(tmp_path, jobs)
-    found = [result for result in auditing.audit(tmp_path).results if result.control == "digests.deploy_by_digest"]
-    assert any(result.subject.endswith("/second") and result.status == "fail" for result in found) is has_tag
-
-
-@pytest.mark.parametrize(("name", "expected"), [("restart", "named"), ("restart-staging", "no")])
-def test_an_input_for_an_environment_offers_production(tmp_path, name, expected):
-    on = {"workflow_dispatch": {"inputs": {"environment": {"type": "environment", "default": "staging"}}}}
-    write(tmp_path, {"ship": PRODUCTION})
-    write(tmp_path, {name: job(step("cf restage shop"), environment="${{ inputs.environment }}")}, on, "manual")
-    assert statuses(tmp_path)[name] == expected
-
-
 def test_a_known_deployment_does_not_hide_the_key_of_an_unknown_tool(tmp_path):
     write(tmp_path, {"ship": job(step("zork deploy", "ZORK_KEY"), *PRODUCTION["steps"])})
     found = [result for result in auditing.audit(tmp_path).results if result.control == "credentials.workload_identity"]
@@ -171,3 +155,51 @@ def test_a_known_deployment_does_not_hide_the_key_of_an_unknown_tool(tmp_path):
 def test_the_deployment_of_a_language_model_is_no_key(tmp_path):
     write(tmp_path, {"agent": job(step("someone/agent@v1", "AZURE_OPENAI_DEPLOYMENT_ID")), "ship": PRODUCTION})
     assert statuses(tmp_path)["agent"] == "no"
+
+
+@pytest.mark.parametrize(
+    ("command", "is_silent"),
+    [
+        ("cf restage shop", False),
+        ("aws rds failover-db-cluster --db-cluster-identifier shop", False),
+        ("aws rds describe-db-clusters", True),
+        ("cf target -s shop", True),
+        ("cf curl /v3/deployments", True),
+        ("cf curl /v3/deployments -X POST", False),
+    ],
+)
+def test_a_cloud_command_with_an_unknown_verb_is_not_silent(tmp_path, command, is_silent):
+    write(tmp_path, {"go": job(step(command, "AWS_SECRET_ACCESS_KEY"), environment="production")})
+    assert (statuses(tmp_path) == {"go": "no"}) is is_silent
+
+
+@pytest.mark.parametrize(("image", "expected"), [("./Dockerfile", "fail"), ("r.example/a:1", "not_applicable")])
+def test_wrangler_builds_the_dockerfile_of_a_container(tmp_path, image, expected):
+    (tmp_path / "wrangler.toml").write_text(f'[[containers]]\nimage = "{image}"\n')
+    write(tmp_path, {"ship": job(CHECKOUT, step("wrangler deploy", "CLOUDFLARE_API_TOKEN"))})
+    assert results(tmp_path, "signatures.release_signs_digest") == {expected}
+
+
+def test_the_name_of_an_image_does_not_join_the_outputs_of_branches(tmp_path):
+    script = """part() { if [ -f blue ]; then printf '%s\\n' blue; else printf '%s\\n' green; fi; }
+docker build --push -t "ghcr.io/acme/shop-$(part):v1.0.0" ."""
+    write(tmp_path, {"image": job(step(script, ""))}, {"push": {"tags": ["v*"]}})
+    messages = [finding.message for result in auditing.audit(tmp_path).results for finding in result.findings]
+    assert any("ghcr.io/acme/shop-" in message for message in messages)
+    assert not any("blue" in message and "green" in message for message in messages)
+
+
+def test_a_site_for_documentation_does_not_hide_a_pushed_production_image(tmp_path):
+    image = job(LOGIN, step("docker build --push -t acme/shop:latest .", ""), environment="production")
+    write(tmp_path, {"image": image})
+    write(tmp_path, {"docs": job(step("actions/deploy-pages@v4", ""))}, file="docs")
+    assert results(tmp_path, "signatures.release_signs_digest") == {"fail"}
+
+
+@pytest.mark.parametrize(("operands", "is_doubted"), [("HEAD origin/main", True), ("origin/main HEAD", False)])
+def test_a_check_of_the_ancestry_may_reject_a_chosen_ref(tmp_path, operands, is_doubted):
+    checkout = CHECKOUT | {"with": {"ref": "${{ inputs.version }}"}}
+    ship = job(checkout, step(f"git merge-base --is-ancestor {operands}", ""), *PRODUCTION["steps"])
+    write(tmp_path, {"ship": ship}, {"workflow_dispatch": {"inputs": {"version": {}}}})
+    (found,) = auditing.collect(tmp_path).job.values()
+    assert [each.origin == "unknown" for each in found.inputs if each.type == "code"] == [is_doubted]

@@ -185,7 +185,7 @@ test_the_fix_for_the_cdk_names_no_option if {
 	touch := object.union(_deploy("prod", "", ""), {"tool": "cdk", "images": [], "builds_image": true})
 	doc := _document({"o/r#ship/job": _job("o/r#ship", {"touches": [touch]})})
 	some image in data.lib.deployed_images.built_by_tools with input as doc
-	contains(image.fix, "instead of an image asset")
+	contains(image.fix, "instead of the Dockerfile")
 }
 
 test_docker_hub_has_several_names if {

@@ -53,7 +53,7 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.pushed_images import (
     add_committed_image,
     add_requested_images,
-    list_last_builders,
+    list_jobs_without_handover,
     record_pushed_image,
 )
 from auditor.analysis.production.questions import (
@@ -93,7 +93,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         changes = [change for job in jobs for change in _classify_as_phase(job, scope)]
         changes = [change._replace(status=_reconsider(change, scope)) for change in changes]
     if is_complete and not has_declared_targets(scope) and not any(_may_deploy(change) for change in changes):
-        builders = list_last_builders(jobs)
+        builders = list_jobs_without_handover(jobs)
         changes += [Change(job, number, "unnamed") for job in builders for number in record_pushed_image(job, scope)]
     if not has_declared_targets(scope):
         changes = _prefer_pipeline_names(changes, scope)
@@ -168,7 +168,7 @@ def _settle_pushed_branches(jobs: Sequence[JobSigns], changes: list[Change], sco
 
 
 def _may_deploy(change: Change) -> bool:
-    return change.touch.verb == "deploy" or change.status != "other"
+    return change.touch.tool not in PAGES_TOOLS and (change.touch.verb == "deploy" or change.status != "other")
 
 
 def _classify_as_phase(job: JobSigns, scope: Scope) -> list[Change]:

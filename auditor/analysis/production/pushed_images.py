@@ -17,11 +17,10 @@ from auditor.model.facts.actions import ImageSetting, Touch, Trace
 PULLED_IMAGE = "an image that a platform pulls"
 
 
-def list_last_builders(jobs: Sequence[JobSigns]) -> list[JobSigns]:
-    """Return the jobs after which no deployment job starts another workflow."""
-    senders = (job for job in jobs if job.context.actions.dispatches and any(map(names_deployment, job.names)))
-    followed = {name for job in senders if job.named_stages != {"other"} for name in job.context.earlier_jobs}
-    return [job for job in jobs if job.identity not in followed]
+def list_jobs_without_handover(jobs: Sequence[JobSigns]) -> list[JobSigns]:
+    """Return the jobs that have an environment, or after which no job starts a deployment in another repository."""
+    followed = {name for job in jobs if job.hands_over for name in job.context.earlier_jobs}
+    return [job for job in jobs if job.context.environment or job.identity not in followed]
 
 
 def record_pushed_image(job: JobSigns, scope: Scope) -> range:

@@ -10,7 +10,7 @@ from collections.abc import Container, Sequence
 
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_deployment, names_other_work
-from auditor.analysis.production.pushed_images import list_last_builders
+from auditor.analysis.production.pushed_images import list_jobs_without_handover
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.steps.context import UnknownList
 from auditor.model.configuration import Scope
@@ -89,7 +89,7 @@ def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope, production: 
     followed = {name for job in deployments for name in (job.plain_id, *job.context.earlier_jobs)}
     pipelines = {job.pipeline for job in deployments}
     tags = {each.trace.text for job in deployments for touch in job.context.actions.touches for each in touch.images}
-    for job in list_last_builders(jobs):
+    for job in list_jobs_without_handover(jobs):
         actions = job.context.actions
         if {job.identity, job.plain_id} & followed or "touches" in actions.unknown_lists or job.declaration(scope):
             continue

@@ -11,6 +11,7 @@ from auditor.analysis.production.declared import find_job_declaration, remove_va
 from auditor.analysis.production.names import production_counterparts
 from auditor.analysis.production.purposes import (
     Stage,
+    names_deployment,
     names_documentation,
     names_manual,
     names_other_work,
@@ -147,6 +148,14 @@ class JobSigns(Struct, kw_only=True):
     def unexplained_pipeline_names(self) -> list[str]:
         """The names of its pipeline, unless they can describe another job that is named like a deployment."""
         return [] if self.has_deploying_neighbor else self.pipeline_names
+
+    @property
+    def hands_over(self) -> bool:
+        """Whether the job starts a workflow of another repository, and one of them is named after deployments."""
+        own = {"", self.identity.partition("#")[0]}
+        dispatches = [each for each in self.context.actions.dispatches if each.repository not in own]
+        is_named = any(names_deployment(name) for each in dispatches for name in (each.name, each.repository))
+        return is_named and self.named_stages != {"other"} and not self.is_for_documentation
 
     @property
     def has_commits(self) -> bool:

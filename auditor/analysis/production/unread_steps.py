@@ -270,6 +270,7 @@ def _is_named_deployment(effect: UnknownCommand, job: JobSigns) -> bool:
     the scripts of a build, while another job deploys."""
     titles = job.clues(effect.at).titles
     is_explained = job.has_deploying_neighbor and any(map(names_other_work, titles))
+    is_explained = is_explained and not any(map(names_publication, titles))
     texts = [_FOLDER.sub("", effect.command) if is_explained else effect.command, *titles]
     is_known = effect.runs == "deployment" or _is_listed_deployment(effect.command)
     return is_known or any(names_deployment(text) and not names_other_work(text) for text in texts)
@@ -356,9 +357,7 @@ def _rate_without_key(
     is_suggested = (is_server and _names_production(effect, job)) or (
         job.is_releasing and effect.runs == "deployment" and bool(context.secrets or context.actions.logins)
     )
-    if not (secrets or context.actions.touches or context.actions.dispatches) and (
-        is_suggested or _is_production_deployment(job)
-    ):
+    if not (secrets or context.actions.touches or job.hands_over) and (is_suggested or _is_production_deployment(job)):
         secrets = [_RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
     return UnreadStep(effect, secrets, False) if secrets else None
 
@@ -411,8 +410,7 @@ def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool
 
 def _builds_for_neighbor(job: JobSigns) -> bool:
     """Return whether a job builds an image, and only another job of its pipeline is named like a deployment."""
-    actions = job.context.actions
-    is_building = bool(actions.builds or actions.possible_pushes) and not job.context.environment
+    is_building = bool(job.context.actions.builds) and not job.context.environment
     return is_building and job.has_deploying_neighbor and not any(map(names_deployment, job.names))
 
 

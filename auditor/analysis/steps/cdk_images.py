@@ -12,24 +12,29 @@ from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 300
 _FOLDER = compile_lazily(r"(?i)cdk|infra|^(?:constructs|deploy\w*|iac|stacks?)$")
+_UNUSED = compile_lazily(r"(?:^|/)(?:cdk\.out|examples?|samples?|tests?)/")
 _SUFFIXES = (".cs", ".go", ".java", ".js", ".py", ".ts")
 _ASSET = compile_lazily(
     r"(?im)^[^#/*\n]{0,200}(?:DockerImageAsset|ContainerImage[._]from_?Asset|from_?Image_?Asset|from_?Asset_?Image)\("
 )
 
 
-def builds_image(workspace: Workspace) -> bool:
-    """Return whether the infrastructure code of a repository with a Dockerfile defines an image asset."""
+def builds_image(workspace: Workspace, folder: str) -> bool:
+    """Return whether the infrastructure code of a repository with a Dockerfile defines an image asset. `folder`: where
+    the command runs."""
     with suppress(Unreadable):
-        names = islice(_list_sources(workspace), MAX_FILES) if workspace.has_dockerfile() else ()
+        names = islice(_list_sources(workspace, folder), MAX_FILES) if workspace.has_dockerfile() else ()
         texts = (workspace.text(name, {}) or "" for name in names)
         return any("sset" in text and _ASSET.search(text) for text in texts)
     return False
 
 
-def _list_sources(workspace: Workspace) -> Iterator[str]:
-    """Yield the source files in the usual folders of an application. Raises Unreadable."""
-    folders = list(filter(_FOLDER.search, workspace.list_folders(".") or ()))
-    for folder in [*folders, *(["lib"] if workspace.path("cdk.json") else [])]:
+def _list_sources(workspace: Workspace, start: str) -> Iterator[str]:
+    """Yield the source files below a folder. In the root, only the usual folders count. Raises Unreadable."""
+    folders = [start]
+    if start == ".":
+        folders = list(filter(_FOLDER.search, workspace.list_folders(".") or ()))
+        folders += ["lib"] if workspace.path("cdk.json") else []
+    for folder in folders:
         names = (name for name in workspace.files(folder) if name.endswith(_SUFFIXES))
-        yield from (join_path(folder, name) for name in names if not name.startswith(("cdk.out/", "test")))
+        yield from (join_path(folder, name) for name in names if not _UNUSED.search(name))

@@ -43,6 +43,7 @@ _VALUED = frozenset(
     {"-b", "-B", "--branch", "-c", "--config", "--create", "--depth", "--filter", "--format", "-j", "-m", "--message", "-o", "--onto",
      "--origin", "--orphan", "--output", "--prefix", "--reference", "-R", "--repo", "-s", "--source", "--strategy", "-X"}
 )  # fmt: skip
+_MAIN_BRANCH = compile_lazily(r"(?:refs/remotes/)?origin/(?:HEAD|main|master)")
 _CREATING = ("-b", "-B", "-c", "--create", "--orphan")
 _REDIRECTED = "it is unknown whether the values that the step selects for forks lead to production"
 Audience = dict[int, str]
@@ -272,10 +273,22 @@ class CheckedOutCode(Struct):
             reason = "`git submodule update --remote` uses the newest commit of each submodule."
             unknown = Input(type="code", name="submodules", origin="unknown", source=reason, at=at)
             self._code.append(_Code(root, list(self._list_submodules(root, at)) or [unknown]))
+        elif verb == "merge-base" and arguments.has("--is-ancestor") and _MAIN_BRANCH.fullmatch(texts[-1]):
+            self._doubt_chosen_refs(root)
         elif verb == "commit":
             self.note_commit(folder)
         elif verb == "push":
             self.note_command(None if arguments.verb in {"", "origin"} or root in self._committed else folder)
+
+    def _doubt_chosen_refs(self, root: str) -> None:
+        """Record that a job may reject the ref that a person has entered. The choices of outsiders stay findings."""
+        reason = "It is unknown whether `git merge-base` rejects unmerged code before this code runs."
+        for code in self._code:
+            if code.folder == root and not code.audience:
+                code.inputs = [
+                    replace(each, origin="unknown", source=reason) if each.origin == "starter" else each
+                    for each in code.inputs
+                ]
 
     def download_run(self, arguments: Sequence[str], folder: str, at: At) -> None:
         """Record `gh run download`."""

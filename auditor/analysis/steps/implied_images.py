@@ -154,7 +154,7 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
     _add_pulled_images(actions, earlier_jobs)
     if publishes := _list_pushes_without_digest(actions, earlier_jobs):
         _mark_pulls_as_changes(actions)
-        _add_only_tag(actions, publishes, earlier_jobs)
+        _add_only_tag(actions, publishes)
     _add_program_images(actions)
 
 
@@ -191,26 +191,17 @@ def _mark_pulls_as_changes(actions: Actions) -> None:
             actions.touches[index] = replace(touch, verb="change", platform=UNSET)
 
 
-def _add_only_tag(actions: Actions, publishes: list[Publish], earlier_jobs: Collection[Actions]) -> None:
-    """Add the pushed tag to the deployments that are likely to run the image. If an earlier job has deployed it, an
-    unknown program with another name deploys something else."""
+def _add_only_tag(actions: Actions, publishes: list[Publish]) -> None:
+    """Add the pushed tag to the deployments that are likely to run the image."""
     if actions.publishes and actions.unknown_effects[actions.effects_before_build :]:
         return  # Docker has the digest of its last push
-    tools = {touch.tool for job in earlier_jobs for touch in job.touches if touch.images and _is_program(touch)}
     pushed_sites = _find_site_words(publish.image for publish in publishes)
     for index, touch in enumerate(actions.touches):
         is_local = bool(actions.publishes) and touch.tool not in {"aws", "aws ssm", "ssh"}
-        is_other = bool(tools) and _is_program(touch) and touch.tool not in tools and not touch.images
-        if touch.verb == "deploy" and _may_start_image(touch) and not (is_local or is_other):
+        if touch.verb == "deploy" and _may_start_image(touch) and not is_local:
             clues = actions.clues.get(touch.at, Clues())
             if touch.images or _find_site_words([*clues.arguments[:4], *clues.titles]) <= pushed_sites:
                 actions.touches[index] = _with_tag(touch, publishes[-1])
-
-
-def _is_program(touch: Touch) -> bool:
-    """Return whether an unknown tool deploys. Unlike a tool, a script can have another name for each stage."""
-    is_script = touch.tool.endswith(".sh") or "deploy" in touch.tool or _SCRIPT.fullmatch(touch.tool)
-    return touch.verb == "deploy" and bool(touch.unread) and not is_script
 
 
 def _find_site_words(texts: Iterable[str]) -> set[str]:

@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 
 from auditor.analysis.production.access import is_for_hosting
 from auditor.analysis.production.names import names_production, names_stage
-from auditor.analysis.production.purposes import names_deployment, stages_of_title
+from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.clues import MAX_ARGUMENTS, list_settings
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
@@ -120,16 +120,7 @@ def _list_choices(lookup: Lookup) -> list[str]:
     names = [name for name in names if uses_input(lookup, name)]
     defaults = [text.text for name in names if (text := inputs[name].default) is not None]
     options = [value for name in names for value in lookup.run.dispatch_input(name).texts or ()]
-    if any(each.type == "environment" and _selects_environment(lookup, name) for name, each in inputs.items()):
-        defaults.append("production")  # GitHub offers all environments of the repository
     return options or list(filter(names_production, defaults))
-
-
-def _selects_environment(lookup: Lookup, name: str) -> bool:
-    """Return whether an input sets the environment of a job, and neither the job nor its file is named after a stage."""
-    node = lookup.node
-    is_used = node.job.environment is not None and f"inputs.{name}" in node.job.environment.name.text
-    return is_used and not stages_of_title(f"{node.id} {PurePosixPath(node.workflow.path).stem}")
 
 
 def note_step(

@@ -55,7 +55,7 @@ _CONTAINERS = compile_lazily(
 _BESIDE_DEPLOYMENT = compile_lazily(r"(?i)(?<![a-z])(?:pre|post|before|after)[ _-]deploy")
 _IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
 _TEXT_CHECK = compile_lazily(
-    r"(?i)title|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
+    r"(?i)(?<![a-z])titles?(?![a-z])|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
 )
 _CODE_CHECK = compile_lazily(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
 _BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)

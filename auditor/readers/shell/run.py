@@ -537,7 +537,7 @@ def _create_substitute(context: Context, state: State) -> Substitute:
             state.ended, state.may_end, state.has_left_folder = before
             commands = state.commands[first:]
             state.certain_outputs = outer | {id(piece): _find_certain_output(commands, printed)}
-            alternatives = [command.conditional for command in commands if command.name == "echo"]
+            alternatives = [command.conditional for command in commands if command.name in {"echo", "printf"}]
             is_one_of_several = len(alternatives) > 1 and all(alternatives) and not context.conditional
             outputs[id(piece)] = "$()" if is_one_of_several else printed or "$()"
         return outputs[id(piece)]

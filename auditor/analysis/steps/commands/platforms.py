@@ -255,7 +255,7 @@ def builds_image(program: str, words: list[str], context: JobContext) -> bool:
     if program in serverless_images.PROGRAMS:
         return serverless_images.builds_image(words, context)
     if program == "cdk":
-        return cdk_images.builds_image(context.workspace)
+        return cdk_images.builds_image(context.workspace, context.resolve_path("."))
     try:
         if (
             program in {"fly", "flyctl"}

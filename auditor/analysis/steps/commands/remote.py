@@ -52,13 +52,17 @@ _WRITE_VERBS = compile_lazily(
     r"deploy.*|create.*|update.*|set.*|apply|delete.*|remove.*|sync|cp|mv|rm|run.*|start.*|stop.*|restart"
     r"|put.*|publish.*|promote.*|rollback.*|register.*|replace.*|import|up|push|scale|resize|patch.*"
     r"|modify.*|execute.*|invoke.*|import.*|submit|upload.*|reboot.*|terminate.*|add.*|attach.*|detach.*"
-    r"|enable.*|disable.*|rollout|rsync|ssh|scp|send-command"
+    r"|enable.*|disable.*|rollout|rsync|ssh|scp|send-command|purge|restage|restore.*"
 )
 _PREPARATION = compile_lazily(
     r"\$|build|package|synth|diff|validate|init|install|plugin|log-?(?:in|out)|auth|whoami|link|use|local|emulators"
     r"|doctor|context|container:p"
 )
-"""Commands of hosting platforms that change nothing there. `$`: a variable, which is recorded separately."""
+"""Commands of cloud clients that change nothing in the cloud. `$`: a variable, which is recorded separately."""
+_WITHOUT_VERB = compile_lazily(
+    r"(?:az (?:bicep|extension)|cf (?:api|apps?|curl(?!.* -[Xd])|env|events|routes|services?|target|tasks)|kamal)(?!\S)"
+)
+"""Commands that only read or prepare, unless they have a known effect."""
 _READS_DEPLOYMENT = compile_lazily(r"describe|list|list-.*|show|status|tail|validate|view|wait|what-if")
 _MAY_PROMOTE = compile_lazily(r" (?:-p|--prod\S*|--target\S*|promote|alias|redeploy)(?: |$)| \$")
 _OPTION_VALUE = compile_lazily(r"(?:--(?:alias|auth|dir|message|scope|site|token)|-[adst])[ =](?:\$\{\{.*?\}\}|\S)+")
@@ -223,7 +227,7 @@ def cloud(command: Command, context: JobContext) -> None:
         command, is_waiter = replace(command, fails=True, conditional=False), True
     verb = "observe" if is_waiter else "deploy" if known.deploys else cloud_effect(command, words)
     verb = verb or _record_variable_command(command, words, context)
-    if not verb and command.name in _HOSTING and words and not _PREPARATION.search(" ".join(words[:2])):
+    if not verb and words and not _changes_nothing(command, words):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     if verb == "observe" and command.is_polled and not is_waiter:
         platforms.note_polling(command, context)
@@ -264,6 +268,12 @@ def cloud(command: Command, context: JobContext) -> None:
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",
         )
+
+
+def _changes_nothing(command: Command, words: list[str]) -> bool:
+    """Return whether a command without a known verb only reads or prepares. Otherwise, its effect is unknown."""
+    text = " ".join([command.name, *command.words[1:12]])
+    return bool(_PREPARATION.search(" ".join(words[:2])) or _WITHOUT_VERB.match(text))
 
 
 def _record_ssm_deployment(command: Command, words: list[str], context: JobContext) -> bool:
@@ -367,7 +377,9 @@ def cloud_effect(command: Command, words: list[str]) -> str:
         verb = verb or ("deploy" if command.name == "vercel" else "")
         verb = "deploy" if (verb == "change" and "deploy" in words) or "container:release" in words else verb
     if command.name in {"cf", "nomad", "skaffold", "waypoint"} and verb == "change":
-        keeps_version = words[0] in {"restart", "run-task", "scale", "set-env", "stop"} or "-service" in words[0]
+        keeps_version = (
+            words[0] in {"restage", "restart", "run-task", "scale", "set-env", "stop"} or "-service" in words[0]
+        )
         verb = (
             "change"
             if keeps_version or words[0].startswith(("add-", "delete", "remove-")) or "--task" in command.words

@@ -100,8 +100,8 @@ def by_any_writer(use: Use, repository: Repository, action: str, fix: Fix, unrea
 
 
 def name_of(use: Use) -> str:
-    """Return the name of an input for a message."""
-    return clip(use.input.name.removeprefix("artifact ").replace("`", "'"))
+    """Return the name of an input for a message. `IMAGE` stands for a name that the files do not contain."""
+    return clip(use.input.name.removeprefix("artifact ").replace("`", "'").replace("${image}", "IMAGE"))
 
 
 def describe(use: Use) -> str:
