@@ -203,3 +203,29 @@ def test_a_check_of_the_ancestry_may_reject_a_chosen_ref(tmp_path, operands, is_
     write(tmp_path, {"ship": ship}, {"workflow_dispatch": {"inputs": {"version": {}}}})
     (found,) = auditing.collect(tmp_path).job.values()
     assert [each.origin == "unknown" for each in found.inputs if each.type == "code"] == [is_doubted]
+
+
+@pytest.mark.parametrize(("action", "deploys"), [("git-deploy-key", False), ("deploy-key-vault", True)])
+def test_an_action_that_provides_a_deploy_key_does_not_deploy(tmp_path, action, deploys):
+    plan = job(step(f"someone/{action}@v1", "MODULES_KEY"), step("terraform plan", "AWS_SECRET_ACCESS_KEY"))
+    write(tmp_path, {"plan-production": plan})
+    assert ("fail" in results(tmp_path, "duties.production_gated")) is deploys
+
+
+def test_the_cleanup_of_production_images_is_no_question(tmp_path):
+    cleanup = job(step("doctl registry repository delete-tag shop old", "DIGITALOCEAN_TOKEN"))
+    write(tmp_path, {"ship": PRODUCTION, "cleanup-production-images": cleanup}, file="deploy")
+    assert statuses(tmp_path)["cleanup-production-images"] == "no"
+
+
+@pytest.mark.parametrize(("name", "expected"), [("cluster", "unknown"), ("bucket", "not_applicable")])
+def test_a_call_that_may_build_and_deploy_may_push_an_image(tmp_path, name, expected):
+    write(tmp_path, {"build-and-deploy": call("service", "SONAR_TOKEN", **{name: "shop"})})
+    assert results(tmp_path, "signatures.release_signs_digest") == {expected}
+
+
+@pytest.mark.parametrize(("name", "may_scan"), [("scan-image", True), ("image", False)])
+def test_an_action_with_an_input_for_a_scanner_may_scan_the_image(tmp_path, name, may_scan):
+    write(tmp_path, {"image": job(step("someone/tools@v1", "", **{"with": {name: "acme/shop:1"}}))})
+    (found,) = auditing.collect(tmp_path).job.values()
+    assert (found.scans is None) is may_scan

@@ -70,7 +70,8 @@ def classify_job(job: JobSigns, scope: Scope) -> Iterator[Change]:
     is_copied = {stage for name in job.pipeline_names for stage in stages_of_title(name)} == {"other"}
     if set(statuses.values()) == {"other"} and is_named and not is_copied:
         for number, touch in enumerate(touches):
-            if not list_targets(touch) and is_deployment(touch, job) and not job.declaration(scope):
+            is_explained = list_targets(touch) or job.declaration(scope) or _deletes_images(touch, job)
+            if is_deployment(touch, job) and not is_explained:
                 statuses[number] = "named" if has_production_credential(touch, job) else "question"
     is_settled = (
         has_declared_targets(scope) or job.declaration(scope) or any(is_deployment(touch, job) for touch in touches)
@@ -78,6 +79,12 @@ def classify_job(job: JobSigns, scope: Scope) -> Iterator[Change]:
     if set(statuses.values()) == {"other"} and not is_settled:
         statuses |= {number: "unexplained" for number, touch in enumerate(touches) if _is_unexplained(touch, job)}
     return (Change(job, number, status) for number, status in statuses.items())
+
+
+def _deletes_images(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a change only cleans up a registry."""
+    is_cleanup = any(names_image_cleanup(name, job.clues(touch.at).arguments) for name in job.names)
+    return is_cleanup and touch.verb == "change" and touch.tool != "ssh"
 
 
 def _is_unexplained(touch: Touch, job: JobSigns) -> bool:
@@ -99,8 +106,7 @@ def _classify(touch: Touch, job: JobSigns, scope: Scope) -> Status:
         return "declared"
     if matches_any(scope.production.secrets, touch.credential) or (is_declared and on_production(touch, scope)):
         return "question" if touch.namespace is None else "declared"
-    is_cleanup = any(names_image_cleanup(name, job.clues(touch.at).arguments) for name in job.names)
-    if is_cleanup and touch.verb == "change" and touch.tool != "ssh":
+    if _deletes_images(touch, job):
         return "other"
     if declaration or (job.context.actions.has_own_cluster and not list_credentials(touch, job)):
         return "other"

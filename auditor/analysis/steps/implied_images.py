@@ -118,7 +118,7 @@ def builds_for_tests(inputs: Mapping[str, Text]) -> bool:
 
 
 def note_possible_scan(uses: Text, inputs: Mapping[str, Text], context: JobContext) -> None:
-    """Record that an unknown action may scan the image that it builds, if it has an input for a scanner."""
+    """Record that an unknown action may scan an image that it builds or receives, if it has an input for a scanner."""
     enabled = (name for name, value in inputs.items() if value.text.strip().lower() not in {"", "false"})
     if not context.actions.scans and any(map(_SCANNER_INPUT.match, enabled)):
         reason = f"`{uses.text[:120]}` may scan the image, and it is unknown whether this can fail the job"

@@ -387,7 +387,7 @@ class StepReader(Struct, kw_only=True):
             is_build = not (is_declared or may_export) and record_similar_build(action)
             if pushes and not (is_declared or is_build):
                 self.context.actions.possible_pushes.append(uses.at)
-            if pushes and not is_declared:
+            if not is_declared and (pushes or any(name.endswith("image") for name in action.inputs)):
                 note_possible_scan(uses, action.inputs, self.context)
             names = [action.name.partition("/")[2], action.name.partition("/")[0]]
             record_unread_test(action.command(names), self.context, step.inputs)

@@ -89,6 +89,8 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         context.mark_unknown(("publishes",), node.problem, at, node.hint)
     elif (job.is_unread_deployment and not context.actions.touches) or _BUILDS.search(file_name):
         _record_possible_push(node, job, at)
+    elif job.doubted and job.is_releasing and any(map(_BUILDS.search, job.names)) and _has_image(node, job):
+        job.possible_push = Question(node.problem, node.hint, at)
 
 
 def _is_only_for_texts(file_name: str) -> bool:
