@@ -4,6 +4,8 @@ import json
 
 import pytest
 
+from auditor.readers.git import placeholders
+from auditor.readers.text import files
 from tests.checking.test_check import check, commit, git
 from tests.checking.test_input import missing_objects, run_hint
 from tests.test_discover import POLICY, tree
@@ -17,6 +19,8 @@ SOURCES = {"auditor.yaml": "sources: {repository: {path: .}, github_actions: {pa
 UNREAD = {"docs/a.md": "# A\n", "web/package.json": "{}\n", "tests/p.yaml": POLICY, "fixtures/a.json": "[]\n"}
 MIGRATION = {"db/migrations/1_a.up.sql": "CREATE TABLE a (id int);\n"}
 CONTRACT = {"docs/a.md": "Migrations are forward-only. Drops follow the expand/contract pattern.\n"}
+UNOWNED = {OWNERS: "/.github/ @my-org/web\n"}
+DEPLOYING = {CI: WORKFLOW.replace("echo a", "flyctl deploy") + "    environment: production\n"}
 ARGUMENTS = ("--base", "HEAD^", "--format", "json")
 
 
@@ -49,7 +53,8 @@ def clone(tmp_path, monkeypatch):
         (SOURCES | {"data/a.yaml": "a: 1\n"}, HARMLESS, 0),
         (SOURCES | {"data/a.yaml": "a: 1\n"}, HARMFUL, 1),
         (SOURCES | {OWNERS: "/.github/ @my-org/web\n", "a/a.yaml": "a: 1\n"}, {"db/p.yaml": POLICY}, 1),
-        (SOURCES | {OWNERS: "/.github/ @my-org/web\n", "k/x/a.yaml": "a: 1\n"}, {"k/p.yaml": POLICY}, 1),
+        (SOURCES | UNOWNED | {"k/x/b.yaml": "b: 1\n"}, {"k/a.yaml": "a: 1\n"}, 0),
+        (UNREAD | DEPLOYING, {"docs/a.md": "# B\n"}, 0),
     ],
 )
 def test_files_that_cannot_change_the_comparison_may_be_missing(clone, capfd, before, change, expected):
@@ -78,6 +83,7 @@ def _list_findings(report):
         (SOURCES | {"data/a.yaml": POLICY}, {OWNERS: "/.github/ @my-org/web\n"}, "data/a.yaml"),
         (SOURCES | {"data/a.yaml": POLICY}, {"auditor.yaml": SOURCES["auditor.yaml"] + "# a\n"}, "data/a.yaml"),
         (SOURCES | {"old/a.yaml": POLICY}, {"db/a.yaml": "path: old/\n"}, "old/a.yaml"),
+        ({"k/p.yaml": POLICY, "tests/a.json": "[]\n"}, HARMLESS, "tests/a.json"),
     ],
 )
 def test_files_that_could_change_the_comparison_are_required(clone, capfd, before, change, name):
@@ -87,3 +93,34 @@ def test_files_that_could_change_the_comparison_are_required(clone, capfd, befor
     assert f"this partial clone lacks `{name}`" in output.err
     run_hint(output.err)
     assert check(capfd, *ARGUMENTS)[0] != 2
+
+
+@pytest.mark.parametrize(
+    ("before", "change", "expected"),
+    [
+        (SOURCES | {"k/x/p.yaml": POLICY}, {"k/q.yaml": POLICY + "#\n"}, 0),
+        (SOURCES | {"k/x/p.yaml": "a: 1\n"}, {"k/q.yaml": POLICY}, 1),
+        (SOURCES | {"k/x/p.yaml": POLICY}, {"k/Chart.yaml": "name: c\n"}, 0),
+        ({"hack/x/p.yaml": POLICY}, {"hack/q.yaml": POLICY + "#\n"}, 0),
+    ],
+)
+def test_other_files_of_a_changed_risk_path_are_required(clone, capfd, before, change, expected):
+    git(clone(UNOWNED | before, change), "diff", "--shortstat", "HEAD^")
+    code, output = check(capfd, *ARGUMENTS)
+    assert code == 2
+    assert "/x/p.yaml`" in output.err
+    run_hint(output.err)
+    assert check(capfd, *ARGUMENTS)[0] == expected
+
+
+def test_search_applies_to_one_attempt_for_the_object_of_its_error(tmp_path):
+    errors = []
+    with placeholders.record_readings({"a", "b"}) as readings:
+        for name in "aab":
+            (tmp_path / name).write_bytes(files.PLACEHOLDER + name.encode())
+            with pytest.raises(files.Unreadable) as raised:
+                files.read(tmp_path / name)
+            errors.append(raised.value)
+        placeholders.mark_search(errors[0], "a", "risk_path")
+        placeholders.mark_search(files.Unreadable(errors[2].reason), "b", "risk_path")
+    assert [reading.object_id for reading in readings if reading.is_required] == ["a", "b"]

@@ -331,6 +331,7 @@ def _compare_evaluations(
 ) -> Comparison:
     """Return the differences between both sides, each with the line that causes it. `subfolder` is the folder of the
     configuration, relative to the root of the repository."""
+    missing_files.require_for_risk_paths(before.evidence, after.evidence)
     moves = sides.moves
     renamed = moves.renamed_ids(
         name for name, container_type in before.evidence.containers.items() if container_type == "repository"

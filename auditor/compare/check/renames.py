@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import posixpath
+import re
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping
 from pathlib import Path, PurePosixPath
@@ -10,8 +11,9 @@ from pathlib import Path, PurePosixPath
 from auditor.model.place import SourceLine
 from auditor.model.record import prefixes
 from auditor.readers.git.commits import FILE, SUBMODULE
+from auditor.readers.git.placeholders import mark_search
 from auditor.readers.git.trees import Tree, find_renames
-from auditor.readers.text.files import Opened, contains
+from auditor.readers.text.files import MissingObject, Opened, Unreadable, read
 
 MAX_ROOTS = 3
 """Maximum number of repositories that may be the root of the work tree, if its name does not identify it."""
@@ -96,9 +98,19 @@ class Moves:
                 return True
             patterns = [item for item in opened if not isinstance(item, int)]
             versions = (self.old.folder, self.new.folder)
-            if any(contains(root / path, pattern, root=root) for pattern in patterns for root in versions):
+            if patterns and any(_may_contain(root, path, patterns) for root in versions):
                 return True
         return False
+
+
+def _may_contain(root: Path, path: str, patterns: Iterable[re.Pattern[bytes]]) -> bool:
+    """Return whether a file contains a pattern, or is not in a partial clone. A collector that needs it then opens it."""
+    try:
+        data = read(root / path, root=root, is_tracked=False)
+    except Unreadable as error:
+        mark_search(error, path, "reuse")
+        return isinstance(error, MissingObject)
+    return any(pattern.search(data) for pattern in patterns)
 
 
 def _renamed_folders(files: Mapping[str, str], new: Tree) -> Iterator[tuple[str, str]]:

@@ -32,7 +32,7 @@ def require_read_files(commits: Commits, revisions: Sequence[str]) -> Iterator[N
 
 
 def _require(commits: Commits, revisions: Sequence[str], readings: list[Reading]) -> None:
-    missing = {reading.object_id for reading in readings if reading.is_required} - {""}
+    missing = {reading.object_id for reading in readings if reading.is_required}
     paths: dict[str, list[str]] = {}
     for commit in revisions if missing else ():
         for path, entry in commits.files(commit).items():

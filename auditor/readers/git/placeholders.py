@@ -13,12 +13,11 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.readers.text.files import PLACEHOLDER, Unreadable, watch_reading
+from auditor.readers.text.files import PLACEHOLDER, MissingObject, Unreadable, placeholder_id, watch_reading
 from auditor.readers.text.regex import compile_lazily
 
-Search = Literal["sources", "unsupported", "risk_path", "migration_contract"]
-"""What a file is searched for: sources, products that are not supported, or a fact type."""
-_REASON = "not in this partial clone"
+Search = Literal["sources", "unsupported", "reuse", "risk_path", "migration_contract"]
+"""What a file is searched for: sources, products that are not supported, a reason not to reuse evidence, or a fact type."""
 _OTHER_TOOLS = compile_lazily(
     r"(?:^|/)(?:(?:package(?:-lock)?|npm-shrinkwrap|composer|[jt]sconfig(?:\.[\w.-]+)?|\.?devcontainer)\.json"
     r"|(?:pnpm-(?:lock|workspace)|\.pre-commit-config|\.golangci|\.readthedocs|\.rubocop|\.yarnrc)\.ya?ml"
@@ -33,9 +32,10 @@ class Reading(Struct):
     """An attempt to read a missing file."""
 
     object_id: str
-    """Empty for an audited file that only looks like a placeholder."""
     is_required: bool = True
     search: Search | None = None
+    path: str = ""
+    """The relative path under which the file was searched."""
     has_other_format: bool = False
 
 
@@ -48,9 +48,8 @@ def record_readings(missing: Container[str]) -> Iterator[list[Reading]]:
     readings: list[Reading] = []
 
     def add(_: Path, data: bytes) -> None:
-        if data.startswith(PLACEHOLDER):
-            object_id = data.removeprefix(PLACEHOLDER).decode(errors="replace")
-            readings.append(Reading(object_id if object_id in missing else ""))
+        if data.startswith(PLACEHOLDER) and (object_id := placeholder_id(data)) in missing:
+            readings.append(Reading(object_id))
 
     token = _readings.set(readings)
     try:
@@ -61,15 +60,17 @@ def record_readings(missing: Container[str]) -> Iterator[list[Reading]]:
 
 
 def mark_search(error: Unreadable, path: str, search: Search) -> bool:
-    """Record that the file which just raised an error was only searched. Return True if it is a placeholder whose
+    """Record that the file which raised an error was only searched. Return True if it is a placeholder whose
     relative path shows that the search would find nothing."""
-    readings = _readings.get()
-    if not readings or error.reason != _REASON or not readings[-1].object_id:
+    if not isinstance(error, MissingObject):
         return False
-    last = readings[-1]
-    last.search, last.has_other_format = search, _OTHER_TOOLS.search(path) is not None
-    last.is_required = search == "sources" and not last.has_other_format
-    return last.has_other_format
+    for reading in reversed(_readings.get() or []):
+        if reading.object_id == error.object_id and reading.search is None:
+            reading.search, reading.path = search, path
+            reading.has_other_format = _OTHER_TOOLS.search(path) is not None
+            reading.is_required = search == "sources" and not reading.has_other_format
+            return reading.has_other_format
+    return False
 
 
 def list_searches() -> list[Reading]:

@@ -44,6 +44,19 @@ class Unreadable(Exception):
         self.reason, self.hint = reason, hint
 
 
+class MissingObject(Unreadable):
+    """A file is the placeholder of a Git object that a partial clone lacks."""
+
+    def __init__(self, object_id: str) -> None:
+        super().__init__("not in this partial clone")
+        self.object_id = object_id
+
+
+def placeholder_id(data: bytes) -> str:
+    """Return the ID of the Git object that a placeholder replaces."""
+    return data.removeprefix(PLACEHOLDER).decode(errors="replace")
+
+
 Opened = set[int | re.Pattern[bytes]]
 """The inodes of the files that were read, and the patterns that files were only searched for."""
 _open_trackers: list[Opened] = []
@@ -126,7 +139,7 @@ def read(path: Path | str, *, root: Path | None = None, limit: int = MAX_BYTES, 
     for watcher in _watchers:
         watcher(Path(path) if isinstance(path, str) else path, data)
     if data.startswith(PLACEHOLDER):
-        raise Unreadable("not in this partial clone")
+        raise MissingObject(placeholder_id(data))
     if data.startswith(_LFS_POINTER) and len(data) < _MAX_LFS_POINTER:
         raise Unreadable(
             "a Git LFS pointer, because the file was not downloaded. Run `git lfs pull`", "Run `git lfs pull`."
