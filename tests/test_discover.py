@@ -318,7 +318,7 @@ def test_examples_and_tests_are_excluded(tmp_path: Path) -> None:
         **{
             ".gocdnext/a.yaml": PIPELINE,
             "examples/x/.gocdnext/a.yaml": PIPELINE,
-            "docs/examples/p.yaml": POLICY,
+            "docs/examples/policy.yaml": POLICY,
             "c/tests/Chart.yaml": "name: c\n",
         },
     )
@@ -397,7 +397,10 @@ def test_examples_in_use_are_included(tmp_path: Path, entry: str) -> None:
 )
 def test_archives_are_excluded(tmp_path: Path, folder: str, read: bool) -> None:
     """Their policies are not in use. Folders with similar names are included."""
-    tree(tmp_path, **{f"{folder}/p.yaml": POLICY, f"{folder}/c/Chart.yaml": "name: c\n", f"{folder}/t/a.tf": FEDERATED})
+    tree(
+        tmp_path,
+        **{f"{folder}/policy.yaml": POLICY, f"{folder}/c/Chart.yaml": "name: c\n", f"{folder}/t/a.tf": FEDERATED},
+    )
     result = discover.DiscoveryResult(tmp_path)
     assert set(discover.sources(result)) == ({"repository", "kubernetes", "terraform", "helm"} if read else set())
     output = [note.value for note in discover.notes(result) if "archives" in note.what]
@@ -428,7 +431,7 @@ def test_archive_deployed_by_gitops_is_included(tmp_path: Path, text: str, name:
 
 def test_many_excluded_files_are_counted(tmp_path: Path) -> None:
     """The first five are listed."""
-    tree(tmp_path, **{f"p{n}/tests/p.yaml": POLICY for n in range(7)})
+    tree(tmp_path, **{f"p{n}/tests/policy.yaml": POLICY for n in range(7)})
     _, assumed = assume(tmp_path)
     assert next(assumption.value for assumption in assumed if "tests" in assumption.value).endswith(
         '"p4/tests", and 2 more]'
@@ -441,7 +444,7 @@ APPLICATION = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {n
 
 @pytest.mark.parametrize("live", [{}, {"k/d.yaml": DEPLOYMENT, "c/Chart.yaml": "name: c\n"}])
 def test_tests_and_dependencies_are_not_opened(tmp_path: Path, live: dict[str, str]) -> None:
-    unused = {"tests/a/p.yaml": POLICY, "tests/b.json": "{}", "old/a.tf": FEDERATED, "node_modules/p.yaml": POLICY}
+    unused = {"tests/a/policy.yaml": POLICY, "tests/b.json": "{}", "old/a.tf": FEDERATED, "node_modules/p.yaml": POLICY}
     opened: set[Path] = set()
     with files.watch_reading(lambda path, _: opened.add(path)):
         result = discover.DiscoveryResult(tree(tmp_path, **live, **unused))
@@ -451,7 +454,7 @@ def test_tests_and_dependencies_are_not_opened(tmp_path: Path, live: dict[str, s
 
 def test_references_lead_from_one_skipped_folder_to_the_next(tmp_path: Path) -> None:
     texts = {"k/kustomization.yaml": "resources: [../hack/a.yaml]\n", "hack/a.yaml": APPLICATION % "old/k"}
-    result = discover.DiscoveryResult(tree(tmp_path, **texts, **{"old/k/p.yaml": POLICY, "tests/p.yaml": POLICY}))
+    result = discover.DiscoveryResult(tree(tmp_path, **texts, **{"old/k/p.yaml": POLICY, "tests/policy.yaml": POLICY}))
     assert discover.sources(result)["kubernetes"]["manifests"] == ["hack/", "k/", "old/"]
     assert result.left_out == {"kubernetes": [tmp_path / "tests"]}
 
@@ -467,6 +470,58 @@ def test_expected_result_of_a_skipped_test_is_no_policy(tmp_path: Path, name: st
     test = "apiVersion: chainsaw.kyverno.io/v1alpha1\nkind: Test\nspec: {assert: {file: ../k/p.yaml}}\n"
     result = discover.DiscoveryResult(tree(tmp_path, **{"k/p.yaml": POLICY, f"tests/{name}": test}))
     assert "kubernetes" not in discover.sources(result)
+
+
+@pytest.mark.parametrize("live", [{}, {"k/d.yaml": DEPLOYMENT}])
+@pytest.mark.parametrize(
+    ("name", "is_listed"),
+    [
+        ("examples/deployment.yaml", True),
+        ("examples/web-statefulset.yml", True),
+        ("examples/k8s/web.yaml", True),
+        ("examples/k8s/web.json", True),
+        ("clusters/old/web.yaml", True),
+        ("tests/users.json", False),
+        ("tests/manifest.json", False),
+        ("tests/test_tax_policy.yaml", False),
+        ("tests/fixtures/deployments.yml", False),
+        ("examples/docker-compose.yaml", False),
+        ("examples/k8s/main.tf", False),
+    ],
+)
+def test_skipped_folder_is_listed_if_names_suggest_manifests(
+    tmp_path: Path, live: dict[str, str], name: str, is_listed: bool
+) -> None:
+    result = discover.DiscoveryResult(tree(tmp_path, **live, **{name: "{}"}))
+    notes = [note.what for note in discover.notes(result) if "archives" in note.what and "kubernetes" in note.what]
+    assert notes == ["examples, tests and archives that may have files for sources.kubernetes"] * is_listed
+    assert ("# kubernetes: these paths" in initial_text(tmp_path)) == is_listed
+
+
+FLUX = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: a}\nspec: {path: %s}\n"
+
+
+@pytest.mark.parametrize(
+    ("text", "other", "is_used"),
+    [
+        (FLUX % "./examples", "a.md", True),
+        (FLUX % "./examples", "examples/kustomization.yaml", False),
+        (FLUX % "./examples", "examples/a/kustomization.yaml", False),
+        (FLUX % "./examples", "examples/a/Chart.yaml", False),
+        (FLUX % "./examples", ".sourceignore", False),
+        (FLUX % "./examples", "examples/a/.sourceignore", False),
+        (FLUX % "./", "a.md", False),
+        (FLUX % "../examples", "a.md", False),
+        (APPLICATION % "examples, directory: {recurse: true}", "a.md", True),
+        (APPLICATION % "examples, directory: {recurse: true, exclude: 'a/*'}", "a.md", False),
+        (APPLICATION % "examples", "a.md", False),
+    ],
+)
+def test_subfolders_of_a_deployed_example(tmp_path: Path, text: str, other: str, is_used: bool) -> None:
+    tree(tmp_path, **{"apps/a.yaml": text, "examples/a/b/p.yaml": POLICY, other: "resources: []\n"})
+    (tmp_path / "examples/loop").symlink_to(".")
+    found = discover.DiscoveryResult(tmp_path).by_collector["kubernetes"].found
+    assert (tmp_path / "examples/a/b/p.yaml" in found) == is_used
 
 
 def test_audit_of_an_example_includes_all_files(tmp_path: Path) -> None:

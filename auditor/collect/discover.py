@@ -143,5 +143,6 @@ def notes(result: DiscoveryResult) -> list[Assumed]:
         paths = [result.tree.relative_path(path) for path in left_out]
         value = json.dumps(paths[:MOST_NAMED])[:-1] + and_more(len(paths) - MOST_NAMED, ", ", commas=False) + "]"
         line = f"sources: {{{name}: {flow_style(result.by_collector[name].options(paths[:1]))}}}"
-        out.append(Assumed(what=f"examples, tests and archives that are not in sources.{name}", value=value, line=line))
+        relation = "may have files for" if result.by_collector[name].lists_unread_folders else "are not in"
+        out.append(Assumed(what=f"examples, tests and archives that {relation} sources.{name}", value=value, line=line))
     return out

@@ -263,6 +263,8 @@ class Discovery:
         """Files and folders that are not in use."""
         self.skipped: list[File] = []
         """Files in skipped folders whose content `see` would need."""
+        self.lists_unread_folders = False
+        """Whether `left_out` contains folders only because of the names in them."""
 
     def owns(self, path: Path) -> bool:
         """Return whether a file, or a folder that cannot be listed, belongs to this source according to its name."""
@@ -318,6 +320,7 @@ class Discovery:
     def list_skipped_folders(self) -> None:
         """Add the folders of `skipped` to `left_out`, in place of their files."""
         folders = {self.tree.root / name for name in {file.skipped_folder for file in self.skipped}}
+        self.lists_unread_folders = bool(folders)
         self.left_out = sorted(folders.union(path for path in self.left_out if folders.isdisjoint(parents_of(path))))
 
     def repositories(self) -> Iterable[Path]:

@@ -22,7 +22,7 @@ from auditor.collectors.helm.unused_charts import find_unused_charts
 from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
-from auditor.readers.folders import is_below
+from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.yaml import TextError
 
@@ -130,8 +130,23 @@ class Charts(Discovery):
             for delivery in self._deliveries
             if self.tree.in_use(delivery.declared_in)
             and not (delivery.production is False and (delivery.folder / CHART_FILE).is_file())
-            for path in folder_contents(delivery.folder)
+            for path in self._list_deployed(delivery)
         ]
+
+    def _list_deployed(self, delivery: Delivery) -> list[Path]:
+        """Return the paths that a deployment uses. Subfolders count only if its own path names examples, tests or an
+        archive, because a path such as `./` often belongs to another repository."""
+        paths = folder_contents(delivery.folder)
+        name = self.tree.relative_path(delivery.folder) if delivery.is_recursive else ""
+        if not self.tree.find_unused_folder(name):
+            return paths
+        inside = (file.path for file in self._others if file.relative.startswith(f"{name}/"))
+        excluded = {*self.found, *(file.folder for file in self._others if file.name == ".sourceignore")}
+        used = set(paths)
+        for folder in sorted({folder for path in inside for folder in parents_of(path)}):  # parents come first
+            if folder in used and excluded.isdisjoint((folder, *parents_of(folder))):
+                used.update(set(folder_contents(folder)).difference(self.found))
+        return list(used)
 
     def _templates_in_use(self, chart: Path) -> set[Path]:
         """Return the templates with deployments of a chart in use that are not rendered yet."""

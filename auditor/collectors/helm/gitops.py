@@ -60,6 +60,8 @@ class Delivery(Struct, frozen=True):
     """Whether names indicate production; None if no name indicates an environment."""
     patterns: list[str] = []
     """Globs for the folders that an ApplicationSet can deploy, if its path contains expressions."""
+    is_recursive: bool = False
+    """Whether all subfolders are deployed if the folder has neither a kustomization nor a chart."""
 
 
 def find_deliveries(data: bytes, path: Path, root: Path) -> Iterator[Delivery]:
@@ -149,7 +151,20 @@ def _build_deliveries(
             declared_in,
             production,
             _folder_patterns(release.object, folder),
+            _is_recursive(release),
         )
+
+
+def _is_recursive(release: Release) -> bool:
+    """Return whether Flux applies the folder, or Argo CD does with `recurse` and without a filter."""
+    obj = release.object
+    spec = obj.node.get("spec", "template", "spec") or obj.node.get("spec") or obj.node
+    return obj.kind == "Kustomization" or any(
+        text_of(source, "path") == release.path
+        and text_of(source, "directory", "recurse") == "true"
+        and not any(text_of(source, "directory", key) for key in ("include", "exclude"))
+        for source in (spec.get("source"), *spec.children("sources"))
+    )
 
 
 def _deploys_pull_requests(obj: Object) -> bool:

@@ -42,6 +42,7 @@ from auditor.collectors.kubernetes.manifests.chart_marks import (
 from auditor.collectors.kubernetes.manifests.relevance import binds_users
 from auditor.collectors.kubernetes.manifests.unread_file import read_without_bulk
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
+from auditor.collectors.kubernetes.presence import is_named_like_manifest
 from auditor.collectors.kubernetes.production_folders import ProductionFolders
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.collectors.kubernetes.used_namespaces import ARGO_CD, namespaces_in_file, runs_in_own_namespace
@@ -272,7 +273,7 @@ class Manifests(Discovery):
                 self.found = [path for path in others if self.tree.in_use(path) and not self._in_chart(path)]
                 self._plain.update(self.found)
         self._others.update(parent for path in self.left_out for parent in parents_of(path))
-        self.skipped = [file for file in self.skipped if not file.owners]
+        self.skipped = list(filter(is_named_like_manifest, self.skipped))
         self.list_skipped_folders()
         self._lost &= set(self.found)
         self._installing += sorted({chart / CHART for chart in self._charts if self._configures_cluster(chart)})
