@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-ROLLOUTS = ("rollout", "analysis", "analysis_template")
-ADMISSION = (
+ROLLOUT_KINDS = ("rollout", "analysis", "analysis_template")
+ADMISSION_KINDS = (
     "admission_policy",
     "verify_rule",
     "attestor",
@@ -13,3 +13,4 @@ ADMISSION = (
     "attestation_coverage",
     "workload_refusal",
 )
+"""Kinds of fact that a policy can affect if it does not change objects."""

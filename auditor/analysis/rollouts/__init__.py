@@ -5,14 +5,12 @@ This module only recognizes objects. `evaluation` returns their facts.
 
 from __future__ import annotations
 
-from auditor.analysis.kinds import ROLLOUTS
 from auditor.analysis.rollouts.scaling import is_relevant
 from auditor.analysis.rollouts.values import Item, find_node
 from auditor.readers.text.yaml import Node, text_of
 
 ARGO, FLAGGER = "argoproj.io", "flagger.app"
 """API groups."""
-KINDS = ROLLOUTS
 OBJECTS = frozenset({"Rollout", "AnalysisTemplate", "ClusterAnalysisTemplate", "Canary", "MetricTemplate"})
 
 
@@ -32,4 +30,4 @@ def is_supported(group: str, kind: str) -> bool:
     return is_rollout(group, kind) or (group in {ARGO, FLAGGER} and kind in OBJECTS) or is_relevant(group, kind)
 
 
-__all__ = ["KINDS", "OBJECTS", "Item", "is_rollout", "is_supported", "rollout_target"]
+__all__ = ["OBJECTS", "Item", "is_rollout", "is_supported", "rollout_target"]

@@ -11,7 +11,7 @@ from typing import Literal
 
 from msgspec.structs import replace
 
-from auditor.analysis.kinds import ROLLOUTS
+from auditor.analysis.kinds import ROLLOUT_KINDS
 from auditor.collectors import Program
 from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST
 from auditor.discovery.base import Discovery, Tree
@@ -22,7 +22,7 @@ from auditor.model.record import Fact, Record
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node
 
-KINDS = ("chart", *ROLLOUTS)
+KINDS = ("chart", *ROLLOUT_KINDS)
 NEEDS = ("job",)  # jobs show how a chart is deployed
 ELSEWHERE = {"implementation": "sources.kubernetes.context", "operation": "a cluster"}
 HINT_INSTALL = stored_hint("helm")

@@ -12,6 +12,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis import rollouts
+from auditor.analysis.kinds import ROLLOUT_KINDS
 from auditor.analysis.rollouts.evaluation import rollout_facts
 from auditor.analysis.rollouts.rolled_out import rollout_mode
 from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, ChartSpec, Config
@@ -203,7 +204,7 @@ def _unread_gaps(
     source = _find_source(*chart.locate(error.file), context) if error.file else document.source
     paths = {"chart.containers": identity if result.containers is None else f"{identity}/charts"}
     others: tuple[str, ...] = ("chart.objects", "chart.rollout_switches", "chart.rollout_needs")
-    others += rollouts.KINDS if result.may_have_rollouts else ()
+    others += ROLLOUT_KINDS if result.may_have_rollouts else ()
     for kind in ("chart.containers", *(others if result.objects is None else ())):
         yield Gap(
             kind=kind,

@@ -33,7 +33,7 @@ from typing import Literal
 
 from msgspec import structs
 
-from auditor.analysis.kinds import ADMISSION, ROLLOUTS
+from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.collectors import Access, Program
 from auditor.discovery.base import Discovery, Tree
 from auditor.errors import ConfigurationError
@@ -48,9 +48,9 @@ from auditor.readers.text.images import NotAnImage, parse
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-POLICY_KINDS = ("namespace", "workload", "fetched", "deployed_branch", *ADMISSION, *ROLLOUTS)
+POLICY_KINDS = ("namespace", "workload", "fetched", "deployed_branch", *ADMISSION_KINDS, *ROLLOUT_KINDS)
 """Kinds of fact that may be missing if an object could not be read."""
-WORKLOAD_KINDS = ("cluster", "cluster_user", "namespace", "workload", "fetched", "deployed_branch", *ROLLOUTS)
+WORKLOAD_KINDS = ("cluster", "cluster_user", "namespace", "workload", "fetched", "deployed_branch", *ROLLOUT_KINDS)
 """Kinds of fact that are read if the manifests do not contain the cluster's policies."""
 LIVE_KINDS = ("applied", "deployer", "secret", "probe")
 """Kinds of fact that only a running cluster provides."""

@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from auditor.analysis import kinds
 from auditor.analysis.kubernetes.values import items
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
-
-ADMISSION_KINDS = kinds.ADMISSION
-"""Kinds of fact that a policy can affect if it does not change objects."""
 
 KYVERNO, POLICY_CONTROLLER, CONNAISSEUR = "kyverno", "policy-controller", "connaisseur"
 ENGINES = {KYVERNO: "Kyverno", POLICY_CONTROLLER: "policy-controller", CONNAISSEUR: "Connaisseur"}

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from auditor.analysis.kinds import ADMISSION_KINDS
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.policy_kind import LATER, AffectedFacts, PolicyKind, affects_only
 from auditor.readers.text.yaml import Node
 

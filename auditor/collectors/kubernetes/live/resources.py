@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from auditor.analysis import rollouts
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
+from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS
 
 _ADMISSION = frozenset(ADMISSION_KINDS)
 """Kinds of fact that depend on policies. A mutating policy affects no other facts, because the cluster stores the
 changed objects."""
 _WORKLOADS = frozenset({"workload"})
-_ROLLOUTS = frozenset({"workload", *rollouts.KINDS})
+_ROLLOUTS = frozenset({"workload", *ROLLOUT_KINDS})
 _RIGHTS = frozenset({"deployer"})
 NOT_IN_FORCE = "admission_policy.not_in_force"
 """The only field that depends on the state of an admission controller."""

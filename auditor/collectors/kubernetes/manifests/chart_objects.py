@@ -13,11 +13,11 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
+from auditor.analysis.kinds import ADMISSION_KINDS
 from auditor.analysis.kubernetes.installation import CHART, CHARTS
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.releases import Release, releases
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.manifests.chart_marks import DELIVERY_MARKS, POLICY_MARKS, chart_texts
 from auditor.collectors.kubernetes.manifests.chart_values import Layers, Values
 from auditor.collectors.kubernetes.manifests.kustomization import exists

@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+from auditor.analysis.kinds import ADMISSION_KINDS
 from auditor.analysis.kubernetes.installation import CHART, controller_of_chart
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.manifests.changes import Change
 from auditor.collectors.kubernetes.manifests.listed_files import ListedFiles, exists, join
 from auditor.collectors.kubernetes.manifests.selecting import Target

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
+from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.analysis.kubernetes import helm_release, helmfile
 from auditor.analysis.kubernetes.applications_in_values import applications_of_release
 from auditor.analysis.kubernetes.installation import (
@@ -21,9 +22,7 @@ from auditor.analysis.kubernetes.installation import (
 from auditor.analysis.kubernetes.names import TEST_GROUPS, TESTS
 from auditor.analysis.kubernetes.objects import LIST_IT, WORKLOADS, Manifests, Object, Trouble
 from auditor.analysis.production.declared import matches_any
-from auditor.analysis.rollouts import KINDS as ROLLOUT_KINDS
 from auditor.analysis.rollouts import OBJECTS, is_supported
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.live.roles import GROUP as RBAC
 from auditor.collectors.kubernetes.manifests.building import Build, Step, Way, parse_file
 from auditor.collectors.kubernetes.manifests.built_objects import built_objects

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.analysis.kubernetes.objects import VALUES, WORKLOADS, Object
 from auditor.analysis.kubernetes.values import items
-from auditor.analysis.rollouts import KINDS, OBJECTS
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS, KYVERNO_WEBHOOKS, is_any_controller
+from auditor.analysis.rollouts import OBJECTS
+from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS, is_any_controller
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS, find_kind
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import text_of
@@ -31,7 +32,7 @@ def affected_facts(obj: Object) -> frozenset[str] | None:
     """Return the kinds of fact that an object can affect, None for any kind."""
     if obj.kind in WORKLOADS | OBJECTS and not is_any_controller(obj.group, obj.kind, obj.name, obj.node):
         workload = {"workload"} if obj.kind == "Deployment" else {CONTAINERS} if obj.kind in WORKLOADS else set()
-        return frozenset({*workload, *(KINDS if obj.kind in OBJECTS else ())})
+        return frozenset({*workload, *(ROLLOUT_KINDS if obj.kind in OBJECTS else ())})
     policy_kind = find_kind(obj.group, obj.kind)
     if policy_kind is not None:
         affected = policy_kind.affects(obj.node.get("spec"))

@@ -6,10 +6,9 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.analysis.kubernetes.definitions import DEFINITION, SEPARATOR, TOP_LEVEL_KIND
 from auditor.analysis.kubernetes.installation import CHARTS
-from auditor.analysis.rollouts import KINDS
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.live.resources import RESOURCES
 from auditor.collectors.kubernetes.manifests.relevance import CONTROLLERS, RELEVANT, binds_users
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS, POLICY_KINDS
@@ -26,7 +25,7 @@ _BEGINNING = 64 * 1024
 _BULK = frozenset({DEFINITION, b"ConfigMap", b"Secret"})
 _NAME = compile_lazily(r"[\w.-]+")
 _ADMISSION = frozenset(ADMISSION_KINDS)
-_FROM_MANIFESTS = _ADMISSION | {"namespace", "workload", *KINDS}
+_FROM_MANIFESTS = _ADMISSION | {"namespace", "workload", *ROLLOUT_KINDS}
 """Kinds of fact that manifests provide and that a missing object can affect."""
 _POLICIES = frozenset(kind.kind.lower() for kind in POLICY_KINDS)
 _ANYTHING = frozenset(kind.lower() for kind in (*CHARTS, "Kustomization", "Component")) | _POLICIES

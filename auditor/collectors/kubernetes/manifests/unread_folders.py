@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator
 from pathlib import Path
 
+from auditor.analysis.kinds import ADMISSION_KINDS
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import CHART, ENGINES, controller_of_chart
 from auditor.analysis.kubernetes.names import TESTS
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.releases import releases
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS, is_any_controller
+from auditor.collectors.kubernetes.engines import is_any_controller
 from auditor.collectors.kubernetes.manifests.building import Build, kustomization_of
 from auditor.collectors.kubernetes.manifests.chart_marks import DELIVERY_MARKS, POLICY_MARKS
 from auditor.collectors.kubernetes.manifests.delivered_folders import Delivery, deliveries

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
+from auditor.analysis.kinds import ADMISSION_KINDS
 from auditor.collectors.kubernetes.policy_kind import LATER, PolicyKind, affects_only
 
 GROUP = "policy.sigstore.dev"

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from auditor.analysis.kinds import ADMISSION_KINDS
 from auditor.analysis.kubernetes.objects import Manifests
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Production, Scope

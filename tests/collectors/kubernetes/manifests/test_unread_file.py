@@ -6,8 +6,7 @@ import json
 
 import pytest
 
-from auditor.analysis.rollouts import KINDS
-from auditor.collectors.kubernetes.engines import ADMISSION_KINDS
+from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.manifests.unread_file import facts_hidden_by_text
 from auditor.evidence.context import CollectContext
@@ -24,7 +23,7 @@ spec:
 SETTINGS = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: %s}\ndata: {a: b}\n"
 DEPLOYMENT = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: %s}\n"
 POLICY = "apiVersion: kyverno.io/v1\nkind: ClusterPolicy\n"
-ROLLOUTS, ADMISSION = {"workload", "fetched", *KINDS}, set(ADMISSION_KINDS)
+ROLLOUTS, ADMISSION = {"workload", "fetched", *ROLLOUT_KINDS}, set(ADMISSION_KINDS)
 
 
 @pytest.mark.parametrize(
