@@ -42,11 +42,11 @@ from auditor.collectors.kubernetes.manifests.chart_marks import (
 from auditor.collectors.kubernetes.manifests.relevance import binds_users
 from auditor.collectors.kubernetes.manifests.unread_file import read_without_bulk
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
-from auditor.collectors.kubernetes.presence import is_named_like_manifest
 from auditor.collectors.kubernetes.production_folders import ProductionFolders
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.collectors.kubernetes.used_namespaces import ARGO_CD, namespaces_in_file, runs_in_own_namespace
 from auditor.discovery.base import MANIFEST_SUFFIXES, MAX_FILE, Discovery, File, Tree
+from auditor.discovery.manifest_names import is_named_like_manifest
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files
