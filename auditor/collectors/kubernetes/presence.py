@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Presence
+from auditor.discovery.manifest_names import is_named_like_manifest
 
 _TESTS = ("kyverno-test.y", "chainsaw-test.y")
 _NAMES = ("Chart.yaml", "kustomization.y", "Kustomization", *_TESTS)
@@ -27,6 +28,7 @@ class ManifestPresence(Presence):
 
     def settle(self) -> None:
         super().settle()
+        self.skipped = list(filter(is_named_like_manifest, self.skipped))
         self.list_skipped_folders()
 
     def options(self, paths: list[str]) -> object:
