@@ -229,3 +229,40 @@ def test_an_action_with_an_input_for_a_scanner_may_scan_the_image(tmp_path, name
     write(tmp_path, {"image": job(step("someone/tools@v1", "", **{"with": {name: "acme/shop:1"}}))})
     (found,) = auditing.collect(tmp_path).job.values()
     assert (found.scans is None) is may_scan
+
+
+@pytest.mark.parametrize(("keys", "expected"), [({"environment": "production"}, "assumed"), ({}, "unknown")])
+def test_a_person_can_select_the_environment_of_a_production_job(tmp_path, keys, expected):
+    on = {"workflow_dispatch": {"inputs": {"target": {"type": "environment", "default": "staging"}}}}
+    write(tmp_path, {"ship": PRODUCTION | keys})
+    write(tmp_path, {"go": job(step("flyctl deploy"), environment="${{ inputs.target }}")}, on, "manual")
+    assert statuses(tmp_path)["go"] == expected
+
+
+def test_changing_the_folder_in_powershell_is_no_deployment(tmp_path):
+    write(tmp_path, {"go": job(step("cd api\n$env:API_TOKEN | Add-Content .env", shell="pwsh"))})
+    assert "fail" not in results(tmp_path, "duties.production_gated")
+
+
+@pytest.mark.parametrize(
+    ("deployment", "has_dockerfile", "expected"),
+    [
+        (step("dokku/github-action@v1", "SSH_KEY"), True, "fail"),
+        (
+            step("dokku/github-action@v1", "SSH_KEY", **{"with": {"deploy_docker_image": "a/b:1"}}),
+            True,
+            "not_applicable",
+        ),
+        (step("railway up", "RAILWAY_TOKEN"), True, "fail"),
+        (step("railway up", "RAILWAY_TOKEN"), False, "not_applicable"),
+    ],
+)
+def test_a_platform_builds_the_dockerfile(tmp_path, deployment, has_dockerfile, expected):
+    (tmp_path / ("Dockerfile" if has_dockerfile else "Procfile")).touch()
+    write(tmp_path, {"ship": job(CHECKOUT, deployment)})
+    assert results(tmp_path, "signatures.release_signs_digest") == {expected}
+
+
+def test_a_server_starts_an_image_with_the_long_command_of_docker(tmp_path):
+    write(tmp_path, {"ship": job(step("ssh app@shop.example docker container run -d acme/shop:main", "SSH_KEY"))})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}

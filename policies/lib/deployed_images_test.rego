@@ -1,5 +1,7 @@
 package lib.deployed_images_test
 
+import future.keywords.not
+
 _at := {"source": "s1", "line": 1, "column": 1, "pointer": ""}
 
 _document(jobs) := {

@@ -258,7 +258,7 @@ other_image(image, other) if {
 }
 
 # Docker Hub is the default registry, and actions convert names to lower case.
-_short_name(name) := regex.replace(lower(name), `^((index\.|registry-1\.)?docker\.io|registry\.hub\.docker\.com)/`, "")
+_short_name(name) := regex.replace(lower(name), `^(index\.|registry-1\.)?docker\.io/`, "")
 
 _has_no_variable(name) if {
 	name != ""

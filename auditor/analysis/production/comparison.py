@@ -153,6 +153,8 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
             if is_last
             else ""
         )
+    if job.offers_all_environments and others.gated_tools:
+        return "the person who starts it can select the environment of a production job"
     is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
     is_component = is_same_push and _find_application(touch, job).rpartition("-")[0] not in others.applications
     if job.context.environment and touch.tool in others.gated_tools and not is_component:  # usually another stage

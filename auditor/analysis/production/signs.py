@@ -90,6 +90,8 @@ class JobSigns(Struct, kw_only=True):
     """Whether only releases, version tags without a suffix, and people start the job."""
     choices: Collection[str] = ()
     """The targets from which the person who starts the job can choose."""
+    offers_all_environments: bool = False
+    """Whether the person who starts the job selects its environment from all those of the repository."""
     selection: Selection | None = None
     environment_stage: Stage | None = None
     """The kind of its environment, if the steps that set the variables for this environment name it."""

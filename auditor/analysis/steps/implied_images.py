@@ -22,7 +22,7 @@ from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 _TAG_INPUT = compile_lazily(r"(?:docker|container|image|(?:docker|container)image)tag|imageversion")
-_IMAGE_INPUT = compile_lazily(r"(?:app|container|deploy|docker|ecr|new)?image(?:name|path|ref|reference|uri|url)?")
+_IMAGE_INPUT = compile_lazily(r"(?:app|container|deploy|docker|ecr|new){0,2}image(?:name|path|ref|reference|uri|url)?")
 _IMAGE_VALUE = compile_lazily(r"(?<![\w.])[\w.]{0,80}image\.(?:digest|tag)=(?:\$\{\{.{0,200}?\}\}|[^\s,])+")
 NAMES_IMAGE_PUSH = compile_lazily(
     r"(?i)build.*push|(?:build|push|publish).*(?:container|docker|\becr|image)"

@@ -64,6 +64,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         has_gate=lookup.node.job.environment is not None,
         has_deploying_neighbor=any(node is not lookup.node for node in pipeline.graph.select_jobs(_names_deployment)),
         has_own_runner=any("self-hosted" in lookup.fill(text.text) for text in lookup.node.job.runs_on),
+        offers_all_environments=_offers_all_environments(lookup),
         has_identity=permissions_of(lookup.node).allows_write("id-token"),
         git_tokens=list_git_tokens(lookup) if context.secrets else (),
     )
@@ -71,6 +72,13 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
 
 def _names_deployment(node: JobNode) -> bool:
     return names_deployment(node.id)
+
+
+def _offers_all_environments(lookup: Lookup) -> bool:
+    if (environment := lookup.node.job.environment) is None or "inputs." not in environment.name.text:
+        return False
+    inputs = (item for event in lookup.run.events for item in event.trigger.inputs.items())
+    return any(each.type == "environment" and f"inputs.{name}" in environment.name.text for name, each in inputs)
 
 
 def _list_tags(pipeline: Pipeline) -> list[str]:

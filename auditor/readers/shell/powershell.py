@@ -22,7 +22,7 @@ _DEFINITION = compile_lazily(r"(?m)^[ \t]*function +([\w-]+)")
 _MESSAGE = compile_lazily(r"(?i)^(\s*)Write-(?:Host|Output|Information|Verbose|Warning|Debug)\b")
 _LOCAL_CMDLET = compile_lazily(
     r"(?i)(?:Convert\w*|ForEach|Format|Get|Join|Measure|Out|Resolve|Select|Sort|Split|Test|Where|Write)-\w+"
-    r"|\w+-(?:Archive|Content|Item|Location|Sleep)|echo"
+    r"|\w+-(?:Archive|Content|Item|Location|Sleep)|cat|cd|dir|echo|ls|mkdir|popd|pushd|pwd|sleep"
 )
 """Commands that only read, print or change files of the job."""
 _REMOTE = compile_lazily(r"""(?i)(?:\w+-Item|Expand-Archive) .*(?:inetpub|-ToSession|[ "']\\\\\w)""")

@@ -254,6 +254,8 @@ def builds_image(program: str, words: list[str], context: JobContext) -> bool:
     verb = next((word for name, word in pairwise(operands) if name.rpartition("/")[2] == program), "")
     if program in serverless_images.PROGRAMS:
         return serverless_images.builds_image(words, context)
+    if program == "dokku/github-action" or (program, verb) == ("railway", "up"):
+        return context.workspace.path("Dockerfile") is not None
     if program == "cdk":
         return cdk_images.builds_image(context.workspace, context.resolve_path("."))
     try:

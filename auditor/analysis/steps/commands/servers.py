@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Literal
 
+from msgspec.structs import replace
+
 from auditor.analysis.production.first_party import is_well_known, official_images
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import compose, dokku, inspections, server_checks
@@ -62,6 +64,7 @@ _PROXY = compile_lazily(r"(?:caddy|haproxy|nginx|traefik)(?:\.service)?")
 def record_commands(commands: list[Command], at: At, context: JobContext, record: Callable[..., None]) -> None:
     """Record the commands on a server. `at`: the location of the command or action that runs them. `record` receives the
     arguments of `record_touch` if they start a new version or only inspect the server, and none otherwise."""
+    commands = list(map(_shorten, commands))
     context.actions.clues.setdefault(at, Clues()).server_commands += commands
     for command in commands:
         if command.name not in BUILTINS and command.name != UNREAD:
@@ -82,6 +85,12 @@ def record_commands(commands: list[Command], at: At, context: JobContext, record
     record_server_migrations(commands[before:], context)
     server_checks.record_requests(commands, end, context)
     server_checks.record_unread_script(commands[end or (before if before < len(commands) else 0) :], context)
+
+
+def _shorten(command: Command) -> Command:
+    """Return `docker container run` as `docker run`."""
+    is_long = command.name in _CONTAINER_TOOLS and command.words[1:3] == ["container", "run"]
+    return replace(command, words=[command.words[0], *command.words[2:]]) if is_long else command
 
 
 def _record_inspection(commands: list[Command], context: JobContext, record: Callable[..., None]) -> None:
