@@ -108,11 +108,33 @@ class Workers:
 
     def divide(self, function: Callable[[Sequence[A]], list[B]], items: Sequence[A], repositories: int) -> list[B]:
         """Call `function` for consecutive parts of the items, as in `start`. Return its values in one list."""
-        size = max(1, -(-len(items) // self._count_processes(repositories)))
-        parts = [partial(function, items[start : start + size]) for start in range(0, len(items), size)]
+        parts = [partial(function, part) for part in self._split(items, repositories)]
         others = [self.start(part, repositories, niceness=0) for part in parts[1:]]
         results: list[Callable[[], list[B]]] = [*parts[:1], *others]
         return [value for result in results for value in result()]
+
+    def divide_twice(
+        self,
+        first: Callable[[Sequence[A]], S],
+        combine: Callable[[list[S]], S],
+        second: Callable[[Sequence[A], S], list[B]],
+        items: Sequence[A],
+    ) -> list[B]:
+        """Like `divide` for two steps, with one item for each repository. `second` receives its part, and the combined
+        values of `first` for all parts. Both steps of a part run in the same process, unless it fails between them."""
+        own, *others = self._split(items, len(items)) or [items]
+        if not others:
+            return second(own, combine([first(own)]))
+        from auditor.workers.forks import Fork
+
+        copies = [Fork(partial(first, part), second=partial(second, part)) for part in others]
+        combined = combine([first(own), *(copy.result() for copy in copies)])
+        results = [copy.resume(combined) for copy in copies]
+        return second(own, combined) + [value for result in results for value in result()]
+
+    def _split(self, items: Sequence[A], repositories: int) -> list[Sequence[A]]:
+        size = max(1, -(-len(items) // self._count_processes(repositories)))
+        return [items[start : start + size] for start in range(0, len(items), size)]
 
     def _count_processes(self, repositories: int) -> int:
         """Return the number of copies plus this process."""

@@ -6,62 +6,85 @@ import gc
 import os
 import pickle
 import signal
+import socket
 import weakref
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Generic, TypeVar
+from functools import partial
+from typing import Any, Generic, TypeVar
 
 R = TypeVar("R")
+T = TypeVar("T")
+_Second = Callable[[Any], object]
 
 
 class Fork(Generic[R]):
     """Calls a function in a copy of this process. If that fails for any reason, `result` calls it in this process, so
     errors are raised as usual. The copy ends when this object is no longer used.
 
-    `niceness`: lowers the priority of the copy, if this process has other work to do first.
+    `niceness`: lowers the priority of the copy, if this process has other work to do first. `second`: a function for
+    `resume`. It can use what `function` has left in the memory of the same process.
     """
 
-    def __init__(self, function: Callable[[], R], niceness: int = 0) -> None:
-        self._function = function
-        self._pipe = -1
+    def __init__(self, function: Callable[[], R], niceness: int = 0, second: _Second | None = None) -> None:
+        self._function, self._second = function, second
+        self._channel: socket.socket | None = None
         with suppress(OSError):
             if _has_one_thread():
-                child, self._pipe = _start(function, niceness)
-                self._end = weakref.finalize(self, _end, child, self._pipe)
+                child, self._channel = _start(function, niceness, second)
+                self._end = weakref.finalize(self, _end, child, self._channel)
 
     def result(self) -> R:
         """Wait for the value of the function."""
-        descriptor, self._pipe = self._pipe, -1
-        if descriptor >= 0:
+        return self._receive(self._function, is_last=self._second is None)
+
+    def resume(self, argument: object) -> Callable[[], Any]:
+        """Start `second(argument)` after `result`, and return a function that waits for its value."""
+        assert self._second is not None
+        if self._channel is not None:
+            with suppress(OSError):  # `_receive` notices that the copy has ended
+                _write_value(argument, self._channel)
+            with suppress(OSError):
+                self._channel.shutdown(socket.SHUT_WR)
+        return partial(self._receive, partial(self._second, argument), is_last=True)
+
+    def _receive(self, compute: Callable[[], T], *, is_last: bool) -> T:
+        channel, self._channel = self._channel, None
+        if channel is not None:
             try:
-                with suppress(EOFError, pickle.UnpicklingError), open(descriptor, "rb", closefd=False) as pipe:
-                    value: R = pickle.load(pipe)  # noqa: S301 - from a copy of this process
+                with suppress(EOFError, OSError, pickle.UnpicklingError):
+                    value: T = _read_value(channel)
+                    self._channel = None if is_last else channel
                     return value
             finally:
-                self._end()
-        return self._function()
+                if self._channel is None:
+                    self._end()
+        return compute()
 
 
-def _start(function: Callable[[], object], niceness: int) -> tuple[int, int]:
-    """Return the process ID of a new copy, and the pipe with its value. Raises OSError."""
+def _start(function: Callable[[], object], niceness: int, second: _Second | None) -> tuple[int, socket.socket]:
+    """Return the process ID of a new copy, and the connection to it. Raises OSError."""
     parent, child = os.getpid(), 0
-    reading, writing = os.pipe()
+    own, other = socket.socketpair()
     try:
         if not (child := os.fork()):
-            os.close(reading)
+            own.close()
             os.nice(niceness)
-            _write_value(function, writing)
+            gc.freeze()  # a collection would copy all shared objects
+            _write_value(function(), other)
+            if second is not None:
+                _write_value(second(_read_value(other)), other)
     finally:
         if os.getpid() != parent:
             os._exit(0)  # without cleaning up, because all files and buffers belong to the parent
-        os.close(writing)
+        other.close()
         if not child:
-            os.close(reading)
-    return child, reading
+            own.close()
+    return child, own
 
 
-def _end(child: int, pipe: int) -> None:
-    os.close(pipe)
+def _end(child: int, channel: socket.socket) -> None:
+    channel.close()
     with suppress(ProcessLookupError, ChildProcessError):  # the caller of `auditor` can ignore SIGCHLD
         if not os.waitpid(child, os.WNOHANG)[0]:
             os.kill(child, signal.SIGKILL)
@@ -74,8 +97,10 @@ def _has_one_thread() -> bool:
     return len(os.listdir("/proc/self/task")) == 1  # noqa: PTH208
 
 
-def _write_value(function: Callable[[], object], descriptor: int) -> None:
-    gc.freeze()  # a collection would copy all shared objects
-    data = pickle.dumps(function(), pickle.HIGHEST_PROTOCOL)  # before writing, which waits until the parent reads
-    with open(descriptor, "wb") as pipe:
-        pipe.write(data)
+def _read_value(channel: socket.socket) -> Any:
+    with channel.makefile("rb") as stream:
+        return pickle.load(stream)  # noqa: S301 - from a copy of this process
+
+
+def _write_value(value: object, channel: socket.socket) -> None:
+    channel.sendall(pickle.dumps(value, pickle.HIGHEST_PROTOCOL), socket.MSG_NOSIGNAL)

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from auditor import evidence, workers
+from auditor.collect.resolve import services
 from auditor.runs.store import Store
 from auditor.workers import Workers, forks
 from tests import auditing, bench_organization
@@ -58,6 +59,33 @@ def test_a_failed_copy_loses_nothing(copies, failure):
 
     assert Workers(2).start(compute, 2)() == "value"
     assert len(copies) == 1
+
+
+@pytest.mark.parametrize("failing_step", [None, 1, 2])
+def test_two_steps_use_the_same_copy_unless_it_fails(copies, failing_step):
+    main = os.getpid()
+
+    def run(step, value):
+        if step == failing_step and os.getpid() != main:
+            os.kill(os.getpid(), signal.SIGKILL)
+        return value
+
+    values = Workers(3).divide_twice(
+        lambda part: run(1, sum(part)), sum, lambda part, total: run(2, [(*part, total, os.getpid())]), [1, 2, 4]
+    )
+    assert [value[:2] for value in values] == [(1, 7), (2, 7), (4, 7)]
+    assert [value[2] for value in values] == ([main] * 3 if failing_step else [main, *copies])
+    assert len(copies) == 2
+    assert not any(map(exists, copies))
+
+
+def test_services_are_counted_if_a_copy_fails_after_finding_their_paths(tmp_path, copies, monkeypatch):
+    folder, main, create = bench_organization.create(tmp_path / "organization", 2), os.getpid(), services.AccessFacts
+    monkeypatch.setattr(services, "AccessFacts", lambda *given: create(*given) if os.getpid() == main else 1 / 0)
+    alone, divided = (auditing.collect(folder, jobs=jobs) for jobs in (1, 2))
+    assert copies
+    assert len(alone.service) == 2
+    assert evidence.encode(divided) == evidence.encode(alone)
 
 
 def test_an_error_is_raised_once_and_ends_the_other_copies(copies, capfd):

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from functools import partial
-
 from msgspec.structs import replace
 
 from auditor.api.alerts import Alerts
@@ -15,7 +13,6 @@ from auditor.errors import StoreError
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.model.run import Run
-from auditor.reports import json
 from auditor.runs.store.cache import StoreCache
 from auditor.runs.store.contents import REGISTER
 from auditor.runs.store.objects import BUCKETS
@@ -45,10 +42,9 @@ class StoredHistory(History):
 
     def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
         runs, library, configuration = self._runs, self._project.library, self._project.configuration
-        report_hash = self._runtime.workers.start(partial(json.sha256, report), len(report.containers))
         report = runs.with_earlier_runs(report, evidence, library)
         try:
-            self._saved = runs.save(report, evidence, library, self._runtime.responses, report_hash)
+            self._saved = runs.save(report, evidence, library, self._runtime.responses)
         except StoreError as error:
             self._error = StoreError(f"This run was not saved: {error}", error.hint)
         self._alerts.prepare(report, evidence, self._saved, configuration)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
@@ -116,10 +116,9 @@ class Runs(Struct, frozen=True):
         evidence: Evidence,
         library: Library,
         answers: ResponseStore | None = None,
-        report_hash: Callable[[], str] | None = None,
     ) -> Run:
         """Save this run and prune old ones. The comparison with the previous run is not saved, because it can be
-        calculated from the runs. `report_hash`: returns the hash of the report without earlier runs."""
+        calculated from the runs."""
         differences = report.comparison.differences if report.comparison is not None else []
         alone = msgspec.structs.replace(report, comparison=None, history=None)
         run = self.store.add(
@@ -127,7 +126,7 @@ class Runs(Struct, frozen=True):
                 evidence=evidence,
                 report=alone,
                 evidence_sha256=documents.file_sha256(evidence, report.evidence_sha256),
-                report_sha256=report_hash() if report_hash is not None else json.sha256(alone),
+                report_sha256=json.sha256(alone),
                 divided=self.divided,
                 policies=library.modules,
                 configuration=self.configuration,

@@ -63,23 +63,25 @@ def resolve_services(audit: Audit, workers: Workers | None = None) -> Iterator[_
 
 def _count_services(audit: Audit, workers: Workers) -> Iterator[_Item]:
     finder, names = PathFinder(audit), audit.repositories_in_scope()
+    found: dict[str, ServicePaths] = {}
 
-    def find(part: Sequence[str]) -> list[tuple[list[ServicePaths], People]]:
-        return [([finder.find(name) for name in part], finder.accounts.people())]
+    def find(part: Sequence[str]) -> People:
+        found.update((name, finder.find(name)) for name in part if name not in found)
+        return finder.accounts.people()
 
-    services: list[ServicePaths] = []
-    for part, own_people in workers.divide(find, names, len(names)):
-        services += part
-        finder.accounts.add_people(own_people)
-    people = finder.accounts.people()  # it is complete only after all groups were created
+    def combine(parts: list[People]) -> People:
+        for people in parts:
+            finder.accounts.add_people(people)
+        return finder.accounts.people()  # it is complete only after all groups were created
 
-    def count(part: Sequence[ServicePaths]) -> list[_Item]:
+    def count(part: Sequence[str], people: People) -> list[_Item]:
+        find(part)  # again only if another process has failed
         access = AccessFacts(audit, people)
-        items = [item for paths in part for item in _count_service(audit, people, paths, access)]
+        items = [item for name in part for item in _count_service(audit, people, found.pop(name), access)]
         return [*items, *access.groups.items()]
 
     groups, holders, unknown = dict[str, AccountGroup](), dict[str, ServiceAccess](), set[str]()
-    for item in workers.divide(count, services, len(services)):
+    for item in workers.divide_twice(find, combine, count, names):
         if isinstance(item, Gap):
             unknown.update([item.path] if item.kind == "service" else ())
         elif isinstance(item[1], ServiceAccess):

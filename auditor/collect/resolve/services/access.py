@@ -116,6 +116,8 @@ class AccessFacts:
     ) -> tuple[frozenset[Account], frozenset[Account]]:
         """Return the deploy keys and Apps that can change production with a push, and those that possibly can."""
         writing = [each for each in others if each.permission == "write" and each.state != "invited"]
+        if not writing:
+            return frozenset(), frozenset()
 
         def open_to_machines(branch: Branch) -> Branch:
             own = (
@@ -135,7 +137,7 @@ class AccessFacts:
                 definition=job.definition and open_to_machines(job.definition),
                 machines=(),
             )
-            for job in (paths.jobs if writing else ())
+            for job in paths.jobs
             if not job.outsiders and not all(each.pull_request for each in (job.source, job.definition) if each)
         )
         found = find_alone(Permissions(people=self._with_machines, jobs=jobs))
