@@ -31,6 +31,9 @@ class _State(threading.local):
 
 state = _State()
 
+identify = object.__hash__
+"""Like `id`, for frequent calls. After the first recording, each call of `id` runs the audit hook of `collect/reuse`."""
+
 
 @contextmanager
 def recorded_by(recorder: Recorder | None) -> Iterator[None]:

@@ -8,6 +8,7 @@ from os.path import isfile, normpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.definitions import parse_manifest
+from auditor.readers.inputs import identify
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
@@ -137,8 +138,8 @@ def nodes(document: Node, but: frozenset[str] = frozenset()) -> Iterator[Node]:
     pending, visited = [document], set[int]()
     while pending:
         node = pending.pop()
-        if id(node) not in visited:  # YAML aliases repeat nodes
-            visited.add(id(node))
+        if identify(node) not in visited:  # YAML aliases repeat nodes
+            visited.add(identify(node))
             yield node
             if node.entries:
                 pending += [value for key, value in node.entries.items() if key not in but]

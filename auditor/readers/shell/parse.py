@@ -30,6 +30,8 @@ from auditor.readers.text.short_texts import cache_short_texts
 
 _CLOSING = frozenset({"then", "else", "elif", "fi", "do", "done", "esac", "}"})
 _ASSIGN = compile_lazily(r"([A-Za-z_][A-Za-z0-9_]*)(?:\[[^\]\n]{0,200}\])?\+?=")
+_PLAIN_ARGUMENT = compile_lazily(r"""(?>[ \t]|\\\n)++([^ \t\n;&|<>()\\'"$`#\[]++)(?![^ \t\n;])""")
+"""Blanks and a word without special characters, as most arguments are."""
 _NOTHING: frozenset[str] = frozenset()
 
 
@@ -84,7 +86,6 @@ def _find_closing(cursor: Cursor) -> str:
 def _parse_item(cursor: Cursor) -> Item:
     pipes, operators = [_parse_pipe(cursor)], []
     while True:
-        skip_blank(cursor)
         if cursor.peek(2) in {"&&", "||"}:
             operators.append(cursor.peek(2))
             cursor.pos += 2
@@ -140,17 +141,7 @@ def _parse_compound(cursor: Cursor) -> Node | None:
         return Group(_parse_block(cursor, "}" if keyword == "{" else ")"), subshell=keyword != "{")
     if keyword in _CLOSING:
         raise cursor.fail(f"unexpected `{keyword}`")
-    readers: dict[str, Callable[[Cursor], Node]] = {
-        "if": _parse_if,
-        "while": _parse_while,
-        "until": partial(_parse_while, until=True),
-        "for": _parse_for,
-        "select": _parse_for,
-        "case": _parse_case,
-        "[[": parse_test,
-        "function": _parse_function,
-    }
-    reader = readers.get(keyword)
+    reader = _COMPOUNDS.get(keyword)
     if reader is None:
         return None
     cursor.pos += len(keyword)
@@ -275,6 +266,16 @@ def _parse_function_body(cursor: Cursor, name: str) -> Function:
     return Function(name, node.body if isinstance(node, Group) else (Item((Pipe((Part(node),)),)),))
 
 
+_COMPOUNDS: dict[str, Callable[[Cursor], Node]] = {
+    "if": _parse_if,
+    "while": _parse_while,
+    "until": partial(_parse_while, until=True),
+    "for": _parse_for,
+    "select": _parse_for,
+    "case": _parse_case,
+    "[[": parse_test,
+    "function": _parse_function,
+}
 _DECLARATIONS = frozenset({"declare", "export", "local", "readonly", "typeset"})
 
 
@@ -299,7 +300,12 @@ def _parse_simple(cursor: Cursor, redirects: list[Redirect]) -> Node:
     assigns: list[tuple[str, Word]] = []
     words: list[Word] = []
     while True:
+        while words and (plain := _PLAIN_ARGUMENT.match(cursor.text, cursor.pos)):
+            cursor.pos = plain.end()
+            words.append(Word((Piece("text", plain[1]),), plain[1], cursor.line()))
         skip_blank(cursor)
+        if words and cursor.peek() in {"", "\n", ";", "|"}:
+            break
         if take_redirect(cursor, redirects):
             continue
         if len(words) == 1 and not assigns and cursor.skip("("):

@@ -16,11 +16,9 @@ _REGISTRY_CLIENTS = frozenset({"crane", "gcrane", "skopeo", "regctl", "oras"})
 def find_output(words: list[str], stdin: str, state: State) -> str:
     """Return the output of a command. For most programs, it is a reference to the command."""
     name = words[0]
-    arguments = [
-        word
-        for word in words[1:]
-        if not (word.startswith("-") and name in {"echo", "cat"} and len(word) < 4 and word != "-")
-    ]
+    arguments = words[1:]
+    if name == "cat":
+        arguments = [word for word in arguments if not (word.startswith("-") and len(word) < 4 and word != "-")]
     if name == "echo":
         first = next(
             (index for index, word in enumerate(words[1:], start=1) if word not in {"-n", "-e", "-E", "-ne", "-en"}),

@@ -65,11 +65,20 @@ def run(text: str, state: State) -> None:
 
 
 def run_once(
-    text: str, start: State, *, needs_all_variables: bool, note_work: Callable[[int], None]
+    text: str, start: State, *, needs_all_variables: bool, note_work: Callable[[int], None], may_repeat: bool = True
 ) -> tuple[State, ShellError | Unreadable | None]:
     """Return the state after a script, and the error that ended it. Do not modify the state, because later calls share
     it. `needs_all_variables`: whether `Command.variables` must also be correct for those that the script does not read.
-    `note_work` receives the number of evaluated commands, which is 0 for an earlier result."""
+    `note_work` receives the number of evaluated commands, which is 0 for an earlier result. `may_repeat`: whether
+    the script can be evaluated again at the same location."""
+    if not may_repeat:
+        try:
+            run(text, start)
+        except (ShellError, Unreadable) as error:
+            return start, error.with_traceback(None)
+        finally:
+            note_work(start.steps)
+        return start, None
     given, variables, repository = start.constants, dict(start.variables), start.repository
 
     def evaluate(readers: Readers) -> tuple[tuple[State, ShellError | None], int]:
@@ -573,22 +582,18 @@ def _run_simple(
             assign(name, values, certain, context, state)
         return stdin if context.nested and not node.assigns else ""  # `$(<FILE)`
     substitute = _create_substitute(context.ignore_failures(SUBSTITUTED), state)
-    prefix = {
-        name: create_field(
-            expand_word(word, state, substitute)[0], word.line, None, constants.evaluate_word(word, state)
-        )
-        for name, word in node.assigns
-    }
-    files = [
-        (redirect.operator == ">>", file)
-        for redirect in redirects
-        if redirect.operator in {">", ">>"}
-        for file in expand_word(redirect.target, state, substitute)
-    ]
+    prefix, files, inputs = {}, [], []
+    for name, word in node.assigns:
+        text = expand_word(word, state, substitute)[0]
+        prefix[name] = create_field(text, word.line, None, constants.evaluate_word(word, state))
+    for redirect in redirects:
+        if redirect.operator in {">", ">>"}:
+            files += [(redirect.operator == ">>", file) for file in expand_word(redirect.target, state, substitute)]
+        elif redirect.operator == "<<<":
+            inputs.append(redirect.target)
     printed, call = "", simple.Invocation(node.line, prefix, [file for _, file in files], stdin)
     first = len(state.commands)
     vectors = expand_arguments(node.words, state, substitute)
-    inputs = [redirect.target for redirect in redirects if redirect.operator == "<<<"]
     sources = tested_output.list_sources([*node.words, *inputs], first, state)
     for piece in (piece for word in node.words for piece in word.pieces if piece.operator in {":=", "="}):
         state.certain[piece.text] = constants.evaluate_piece(piece, state)

@@ -79,7 +79,7 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
         return ""
     if words[0] in SHELLS and "".join(words[1:2]).rsplit("/", 1)[-1] in _BUILD_WRAPPERS:
         words = words[1:]
-    name, call = words[0].rsplit("/", 1)[-1], call._replace(prefix=prefix)
+    name, call = words[0].rsplit("/", 1)[-1], call._replace(prefix=prefix) if prefix or call.prefix else call
     _note_changes(name, words, state)
     if words[0] not in state.functions:
         if (tasks := _find_tasks(name, words, call, state)) is not None:

@@ -7,7 +7,7 @@ from auditor.readers.shell.words import Cursor, HereDocument, parse_quoted, pars
 from auditor.readers.text.regex import compile_lazily
 
 _KEYWORD = compile_lazily(r"(?:[A-Za-z]+|\[\[|[{}!])(?=[\s;&|()<>]|$)")
-_BLANK = compile_lazily(r"(?:[ \t]+|\\\n|#[^\n]*)+")
+_BLANK = compile_lazily(r"(?>[ \t]++|\\\n|#[^\n]*+)++")
 _REDIRECT = compile_lazily(r"([0-9]*)(&>>|&>|<<<|<<-|<<|<>|<&|>>|>&|>\||>|<)(?!\()")
 
 
@@ -26,9 +26,9 @@ def skip_separators(cursor: Cursor) -> None:
     """Skip blanks, line ends and single `;`."""
     while True:
         skip_blank(cursor)
-        if cursor.peek() == "\n":
+        if (char := cursor.peek()) == "\n":
             _skip_newline(cursor)
-        elif cursor.peek() == ";" and cursor.peek(2) not in {";;", ";&"}:
+        elif char == ";" and cursor.peek(2) not in {";;", ";&"}:
             cursor.pos += 1
         else:
             return

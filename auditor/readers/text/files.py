@@ -192,11 +192,10 @@ def git_root(path: Path) -> Path | None:
 def find_work_tree(resolved: Path) -> Path | None:
     """Return `git_root` of a path that is already resolved."""
     for folder in itertools.islice(itertools.chain([resolved], resolved.parents), MAX_PARENTS):
-        git = folder / ".git"
+        git = f"{str(folder).rstrip('/')}/.git"  # faster than a `Path`
         try:  # not Path.exists, which returns False without permission since Python 3.14
-            state = git.stat()
-            if stat.S_ISDIR(state.st_mode):
-                (git / "HEAD").stat()
+            if stat.S_ISDIR(os.stat(git).st_mode):  # noqa: PTH116
+                os.stat(f"{git}/HEAD")  # noqa: PTH116
             return folder
         except (FileNotFoundError, NotADirectoryError):
             continue

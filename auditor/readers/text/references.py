@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 # References are rarely nested. Inner ones become part of the name.
 _REFERENCE = compile_lazily(r"\$\{\{[^}]*\}\}|\$\{[^{}]*\}|\$\([^()]*(?:\([^()]*\)[^()]*)*\)")
@@ -12,12 +13,19 @@ _REFERENCE = compile_lazily(r"\$\{\{[^}]*\}\}|\$\{[^{}]*\}|\$\([^()]*(?:\([^()]*
 
 def mask_references(text: str) -> str:
     """Return the text with every reference replaced by the same number of `x`."""
-    for _ in range(4 if "$" in text else 0):
+    return _mask_short(text) if "$" in text else text
+
+
+def _mask(text: str) -> str:
+    for _ in range(4):
         masked_text = _REFERENCE.sub(lambda match: "x" * len(match[0]), text)
         if masked_text == text:
             return masked_text
         text = masked_text
     return text
+
+
+_mask_short = cache_short_texts(_mask, entries=512, length=256)
 
 
 def is_reference(text: str) -> bool:
@@ -27,9 +35,6 @@ def is_reference(text: str) -> bool:
 
 def split_words(text: str) -> list[str]:
     """Split a text at whitespace, except inside references."""
-    mask = mask_references(text)
-    words, start = [], 0
-    for match in re.finditer(r"\S+", mask):
-        start = match.start()
-        words.append(text[start : match.end()])
-    return words
+    if "$" not in text:
+        return text.split()
+    return [text[match.start() : match.end()] for match in re.finditer(r"\S+", mask_references(text))]

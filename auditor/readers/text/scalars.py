@@ -8,6 +8,8 @@ from typing import Any
 import yaml
 
 _RESOLVERS = yaml.SafeLoader.yaml_implicit_resolvers
+TYPED_INITIALS = frozenset(_RESOLVERS)
+"""A plain scalar with another first character is a string."""
 _PREFIX = "tag:yaml.org,2002:"
 
 

@@ -41,6 +41,8 @@ def find_violations(
     for rule in rules:
         if version is not None and version < rule.since:
             continue
+        if rule.field and rule.field.partition(".")[0].removesuffix("[]") not in (node.entries or ()):
+            continue  # most rules are about fields that are not set
         for number, value in _find_nodes(node, rule.field.split(".") if rule.field else []):
             violation = rule.is_violated(value, context)
             if violation:

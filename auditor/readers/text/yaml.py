@@ -315,7 +315,9 @@ def _build_document(events: Iterator[Any]) -> tuple[Node, int]:  # noqa: PLR0915
                 if event.tag:
                     tag = event.tag.removeprefix(_PREFIX)
                 else:
-                    tag = scalars.resolve_tag(text) if event.implicit[0] else "str"
+                    tag = (
+                        scalars.resolve_tag(text) if text[:1] in scalars.TYPED_INITIALS and event.implicit[0] else "str"
+                    )
                 node = Node(line, column, "", tag, text, None, None, _NO_KEYS, _NO_DUPLICATES, bool(event.style))
                 if anchor:
                     anchors[anchor] = node, 1
@@ -373,8 +375,8 @@ def _open_collection(event: yaml.CollectionStartEvent, parent: Node, key: _Key |
     else:
         pointer = parent.pointer
     if isinstance(event, yaml.MappingStartEvent):
-        return Node(line, column, pointer, event.tag.removeprefix(_PREFIX) if event.tag else "map", entries={})
-    return Node(line, column, pointer, event.tag.removeprefix(_PREFIX) if event.tag else "seq", items=[])
+        return Node(line, column, pointer, event.tag.removeprefix(_PREFIX) if event.tag else "map", "", {})
+    return Node(line, column, pointer, event.tag.removeprefix(_PREFIX) if event.tag else "seq", "", None, [])
 
 
 def _resolve_merge_key(node: Node) -> None:

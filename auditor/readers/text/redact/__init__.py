@@ -36,6 +36,8 @@ __all__ = [
 _MAX_ENCODINGS = 3
 _LARGE = 20_000
 """Larger texts, such as schemas, repeat most of their lines, so the distinct lines are searched first."""
+_NAME = compile_lazily(r"[A-Za-z0-9_./#-]*+")
+"""A text without a character that separates a key or a command from a value, such as most IDs."""
 _LINE_BREAK = compile_lazily("\r\n|[\n\r\x85\u2028\u2029]")
 
 
@@ -45,12 +47,10 @@ def find_secrets(text: str, depth: int = 0) -> list[Span]:
     lower = _to_lower_ascii(text)
     lines = text if len(text) < _LARGE else "\n".join(set(map(str.lstrip, text.split("\n"))))
     lower_lines = lower if lines is text else _to_lower_ascii(lines)
-    spans = [
-        *formats.find(text, lower, lines, lower_lines),
-        *assignments.find(text, lower, lower_lines),
-        *commands.find(text, lines),
-    ]
-    if depth < _MAX_ENCODINGS:
+    spans = [*formats.find(text, lower, lines, lower_lines)]
+    if not _NAME.fullmatch(text):
+        spans += [*assignments.find(text, lower, lower_lines), *commands.find(text, lines)]
+    if depth < _MAX_ENCODINGS and encoded.may_be_encoded(text):
         find_decoded = partial(find_secrets, depth=depth + 1)
         spans += [*encoded.find_in_strings(text, find_decoded), *encoded.find_in_base64(text, lower, find_decoded)]
     return _merge(formats.without_public_keys(text, spans)) if spans else []

@@ -74,7 +74,7 @@ def find(text: str, lower: str, lines: str) -> Iterator[Span]:
         if _is_declaration(before):
             yield from nested.find_declared_value(text, start, end, is_certain=is_certain)
         separator = _SEPARATOR.match(text, end)
-        if separator is None:
+        if separator is None or text.startswith(" }}", end):
             continue
         is_collection = separator[0].endswith(" = ") and text.startswith(("[", "{"), separator.end())
         if (

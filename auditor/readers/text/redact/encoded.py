@@ -21,6 +21,11 @@ _SHORTEST_BASE64 = b"a" * 40
 FindSecrets = Callable[[str], list[Span]]
 
 
+def may_be_encoded(text: str) -> bool:
+    """Return False if a text is too short for base64 and has no escapes."""
+    return len(text) >= len(_SHORTEST_BASE64) or "\\" in text
+
+
 def find_in_strings(text: str, find_secrets: FindSecrets) -> Iterator[Span]:
     """Yield the secrets in the strings that have escapes."""
     end = 0

@@ -60,8 +60,10 @@ _URL_LOGIN = compile_lazily(
 )
 """The first form allows `/` in the password. `docker://node:22@sha256:DIGEST` has no login."""
 _VALUE = r"(?P<value>[\w%+/=.~-]+)"
+_PARAMETER = f"(?:key|sig|signature|x-amz-signature|x-goog-signature|code)={_VALUE}"
 _IN_LOWER_CASE = [
-    ("=", compile_lazily(rf"[?&](?:key|sig|signature|x-amz-signature|x-goog-signature|code)={_VALUE}")),
+    ("?", compile_lazily(rf"\?{_PARAMETER}")),
+    ("&", compile_lazily(f"&{_PARAMETER}")),
     ("bearer ", compile_lazily(rf"bearer +{_VALUE}")),
     ("basic ", compile_lazily(rf"basic +{_VALUE}")),
 ]

@@ -18,6 +18,8 @@ _WITH_NESTED_LINES = compile_lazily(r"( ++)(?!\t)[^\r\n]*+\r?\n(?>\1 [^\r\n]*+\r
 _KEY = compile_lazily(r"[\"']?(?P<key>[\w./-]{1,253})[\"']?:(?:[ \t]+|(?=[\"'\r\n])|$)")
 _FLOW_MAPPING = compile_lazily(r"\{(?:\$?\{\{[^{}]{0,500}\}\}|\$\{[^{}]{0,500}\}|[^{}]){0,8192}")
 _FLOW_LIST = compile_lazily(r"\[[^\[\]{}]{0,8192}")
+_LIST_OF_NAMES = compile_lazily(r"\[[A-Za-z_, -]{0,1000}+\]")
+"""A list without a digit, so that no item looks random."""
 _FLOW_ITEM = compile_lazily(r"[\[,]\s*")
 _FLOW_KEY = compile_lazily(r"[{,\n]\s{0,200}[\"']?(?P<key>[\w./-]{1,253})[\"']?(?::(?:[ \t]+|(?=[\"'\r\n])|$)| += +)")
 _VALUE_KEYS = frozenset({"value", "default"})
@@ -66,7 +68,7 @@ def find_below(
     `key`: the start of its key. `is_data`: all nested keys have secret values.
     """
     start = _FOLLOWS.match(text, position)
-    if start is None:
+    if start is None or (not is_data and _LIST_OF_NAMES.match(text, position)):
         return [], position
     if start["list"]:
         items = _FLOW_LIST.match(text, position)

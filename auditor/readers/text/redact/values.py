@@ -53,6 +53,8 @@ def literal_parts(text: str, start: int, end: int, *, is_certain: bool) -> Itera
     value = text[start:end]
     if not value or (not is_certain and (len(value) < SHORTEST_DISTINCTIVE or not _DIGIT.search(value))):
         return  # no part looks random
+    if (first := _REFERENCE.match(value)) and first.end() == len(value):
+        return
     references = list(_REFERENCE.finditer(value))
     if references:
         yield from _parts_between(value, references, start)
