@@ -51,7 +51,7 @@ def collect(
     plan = reader.plan(configuration, library, only, probe=probe)
     settings.check_controls(plan.configuration, library)
     context, gathered = reader.read(plan, _context(plan, library, as_of, progress, answers, reader.workers))
-    context = steps.connect_sources(plan, context, gathered, reader.workers)
+    context = steps.connect_sources(plan, context, gathered, reader.workers, reader.cache)
     if configuration.leavers is not None or configuration.has_reviews():
         from auditor.collect import access
 

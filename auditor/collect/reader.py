@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct, field
 from msgspec.structs import replace
 
-from auditor.collect import parallel, resolve, steps
+from auditor.collect import parallel, steps
 from auditor.collect.plan import Plan, without_inherited
 from auditor.collect.runner import EvidenceBuilder, Task, create_tasks, find_file_server, find_label_reader
 from auditor.config import Configuration
@@ -26,9 +26,9 @@ if TYPE_CHECKING:
     from auditor.collect.cache import CollectorCache
     from auditor.collect.reuse import Reuse
 
-OPEN_JOBS = 64 * 1024 * 1024
+OPEN_JOBS = 80 * 1024 * 1024
 """Bytes of jobs that stay decompressed in an audit with a cache. It reads them seven times, and does little else."""
-OPEN_SOURCES = 24 * 1024 * 1024
+OPEN_SOURCES = 32 * 1024 * 1024
 """The same for sources, which it reads four times."""
 OPEN_FACTS = 4 * 1024 * 1024
 """The same for each other type of fact."""
@@ -110,8 +110,7 @@ class Reader(Struct, frozen=True, kw_only=True):
                 facts.keep_open(OPEN_JOBS if kind == "job" else OPEN_FACTS)
             gathered.sources.keep_open(OPEN_SOURCES)
         if second := [task for task in tasks if task.collector.USES_MERGES]:
-            merges = resolve.find_deployed_merges(gathered.facts["pipeline"], gathered.facts["job"], context.scope)
-            context = replace(context, deployed_merges=merges)
+            context = replace(context, deployed_merges=steps.find_deployed_merges(context, gathered, self.cache))
             with context.ledger.keep_collectors():  # `repository` also searches the files of the other collectors
                 later = self._read_round(second, context, reuse, is_first=False)
             gathered.stopped |= later.stopped

@@ -17,7 +17,7 @@ from auditor.config import Configuration
 from auditor.errors import AuditorError, ConfigurationError, UsageError
 from auditor.evidence.collected import Archive, HostedRepository, Output, ReleaseTags, Search, SettingsReader
 from auditor.evidence.compressed import PackedRecords
-from auditor.evidence.consistency import ASPECTS, locations
+from auditor.evidence.consistency import ASPECTS
 from auditor.evidence.context import CollectContext, FileServer, LabelReader
 from auditor.evidence.ledger import SourceLedger
 from auditor.evidence.placeholders import find_gap
@@ -182,6 +182,13 @@ def _empty_facts() -> dict[str, PackedRecords[Any]]:
     return {kind: PackedRecords(record_type) for kind, record_type in KINDS.items()}
 
 
+class UsedFacts(dict[str, PackedRecords[Any]]):
+    """Facts by type, with only the types that were accessed. A part of a collector needs few of them."""
+
+    def __missing__(self, kind: str) -> PackedRecords[Any]:
+        return self.setdefault(kind, PackedRecords(KINDS[kind]))
+
+
 class EvidenceBuilder(Struct):
     """The output of the collectors so far."""
 
@@ -241,8 +248,7 @@ class EvidenceBuilder(Struct):
                     self.gaps.append(redactor.record(item, [item.source]))
                     path, origin = self.gaps[-1].path, item.origin
                 else:
-                    places = locations(item[1])
-                    path, fact = redactor.fact(*item, places)
+                    path, fact, places = redactor.fact(*item)
                     origin = fact.origin
                     self._add_fact(path, fact, context)
                     context.ledger.quote(places)
@@ -369,11 +375,11 @@ class EvidenceBuilder(Struct):
 
         def pack(identities: Sequence[str]) -> list[PackedRecords[Source]]:
             part = self.sources.separate(len(identities) / len(new))
-            for identity, source in ledger.excerpts(identities):
-                part.add(identity, source)
+            for identity in identities:
+                part.add_json(identity, ledger.encode_source(identity))
             return [part]
 
-        for part in (workers or Workers(1)).divide(pack, new, repositories):
+        for part in (workers or Workers(1)).divide(pack, new, min(repositories, ledger.count_texts())):
             self.sources.join(part)
 
     def merge_sources(self, sources: Iterable[tuple[str, Source]]) -> None:

@@ -15,7 +15,8 @@ from auditor.collect.plan import Plan
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.discovery import unsupported_ci
 from auditor.evidence.compressed import candidates
-from auditor.evidence.context import CollectContext
+from auditor.evidence.context import CollectContext, DeployedMerges
+from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import KINDS, is_from_github
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
@@ -34,6 +35,17 @@ def close_collectors() -> None:
     """End the programs that collectors have started, also for each other."""
     for collector in collectors.load_all().values():
         collector.close()
+
+
+def find_deployed_merges(
+    context: CollectContext, gathered: EvidenceBuilder, cache: RunCache | None
+) -> dict[str, list[DeployedMerges]]:
+    """Return the pushes that deploy to production, for each repository."""
+    if cache is None:
+        return resolve.find_deployed_merges(gathered.facts["pipeline"], gathered.facts["job"], context.scope)
+    from auditor.collect.reuse import derived
+
+    return derived.find_deployed_merges(cache, gathered.facts, context.scope)
 
 
 def read_immutable_releases(context: CollectContext, gathered: EvidenceBuilder) -> None:
@@ -58,7 +70,9 @@ def resolve_called_workflows(context: CollectContext, gathered: EvidenceBuilder)
     gathered.gaps = [gap for gap in gathered.gaps if called.isdisjoint(prefixes(gap.path))]
 
 
-def connect_sources(plan: Plan, context: CollectContext, gathered: EvidenceBuilder, workers: Workers) -> CollectContext:
+def connect_sources(
+    plan: Plan, context: CollectContext, gathered: EvidenceBuilder, workers: Workers, cache: RunCache | None
+) -> CollectContext:
     """Connect the facts of all sources. Run the remaining collectors as soon as the images in production are known, and
     return the context with these images."""
     resolve_called_workflows(context, gathered)
@@ -67,7 +81,7 @@ def connect_sources(plan: Plan, context: CollectContext, gathered: EvidenceBuild
     if remaining := [task for task in plan.tasks if task.needs_images]:
         context = with_attestation_sources(with_production_images(context, gathered), plan.selected)
         run_collectors(remaining, context, gathered)
-    resolve_references(plan, context, gathered, workers)
+    resolve_references(plan, context, gathered, workers, cache)
     return context
 
 
@@ -105,7 +119,9 @@ def with_attestation_sources(context: CollectContext, tasks: Sequence[Task]) -> 
     return msgspec.structs.replace(context, attestation_sources=sources)
 
 
-def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBuilder, workers: Workers) -> None:
+def resolve_references(
+    plan: Plan, context: CollectContext, gathered: EvidenceBuilder, workers: Workers, cache: RunCache | None
+) -> None:
     """Connect analyses with their templates, and cloud trust policies with pipelines and branches."""
     declared = plan.configuration.path is not None
     facts, containers = gathered.facts, {*context.by_name, *gathered.hosted_repositories}
@@ -152,9 +168,15 @@ def resolve_references(plan: Plan, context: CollectContext, gathered: EvidenceBu
 
         gathered.replace_facts(resolve_branch_users(facts))
         job_settings.add_settings(plan, context, gathered)
-    gathered.replace_facts(
-        resolve.resolve_production_credentials(facts["job"], facts["pipeline"], context.scope, facts["stored_names"])
-    )
+    if cache is None:
+        items = resolve.resolve_production_credentials(
+            facts["job"], facts["pipeline"], context.scope, facts["stored_names"]
+        )
+    else:
+        from auditor.collect.reuse import derived
+
+        items = derived.resolve_production_credentials(cache, facts, context.scope)
+    gathered.replace_facts(items)
     resolve_services(context, gathered, hosting, workers)
 
 

@@ -38,7 +38,7 @@ SMALL = 4096
 COUNTS = "controls.population"
 """The number of resources of each control. It is stored separately, because the other fields of a control rarely
 change."""
-_SOURCE = compile_lazily(rb'urce":"(?<="source":")(s[0-9a-f]{12})"')  # a search for a quote would stop too often
+_SOURCE = compile_lazily(rb's[0-9a-f]{12}"')
 _CHANGING_SOURCE = b'"collector":"schedule"'
 """Part of a source that differs in each run. It is stored with the organization, which has few facts."""
 _LISTS = {"gaps": "path", "results": "container"}
@@ -94,7 +94,7 @@ def divide(document: Evidence | Report, keep: Callable[[bytes], str]) -> tuple[s
             name: _select_records(maps[name], keys) if name in maps else _entries(lists[name], keys, gaps)
             for name, keys in by_container[container].items()
         }
-        referenced = set(map(bytes.decode, set(_SOURCE.findall(encode(part))))) if container else set(sources)
+        referenced = _find_sources(encode(part)) if container else set(sources)
         if container == ORGANIZATION:
             referenced |= {identity for identity in sources if _CHANGING_SOURCE in bytes(_record(sources, identity))}
         part["sources"] = {
@@ -121,6 +121,12 @@ def divide(document: Evidence | Report, keep: Callable[[bytes], str]) -> tuple[s
     return keep(encode(tree)), head
 
 
+def _find_sources(data: bytes) -> set[str]:
+    """Return the IDs of the sources that canonical JSON refers to."""
+    starts = {rest[:14] for rest in data.rsplit(b'"source":"')[1:]}  # faster than a search with a pattern
+    return {start[:-1].decode() for start in starts if _SOURCE.match(start)}
+
+
 def _group(
     maps: Mapping[str, Mapping[str, Any]], lists: Mapping[str, Sequence[Any]], containers: frozenset[str]
 ) -> tuple[dict[str, dict[str, list[Any]]], dict[str, list[str]]]:
@@ -132,8 +138,8 @@ def _group(
     by_container[""] = {name: [] for name in maps}  # so that fact types without facts are stored, too
     find_container = container_finder(containers)
     for name, records in maps.items():
-        for identity in records:
-            by_container[find_container(identity)].setdefault(name, []).append(identity)
+        for container, identities in groupby(records, find_container):
+            by_container[container].setdefault(name, []).extend(identities)
     containers_of_entries = {
         name: list(map(cache(find_container), map(attrgetter(_LISTS[name]), entries)))
         for name, entries in lists.items()

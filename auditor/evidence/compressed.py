@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import hashlib
 import zlib
-from collections.abc import Callable, Iterator, Mapping
-from functools import cache, partial
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
+from itertools import groupby
 from typing import Any, TypeVar
 
 import msgspec
@@ -18,6 +20,8 @@ BLOCK = 32 * 1024
 """Bytes of JSON in a block: what it costs to look one record up, at most, for what it saves."""
 SOURCE_BLOCK = 1024
 """The same for sources. Their IDs are hashes, so consecutive lookups rarely use the same block."""
+SMALL_BLOCK = 1024
+"""Compressing fewer bytes saves little."""
 OPEN_BLOCKS = 6
 """Blocks that stay decompressed. The records of one repository are in a few blocks, but not in the order of their IDs."""
 PIECE = 32
@@ -73,6 +77,7 @@ class PackedRecords(Mapping[str, R]):
         self._opened: dict[int, dict[str, msgspec.Raw]] = {}
         self._kept: dict[int, dict[str, msgspec.Raw]] = {}
         self._kept_json: dict[int, bytes] = {}
+        self._digests: dict[int, bytes] = {}
         self._room = 0
 
     def keep_open(self, size: int) -> None:
@@ -88,10 +93,13 @@ class PackedRecords(Mapping[str, R]):
 
     def add(self, identity: str, record: R) -> None:
         """Add a record. Its ID must be new."""
+        self.add_json(identity, encode(record))
+
+    def add_json(self, identity: str, data: bytes) -> None:
+        """Add the canonical JSON of a record. Its ID must be new."""
         identity = escape_undecodable(identity)
         if identity in self._block_of:
             raise KeyError(f"duplicate ID {identity}")
-        data = encode(record)
         self._filling[identity] = msgspec.Raw(data)
         self._block_of[identity] = len(self._blocks)
         self._sorted = False
@@ -102,8 +110,8 @@ class PackedRecords(Mapping[str, R]):
     def join(self, other: PackedRecords[R]) -> bool:
         """Add all records of another mapping without decoding them. Return False and add nothing if a record exists
         with different content."""
-        twice = [identity for identity in other._block_of if identity in self._block_of]
-        if any(self.raw_json(identity) != other.raw_json(identity) for identity in twice):
+        twice = other._block_of.keys() & self._block_of.keys()
+        if twice and any(self.raw_json(identity) != other.raw_json(identity) for identity in twice):
             return False
         self._compress_block()
         other._compress_block()
@@ -120,7 +128,7 @@ class PackedRecords(Mapping[str, R]):
             data = encode(self._filling)
             has_room = len(data) <= self._room
             self._room -= len(data) if has_room else 0
-            self._blocks.append(data if has_room else zlib.compress(data, zlib.Z_BEST_SPEED))
+            self._blocks.append(data if has_room or len(data) < SMALL_BLOCK else zlib.compress(data, zlib.Z_BEST_SPEED))
             self._filling, self._size = {}, 0
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -135,7 +143,9 @@ class PackedRecords(Mapping[str, R]):
     def copy(self) -> PackedRecords[R]:
         """Return an independent mapping that shares the compressed blocks."""
         self._compress_block()
-        return PackedRecords(self._kind, dict(self._block_of), list(self._blocks))
+        copy = PackedRecords(self._kind, dict(self._block_of), list(self._blocks))
+        copy._sorted = self._sorted
+        return copy
 
     def has_same(self, other: PackedRecords[R], identity: str) -> bool:
         """Return whether both mappings contain the same record with this ID. It is not decoded."""
@@ -145,6 +155,22 @@ class PackedRecords(Mapping[str, R]):
         if own < len(self._blocks) and others < len(other._blocks) and self._blocks[own] is other._blocks[others]:
             return True
         return self.raw_json(identity) == other.raw_json(identity)
+
+    def digest(self, identities: Iterable[str]) -> bytes:
+        """Return a hash that changes with these records. It can also change with others in the same blocks."""
+        self._compress_block()
+        runs = [(number, list(ids)) for number, ids in groupby(identities, self._block_of.__getitem__)]
+        for number, _ in runs:
+            if number not in self._digests:
+                self._digests[number] = hashlib.sha256(self._blocks[number]).digest()
+        return hashlib.sha256(msgspec.msgpack.encode([(self._digests[number], ids) for number, ids in runs])).digest()
+
+    def list_unshared(self, other: PackedRecords[R]) -> set[str]:
+        """Return the IDs of both mappings, without those of the records that they share since `copy`."""
+        pairs = zip(self._blocks, other._blocks, strict=False)
+        shared = {number for number, (own, others) in enumerate(pairs) if own is others}
+        moved = {identity for identity, _ in self._block_of.items() ^ other._block_of.items()}
+        return moved.union([identity for identity, number in self._block_of.items() if number not in shared])
 
     def discard(self, identity: str) -> None:
         """Remove a record if it exists."""
@@ -175,26 +201,28 @@ class PackedRecords(Mapping[str, R]):
             self._opened[number] = block
         return block
 
-    def select(self, has_mark: Callable[[bytes], object]) -> Iterator[tuple[str, R]]:
+    def select(self, marks: list[bytes], among: Iterable[str]) -> Iterator[tuple[str, R]]:
         """Yield the records whose JSON contains a mark. Blocks without one are not divided into records. The caller can
         replace records meanwhile."""
-        is_marked: dict[int, bool] = {}
-        for identity in list(self):
+        by_block: dict[int, list[bytes]] = {}
+        for identity in list(among):
             number = self._block_of[identity]
-            if number not in is_marked:
-                is_marked[number] = self._may_have_mark(number, has_mark)
-            if is_marked[number] and has_mark(data := bytes(self.raw_json(identity))):
-                yield identity, _decoder(self._kind).decode(data)
+            if number not in by_block:
+                by_block[number] = self._find_marks(number, marks)
+            for mark in by_block[number]:
+                if (data := bytes(self.raw_json(identity))).rfind(mark) >= 0:
+                    yield identity, _decoder(self._kind).decode(data)
+                    break
 
-    def _may_have_mark(self, number: int, has_mark: Callable[[bytes], object]) -> bool:
-        if number in self._kept:
-            return bool(has_mark(self._kept_json[number]))
+    def _find_marks(self, number: int, marks: list[bytes]) -> list[bytes]:
+        """Return the marks that a block may contain."""
         if number == len(self._blocks) or number in self._opened:
-            return True
-        data = self._read_block(number)
-        if (is_marked := bool(has_mark(data))) or len(data) <= self._room:
+            return marks
+        data = self._kept_json.get(number) or self._read_block(number)
+        found = [mark for mark in marks if data.rfind(mark) >= 0]  # faster than `in`
+        if number not in self._kept and (found or len(data) <= self._room):
             self._open(number, data)
-        return is_marked
+        return found
 
     def pieces(self) -> Iterator[bytes]:
         """Yield the canonical JSON of the mapping in parts."""
@@ -223,6 +251,25 @@ class PackedRecords(Mapping[str, R]):
         return len(self._block_of)
 
 
+class Subset(Mapping[str, R]):
+    """Some records of a compressed mapping."""
+
+    def __init__(self, whole: PackedRecords[R], identities: Iterable[str]) -> None:
+        self.whole, self._identities = whole, {identity: identity for identity in identities}
+
+    def __getitem__(self, identity: str) -> R:
+        return self.whole[self._identities[identity]]
+
+    def __contains__(self, identity: object) -> bool:
+        return identity in self._identities
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._identities)
+
+    def __len__(self) -> int:
+        return len(self._identities)
+
+
 def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: str) -> bool:
     """Return whether both mappings contain the same record with this ID."""
     if isinstance(first, PackedRecords) and isinstance(second, PackedRecords):
@@ -230,27 +277,31 @@ def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: s
     return identity in first and first[identity] == second.get(identity)
 
 
+def list_different(first: Mapping[str, R], second: Mapping[str, R]) -> list[str]:
+    """Return the sorted IDs for which two mappings do not contain the same record."""
+    if isinstance(first, PackedRecords) and isinstance(second, PackedRecords):
+        identities = first.list_unshared(second)
+    else:
+        identities = {*first, *second}
+    return sorted(identity for identity in identities if not has_same_record(first, second, identity))
+
+
 def candidates(records: Mapping[str, R], field: str, *values: str | None) -> Iterator[tuple[str, R]]:
     """Yield the records that may have one of these values in a field of this name, at any depth. This only avoids
     decoding the others: the caller must still check the field."""
-    return _select(records, partial(_contains_any, [b"%s:%s" % (encode(field), encode(value)) for value in values]))
+    return _select(records, [b"%s:%s" % (encode(field), encode(value)) for value in values])
 
 
 def with_entries(records: Mapping[str, R], *fields: str, single: str = "") -> Iterator[tuple[str, R]]:
     """Yield the records that may have a list of records in one of these fields, or one record in the field `single`, at
     any depth, like `candidates`. The caller can replace records meanwhile."""
     marks = [b"%s:[{" % encode(field) for field in fields] + ([b"%s:{" % encode(single)] if single else [])
-    return _select(records, partial(_contains_any, marks))
+    return _select(records, marks)
 
 
-def _contains_any(marks: list[bytes], data: bytes) -> bool:
-    for mark in marks:  # noqa: SIM110 - `any` is slower, and this runs for each record
-        if data.rfind(mark) >= 0:  # twice as fast as `in` for blocks
-            return True
-    return False
-
-
-def _select(records: Mapping[str, R], has_mark: Callable[[bytes], object]) -> Iterator[tuple[str, R]]:
+def _select(records: Mapping[str, R], marks: list[bytes]) -> Iterator[tuple[str, R]]:
     if isinstance(records, PackedRecords):
-        return records.select(has_mark)
+        return records.select(marks, records)
+    if isinstance(records, Subset):
+        return records.whole.select(marks, records)
     return ((identity, records[identity]) for identity in list(records))

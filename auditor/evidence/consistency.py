@@ -194,25 +194,39 @@ def _null_problems(evidence: Evidence) -> Iterator[str]:
 
 def locations(fact: Fact) -> list[At]:
     """Return all locations in a fact."""
-    result: list[At] = []
-    _collect_locations(fact, result)
-    return result
+    return list_values(fact).places
 
 
-def _collect_locations(record: msgspec.Struct, places: list[At]) -> None:
-    """Collect the locations from a record and everything in it. It runs for each fact, so it skips empty fields
-    early."""
+class Values(msgspec.Struct):
+    """The values in a record and in all of its records, without empty fields and flags."""
+
+    places: list[At] = []
+    texts: list[str] = []
+    others: list[object] = []
+
+
+def list_values(fact: Fact) -> Values:
+    """Return the values in a fact, in the order of the fields."""
+    values = Values()
+    _collect_values(fact, values)
+    return values
+
+
+def _collect_values(record: msgspec.Struct, values: Values) -> None:
     for field in filter(None, astuple(record)):
-        if type(field) is str:
-            continue
-        if type(field) is At:
-            places.append(field)
-        elif isinstance(field, list):
-            for item in field:
-                if type(item) is not str and isinstance(item, msgspec.Struct):
-                    _collect_locations(item, places)
-        elif isinstance(field, msgspec.Struct):
-            _collect_locations(field, places)
+        kind = type(field)
+        if kind is str:
+            values.texts.append(field)
+        elif kind is At:
+            values.places.append(field)
+        elif kind is not bool:
+            for item in field if isinstance(field, list) else (field,):
+                if type(item) is str:
+                    values.texts.append(item)
+                elif isinstance(item, msgspec.Struct):
+                    _collect_values(item, values)
+                else:
+                    values.others.append(item)
 
 
 def _collect_nulls_and_locations(value: Any, path: str, nulls: set[str], places: list[At]) -> None:

@@ -351,7 +351,10 @@ class CollectContext(Struct, frozen=True):
 
     def place_of(self, path: Path) -> RepositoryRoot:
         """Return the innermost repository that contains `path`, or `own`."""
-        folder = str(path.absolute())
+        return self.place_at(str(path.absolute()))
+
+    def place_at(self, folder: str) -> RepositoryRoot:
+        """Like `place_of`, for the text of an absolute path."""
         while folder not in self._by_folder and (parent := os.path.dirname(folder)) != folder:  # noqa: PTH120 - faster
             folder = parent
         return self._by_folder.get(folder, self.own) or RepositoryRoot(self.scope.organization, self.root, self.root)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import sys
 import zlib
 from array import array
 from collections.abc import Iterable, Iterator, Mapping
@@ -14,6 +13,7 @@ from typing import NamedTuple
 import msgspec
 from msgspec import Struct
 
+from auditor.evidence.compressed import encode
 from auditor.evidence.placeholders import find_placeholders
 from auditor.model.place import At, Source
 from auditor.readers.text import files, memo, redact
@@ -22,6 +22,11 @@ from auditor.readers.text.yaml import TextError, decode, split_lines
 CONTEXT = 2
 """Number of lines that an excerpt contains before and after each line that a fact refers to."""
 _SPAN_BYTES = 120
+_PLAIN = b"\0"
+"""Precedes a text that is not compressed. No output of zlib starts with it."""
+_PLAIN_FILES, _PLAIN_BYTES = 16, 32 * 1024
+"""The first small files are not compressed. Many ledgers exist only while one repository is read."""
+_OFFSETS = tuple(range(-CONTEXT, CONTEXT + 1))
 _YAML = (".yaml", ".yml", ".json")
 
 
@@ -29,11 +34,13 @@ class Excerpt(Struct, frozen=True, array_like=True):
     """What remains of a source without its text."""
 
     source: Source
-    """The source with the redacted lines around `quoted`, and without `read_at`."""
+    """The source without `read_at`."""
     quoted: list[int] = []
     """The lines that facts refer to."""
     was_read: bool = False
     """Whether its text was recorded."""
+    lines: bytes = b"{}"
+    """The redacted lines around `quoted` as canonical JSON, because most audits only copy them."""
 
 
 class _Content(NamedTuple):
@@ -70,7 +77,10 @@ class SourceLedger(Struct):
         if text is None:
             self.sources.setdefault(identity, source)
             return
-        packed, _, secrets = _Content(zlib.compress(text, 1), [], set()) if source.kind == "live" else _prepare(text)
+        is_plain = len(self._texts) < _PLAIN_FILES and len(text) <= _PLAIN_BYTES
+        packed, _, secrets = (
+            _Content(zlib.compress(text, 1), [], set()) if source.kind == "live" else _prepare(text, is_plain=is_plain)
+        )
         if source.kind != "live" and self._texts.get(identity) != packed:
             self._secrets[identity] = secrets
             if placeholders := find_placeholders(text):
@@ -83,7 +93,7 @@ class SourceLedger(Struct):
         """Add the sources of another ledger, as if a collector read them now."""
         for identity, source in other.sources.items():
             packed = other._texts.get(identity)
-            text = None if packed is None else zlib.decompress(packed)
+            text = None if packed is None else _unpack(packed)
             self.add(identity, msgspec.structs.replace(source, collector=collector, read_at=read_at), text)
 
     @contextmanager
@@ -102,12 +112,13 @@ class SourceLedger(Struct):
 
     def contains_secret(self, text: str) -> bool:
         """Return whether a text contains a secret of a file that was read."""
-        return any(redact.KnownValues(set[str]().union(*self._secrets.values())).find(text))
+        secrets = set[str]().union(*self._secrets.values())
+        return bool(secrets) and any(redact.KnownValues(secrets).find(text))
 
     def hide(self, identity: str, known: redact.KnownValues) -> None:
         """Remove these secrets from the quoted lines of a file too."""
         if identity in self._secrets:
-            text = _decode(zlib.decompress(self._texts[identity]))
+            text = _decode(_unpack(self._texts[identity]))
             self._hidden.setdefault(identity, set()).update(text[start:end] for start, end in known.find(text))
 
     def merge(self, other: SourceLedger) -> None:
@@ -129,9 +140,10 @@ class SourceLedger(Struct):
         """Return the sources without their texts, which can contain secrets."""
         excerpts = {
             identity: Excerpt(
-                msgspec.structs.replace(source, read_at=""),
+                msgspec.structs.replace(source, read_at="", lines={}),
                 sorted(set(self._quoted_lines.get(identity, ()))),
                 identity in self._texts,
+                encode(source.lines),
             )
             for identity, source in self.excerpts()
         }
@@ -158,7 +170,7 @@ class SourceLedger(Struct):
             if excerpt.was_read:
                 self._excerpts.setdefault(identity, []).append(excerpt)
             if excerpt.was_read or (excerpt.source.uri and identity not in self.sources):
-                self.sources[identity] = msgspec.structs.replace(excerpt.source, read_at=read_at, lines={})
+                self.sources[identity] = msgspec.structs.replace(excerpt.source, read_at=read_at)
             if excerpt.quoted:
                 self._quoted_lines.setdefault(identity, array("Q")).extend(excerpt.quoted)
 
@@ -170,6 +182,18 @@ class SourceLedger(Struct):
                     self._quoted_lines[at.source] = array("Q")
                 self._quoted_lines[at.source].append(at.line)
 
+    def encode_source(self, identity: str) -> bytes:
+        """Return the canonical JSON of a source in `excerpts`."""
+        source, quoting = self.sources[identity], [each for each in self._excerpts.get(identity, ()) if each.quoted]
+        is_reused = len(quoting) == 1 and source.kind == "file" and identity not in self._texts
+        if is_reused and self._quoted_lines[identity].tolist() == quoting[0].quoted:
+            return encode(msgspec.structs.asdict(source) | {"lines": msgspec.Raw(quoting[0].lines)})
+        return encode(next(self.excerpts([identity]))[1])
+
+    def count_texts(self) -> int:
+        """Return the number of sources whose text is available."""
+        return len(self._texts)
+
     def excerpts(self, identities: Iterable[str] | None = None) -> Iterator[tuple[str, Source]]:
         """Yield these sources (default: all) by ID, with their quoted lines and the lines around them. Secrets are
         redacted."""
@@ -179,9 +203,11 @@ class SourceLedger(Struct):
                 source = msgspec.structs.replace(
                     source, query=self._redact(identity, source.query, redact.find_secrets(source.query))
                 )
-            data = zlib.decompress(packed) if quoted and packed is not None else None
+            data = _unpack(packed) if quoted and packed is not None else None
             if quoted and data is None and (earlier := self._excerpts.get(identity)):
-                lines = {number: line for excerpt in earlier for number, line in excerpt.source.lines.items()}
+                lines = {
+                    number: line for excerpt in earlier for number, line in msgspec.json.decode(excerpt.lines).items()
+                }
                 source = msgspec.structs.replace(source, lines=lines)
                 if set(quoted).difference(*(excerpt.quoted for excerpt in earlier)):
                     data = self._read_again(source)  # another collector refers to further lines
@@ -198,19 +224,17 @@ class SourceLedger(Struct):
             else:
                 spans = redact.find_secrets(text)
             content = _split(self._redact(identity, text, spans), source)
-            numbers = sorted(
-                {
-                    number
-                    for line in set(quoted)
-                    for number in range(line - CONTEXT, line + CONTEXT + 1)
-                    if 1 <= number <= len(content)
-                }
-            )
-            excerpt = {sys.intern(str(number)): content[number - 1].rstrip("\r")[:400] for number in numbers}
+            numbers = {line + offset for line in set(quoted) for offset in _OFFSETS}
+            last = len(content)
+            excerpt = {
+                f"{number}": content[number - 1].rstrip("\r")[:400] for number in sorted(numbers) if 0 < number <= last
+            }
             yield identity, msgspec.structs.replace(source, lines=excerpt)
 
     def _redact(self, identity: str, text: str, spans: list[tuple[int, int]]) -> str:
         """Return a text of a source without secrets. `spans`: the result of `find_secrets`."""
+        if not spans and identity not in self._hidden:
+            return text
         known = redact.KnownValues([*_lines_of(text, spans), *self._hidden.get(identity, ())])
         return redact.remove_values(redact.replace_spans(text, spans), [known] if known.count else [])
 
@@ -225,18 +249,22 @@ class SourceLedger(Struct):
         return data if hashlib.sha256(data).hexdigest() == source.sha256 else None
 
 
-def _prepare(data: bytes) -> _Content:
+def _prepare(data: bytes, *, is_plain: bool = False) -> _Content:
     """Compress a file and search it for secrets, once for all of its readers."""
 
     def search() -> _Content:
         text = _decode(data)
         spans = redact.find_secrets(text)
-        return _Content(zlib.compress(data, 1), spans, _lines_of(text, spans))
+        return _Content(_PLAIN + data if is_plain else zlib.compress(data, 1), spans, _lines_of(text, spans))
 
     def measure(content: _Content) -> int:
         return len(content.packed) + _SPAN_BYTES * len(content.spans) + sum(map(len, content.secrets))
 
     return memo.remember(("secrets", hashlib.sha256(data).digest()), search, measure)
+
+
+def _unpack(packed: bytes) -> bytes:
+    return packed[1:] if packed.startswith(_PLAIN) else zlib.decompress(packed)
 
 
 def _lines_of(text: str, secrets: Iterable[tuple[int, int]]) -> set[str]:

@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 from msgspec import Struct
 from msgspec.structs import astuple, replace
 
+from auditor.evidence.consistency import list_values
 from auditor.evidence.context import CollectContext
 from auditor.model.place import At
 from auditor.model.record import Fact
@@ -44,15 +45,19 @@ class Redactor:
         record, known = without_secrets(record), self._known_values(sources)
         return _map_texts(record, lambda text: self._remove_known(text, known)) if known else record
 
-    def fact(self, identity: str, fact: Fact, places: list[At]) -> tuple[str, Fact]:
-        """Return the ID and the fact without secrets. IDs that differ only in a secret get a number."""
-        sources = [at.source for at in places]
+    def fact(self, identity: str, fact: Fact) -> tuple[str, Fact, list[At]]:
+        """Return the ID and the fact without secrets, and its locations. IDs that differ only in a secret get a number."""
+        values = list_values(fact)
+        texts, sources = [identity, *values.texts], {at.source for at in values.places}
+        is_clean = list(map(_remove_secrets, texts)) == texts and without_secrets(values.others) is values.others
+        if is_clean and not self._known_values(sources):
+            return identity, fact, values.places
         redacted, fact = self.record(identity, sources), self.record(fact, sources)
         if redacted != identity:
             numbers = self._identities.setdefault(redacted, {})
             number = numbers.setdefault(identity, len(numbers) + 1)
             redacted += f"~{number}" if number > 1 else ""
-        return redacted, fact
+        return redacted, fact, values.places
 
     def _remove_known(self, text: str, known: list[redact.KnownValues]) -> str:
         """Return a text without these secrets. A name in `scope.production` stays, because a change could otherwise hide

@@ -23,7 +23,7 @@ SEPARATORS = "/#@|"
 """Characters that can follow a path in the ID of a nested resource."""
 
 
-class Record(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+class Record(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, gc=False):
     """Base class of all records: immutable, with keyword arguments only. Unknown fields are an error when a record is
     decoded."""
 

@@ -21,6 +21,11 @@ _GOOGLE_MEMBER = re.compile(
 _WAIVERS = "organization/waiver/"
 
 
+def may_be_variant(text: str) -> bool:
+    """Return False if `resource_id` changes no ID in a text."""
+    return " " in text or "google_" in text
+
+
 def resource_id(identity: str) -> str:
     """Return the ID of a variant, or of a part of it, without the suffix of the variant."""
     if identity.startswith(_WAIVERS):  # each waiver is a resource, also if it names a variant

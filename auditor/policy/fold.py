@@ -16,8 +16,8 @@ Each resource has exactly one status. If facts are replaced by gaps, no addition
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
-from functools import cached_property
+from collections.abc import Callable, Iterable, Mapping
+from functools import cache, cached_property
 
 from msgspec import Struct
 
@@ -111,9 +111,10 @@ class EvidenceIndex:
     ) -> None:
         self.jobs = jobs or {}
         self.containers = containers
-        self._find_container = container_finder(containers)
+        find_container = container_finder(containers)
+        self.container: Callable[[str], str] = cache(lambda path: find_container(path) or ORGANIZATION)
+        """Returns the innermost container of a path, or the organization if it is in none."""
         self.readable = frozenset(readable)
-        self._container_by_path: dict[str, str] = {}  # a cache, because each control needs the container of a resource
         self.gaps: dict[str, list[tuple[int, str]]] = defaultdict(list)
         """Fact type or field -> number and path of each gap."""
         self.unapplied: dict[str, int] = {}
@@ -123,13 +124,6 @@ class EvidenceIndex:
                 self.unapplied[gap.path] = number
             else:
                 self.gaps[gap.kind].append((number, gap.path))
-
-    def container(self, path: str) -> str:
-        """Return the innermost container of a path, or the organization if it is in none."""
-        container = self._container_by_path.get(path)
-        if container is None:
-            container = self._container_by_path[path] = self._find_container(path) or ORGANIZATION
-        return container
 
     def unapplied_gaps(self, subject: str) -> list[int]:
         """Return the gaps for rejected files that contain a resource. If there are none, return those in its container,
@@ -226,7 +220,8 @@ def _affecting_gaps(control: Control, subjects: set[str], index: EvidenceIndex) 
     reads, looks_up = ([name.removeprefix(ABSENT) for name in names] for names in (control.reads, control.looks_up))
     subjects_and_parents: set[str] | None = None
     by_job: dict[str, list[str]] = defaultdict(list)
-    for subject in subjects if control.in_pipeline and index.gaps else ():
+    has_job_gaps = control.in_pipeline and any(kind.startswith("job.") for kind in index.gaps)
+    for subject in subjects if has_job_gaps else ():
         for parent in prefixes(subject):
             by_job[parent].append(subject)
     for kind, gaps in index.gaps.items():

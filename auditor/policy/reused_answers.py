@@ -130,10 +130,20 @@ class ReusingPolicies(Policies):
 
 def _keys(query: bytes, document: bytes) -> tuple[bytes, bytes]:
     """Return the hashes of a query and a document, without and with the time of the audit."""
+    time, rest = _split_time(document)
+    digest = hashlib.sha256(query)
+    digest.update(rest)
+    timeless = digest.digest()
+    digest.update(time)
+    return timeless, digest.digest()
+
+
+def _split_time(document: bytes) -> tuple[bytes, bytes]:
+    """Return the time in a document, and all other fields. Those from `Shards` need not be decoded."""
+    first, _, rest = document.partition(b"\n")
+    with suppress(msgspec.DecodeError):
+        if rest and tuple(_decode_fields(first.removesuffix(b",") + b"}")) == TIME_FIELDS:
+            return first, rest
     fields = _decode_fields(document)
     time = {name: fields.pop(name, None) for name in TIME_FIELDS}
-    digest = hashlib.sha256(query)
-    digest.update(msgspec.json.encode(fields))
-    timeless = digest.digest()
-    digest.update(msgspec.json.encode(time))
-    return timeless, digest.digest()
+    return msgspec.json.encode(time), msgspec.json.encode(fields)

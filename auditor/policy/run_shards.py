@@ -52,7 +52,7 @@ class _ShardOutput:
     """The output of one control for the evidence of one or more containers."""
 
     def __init__(self, control: Control, answers: Answers, index: EvidenceIndex) -> None:
-        self._error, self._output = "", ControlOutput()
+        self._error = ""
         self._by_container: dict[str, ControlOutput] | None = None
         try:
             self._output = _control_output(answers[control.id])
@@ -60,7 +60,7 @@ class _ShardOutput:
             self._error = f"The policy returned an invalid failure: {error}."
         except _EngineFailure as error:
             self._error = str(error)
-        if control.per == "either":
+        if control.per == "either" and not self._error:
             self._by_container = _split_by_container(self._output, index)
 
     def for_container(self, container: str) -> ControlOutput:
@@ -69,9 +69,11 @@ class _ShardOutput:
         if self._error:
             return ControlOutput(errors={container: self._error})
         output = self._output if self._by_container is None else self._by_container.get(container, ControlOutput())
-        stray = next((failure.subject for failure in output.failures if failure.subject not in output.subjects), None)
-        if stray is not None:
-            return ControlOutput(errors={container: f"The policy reports `{stray}`, which is not in its `subjects`."})
+        for failure in output.failures:
+            if (stray := failure.subject) not in output.subjects:
+                return ControlOutput(
+                    errors={container: f"The policy reports `{stray}`, which is not in its `subjects`."}
+                )
         return output
 
 
@@ -82,9 +84,7 @@ class _EngineFailure(Exception):
 def _control_output(answer: Value | QueryFailure) -> ControlOutput:
     if isinstance(answer, QueryFailure):
         raise _EngineFailure(str(answer.error))
-    return ControlOutput(
-        {_subject_id(subject) for subject in answer.subjects}, [_failure(item) for item in answer.failures]
-    )
+    return ControlOutput(set(map(_subject_id, answer.subjects)), list(map(_failure, answer.failures)))
 
 
 def _split_by_container(output: ControlOutput, index: EvidenceIndex) -> dict[str, ControlOutput]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from itertools import groupby
 from typing import Any
 
 import msgspec
@@ -59,10 +60,9 @@ class Shards:
             common = {kind: [*common.get(kind, ()), *clusters.get(kind, ())] for kind in {*common, *clusters}}
         self._by_reference = _by_reference(clusters) if self._follows else {}
         self._common = {kind: self._facts(kind, ids) for kind, ids in common.items()}
+        self._time = encode({"as_of": evidence.as_of, "period": evidence.period})[:-1] + b",\n"
         self._base: dict[str, Any] = {
-            "as_of": evidence.as_of,
-            "period": evidence.period,
-            "scope": evidence.scope,
+            "scope": msgspec.Raw(encode(evidence.scope)),
             **{kind: msgspec.Raw(encode(self._common.get(kind, {}))) for kind in KINDS},
         }
         containers = (
@@ -76,12 +76,13 @@ class Shards:
         self.without_own_facts = frozenset(name for name in self.names if name not in self._by_container)
 
     def document(self, name: str) -> bytes:
-        """Return the document of one container as JSON."""
+        """Return the document of one container as JSON. Its first line contains only the time of the audit."""
         ids_by_type = self._by_container.get(name, {})
         own = {kind: self._facts(kind, ids) for kind, ids in ids_by_type.items()}
         for kind, identity in self._referenced_in_clusters(ids_by_type):
             own.setdefault(kind, {}).update(self._facts(kind, [identity]))
-        return encode({**self._base, **{kind: {**self._common.get(kind, {}), **facts} for kind, facts in own.items()}})
+        fields = {**self._base, **{kind: {**self._common.get(kind, {}), **facts} for kind, facts in own.items()}}
+        return self._time + memoryview(encode(fields))[1:]
 
     def _referenced_in_clusters(self, ids_by_type: Ids) -> Iterator[tuple[str, str]]:
         """Yield the type and ID of each fact in clusters to which these facts refer, in the fields of `follows`."""
@@ -133,17 +134,15 @@ def _facts_by_shard(
     by_container: dict[str, Ids] = defaultdict(lambda: defaultdict(list))
     for kind in KINDS:
         facts = getattr(evidence, kind) if kind in fact_types else ()
-        for identity in facts:
-            if origin and facts[identity].origin != origin:
-                continue
-            if without and not without.isdisjoint(prefixes(identity)):
-                continue
-            container = index.container(identity)
+        selected = [identity for identity in facts if facts[identity].origin == origin] if origin else facts
+        if without:
+            selected = [identity for identity in selected if without.isdisjoint(prefixes(identity))]
+        for container, ids in groupby(selected, index.container):
             container_type = index.container_type(container)
             if _is_common(per, container_type):
-                (clusters if container_type == "cluster" and per == "repository" else common)[kind].append(identity)
+                (clusters if container_type == "cluster" and per == "repository" else common)[kind] += ids
             elif container_type == per:
-                by_container[container][kind].append(identity)
+                by_container[container][kind] += ids
     return common, clusters, by_container
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from auditor.model.control import STATUSES
-from auditor.model.variants import resource_id
+from auditor.model.variants import may_be_variant, resource_id
 from auditor.policy.fold import SubjectResult
 
 Row = tuple[SubjectResult, int | None]
@@ -14,7 +14,8 @@ Row = tuple[SubjectResult, int | None]
 
 def combine_variants(rows: list[Row]) -> list[Row]:
     """Return one result for each resource. It has the most severe status, and the findings of all variants with it."""
-    if all(resource_id(result.subject) == result.subject for result, _ in rows):
+    subjects = [result.subject for result, _ in rows]
+    if not may_be_variant("".join(subjects)) or list(map(resource_id, subjects)) == subjects:
         return rows
     groups: dict[str, list[Row]] = {}
     for row in rows:

@@ -266,7 +266,7 @@ def test_the_cache_contains_no_secret(folder, audits):
     audits.collect(folder)
     content = b"".join(map(zlib.decompress, msgspec.msgpack.decode(audits.objects["files"])["entries"].values()))
     assert b"apply: {stage" in content
-    assert token.encode() not in content
+    assert token.encode() not in content + b"".join(audits.objects.values())
     assert b"not quoted" not in content
 
 

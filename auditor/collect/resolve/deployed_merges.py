@@ -22,9 +22,10 @@ _MAX_CHAIN = 3
 
 
 def find_deployed_merges(
-    pipelines: Mapping[str, Pipeline], jobs: Mapping[str, Job], scope: Scope
+    pipelines: Mapping[str, Pipeline], jobs: Mapping[str, Job], scope: Scope, read: Container[str] = ()
 ) -> dict[str, list[DeployedMerges]]:
-    """Return the pushes that deploy the application to production, for each repository. If a Git tag does, only tags count."""
+    """Return the pushes that deploy the application to production, for each repository. If a Git tag does, only tags count.
+    `read`: all repositories with pipelines, if `pipelines` contains only some of them."""
     by_repository: dict[str, list[str]] = {}
     for identity in pipelines:
         by_repository.setdefault(identity.partition("#")[0], []).append(identity)
@@ -32,7 +33,7 @@ def find_deployed_merges(
     for _, job in candidates(jobs, "event", "repository_dispatch", "workflow_dispatch"):
         if job.dispatches:
             senders.setdefault(job.pipeline.partition("#")[0], []).append(job)
-    merges = _find_possible_merges(pipelines, jobs, senders, by_repository)
+    merges = _find_possible_merges(pipelines, jobs, senders, by_repository, read or by_repository)
     by_tag: dict[str, list[DeployedMerges]] = {}
     for _, job in candidates(jobs, "verb", *_VERBS):
         deployments = [
@@ -70,11 +71,12 @@ def _find_possible_merges(
     jobs: Mapping[str, Job],
     senders: Mapping[str, list[Job]],
     by_repository: Mapping[str, list[str]],
+    read: Container[str],
 ) -> dict[str, list[DeployedMerges]]:
     """Return the pushes that possibly deploy, for each repository in which no other job possibly deploys tags."""
     unknown = [job for _, job in candidates(jobs, "touches", None) if job.touches is None]
     possible = [job for job in unknown if not job.possible_changes or "deploy" in job.possible_changes]
-    possible += [job for group in senders.values() for job in group if _hands_over(job, by_repository)]
+    possible += [job for group in senders.values() for job in group if _hands_over(job, read)]
     merges: dict[str, list[DeployedMerges]] = {}
     by_tag: set[str] = set()
     for job in possible:

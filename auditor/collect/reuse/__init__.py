@@ -25,7 +25,7 @@ from auditor.collect.reuse import file_access
 from auditor.collect.reuse.entries import Entries, Entry
 from auditor.collect.reuse.outcomes import Folder, Outcomes
 from auditor.collect.reuse.recording import Inputs, Recording
-from auditor.collect.runner import EvidenceBuilder, Task
+from auditor.collect.runner import EvidenceBuilder, Task, UsedFacts
 from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
 from auditor.evidence.reuse import RunCache
@@ -201,7 +201,7 @@ def _read_part(context: CollectContext, part: tuple[Folder, _Work]) -> Entry | N
         with file_access.watch(recording):
             unread.add_checkout(root, prefix, is_outermost, observed.products)
         return Entry(recording.finish(), unread=unread)
-    gathered, task = EvidenceBuilder(), Task(collectors.load(work.collector), work.options)
+    gathered, task = EvidenceBuilder(UsedFacts(), UsedFacts()), Task(collectors.load(work.collector), work.options)
     recording.add("field", "pages")
     if task.collector.JOINT:  # the name of the folder can indicate that it contains environments
         recording.add("field", "root")

@@ -11,6 +11,7 @@ from typing import Any
 
 import msgspec
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor import package_data
 from auditor.collect.reuse.outcomes import Folder
@@ -80,6 +81,21 @@ class _File(Struct, frozen=True):
 
 
 _decode_entry = msgspec.msgpack.Decoder(Entry).decode
+_decode_blocks = msgspec.msgpack.Decoder(dict[str, list[bytes]]).decode
+
+
+def _pack(entry: Entry) -> bytes:
+    """Compress an entry. The blocks of its facts follow as they are, because the large ones are already compressed."""
+    rest = replace(entry, facts={kind: (numbers, []) for kind, (numbers, _) in entry.facts.items()})
+    blocks = {kind: own for kind, (_, own) in entry.facts.items()}
+    return zlib.compress(msgspec.msgpack.encode(rest), 1) + msgspec.msgpack.encode(blocks)
+
+
+def _unpack(data: bytes) -> Entry:
+    stream = zlib.decompressobj()
+    entry, blocks = _decode_entry(stream.decompress(data)), _decode_blocks(stream.unused_data)
+    entry.facts = {kind: (numbers, blocks[kind]) for kind, (numbers, _) in entry.facts.items()}
+    return entry
 
 
 class Entries:
@@ -108,8 +124,8 @@ class Entries:
     def find(self, key: bytes) -> Entry | None:
         """Return the entry of the previous audit, None if there is none or it is damaged."""
         try:
-            return _decode_entry(zlib.decompress(self._old.entries[key])) if key in self._old.entries else None
-        except (zlib.error, msgspec.MsgspecError, UnicodeDecodeError):
+            return _unpack(self._old.entries[key]) if key in self._old.entries else None
+        except (zlib.error, KeyError, msgspec.MsgspecError, UnicodeDecodeError):
             return None
 
     def keep(self, key: bytes) -> None:
@@ -121,7 +137,7 @@ class Entries:
         if not key or entry.inputs is None:
             return False
         try:
-            self._new[key] = zlib.compress(msgspec.msgpack.encode(entry), 1)
+            self._new[key] = _pack(entry)
         except UnicodeEncodeError:  # a file name that is not UTF-8
             return False
         return True

@@ -12,6 +12,7 @@ import sys
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from pathlib import PurePath
 from typing import Any
 
 from auditor import importing
@@ -55,6 +56,7 @@ def _wrap(function: Callable[..., Any], query: FileQuery) -> Callable[..., Any]:
         if inputs.state.recorder is not None:
             if options.get("dir_fd") is not None:
                 inputs.prevent_reuse()
+            path = os.fspath(path) if isinstance(path, PurePath) else path
             _report(query if options.get("follow_symlinks", True) else "lstat", path)
         return function(path, **options)
 
@@ -76,5 +78,5 @@ def _on_event(event: str, arguments: tuple[Any, ...]) -> None:
 
 def _report(query: FileQuery, path: Any, detail: str = "") -> None:
     if not isinstance(path, int):  # a descriptor was reported when it was opened
-        name = os.fsdecode(path)
+        name = path if type(path) is str else os.fsdecode(path)
         inputs.depend_on(query, name if name.startswith("/") else f"{os.getcwd()}/{name}", detail)  # noqa: PTH109

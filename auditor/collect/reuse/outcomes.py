@@ -23,6 +23,7 @@ from auditor.readers.text.files import Unreadable, git_root
 MAX_HASHED = 64 * 1024 * 1024
 """Bytes of the largest file that is compared. Collectors do not read files of this size."""
 _GIT_CONFIG = "/.git/config"
+_SMALL_CONFIG = 1024
 _LINK = "l"
 """The status of a symbolic link. For all other paths, `stat` and `lstat` are equal."""
 _UNUSED_GIT_SECTIONS = frozenset({"http", "credential", "includeif", "gc", "maintenance", "user", "branch", "safe"})
@@ -82,6 +83,7 @@ class Outcomes:
     def __init__(self, context: CollectContext, folder: Folder) -> None:
         self._context, self._folder = context, folder
         self._fields: dict[str, bytes] = {}
+        encode_place = functools.lru_cache(maxsize=4)(folder.encode)
         self._of_files: dict[str, Callable[[str, str], object]] = {
             "stat": lambda path, _: _status(os.stat(path), path),  # noqa: PTH116 - there are many
             "lstat": lambda path, _: _status(os.lstat(path), path),
@@ -90,7 +92,7 @@ class Outcomes:
             "content": lambda path, _: self._content(path),
             "glob": lambda path, pattern: sorted(folder.relative(str(match)) for match in Path(path).glob(pattern)),
             "objects": lambda path, prefix: find_objects(Path(path), prefix),
-            "place": lambda path, _: folder.encode(context.place_of(Path(path))),
+            "place": lambda path, _: encode_place(context.place_at(path)),
         }
         self._of_context: dict[str, Callable[[str, str], object]] = {
             "checkout": lambda name, _: folder.encode(context.find_checkout(name)),
@@ -117,14 +119,13 @@ class Outcomes:
             raise TypeError(type(error).__name__) from None
 
     def cached(self) -> Callable[[Input], object]:
-        """Return a function like `of` that determines each input once. Use it only to check earlier results."""
+        """Return a function like `of` that keeps the latest values. Use it only to check earlier results."""
 
-        of = functools.cache(self.of)
-
+        @functools.lru_cache(maxsize=4096)
         def outcome(item: Input) -> object:
-            if item[0] == "stat" and (status := of(("lstat", item[1], item[2]))) != _LINK:
+            if item[0] == "stat" and (status := outcome(("lstat", item[1], item[2]))) != _LINK:
                 return status
-            return of(item)
+            return self.of(item)
 
         return outcome
 
@@ -142,7 +143,9 @@ class Outcomes:
                     data += file.read()
         finally:
             os.close(descriptor)
-        return self._hash(_used_git_settings(data) if path.endswith(_GIT_CONFIG) else data)
+        if path.endswith(_GIT_CONFIG):
+            data = _recent_git_settings(data) if len(data) < _SMALL_CONFIG else _used_git_settings(data)
+        return self._hash(data)
 
     def _hash(self, data: bytes) -> object:
         return hashlib.sha256(data).digest(), self._folder.base if self._folder.is_named_in(data) else ""
@@ -193,7 +196,7 @@ def _status(status: os.stat_result, path: str) -> object:
 
 def _list(path: str) -> object:
     with os.scandir(path) as entries:
-        return sorted((entry.name, _entry_type(entry)) for entry in entries)
+        return sorted([(entry.name, _entry_type(entry)) for entry in entries])
 
 
 def _entry_type(entry: os.DirEntry[str]) -> object:
@@ -209,6 +212,9 @@ def _used_git_settings(data: bytes) -> bytes:
     except (Unreadable, UnicodeDecodeError):
         return data
     return repr([item for item in settings if item[0].partition(".")[0] not in _UNUSED_GIT_SECTIONS]).encode()
+
+
+_recent_git_settings = functools.lru_cache(maxsize=1024)(_used_git_settings)
 
 
 def _hash_program(path: str | None) -> bytes:

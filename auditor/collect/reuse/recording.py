@@ -149,10 +149,10 @@ class Recording:
 class _ObservedContext(CollectContext, frozen=True):
     """Each field that a collector reads is an input. A method that selects from a field reports only the selection."""
 
-    def place_of(self, path: Path) -> RepositoryRoot:
-        inputs.depend_on("place", str(path.absolute()))
+    def place_at(self, folder: str) -> RepositoryRoot:
+        inputs.depend_on("place", folder)
         with inputs.unrecorded():
-            return super().place_of(path)
+            return super().place_at(folder)
 
     def find_checkout(self, name: str) -> RepositoryRoot | None:
         inputs.depend_on("checkout", name)

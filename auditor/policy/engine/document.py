@@ -45,7 +45,9 @@ def depth(document: bytes) -> int:
     The function removes everything except quotes and brackets, then pairs of quotes, then strings. After that, it
     removes empty brackets, which is one level each time.
     """
-    brackets = _ESCAPE.sub(b"", document).translate(_FOLD, _DROP).replace(b'""', b"")
+    brackets = (
+        (_ESCAPE.sub(b"", document) if b"\\" in document else document).translate(_FOLD, _DROP).replace(b'""', b"")
+    )
     if b'"' in brackets:
         brackets = b"".join(brackets.split(b'"')[::2])
     rounds = 0

@@ -26,7 +26,7 @@ SEE_ALL = "To list all results, use `--format csv`."
 _EFFECTS = frozenset({"admission_coverage", "attestation_coverage", "workload_refusal", "risk_path", "rule_file"})
 """Fact types that describe the effect of settings elsewhere: admission policies or CODEOWNERS. For other types, two
 findings at one location can have different causes."""
-_WORD = compile_lazily(r"[\w-]+")
+_WORD = compile_lazily(r"([\w-]+)")
 _CODE = compile_lazily(r"`[^`]*`")
 
 
@@ -156,7 +156,8 @@ def _names(*identities: str) -> set[str]:
 
 
 def _mask(text: str, names: set[str]) -> str:
-    return _WORD.sub(lambda word: "\0" if word[0] in names else word[0], text)
+    parts = _WORD.split(text)
+    return "".join(map(dict.fromkeys(names, "\0").get, parts, parts))
 
 
 def without_names(text: str, resource: str) -> str:

@@ -67,7 +67,7 @@ def pieces(report: Report) -> Iterator[str]:
 
 def _encode(value: Any) -> str:
     """Return a value as JSON, indented for the first level."""
-    return encode_value(value).replace("\n", "\n  ")
+    return encode_value([value])[4:-2]  # without the lines of the brackets
 
 
 def encode_value(value: Any) -> str:

@@ -139,7 +139,7 @@ def since_previous_run(report: Report, comparison: Comparison, *, verbose: bool)
         return
     yield Line(Text.assemble((f"New since {since}: ", "bold"), f"{changes.headlines(comparison)[0]}."), 0, 2)
     yield from services.fewer_people(report, comparison, len(comparison.fewer_people) if verbose else FEW_RESULTS)
-    current = changes.results_by_key(report)
+    current = changes.results_by_key(report, comparison.differences)
     entries, others = causes.split(comparison)
     shown = entries if verbose else entries[:FEW_RESULTS]
     for entry in shown:

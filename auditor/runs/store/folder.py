@@ -97,9 +97,10 @@ class Folder:
         """See Objects."""
         for parent, folders, files in os.walk(self.root / folder, onerror=self._raise_unless_missing):
             folders.sort()
+            start = Path(parent, "_").relative_to(self.root).as_posix()[:-1]
             for name in sorted(files):
                 if not name.startswith(TEMPORARY_PREFIX):
-                    yield Path(parent, name).relative_to(self.root).as_posix()
+                    yield start + name
 
     def remove(self, paths: Iterable[str]) -> None:
         """See Objects."""
