@@ -110,8 +110,8 @@ def _collect_folder(
         analyzed.append((pipeline_context, analyze_jobs(pipeline_context)))
     workspace.memo.clear()  # its results refer to the workspace, so only the garbage collector would free them
     yield from decide([job for _, jobs in analyzed for job in jobs.values()], context.scope)
-    for pipeline_context, jobs in analyzed:
-        yield from _pipeline_facts(pipeline_context, jobs)
+    # A list is faster, because the processor then runs the same code for all facts in a row.
+    yield from [item for pipeline_context, jobs in analyzed for item in _pipeline_facts(pipeline_context, jobs)]
 
 
 def _ignored_file_facts(

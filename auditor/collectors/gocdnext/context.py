@@ -169,4 +169,4 @@ def _references(job: Job, pipeline_context: PipelineContext) -> Callable[[str], 
             "output", reference.raw, reference.start, reference.alias, pipeline_context.job_id(reference.job), resolved
         )
 
-    return lambda text: list(map(resolve_reference, expressions.find_references(text)))
+    return lambda text: list(map(resolve_reference, expressions.find_references(text))) if "$" in text else []

@@ -35,14 +35,14 @@ def find_authentication(
     if touches is None:
         return None, ("The actions of the job are unknown.", "")
     changes = [touch for touch in touches if touch.verb != "observe"]
+    if not changes:
+        return "none", ("", "")
     tokens = {token.name for token in job.id_tokens} | {"an ID token"}
     if any(
         touch.credential and touch.credential not in tokens and not is_public_name(touch.credential)
         for touch in changes
     ):
         return "secret", ("", "")
-    if not changes:
-        return "none", ("", "")
     token_names = [token.name for token in job.id_tokens if token.honoured]
     if token_names and (
         any(touch.credential in tokens for touch in changes)
@@ -74,6 +74,9 @@ def is_secret_used(job: Job, pipeline: Pipeline, secret: str) -> bool:
 def _is_name_used(job: Job, secret: str, other_texts: Iterable[str] = ()) -> bool:
     if not secret:
         return False
+    for text in job.inputs.values():  # the usual place
+        if secret in text.text and _contains_name(text.text, secret):
+            return True
     texts = [use.text.text for use in job_texts(job, containing=secret)]
     return any(_contains_name(text, secret) for text in itertools.chain(texts, other_texts))
 
@@ -91,7 +94,12 @@ def _contains_name(text: str, name: str) -> bool:
 
 def record_leaked_inputs(plugin: Plugin, context: JobContext, locate: Callable[[At], At]) -> None:
     """Record secrets in plugin inputs that become command-line arguments or parts of a URL."""
-    for name, text in plugin.inputs.items() if context.secrets else ():
+    if not context.secrets:
+        return
+    has_slash = "/" in str(context.variables)  # otherwise, no variable turns an input into a URL
+    for name, text in plugin.inputs.items():
+        if not (name in _ARGUMENT_INPUTS or "/" in text.text or has_slash):
+            continue
         value = context.fill(text.text)
         if name not in _ARGUMENT_INPUTS and "://" not in value:
             continue

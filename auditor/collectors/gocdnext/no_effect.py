@@ -143,6 +143,8 @@ def _find_unknown_inputs(plugin: Plugin) -> list[Diagnostic]:
     manifest = plugin.manifest
     if manifest is None or plugin.identity.catalogue_name == manifest.name:
         return []
+    if all(map(manifest.inputs.__contains__, plugin.written_inputs)):
+        return []
     known_variables = set(map(variable_name, manifest.inputs))
     return [
         Diagnostic(

@@ -70,17 +70,13 @@ def _build_plugin(
 ) -> Plugin:
     identity = parse_identity(reference.text)
     manifest = load_manifests(version).get(identity.name)
-    variables = list(map(variable_name, written_inputs))
-    names = dict(zip(variables, written_inputs, strict=True))
-    if manifest is not None:
-        names |= _inputs_by_variable(manifest.name, version)
+    known = _inputs_by_variable(manifest.name, version) if manifest is not None else {}
     # upstream: klinux/gocdnext agent/internal/runner/plugin.go, up to 0.93
-    values_by_variable = dict(zip(variables, written_inputs.values(), strict=True)) | dict(environment)
-    inputs = {
-        names[name] if name in names else name.removeprefix(_VARIABLE_PREFIX).lower().replace("_", "-"): text
-        for name, text in values_by_variable.items()
-        if text.text
-    }
+    by_variable = {variable_name(name): (name, text) for name, text in written_inputs.items()}
+    for variable, text in environment.items():
+        name = variable.removeprefix(_VARIABLE_PREFIX).lower().replace("_", "-")
+        by_variable[variable] = by_variable[variable][0] if variable in by_variable else name, text
+    inputs = {known.get(variable, name): text for variable, (name, text) in by_variable.items() if text.text}
     return Plugin(identity, reference, written_inputs, inputs, manifest)
 
 

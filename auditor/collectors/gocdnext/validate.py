@@ -8,6 +8,7 @@ from __future__ import annotations
 from auditor.collectors.gocdnext import scalars
 from auditor.collectors.gocdnext.schema import Either, KeyedMap, ListOf, MapOf, Shape
 from auditor.model.place import At
+from auditor.readers.inputs import identify
 from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic, key_position, position, position_of
 from auditor.readers.text.scalars import resolve_tag
@@ -43,12 +44,12 @@ class _Validator:
         """Check a value. `path` is its path, "" for a job or the file; `job` is the name of the job that contains it,
         or ""."""
         if node.entries is not None or node.items is not None:
-            if (pair := (id(node), id(shape))) in self.seen:
+            if (pair := (identify(node), identify(shape))) in self.seen:
                 return  # a YAML alias: its value was already checked
             self.seen.add(pair)
         elif shape == "text" and node.tag == "str":
             return
-        if isinstance(shape, Either):
+        if type(shape) is Either:
             chosen = {"scalar": shape.scalar, "list": shape.list, "map": shape.map}[node.kind]
             if chosen is None and not node.is_null:
                 allowed = " or ".join(
@@ -57,13 +58,14 @@ class _Validator:
                 self.refuse("wrong-shape", path, f"must be {allowed}, not {_WORDS[node.kind]}", node, job)
             elif chosen is not None:
                 self.value(node, chosen, path, job)
-        elif isinstance(shape, KeyedMap):
+        elif type(shape) is KeyedMap:
             self.level(node, shape, path, job)
-        elif isinstance(shape, MapOf):
+        elif type(shape) is MapOf:
             self.mapping(node, shape, path, job)
-        elif isinstance(shape, ListOf):
+        elif type(shape) is ListOf:
             self.sequence(node, shape, path, job)
         else:
+            assert isinstance(shape, str)
             self.scalar(node, shape, path, job)
 
     def scalar(self, node: Node, shape: str, path: str, job: str) -> None:
@@ -86,7 +88,7 @@ class _Validator:
             if item.tag == "null":
                 message = f"an empty item in `{path}` is ignored"
                 self.ignored.append(_diagnostic("empty-item", job, message, position_of(item)))
-            else:
+            elif not (shape.item == "text" and item.tag == "str" and item.text):
                 self.value(item, shape.item, f"{path}[{index}]", job)
 
     def mapping(self, node: Node, shape: MapOf, path: str, job: str) -> None:
@@ -99,7 +101,7 @@ class _Validator:
                 self.refuse("bad-merge", path, "has a `<<` that does not merge a mapping", value, job)
             elif jobs:
                 self.value(value, shape.value, "", key)
-            else:
+            elif not (shape.value == "text" and value.tag == "str" and value.text):
                 self.value(value, shape.value, f"{path}.{key}", job)
 
     def level(self, node: Node, shape: KeyedMap, path: str, job: str) -> None:

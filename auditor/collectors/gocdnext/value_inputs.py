@@ -60,6 +60,8 @@ class _Variables:
 
 def record_value_inputs(job: Job, context: JobContext, pipeline_context: PipelineContext) -> None:
     """Add the inputs of the script of a job, or of the command of its plugin."""
+    if job.plugin is not None and "command" not in job.plugin.inputs:
+        return
     variables = _Variables(job, context, pipeline_context)
     if job.plugin is not None:
         if variables.has_requests and (command := job.plugin.inputs.get("command")):

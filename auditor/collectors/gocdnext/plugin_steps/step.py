@@ -13,7 +13,7 @@ from auditor.model.place import At
 from auditor.readers.shell.expand import create_field
 from auditor.readers.shell.state import Command
 from auditor.readers.text.located import Text
-from auditor.readers.text.references import mask_references
+from auditor.readers.text.references import split_words
 
 
 class Step(Struct):
@@ -78,12 +78,7 @@ class Step(Struct):
 
         words = []
         for number, line in enumerate(text.text.split("\n")):
-            mask = mask_references(line)
-            start = 0
-            for word in mask.split():
-                start = mask.index(word, start)
-                words.append(create_field(self.context.fill(line[start : start + len(word)]), number))
-                start += len(word)
+            words += [create_field(self.context.fill(word), number) for word in split_words(line)]
         return self.command(
             [program, *before, *words], at=self.input_location("command"), place=locate_line, prefix=prefix
         )
