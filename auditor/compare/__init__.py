@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import closing
 from functools import cached_property
+from itertools import compress
 from pathlib import Path
 
 from msgspec import Struct
@@ -34,6 +35,7 @@ from auditor.policy import waivers
 from auditor.policy.finding_changes import changed_findings, compare_failures
 from auditor.policy.selection import matches_any
 from auditor.policy.status_changes import UNDETERMINED, status_change
+from auditor.readers.inputs import identify
 
 __all__ = ["Changes", "Sides", "compare", "exit_code"]
 
@@ -157,15 +159,18 @@ def _results_to_compare(
 ) -> tuple[dict[Key, Result], dict[Key, Result]]:
     """Return the results of both reports by their current keys, without the passed results that the reports share.
     These are nearly all."""
-    shared = set(map(id, old.results)).intersection([id(r) for r in new.results if r.status == "pass"])
+    moved: set[str] = set()
     if renamed:  # keep the results that lose or gain an earlier result
         subjects = {r.subject for r in old.results}
         moved = {
             name for old_id in subjects if (new_id := rename_id(old_id, renamed)) != old_id for name in (old_id, new_id)
         }
-        shared -= {id(r) for r in old.results if r.subject in moved}
-    before = {(r.control, r.aspect, rename_id(r.subject, renamed)): r for r in old.results if id(r) not in shared}
-    after = {r.key: r for r in new.results if id(r) not in shared}
+    old_ids, new_ids = list(map(identify, old.results)), list(map(identify, new.results))
+    passed = [r.status == "pass" and r.subject not in moved for r in new.results]
+    shared = set(old_ids).intersection(compress(new_ids, passed))
+    earlier = [r for r, identity in zip(old.results, old_ids, strict=True) if identity not in shared]
+    before = {(r.control, r.aspect, rename_id(r.subject, renamed)): r for r in earlier}
+    after = {r.key: r for r, identity in zip(new.results, new_ids, strict=True) if identity not in shared}
     _combine_variants(before, after)
     return before, after
 

@@ -14,7 +14,7 @@ from msgspec import Struct
 
 from auditor.compare.pipelines import find_siblings, match_pipelines
 from auditor.compare.renames import Leaves, find_successors, leaves
-from auditor.evidence.compressed import has_same_record
+from auditor.evidence.compressed import has_same_record, list_different
 from auditor.model import pipeline_ids
 from auditor.model.comparison import FactChange
 from auditor.model.evidence import KINDS, Evidence
@@ -93,8 +93,9 @@ class Changes:
 
     def _compare_kind(self, kind: str) -> Iterator[FactChange]:
         for old, new in ((getattr(self.old, kind), getattr(self.new, kind)), self._live_facts(kind)):
-            before = {self.current_id(identity): identity for identity in old}
-            for identity in sorted({*before, *new}):
+            identities = {*old, *new} if self.renamed else list_different(old, new)
+            before = {self.current_id(identity): identity for identity in sorted(identities) if identity in old}
+            for identity in sorted({*before, *(identity for identity in identities if identity in new)}):
                 if before.get(identity) == identity and has_same_record(old, new, identity):
                     continue
                 was = old[before[identity]] if identity in before else None
@@ -202,6 +203,8 @@ class Changes:
 
     def successor_id(self, identity: str) -> str:
         """Return the ID in the newer document, or the ID of the fact that replaces this one there."""
+        if not self._successors:
+            return self.current_id(identity)
         renamed_prefix = next((prefix for prefix in prefixes(identity) if prefix in self._successors), None)
         return (
             self.current_id(identity)

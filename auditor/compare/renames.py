@@ -41,9 +41,9 @@ def find_successors(old: Evidence, new: Evidence, named_now: Callable[[str], str
     added: dict[str, dict[str, Leaves]] = {}
     for kind in KINDS:
         before, after = getattr(old, kind), getattr(new, kind)
-        renamed = {named_now(identity) for identity in before}
         missing = [identity for identity in before if named_now(identity) not in after]
         if missing:
+            renamed = {named_now(identity) for identity in before}
             removed += [(kind, identity, before[identity]) for identity in missing]
             added[kind] = {
                 new_identity: _fact_leaves(after[new_identity], new.containers)

@@ -50,6 +50,8 @@ def find(
             if folder not in listed:
                 may_exist = present is None or folder.partition("/")[0].lower() in present
                 listed[folder] = _list_files(root, folder, unread) if may_exist else []
+            if not listed[folder]:
+                continue
             pieces = pattern.split("*")
             names.update(
                 folder + name for name in listed[folder] if pieces[-1] in name and matches_pieces(pieces, name)

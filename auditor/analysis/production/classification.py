@@ -47,6 +47,8 @@ def classify_job(job: JobSigns, scope: Scope) -> Iterator[Change]:
     """Yield the changes of a job. A change without a target, or in their namespace, has the stage of the deployments in
     its job. In a job that is named after production, one of its deployments goes there."""
     touches = job.context.actions.touches
+    if not touches:
+        return iter(())
     statuses = {number: _classify(touch, job, scope) for number, touch in enumerate(touches)}
     places = [(touch.tool, touch.environment, touch.namespace, touch.cluster, touch.credential) for touch in touches]
     possible = {places[number]: status for number, status in statuses.items() if status in {"named", "unnamed"}}

@@ -30,13 +30,13 @@ def list_targets(touch: Touch) -> list[str]:
 def on_production(touch: Touch, scope: Scope) -> bool:
     """Return whether an action changes or reads production, like `on_production` in policies/lib/jobs.rego."""
     production = scope.production
-    values = [
-        (touch.namespace or "", production.namespaces),
-        (touch.environment, production.environments),
-        (touch.cluster, [*production.environments, *production.clusters]),
-        (touch.credential, production.secrets),
-    ]
-    return bool(touch.production) or any(name and matches_any(patterns, name) for name, patterns in values)
+    return bool(
+        touch.production
+        or (touch.namespace and matches_any(production.namespaces, touch.namespace))
+        or (touch.environment and matches_any(production.environments, touch.environment))
+        or (touch.cluster and matches_any([*production.environments, *production.clusters], touch.cluster))
+        or (touch.credential and matches_any(production.secrets, touch.credential))
+    )
 
 
 def is_other_environment(names: Iterable[str], scope: Scope, cluster: str = "") -> bool | None:

@@ -29,7 +29,7 @@ _PACKAGE = compile_lazily(r"\.(?:ear|jar|tar|tar\.gz|tgz|war|zip)$")
 def mark_named_deployment(job: JobSigns) -> None:
     """Mark the last such change as a deployment, if the job is named like one and has no other deployment."""
     actions = job.context.actions
-    if any(touch.verb == "deploy" for touch in actions.touches):
+    if not actions.touches or any(touch.verb == "deploy" for touch in actions.touches):
         return
     changes = [touch for touch in actions.touches if _may_deploy(touch, job) and _is_named(touch, job)]
     changes = changes or [touch for touch in actions.touches if _is_named_request(touch, job)]

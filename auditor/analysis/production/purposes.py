@@ -166,6 +166,7 @@ def names_documentation(text: str) -> bool:
     return not _DOCUMENTATION.isdisjoint(_words(text))
 
 
+@partial(cache_short_texts, entries=1024, length=200)
 def names_documentation_site(text: str) -> bool:
     """Return whether a name indicates only documentation, even if it is not published on GitHub Pages."""
     text = re.sub(r"(?i)^build[ _-]+(?:and|&)", "", text)

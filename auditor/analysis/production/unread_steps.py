@@ -78,6 +78,8 @@ class UnreadStep(NamedTuple):
 def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     """Return the unknown commands that deploy, or else those that may do so, the most likely first."""
     actions, declaration = job.context.actions, job.declaration(scope)
+    if not actions.unknown_effects and not job.has_own_runner:
+        return []
     changes = [touch for touch in actions.touches if touch.verb != "observe"]
     changes = [touch for touch in changes if touch.tool != "curl" or not job.clues(touch.at).is_possible]
     effects = [effect for effect in actions.unknown_effects if not job.clues(effect.at).handles_failure]

@@ -405,7 +405,7 @@ class JobContext(Struct, kw_only=True):
 
     def fill(self, text: str) -> str:
         """Replace references to variables that have a single known value."""
-        if "$" not in text:
+        if "$" not in text or "}" not in text:
             return text
         for _ in range(3):
             filled = self._fill_once(text)
@@ -522,7 +522,8 @@ class JobContext(Struct, kw_only=True):
 
 def remove_marks(text: str) -> str:
     """Return a text without internal marks, as it is written in the file."""
-    text = text.replace(UNRESOLVED, "").replace("\ue001", " ").replace(" \ue003", "").replace("\ue003", "")
+    if not text.isascii():
+        text = text.replace(UNRESOLVED, "").replace("\ue001", " ").replace(" \ue003", "").replace("\ue003", "")
     text = _STEP_OF_ACTION.sub("steps.", text) if "steps." in text else text
     return _OUTPUT_OF_JOB.sub("${{ needs.", text) if "${{ jobs." in text else str(text)
 

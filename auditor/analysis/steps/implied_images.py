@@ -150,6 +150,8 @@ def _list_values(clues: Clues) -> set[str]:
 def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> None:
     """Complete the changes that deploy an image of the run: a restart of Pods after the run has pushed a mutable tag, an
     unknown command with the pushed reference in its arguments, and a request or a script for a server without a digest."""
+    if not actions.touches:
+        return
     _add_passed_tags(actions, earlier_jobs)
     _add_pulled_images(actions, earlier_jobs)
     if publishes := _list_pushes_without_digest(actions, earlier_jobs):

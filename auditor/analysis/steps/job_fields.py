@@ -58,7 +58,9 @@ def action_fields(
     if publication == "preview" and "publishes" in missing:  # the controls for releases do not read uploads
         missing.setdefault("uploads", missing.pop("publishes"))
     gaps = [job_gap(identity, name, reason.message, reason.hint, reason.at) for name, reason in missing.items()]
-    fields = dict(zip(ACTIONS, _get_lists(actions), strict=True)) | dict.fromkeys(missing.keys() & ACTIONS)
+    fields = dict(zip(ACTIONS, _get_lists(actions), strict=True))
+    if missing:
+        fields |= dict.fromkeys(missing.keys() & ACTIONS)
     fields |= {"dispatches": actions.dispatches, "merges": actions.merges} | inputs
     fields["unread_tasks"] = list(dict.fromkeys(map(str, actions.unread_tasks))) or UNSET
     if "touches" in missing and actions.possible_changes:
@@ -83,6 +85,8 @@ def job_gap(identity: str, field: str, reason: str, hint: str, at: At) -> Gap:
 def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
     """Yield a gap for attestations with unknown content, an image with an unknown tag, a migration with an unknown
     script or result, and a smoke test with an uncertain target."""
+    if not (actions.attests or actions.publishes or actions.touches or actions.smokes):
+        return
     for name, reason in (
         ("body", "the pipeline does not show the content of {}"),
         ("source", "the pipeline does not show what {} was generated from"),
@@ -114,6 +118,8 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
 
 def _find_setting_gaps(identity: str, fields: Mapping[str, Any]) -> Iterator[Gap]:
     """Yield a gap for a chart with unknown settings, and for a release that may create its tag."""
+    if not (fields["releases"] or fields["tag_creations"]):
+        return
     for name, reason, hint in (
         (
             "releases.settings",
@@ -140,7 +146,7 @@ def _names_publication(command: str) -> bool:
 def _find_unknown_publication(actions: Actions, secrets: Collection[str]) -> Remark | None:
     """Return a command with an unknown effect that may publish an image. If only a word in the command suggests this,
     the job must have credentials for a registry."""
-    if actions.publishes:
+    if actions.publishes or not actions.unknown_effects:
         return None
     has_access = any(map(REGISTRY.search, secrets))
     effects = (

@@ -39,14 +39,15 @@ def run_script(
     pipefail: bool = False,
     constants: Constants | None = None,
     note_work: Callable[[int], None] = lambda _: None,
+    may_repeat: bool = True,
 ) -> State:
     """Evaluate a script and add its effects to `context.actions`. If the script cannot be parsed, all actions become
     unknown.
 
     `locate` returns the location of a line, counted from 0. `find_script` returns a script of the repository that this
     script calls. `errexit`, `pipefail`: the shell is started with these options. Files that earlier scripts of the job
-    wrote still exist. `constants`: the values that select the branches of `if` and `case`. `note_work`: as in
-    `run_once`. Returns the state at the end of the script.
+    wrote still exist. `constants`: the values that select the branches of `if` and `case`. `note_work`,
+    `may_repeat`: as in `run_once`. Returns the state at the end of the script.
     """
     known_variables = {
         name: values for name, values in context.variables.items() if any(values) and name not in context.secrets
@@ -70,7 +71,7 @@ def run_script(
         repository=describe_repository(context.workspace, context.find_own_path),
         constants=constants or Constants(),
     )
-    state, error = run_once(text, state, needs_all_variables=True, note_work=note_work)
+    state, error = run_once(text, state, needs_all_variables=True, note_work=note_work, may_repeat=may_repeat)
     if isinstance(error, ShellError):
         _mark_unreadable(context, f"the script cannot be parsed: {error.reason}", locate(error.line))
     elif error is not None:

@@ -32,6 +32,8 @@ def _read_error(name: str, error: OSError) -> Unreadable:
 
 def join_path(folder: str, name: str) -> str:
     """Join a folder and a path, and resolve `.` and `..` if possible."""
+    if folder in {"", "."} and "/" not in name:
+        return str(name) or "."
     parts = list[str]()
     for part in f"{folder}/{name}".split("/"):
         if part == ".." and parts and parts[-1] != "..":
@@ -67,7 +69,7 @@ class Workspace(Struct):
         relative = self.relative_path(name, "$*?\n\0")
         if not relative or ".." in relative.split("/"):
             return None
-        return next((root / relative for root in self.roots if os.path.lexists(root / relative)), None)
+        return next((root / relative for root in self.roots if os.path.lexists(f"{root}/{relative}")), None)
 
     def folder(self, name: str) -> Path | None:
         """Return the local path of a folder, None if it does not exist. Raises Unreadable."""
@@ -207,7 +209,9 @@ class Workspace(Struct):
         characters."""
         relative = name.removeprefix(f"{self.mount}/").removeprefix("./")
         return (
-            "" if relative.startswith(("/", "~")) or set(relative) & set(refused) or len(relative) > 400 else relative
+            ""
+            if relative.startswith(("/", "~")) or any(map(relative.__contains__, refused)) or len(relative) > 400
+            else relative
         )
 
 

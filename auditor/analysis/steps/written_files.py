@@ -32,8 +32,9 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
     actions.digest_files = {}  # to see the files of this command, which can have the names of earlier ones
     interpret(command, context)
     names = [name for name in command.writes if not name.startswith(_STREAMS) and name != context.output_file]
+    if actions.sboms:
+        names += [name for name, sbom in actions.sboms.items() if sboms.get(name) is not sbom]
     written = {name: JobFile(name=name) for name in names}
-    written |= {name: JobFile(name=name) for name, sbom in actions.sboms.items() if sboms.get(name) is not sbom}
     for name, kind in actions.digest_files.items():
         written[name] = JobFile(origin=written_origin(kind, command, context))
     actions.digest_files = digest_files | actions.digest_files
@@ -46,7 +47,7 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
             files.edited_kustomizations[setting.at] = locate_file(".", context)
     rendered = manifests.rendered_images(command, context, helm_images.template_images)
     written |= {name: JobFile(images=images) for name, images in rendered.items()}
-    if len(files.by_path) < MAX_FILES:
+    if written and len(files.by_path) < MAX_FILES:
         files.by_path |= {locate_file(name, context): file for name, file in written.items()}
 
 

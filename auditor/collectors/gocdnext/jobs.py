@@ -69,7 +69,7 @@ def job_facts(pipeline_context: PipelineContext, analyzed: Mapping[str, JobSigns
         add_pushed_images(actions, earlier_actions)
         across_jobs.add_smoke_tests(actions, earlier_actions, pipeline_context.scope)
         across_jobs.resolve_release_tags(actions, earlier_actions, by_tag=by_tag)
-        earlier = {pipeline_context.job_id(other.name): analyzed[other.name].context for other in (*jobs_before, job)}
+        earlier = {analyzed[other.name].identity: analyzed[other.name].context for other in (*jobs_before, job)}
         actions.inputs += list_job_inputs(job, earlier, pipeline_context)
         yield from _build_job(
             job, analyzed[name], pipeline_context, preceding=jobs_before, services=name == first_executable
@@ -163,7 +163,9 @@ def _analyze_steps(job: Job, context: JobContext, pipeline_context: PipelineCont
         _analyze_plugin(plugin, context, pipeline_context)
         record_leaked_inputs(plugin, context, pipeline_context.locate)
     elif job.script:
-        run_script(*pipeline_context.join_script(job.script), context, constants=script_constants(context))
+        run_script(
+            *pipeline_context.join_script(job.script), context, constants=script_constants(context), may_repeat=False
+        )
         note_missing_outputs(context)
         finish_downloads(context)
 

@@ -15,6 +15,7 @@ from auditor.readers.text.files import PRUNED, Unreadable, find_work_tree
 
 EMPTY_SUBMODULE = "a submodule that is not checked out. Run `git submodule update --init`"
 NOT_IN_SPARSE_CHECKOUT = "not in this sparse checkout. Run `git sparse-checkout disable`"
+_OF_SPECIAL_CLONES = (".gitmodules", ".git/commondir", ".git/config.worktree")
 _MAX_CONFIG = 1024 * 1024
 
 
@@ -60,6 +61,8 @@ def _owner(remote: str) -> str:
 
 def missing_parts(folder: Path) -> Iterator[tuple[Path, str]]:
     """Yield each part of a folder that is not in the work tree, with the reason."""
+    if _is_complete(str(folder)) or (_is_plain_folder(folder) and _is_complete(str(folder.parent))):
+        return
     resolved = folder.resolve()
     top = find_work_tree(resolved)
     if top is None:
@@ -71,6 +74,22 @@ def missing_parts(folder: Path) -> Iterator[tuple[Path, str]]:
     for name in _outermost(top, _omitted_files(top, _index_time(top))):
         if (base / name).is_relative_to(folder.absolute()):
             yield folder / (base / name).relative_to(folder.absolute()), NOT_IN_SPARSE_CHECKOUT
+
+
+def _is_complete(root: str) -> bool:
+    """Return True for the root of an ordinary clone without submodules. This needs few calls of the system."""
+    if not os.path.isfile(f"{root}/.git/HEAD"):  # noqa: PTH113
+        return False
+    try:
+        has_others = any(os.path.lexists(f"{root}/{name}") for name in _OF_SPECIAL_CLONES)
+        return not (has_others or _enables_sparse_checkout(read_text(f"{root}/.git/config", _MAX_CONFIG)))
+    except Unreadable:
+        return False
+
+
+def _is_plain_folder(folder: Path) -> bool:
+    """Return whether a folder belongs to the same work tree as its parent."""
+    return folder.name != ".." and not (os.path.islink(folder) or os.path.lexists(f"{folder}/.git"))  # noqa: PTH114
 
 
 def _empty_submodules(root: Path, level: int = 0) -> Iterator[Path]:
@@ -109,7 +128,7 @@ def _enables_sparse_checkout(config: str) -> bool:
 def omitted_files(root: Path) -> tuple[str, ...]:
     """Return the files of the work tree `root` that are missing because of a sparse checkout. A folder ends with `/` if
     its files are unknown."""
-    return _omitted_files(root, _index_time(root))
+    return () if _is_complete(str(root)) else _omitted_files(root, _index_time(root))
 
 
 @functools.lru_cache(maxsize=64)

@@ -87,7 +87,7 @@ def git_info(root: Path) -> GitInfo:
     return GitInfo(remote, branch, reasons, hint)
 
 
-def read_text(path: Path, limit: int) -> str:
+def read_text(path: Path | str, limit: int) -> str:
     return files.read(path, limit=limit).decode("utf-8", errors="replace")
 
 

@@ -46,6 +46,7 @@ _MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
 _TASK_OPTIONS = frozenset(
     {"-C", "-F", "-f", "-p", "--base", "--directory", "--exclude", "--file", "--filter", "--projects"}
 )
+_PHRASE_PROGRAMS = frozenset(words[0] for _, words in _PHRASES)
 _EXIT_CODE_FROM = frozenset({"--exit-code-from"})  # the service of Compose whose result counts
 _SESSION_OPTIONS = frozenset({"-e", "-s", "--session", "--sessions"})
 _TEST_TASK = compile_lazily(r"(?:test|spec|parallel:spec|parallel:test)(?::(?!prepare|db)[\w:]+)?")
@@ -144,7 +145,7 @@ def record_check(command: Command, context: JobContext) -> bool:
         for session in ",".join(sessions).split(","):
             _add_check("lint" if _kinds(session) == ["lint"] or session == "pre-commit" else "tests", command, context)
         return True
-    if name in LINTERS | TESTERS:
+    if name in LINTERS or name in TESTERS:
         if "--version" not in words and words[:1] != ["version"] and (name not in _VERBS or _VERBS[name] & set(words)):
             _add_check("lint" if name in LINTERS else "tests", command, context)
         return True
@@ -232,13 +233,15 @@ def _record_plugin_image(command: Command, context: JobContext) -> None:
 def record_check_command(command: Command, context: JobContext) -> None:
     """Record the check of a program that also does other work, such as `rails test` or `terraform validate`."""
     name, given = command.name, set(command.words[1:])
-    for kind, words in _PHRASES:
+    for kind, words in _PHRASES if name in _PHRASE_PROGRAMS else ():
         if words[0] == name and given.issuperset(words[1:]) and given.isdisjoint({"--version", "version"}):
             _add_check(kind, command, context)
     if name in {"docker", "docker-compose"} and compose.builds_services(command, context):
         _add_check("build", command, context)
     service = options.parse(command.words[1:], _EXIT_CODE_FROM).last(*_EXIT_CODE_FROM) if "up" in given else ""
-    if _kinds(service) == ["tests"] or (name in _FRAMEWORKS and any(map(_TEST_TASK.fullmatch, command.words[1:]))):
+    if (service and _kinds(service) == ["tests"]) or (
+        name in _FRAMEWORKS and any(map(_TEST_TASK.fullmatch, command.words[1:]))
+    ):
         _add_check("tests", command, context)
 
 

@@ -67,7 +67,7 @@ class Run(Struct, frozen=True):
 def list_image_inputs(run: Run, required: Iterable[Actions], scope: Scope) -> Iterator[Input]:
     """Yield the images of a job. `required`: the jobs that must succeed before it."""
     actions = run.contexts[run.job].actions
-    fetched, earlier = actions.fetched, [item for other in required for item in other.fetched.verifications]
+    fetched = actions.fetched
     for reference, at in dict.fromkeys(fetched.containers):
         text = run.expand(reference).removeprefix("docker://")
         if "$" in "".join(split(text)[1:]) or is_reference(text):
@@ -75,6 +75,9 @@ def list_image_inputs(run: Run, required: Iterable[Actions], scope: Scope) -> It
         elif text.strip():
             yield describe_registry("action", text, at)
     touches = [touch for touch in actions.touches if touch.verb in {"deploy", "change"} or touch.commits]
+    if not touches:
+        return
+    earlier = [item for other in required for item in other.fetched.verifications]
     touches = [touch for touch in touches if on_production(touch, scope)] or touches
     if not any(fetched.chart_images.get(touch.at) or any(map(_is_shown, touch.images)) for touch in touches):
         yield from _list_pulled_tags(touches, run)
