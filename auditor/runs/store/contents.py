@@ -12,8 +12,6 @@ MISSING = "is missing"
 CONTENTS = "contents"
 REGISTER = "register"
 """Folder of the register of changes. In place of a month, it selects the contents of readings, which are never pruned."""
-LEVEL = 3
-"""The level of zlib. The default makes contents a seventh smaller, but takes more than twice as long."""
 MAX_BATCH_SIZE = 4 * 1024 * 1024
 """Compressed bytes that are written together."""
 
@@ -42,7 +40,7 @@ class ContentWriter:
         """Add a content and return its hash. It is written by `flush` at the latest."""
         name = hash_content(data)
         if content_path(self.month, name) not in self._existing:
-            self._append(name, zlib.compress(data, LEVEL))
+            self._append(name, zlib.compress(data))
         return name
 
     def add_compressed(self, contents: Mapping[str, bytes | None]) -> bool:

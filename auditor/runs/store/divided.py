@@ -13,7 +13,6 @@ from auditor.evidence.chunks import Read, divide, hash_content
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.model.run import Tree
-from auditor.runs.store.contents import LEVEL
 from auditor.workers import Workers
 
 
@@ -59,7 +58,7 @@ def _divide(document: Evidence | Report, stored: Collection[str]) -> Parts:
     def keep(data: bytes) -> str:
         nonlocal last
         last, name = data, hash_content(data)
-        contents[name] = None if name in stored else zlib.compress(data, LEVEL)
+        contents[name] = None if name in stored else zlib.compress(data)
         return name
 
     tree_name, head = divide(document, keep)
