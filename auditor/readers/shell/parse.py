@@ -30,7 +30,7 @@ from auditor.readers.text.short_texts import cache_short_texts
 
 _CLOSING = frozenset({"then", "else", "elif", "fi", "do", "done", "esac", "}"})
 _ASSIGN = compile_lazily(r"([A-Za-z_][A-Za-z0-9_]*)(?:\[[^\]\n]{0,200}\])?\+?=")
-_PLAIN_ARGUMENT = compile_lazily(r"""(?>[ \t]|\\\n)++([^ \t\n;&|<>()\\'"$`#\[]++)(?![^ \t\n;])""")
+_PLAIN_ARGUMENT = compile_lazily(r"""(?>(?:[ \t]|\\\n)+)([^ \t\n;&|<>()\\'"$`#\[]++)(?![^ \t\n;])""")
 """Blanks and a word without special characters, as most arguments are."""
 _NOTHING: frozenset[str] = frozenset()
 

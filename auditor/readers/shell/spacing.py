@@ -7,7 +7,7 @@ from auditor.readers.shell.words import Cursor, HereDocument, parse_quoted, pars
 from auditor.readers.text.regex import compile_lazily
 
 _KEYWORD = compile_lazily(r"(?:[A-Za-z]+|\[\[|[{}!])(?=[\s;&|()<>]|$)")
-_BLANK = compile_lazily(r"(?>[ \t]++|\\\n|#[^\n]*+)++")
+_BLANK = compile_lazily(r"(?:[ \t]+|\\\n|#[^\n]*)+")
 _REDIRECT = compile_lazily(r"([0-9]*)(&>>|&>|<<<|<<-|<<|<>|<&|>>|>&|>\||>|<)(?!\()")
 
 
