@@ -266,3 +266,19 @@ def test_a_platform_builds_the_dockerfile(tmp_path, deployment, has_dockerfile, 
 def test_a_server_starts_an_image_with_the_long_command_of_docker(tmp_path):
     write(tmp_path, {"ship": job(step("ssh app@shop.example docker container run -d acme/shop:main", "SSH_KEY"))})
     assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+@pytest.mark.parametrize(("title", "migrates"), [("Database migrations badge", False), ("Database migrations", True)])
+def test_a_badge_is_no_migration(tmp_path, title, migrates):
+    write(tmp_path, {"go": job(step("someone/zork@v1", name=title), environment="production")})
+    (found,) = auditing.collect(tmp_path).job.values()
+    assert any(touch.verb == "migrate" for touch in found.touches) is migrates
+
+
+@pytest.mark.parametrize(
+    ("unread", "kind"),
+    [(step("someone/zork@v1", name="Database migrations"), "job.touches.command"), ({"uses": "./gone"}, "job.images")],
+)
+def test_the_evidence_of_an_unread_action_is_consistent(tmp_path, unread, kind):
+    write(tmp_path, {"go": job(CHECKOUT, unread), "ship": PRODUCTION})
+    assert kind in {gap.kind for gap in auditing.consistent_evidence(tmp_path).gaps}

@@ -21,9 +21,9 @@ from auditor.words import clip
 ASPECTS = get_args(Aspect)
 MAX_LINE = 2**31
 _EMPTY_IF_UNKNOWN = frozenset(
-    {"job.touches.production", "job.inputs.outsiders", "job.publishes.tag", "pipeline.starts.sender"}
+    {"job.images", "job.touches.production", "job.inputs.outsiders", "job.publishes.tag", "pipeline.starts.sender"}
 )
-"""Fields that are empty or uncertain instead of `null` if they have a gap."""
+"""Fields that are empty, incomplete or uncertain instead of `null` if they have a gap."""
 _SHARED = frozenset({"access_account", "account_group"})
 """Fact types that all services share. Their IDs are not paths."""
 _GLOB = set("*?")
@@ -183,7 +183,7 @@ def _null_problems(evidence: Evidence) -> Iterator[str]:
                 if not any(gap.kind == null for gap in gaps_of_fact):
                     yield f"{kind} {identity}: {null} is null, but there is no gap for it"
             for gap in gaps_of_fact:
-                if gap.kind not in nulls and gap.kind not in _EMPTY_IF_UNKNOWN:
+                if nulls.isdisjoint({gap.kind, gap.kind.rpartition(".")[0]}) and gap.kind not in _EMPTY_IF_UNKNOWN:
                     yield f"{kind} {identity}: there is a gap for {gap.kind}, but its value is known"
             for at in places:
                 if at.source not in evidence.sources:
