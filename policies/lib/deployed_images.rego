@@ -23,6 +23,7 @@ images contains object.union(image, {"absent": ["unread origins"]}) if {
 	connected := {data.lib.scope.repository_of(other.job) | some other in (_deployed | _of_others)}
 	some deployment in _deployments
 	not deployment.touch.builds_image
+	not _is_stack_without_image(deployment.touch)
 	count([setting | some setting in deployment.touch.images; _names_image(setting)]) == 0
 	repository := data.lib.scope.repository_of(deployment.job)
 	not repository in (connected | _releasing_repositories)
@@ -30,6 +31,11 @@ images contains object.union(image, {"absent": ["unread origins"]}) if {
 	not _is_of_request(image)
 	not _is_for_staging(image, deployment)
 	not _has_own_deployment(image)
+}
+
+_is_stack_without_image(touch) if {
+	touch.tool in {"aws", "az", "cdk", "sam"}
+	not data.lib.platforms.runs_images(touch)
 }
 
 # Deployments to production that build their image, so that no step can sign or attest it first.
