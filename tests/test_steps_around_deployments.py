@@ -162,6 +162,7 @@ def test_the_deployment_of_a_language_model_is_no_key(tmp_path):
     [
         ("cf restage shop", False),
         ("aws rds failover-db-cluster --db-cluster-identifier shop", False),
+        ("aws apprunner pause-service --service-arn shop", False),
         ("aws rds describe-db-clusters", True),
         ("cf target -s shop", True),
         ("cf curl /v3/deployments", True),
@@ -282,3 +283,21 @@ def test_a_badge_is_no_migration(tmp_path, title, migrates):
 def test_the_evidence_of_an_unread_action_is_consistent(tmp_path, unread, kind):
     write(tmp_path, {"go": job(CHECKOUT, unread), "ship": PRODUCTION})
     assert kind in {gap.kind for gap in auditing.consistent_evidence(tmp_path).gaps}
+
+
+@pytest.mark.parametrize(
+    ("command", "files"),
+    [
+        ("cdk deploy", {"infra/stack.py": "#" * 600_000}),
+        ("cdk deploy", {f"infra/stack{number}.py": "" for number in range(301)}),
+        ("wrangler deploy", {"wrangler.toml": "#" * 600_000}),
+        ("node images.js\nssh app@prod.example ./start", {"images.js": "/" * 600_000}),
+    ],
+    ids=["large stack", "many stacks", "large configuration", "large script"],
+)
+def test_a_file_that_was_not_read_may_build_an_image(tmp_path, command, files):
+    (tmp_path / "infra").mkdir()
+    for name, text in {"Dockerfile": "FROM scratch\n", **files}.items():
+        (tmp_path / name).write_text(text)
+    write(tmp_path, {"ship": job(CHECKOUT, LOGIN, step(command, "SSH_KEY"))})
+    assert results(tmp_path, "signatures.release_signs_digest") == {"unknown"}

@@ -153,7 +153,7 @@ class JobSigns(Struct, kw_only=True):
 
     @property
     def hands_over(self) -> bool:
-        """Whether the job starts a workflow of another repository, and one of them is named after deployments."""
+        """Whether the job starts a deployment in another repository, according to the name of the workflow or repository."""
         own = {"", self.identity.partition("#")[0]}
         dispatches = [each for each in self.context.actions.dispatches if each.repository not in own]
         is_named = any(names_deployment(name) for each in dispatches for name in (each.name, each.repository))

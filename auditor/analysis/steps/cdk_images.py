@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
-from itertools import islice
 
 from auditor.analysis.steps.workspace import Workspace, join_path
 from auditor.readers.text.files import Unreadable
@@ -21,11 +19,13 @@ _ASSET = compile_lazily(
 
 def builds_image(workspace: Workspace, folder: str) -> bool:
     """Return whether the infrastructure code of a repository with a Dockerfile defines an image asset. `folder`: where
-    the command runs."""
-    with suppress(Unreadable):
-        names = islice(_list_sources(workspace, folder), MAX_FILES) if workspace.has_dockerfile() else ()
-        texts = (workspace.text(name, {}) or "" for name in names)
-        return any("sset" in text and _ASSET.search(text) for text in texts)
+    the command runs. Raises Unreadable."""
+    for number, name in enumerate(_list_sources(workspace, folder) if workspace.has_dockerfile() else ()):
+        if number == MAX_FILES:
+            raise Unreadable(f"the application has more than {MAX_FILES} source files")
+        text = workspace.text(name, {}) or ""
+        if "asset" in text.lower() and _ASSET.search(text):
+            return True
     return False
 
 

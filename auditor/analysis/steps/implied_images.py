@@ -250,7 +250,8 @@ def note_script_images(command: Command, context: JobContext) -> None:
     try:
         text = (context.read_text(name, command.files) or "") if has_login or has_pushed else ""
     except Unreadable:
-        actions.may_have_digest |= has_pushed
+        actions.may_have_digest = True
+        actions.possible_pushes += [command.at] if has_login else []
         return
     if has_login and _IMAGE_TOOL.search(text) and _PUSH.search(text):
         actions.possible_pushes.append(command.at)

@@ -135,7 +135,7 @@ class StepValues(Struct):
 
 def _name_commit_in_tag(value: str) -> str:
     """Return an image with `${{ github.sha }}` in place of a command that prints the commit or its beginning in the tag.
-    Other values stay unchanged."""
+    A conversion of the whole image to lowercase is removed. Other values stay unchanged."""
     image = lowered[1] if (lowered := _LOWER_CASE.fullmatch(value)) else value
     name, tag, digest = split(image)
     if "/" not in name or not tag or digest or not image.startswith(name):

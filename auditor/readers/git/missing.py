@@ -77,7 +77,7 @@ def missing_parts(folder: Path) -> Iterator[tuple[Path, str]]:
 
 
 def _is_complete(root: str) -> bool:
-    """Return True for the root of an ordinary clone without submodules. This needs few calls of the system."""
+    """Return True for the root of an ordinary clone without submodules. This needs few system calls."""
     if not os.path.isfile(f"{root}/.git/HEAD"):  # noqa: PTH113
         return False
     try:

@@ -25,7 +25,7 @@ _OTHER_TOOLS = compile_lazily(
     r"|\.(?:changeset|claude|vscode)/[^/]+\.json|(?:i18n|locales?)/[a-z]{2}(?:[-_][A-Z]\w+)?(?:/[^/]+)?\.json"
     r"|(?:\.github/(?:ISSUE_TEMPLATE/[^/]+|FUNDING|dependabot)|config/locales/.+)\.ya?ml)\Z"
 )
-"""Matches files whose path prescribes the format of another tool, so that they are no manifests."""
+"""Matches the paths of files that belong to other tools and are not manifests."""
 
 
 class Reading(Struct):

@@ -55,6 +55,7 @@ _MAY_CHECK_IMAGE = compile_lazily(r"attest|cosign|notation|provenance|sbom|\bmak
 _CHECK_PROJECT = compile_lazily(r"(?i:(?<![a-z])(?:check(?!out)|e2e|lint|migrat|scan|test|unit))|Lint|Migrat|Test")
 _FLY_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
 _FLY_APP = compile_lazily(r"""(?m)^app[ \t]*=[ \t]*["']([\w-]+)""")
+_WRANGLER_BUILD = compile_lazily(r"""(?m)^[^#/\n]{0,200}\bimage"? *[=:] *["'][^"'\n]{0,200}[Dd]ockerfile""")
 _AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
 
 
@@ -245,30 +246,43 @@ def note_default_target(command: Command, context: JobContext) -> None:
         context.actions.clues.setdefault(command.at, Clues()).settings += _read_fly_apps(arguments, context)
 
 
-def builds_image(program: str, words: list[str], context: JobContext) -> bool:
-    """Return whether a deployment without an option for images builds one. `words`: all arguments."""
+def builds_image(program: str, words: list[str], at: At, context: JobContext) -> bool:
+    """Return whether a deployment without an option for images builds one. `words`: all arguments. If the configuration
+    of the program is unreadable, the images of the job become unknown."""
+    try:
+        return _has_build(program, words, context)
+    except Unreadable as error:
+        if program in {"fly", "flyctl"}:  # it builds by default
+            return True
+        reason = f"`{program}` may build an image, and its configuration was not read: {error.reason}"
+        context.mark_unknown(("publishes",), reason, at, "Build and push the image in an earlier step.")
+        return False
+
+
+def _has_build(program: str, words: list[str], context: JobContext) -> bool:
+    """Return whether the arguments or the configuration of a deployment show a build. Raises Unreadable."""
     from auditor.analysis.steps import cdk_images, serverless_images
 
     arguments = options.parse(words, _BUILDER_OPTIONS)
-    operands = arguments.positional
-    verb = next((word for name, word in pairwise(operands) if name.rpartition("/")[2] == program), "")
+    verb = next((word for name, word in pairwise(arguments.positional) if name.rpartition("/")[2] == program), "")
+    file = arguments.last("--config", "-c")
     if program in serverless_images.PROGRAMS:
         return serverless_images.builds_image(words, context)
     if program == "dokku/github-action" or (program, verb) == ("railway", "up"):
         return context.workspace.path("Dockerfile") is not None
     if program == "cdk":
         return cdk_images.builds_image(context.workspace, context.resolve_path("."))
-    try:
-        if (
-            program in {"fly", "flyctl"}
-            and verb in {"deploy", "launch"}
-            and not arguments.has("--build-only", "--image", "-i")
-        ):
-            return not _FLY_IMAGE.search(context.read_text(arguments.last("--config", "-c") or "fly.toml", {}) or "")
-        if program == "azd" and verb in {"deploy", "up"} and not arguments.has("--from-package"):
-            return _AZD_CONTAINERS.search(context.read_text("azure.yaml", {}) or "") is not None
-    except Unreadable:
-        return program != "azd"
+    if program == "wrangler":
+        names = [file] if file else ["wrangler.toml", "wrangler.jsonc", "wrangler.json"]
+        return any(_WRANGLER_BUILD.search(context.read_text(name, {}) or "") for name in names)
+    if (
+        program in {"fly", "flyctl"}
+        and verb in {"deploy", "launch"}
+        and not arguments.has("--build-only", "--image", "-i")
+    ):
+        return not _FLY_IMAGE.search(context.read_text(file or "fly.toml", {}) or "")
+    if program == "azd" and verb in {"deploy", "up"} and not arguments.has("--from-package"):
+        return _AZD_CONTAINERS.search(context.read_text("azure.yaml", {}) or "") is not None
     return program in {"az", "gcloud"} and arguments.has("--source") and bool({"containerapp", "run"} & set(words))
 
 

@@ -55,8 +55,8 @@ _WRITE_VERBS = compile_lazily(
     r"|enable.*|disable.*|rollout|rsync|ssh|scp|send-command|purge|restage|restore.*"
 )
 _PREPARATION = compile_lazily(
-    r"\$|build|package|synth|diff|validate|init|install|plugin|log-?(?:in|out)|auth|whoami|link|use|local|emulators"
-    r"|doctor|context|container:p"
+    r"\$|container:p|\b(?:builds?|package|synth(?:esize)?|diff|validate|init|install|plugins?|log-?(?:in|out)|auth|whoami"
+    r"|link|use|local|emulators|doctor|context)\b"
 )
 """Commands of cloud clients that change nothing in the cloud. `$`: a variable, which is recorded separately."""
 _WITHOUT_VERB = compile_lazily(
@@ -264,7 +264,7 @@ def cloud(command: Command, context: JobContext) -> None:
             images=images or platforms.find_images(command, words, known, context) if verb == "deploy" else [],
             name=indirect_migrations.find_cloud_job(command) if verb == "deploy" else "",
             platform=known.platform if verb == "deploy" else UNSET,
-            builds_image=verb == "deploy" and platforms.builds_image(command.name, command.words, context),
+            builds_image=verb == "deploy" and platforms.builds_image(command.name, command.words, command.at, context),
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",
         )
@@ -272,7 +272,7 @@ def cloud(command: Command, context: JobContext) -> None:
 
 def _changes_nothing(command: Command, words: list[str]) -> bool:
     """Return whether a command without a known verb only reads or prepares. Otherwise, its effect is unknown."""
-    text = " ".join([command.name, *command.words[1:12]])
+    text = " ".join([command.name, *command.words[1:]])
     return bool(_PREPARATION.search(" ".join(words[:2])) or _WITHOUT_VERB.match(text))
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.names import names_production
 from auditor.analysis.steps import options
-from auditor.analysis.steps.commands import remote
+from auditor.analysis.steps.commands import platforms, remote
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.readers.shell.state import Command
@@ -18,7 +18,6 @@ _OPTIONS = _LISTS.words("wrangler_options")
 _EFFECTS = _LISTS.mapping("wrangler_effects")
 _LOCAL_BY_DEFAULT = frozenset({"d1 execute", "d1 migrations apply"})
 _OLD_VERSION = compile_lazily(r'"wrangler": *"[~^]?(?:2\.|3\.(?:[12]?\d|3[0-2])\.)')
-_DOCKERFILE = compile_lazily(r"""(?m)^[^#/\n]{0,200}\bimage"? *[=:] *["'][^"'\n]{0,200}[Dd]ockerfile""")
 _PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request|event\.number|PR_NUMBER")
 
 
@@ -50,19 +49,10 @@ def wrangler(command: Command, context: JobContext) -> None:
             f"wrangler {words[0]}" if is_general else "wrangler",
             environment="" if "$" in environment else environment,
             credentials=credentials,
-            builds_image=phrase == "deploy" and _has_dockerfile(arguments.last("--config", "-c"), context),
+            builds_image=phrase == "deploy" and platforms.builds_image("wrangler", command.words, command.at, context),
             command="apply" if is_migration else "",
             why=command.why if (verb == "deploy" or is_migration) and not command.fails else "",
         )
-
-
-def _has_dockerfile(file: str, context: JobContext) -> bool:
-    """Return whether a container in the configuration has a Dockerfile instead of an image."""
-    names = [file] if file else ["wrangler.toml", "wrangler.jsonc", "wrangler.json"]
-    try:
-        return any(_DOCKERFILE.search(context.read_text(name, {}) or "") for name in names)
-    except Unreadable:
-        return False
 
 
 def _is_old(context: JobContext) -> bool:
