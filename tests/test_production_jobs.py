@@ -393,7 +393,7 @@ def test_another_component_of_a_production_pipeline(tmp_path, command, expected)
 
 @pytest.mark.parametrize(
     ("file", "app", "expected"),
-    [("main", "${{ vars.APP }}", "scope"), ("deploy-staging", "${{ vars.APP }}", "no"), ("staging", "shop", "scope")],
+    [("main", "${{ vars.APP }}", "scope"), ("deploy-staging", "${{ vars.APP }}", "no"), ("staging", "shop", "named")],
 )
 def test_the_default_slot_of_a_staging_workflow(tmp_path, file, app, expected):
     write(tmp_path, {"go": job(step("azure/webapps-deploy@v3", **{"with": {"app-name": app}}))}, file=file)

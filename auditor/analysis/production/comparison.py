@@ -58,6 +58,8 @@ class Repository(NamedTuple):
     """The branches whose pushes start a job that is named production. "" stands for the default branch."""
     applications: set[str]
     """The names of the applications that only jobs which are named production change."""
+    main_sites: set[str]
+    """The sites at hosting platforms that production jobs deploy, as in `Clues.main_site`."""
     pipelines: set[str]
     """The pipelines with a job that is named production."""
     staging_pipelines: set[str]
@@ -98,6 +100,7 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         applications={_find_application(change.touch, change.job) for change in named}
         - {""}
         - {_find_application(change.touch, change.job) for change in changes if change.status == "other"},
+        main_sites={change.job.clues(change.touch.at).main_site for change in named} - {""},
         pipelines={change.job.pipeline for change in named},
         preceding={name for change in named for name in change.job.context.earlier_jobs},
         staging_pipelines={change.job.pipeline for change in deployments if change.status in {"apart", "other"}},
@@ -142,6 +145,12 @@ def compare_with_production(change: Change, others: Repository) -> Status:
         return "apart" if _is_beside_production(touch, job, others) else "unnamed"
     is_site = publishes_documentation(job) and not (touch.images or touch.builds_image or touch.tool in _FOR_SERVICES)
     return "apart" if others.has_application and is_site else "unnamed"
+
+
+def deploys_main_site(change: Change, others: Repository) -> bool:
+    """Return whether a job deploys the same site as production, or a main site in a repository without production."""
+    site = change.job.clues(change.touch.at).main_site
+    return site in others.main_sites or (bool(site) and not (others.has_named or others.has_application))
 
 
 def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repository) -> str:

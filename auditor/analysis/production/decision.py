@@ -28,6 +28,7 @@ from auditor.analysis.production.classification import classify_job
 from auditor.analysis.production.comparison import (
     Repository,
     compare_with_production,
+    deploys_main_site,
     describe_repository,
     find_assumption,
 )
@@ -102,6 +103,8 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     others = describe_repository(changes, scope, is_complete=is_complete)
     for change in changes:
         job, touch, status = change.job, change.touch, compare_with_production(change, others)
+        if status == "other" and deploys_main_site(change, others) and not job.declaration(scope):
+            status = "named"
         if status == "apart":
             status, what = "other", f"other stage in {job.identity}"
             value = "it is assumed not to change production, because other jobs deploy there"
@@ -161,7 +164,14 @@ def _may_change_production(job: JobSigns, scope: Scope) -> bool:
 
 def _settle_pushed_branches(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> None:
     """Remove the question whether a hosting platform deploys a pushed branch, if a production job does so."""
-    deployed = {name for change in changes if on_production(change.touch, scope) for name in change.job.branches}
+    production = [change.job for change in changes if on_production(change.touch, scope)]
+    deployed = {name for job in production for name in job.branches}
+    deployed.update(
+        each.branch
+        for job in production
+        for each in job.context.actions.checkouts.values()
+        if each.branch and not each.repository
+    )
     for job in jobs:
         if job.pushed_branch in deployed:
             job.context.actions.unknown_lists.pop("touches", None)

@@ -22,6 +22,8 @@ from auditor.readers.text.regex import compile_lazily
 _STORAGE = frozenset({"gsutil", "s3", "storage"})
 _FOLDER_COPIES = frozenset({"--recursive", "-r", "rsync", "sync", "upload-batch"})
 _KEEPS_FILES = compile_lazily(r"(?i)invalidat|purge|^put-(?:bucket|object)-")
+_PIPELINE = compile_lazily(r"\b(?:builds triggers run|pipelines (?:release create|run)|start-pipeline-execution)\b")
+"""Commands that start a pipeline in the CI system of a cloud."""
 _BUCKET = compile_lazily(r"(?:gs|s3)://[^/]+")
 _PACKAGE = compile_lazily(r"\.(?:ear|jar|tar|tar\.gz|tgz|war|zip)$")
 
@@ -47,14 +49,20 @@ def mark_named_deployment(job: JobSigns) -> None:
 
 
 def _may_deploy(touch: Touch, job: JobSigns) -> bool:
-    is_remote = touch.tool == "ssh" or _copies_files(touch, job)
+    is_remote = touch.tool == "ssh" or _copies_files(touch, job) or _starts_pipeline(touch, job)
     return touch.verb == "change" and is_remote and not job.clues(touch.at).handles_failure
 
 
+def _starts_pipeline(touch: Touch, job: JobSigns) -> bool:
+    return _PIPELINE.search(" ".join(job.clues(touch.at).arguments)) is not None
+
+
 def _is_named_request(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a request is the only change of a job, in a step that is named like a deployment."""
+    """Return whether the step of a request is named like a deployment, and its job has only requests and migrations."""
     clues = job.clues(touch.at)
-    is_alone = all(other.at == touch.at for other in job.context.actions.touches if other.verb != "observe")
+    is_alone = all(
+        other.tool == "curl" or other.verb in {"migrate", "observe"} for other in job.context.actions.touches
+    )
     is_request = touch.tool == "curl" and touch.verb == "change" and not clues.handles_failure
     return is_request and is_alone and any(map(names_start_of_deployment, clues.titles[:1])) and _is_named(touch, job)
 

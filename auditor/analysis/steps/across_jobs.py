@@ -44,6 +44,17 @@ def add_smoke_tests(actions: Actions, earlier_jobs: Collection[Actions], scope: 
     actions.checks += [check for check in tests if check.at not in {recorded.at for recorded in actions.checks}]
 
 
+def mark_last_tests(actions: Actions) -> None:
+    """Mark the smoke tests that no change or unknown command follows in their job, and whose step changes nothing."""
+    changes = {touch.at for touch in actions.touches}
+    effects = changes | {effect.at for effect in actions.unknown_effects}
+    for index, smoke in enumerate(actions.smokes):
+        later = effects - actions.effects_before.get(smoke.at, set()) - {smoke.at}
+        deploys = any(at.source == smoke.at.source and at.pointer.startswith(smoke.at.pointer) for at in changes)
+        if not (later or deploys) and smoke.at not in actions.handled_probes:
+            actions.smokes[index] = msgspec.structs.replace(smoke, ends_run=True)
+
+
 def resolve_release_tags(actions: Actions, earlier_jobs: Collection[Actions], *, by_tag: bool) -> None:
     """Mark releases whose tag already exists: it started the pipeline (`by_tag`), or an earlier job or command
     created it."""

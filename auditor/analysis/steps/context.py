@@ -211,6 +211,8 @@ class Clues(Struct):
     """The secrets that it can use."""
     is_possible: bool = False
     """Whether a value that the files do not contain decides if it runs, or with which target."""
+    main_site: str = ""
+    """The action and the literal names of the project, if it deploys the main site of a project at a hosting platform."""
     handles_failure: bool = False
     """Whether it runs only after a failure."""
     server_commands: list[Command] = []
@@ -332,6 +334,8 @@ class Actions(Struct):
 
     probes: list[Smoke] = []
     """Requests and test scripts. They are smoke tests if they run after a deployment."""
+    handled_probes: set[At] = set()
+    """The requests and tests whose failure starts another command of their script."""
     effects_before: dict[At, set[At]] = {}
     """Location of a probe -> the locations of the changes and unknown commands before it, which may turn out to deploy."""
     rollback_commands: set[Command] = set()

@@ -21,13 +21,15 @@ _VARIABLE = compile_lazily(r"\$\{env:(\w+)\}")
 
 def builds_image(words: list[str], context: JobContext) -> bool:
     """Return whether a function runs an image that the framework builds."""
-    return any(image.get("path") is not None for _, image in _list_images(words, context))
+    return any(image.get("path") is not None for _, image in _list_images(words, context) or ())
 
 
 def find_images(command: Command, context: JobContext) -> list[ImageSetting]:
     """Return the images of the functions. Of a table with an image for each stage, that of production counts."""
     references: list[str] = []
-    for document, image in _list_images(command.words, context):
+    if (images := _list_images(command.words, context)) is None:
+        return [unknown_setting("serverless.yml", command)]
+    for document, image in images:
         text = image.text if image.kind == "scalar" else image.text_at("uri")
         if (own := _OWN_VALUE.fullmatch(text)) and (value := document.get(*own[1].split("."))) is not None:
             stages = [node.text for stage, node in value.pairs() if names_production(stage)]
@@ -47,13 +49,14 @@ def _is_computed(reference: str) -> bool:
     return reference.endswith("}") and ":" in reference.rpartition("${")[2]
 
 
-def _list_images(words: list[str], context: JobContext) -> list[tuple[Node, Node]]:
-    """Return the configuration and the definition of the image for each function that has one."""
+def _list_images(words: list[str], context: JobContext) -> list[tuple[Node, Node]] | None:
+    """Return the configuration and the definition of the image for each function that has one, None if the
+    configuration is unreadable."""
     names = options.parse(words, _CONFIG).all(*sorted(_CONFIG)) or ["serverless.yml", "serverless.yaml"]
     try:
         documents = [document for name in names for document in parse(context.read_text(name, {}) or "", documents=1)]
     except (TextError, Unreadable):
-        return []
+        return None
     images = []
     for document in documents:
         for _, function in document.pairs("functions"):

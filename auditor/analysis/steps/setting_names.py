@@ -36,6 +36,8 @@ _LOGIN_VALUE = compile_lazily(
 )
 _WORD = compile_lazily(r"\w+")
 _BOUNDARY = compile_lazily(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+")
+_BROWSER_PREFIXES = ("EXPO_PUBLIC_", "GATSBY_", "NEXT_PUBLIC_", "NUXT_PUBLIC_", "REACT_APP_", "VITE_", "VUE_APP_")
+_PRIVATE = compile_lazily(r"(?i)ADMIN|CREDENTIAL|DATABASE|DEPLOY|KUBE|PASS|PRIVATE|SECRET|SERVICE|SSH|TOKEN")
 
 
 @partial(cache_short_texts, entries=4096, length=200)
@@ -63,3 +65,13 @@ def has_setting_noun(name: str) -> bool:
 def list_login_names(script: str) -> set[str]:
     """Return the names of the secrets and variables that a script passes as a token or password."""
     return set(_WORD.findall(" ".join(_LOGIN_VALUE.findall(script))))
+
+
+def is_browser_variable(name: str) -> bool:
+    """Return whether a framework copies a variable into the files that every visitor downloads."""
+    return name.startswith(_BROWSER_PREFIXES) and may_be_browser_value(name)
+
+
+def may_be_browser_value(name: str) -> bool:
+    """Return whether nothing in a name contradicts a public value."""
+    return _PRIVATE.search(name) is None

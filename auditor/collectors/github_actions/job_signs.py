@@ -23,7 +23,20 @@ from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
 _TEXT_INPUTS = frozenset(
-    {"body", "message", "text", "title", "description", "envs", "exclude", "payload", "user", "username", "remote_user"}
+    {
+        "body",
+        "channelid",
+        "message",
+        "text",
+        "title",
+        "description",
+        "envs",
+        "exclude",
+        "payload",
+        "user",
+        "username",
+        "remote_user",
+    }
 )
 """Inputs of actions whose text does not name a target."""
 _VERSION = compile_lazily(r"v?(?:[\d.*+]|\[0-9\])+")

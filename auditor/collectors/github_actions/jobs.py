@@ -260,6 +260,7 @@ def job_facts(
         mark_third_party(job.actions, earlier, identity.partition("/")[0], scope)
         across_jobs.add_smoke_tests(job.actions, earlier, scope)
         across_jobs.resolve_release_tags(job.actions, earlier, by_tag="tag" in causes)
+    _mark_last_tests(jobs, pipeline)
     _connect_rollbacks(jobs, pipeline)
     has_production = any(on_production(touch, scope) for job in jobs for touch in job.actions.touches)
     files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)
@@ -296,6 +297,17 @@ def _connect_rollbacks(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:
                 job.node.id, "failure", later.node.id
             ):
                 job.actions.smokes = [msgspec.structs.replace(smoke, rolls_back=True) for smoke in job.actions.smokes]
+
+
+def _mark_last_tests(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:
+    """Mark the smoke tests after whose failure nothing runs that could be the rollback of an unknown tool."""
+    if not any(touch.unread for job in jobs for touch in job.actions.touches):
+        return
+    graph, active = pipeline.graph, [job.node.id for job in jobs if job.actions.unknown_effects or job.actions.touches]
+    for job in (job for job in jobs if job.actions.smokes):
+        later = (other for other in active if job.node.id in graph.preceding_jobs(other))
+        if not any(graph.starts_after(job.node.id, "failure", other) for other in later):
+            across_jobs.mark_last_tests(job.actions)
 
 
 def _build_job(

@@ -53,6 +53,8 @@ class RunContext(Struct, frozen=True):
     default_branch: str = ""
     host: str = ""
     """The host of the remote, "" if it is unknown."""
+    workflow: str = ""
+    """The name of the workflow that the events start."""
     outsider: Outsider | None = None
     """The part of a person without write access, if only such runs are evaluated."""
     budget: Budget = field(default_factory=Budget)
@@ -65,6 +67,8 @@ class RunContext(Struct, frozen=True):
             )
             if (value := self.outsider.look_up(path, is_push=is_push)) is not None:
                 return value
+        if path == ("workflow",) and self.workflow and all(event.name != "workflow_call" for event in self.events):
+            return known(self.workflow)
         return unite(
             github_context(event, self.repository, self.default_branch, self.host)(path) for event in self.events
         )

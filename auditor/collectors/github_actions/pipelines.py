@@ -78,7 +78,7 @@ def divide(
 ) -> list[Pipeline]:
     """Return the pipelines of a workflow, in the order of its events. `has_callers`: whether a workflow of the same
     repository calls it. `files`: without them, scripts are not evaluated. Raises TooLargeError."""
-    context = RunContext((), repository, branch, host, budget=budget or Budget())
+    context = RunContext((), repository, branch, host, workflow.name, budget=budget or Budget())
     nodes = expand_jobs(workflow, find_workflow)
     if len(nodes) > MAX_RUN_JOBS:
         raise TooLargeError(f"it has more than {MAX_RUN_JOBS:,} jobs")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 
 from msgspec import UNSET, UnsetType
@@ -12,7 +12,12 @@ from msgspec.structs import replace
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.leaked_secrets import is_chat_webhook
 from auditor.analysis.steps.secret_names import names_database_login, names_key, platform_of_variable
-from auditor.analysis.steps.setting_names import has_setting_noun, list_login_names
+from auditor.analysis.steps.setting_names import (
+    has_setting_noun,
+    is_browser_variable,
+    list_login_names,
+    may_be_browser_value,
+)
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.lookup import MAX_LEVELS as MAX_LOOKUP_LEVELS
 from auditor.collectors.github_actions.lookup import Lookup
@@ -59,6 +64,8 @@ def list_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Action 
     if settings := set(filter(has_setting_noun, secrets)):
         settings.difference_update(*map(_list_keys, lookups))
     settings.update(filter(is_chat_webhook, secrets))
+    if secrets and any(is_browser_variable(key) for table in _list_tables(lookups[0]) for key in table):
+        settings.update(filter(may_be_browser_value, _list_only_in(lookups, is_browser_variable)))
     return [replace(secret, setting=True) if name in settings else secret for name, secret in secrets.items()]
 
 
@@ -96,11 +103,20 @@ def find_all_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Act
 
 def list_git_tokens(lookup: Lookup) -> set[str]:
     """Return the secrets that a job only passes as a token for GitHub, such as in `GH_TOKEN`."""
+    return _list_only_in([lookup], _GIT_TOKEN.fullmatch)
+
+
+def _list_tables(lookup: Lookup) -> list[Mapping[str, Text]]:
+    """Return the variables and inputs of a job and its steps."""
     job = lookup.node.job
-    tables = [job.secrets, job.inputs, *lookup.env, *(table for step in job.steps for table in (step.env, step.inputs))]
-    texts = [(key, text.text) for table in tables for key, text in table.items()]
-    texts += [("", step.run.text) for step in job.steps if step.run is not None]
-    uses = {(name, bool(_GIT_TOKEN.fullmatch(key))) for key, text in texts for name in find_secrets(text, lookup)}
+    return [job.secrets, job.inputs, *lookup.env, *(table for step in job.steps for table in (step.env, step.inputs))]
+
+
+def _list_only_in(lookups: Sequence[Lookup], matches: Callable[[str], object]) -> set[str]:
+    """Return the secrets that a job passes only in variables and inputs with a matching name."""
+    texts = [(key, text.text) for table in _list_tables(lookups[0]) for key, text in table.items()]
+    texts += [("", step.run.text) for step in lookups[0].node.job.steps if step.run is not None]
+    uses = {(name, bool(matches(key))) for key, text in texts for each in lookups for name in find_secrets(text, each)}
     return {name for name, _ in uses if (name, False) not in uses}
 
 

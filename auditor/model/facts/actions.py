@@ -455,6 +455,8 @@ class Smoke(Record, frozen=True, kw_only=True):
     """Reason why the job does not fail. Empty if it fails."""
     rolls_back: bool = False
     """Whether a failed test rolls back the deployment."""
+    ends_run: bool | UnsetType = UNSET
+    """`true` if no unread command can run after the test has failed. Missing otherwise, and for known deployment tools."""
     follows: list[Literal["deploy", "wait"]] = []
     """What runs before the test in the same job: `deploy` for a deployment, `wait` for waiting until it is healthy."""
     precedes: list[At] | UnsetType = UNSET

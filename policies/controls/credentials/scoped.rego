@@ -29,7 +29,7 @@
 #   - The control fails if a job for pull requests receives all secrets with `toJSON(secrets)`.
 #   - Secrets that match `scope.production.secrets` are production secrets too. Names that contain `PUBLIC`,
 #     and those of IDs, hosts, users and email addresses, are ignored. With the default patterns, so are
-#     other settings and chat webhooks in GitHub Actions.
+#     other settings, chat webhooks and browser values such as `NEXT_PUBLIC_*` in GitHub Actions.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/secrets/
 #     description: Secrets

@@ -7,6 +7,7 @@
 #     `--soft-fail`, `gosec -no-fail` and `govulncheck -format sarif`. Such a scan is allowed if another run
 #     of the scanner in the job can fail.
 #   - An image scan that only writes a report is allowed if another scan of the same image can fail the job.
+#   - Separate scans of one image can cover different severities.
 #   - In a release pipeline, the control fails if a scan identifies the image by tag, or if the image does not
 #     come from the build.
 #   - The control fails if a scan cannot find anything. For example, the scan might cover only operating
@@ -115,6 +116,7 @@ failures contains {
 	count(scan.severities) > 0
 	some severity in data.parameters["pipelines.scan_blocks"].severities
 	not severity in scan.severities
+	not _is_blocked_by_another(job, scan, severity)
 	message := sprintf("The scan with %v ignores vulnerabilities of severity %v.", [scan.tool, severity])
 	severities := concat(",", data.parameters["pipelines.scan_blocks"].severities)
 	advice := data.lib.ci.scan_input(id, job, scan, "severity", severities)
@@ -139,6 +141,16 @@ failures contains {"subject": id, "message": message, "at": scan.at, "absent": a
 	why := data.lib.traces.unsound(scan.target)
 	absent := array.concat(data.lib.traces.absent(scan.target), _releases_unless(job.pipeline))
 	message := sprintf("The scan with %v uses an image that is identified by %v.", [scan.tool, why])
+}
+
+# Separate scans of one target can cover the severities.
+_is_blocked_by_another(job, scan, severity) if {
+	some other in job.scans
+	other.fails == true
+	scan.subject == "image"
+	scan.target.text != ""
+	[other.subject, other.finds, other.target] == [scan.subject, scan.finds, scan.target]
+	severity in other.severities
 }
 
 # What could show that a pipeline releases nothing.  Undefined if this is certain.

@@ -195,6 +195,7 @@ _unread_rollback(found, deployment) := ["unread rollbacks"] if {
 	data.lib.platforms.is_unread(deployment.touch)
 	found.smoke.fails == true
 	found.smoke.rolls_back == false
+	not found.smoke.ends_run == true
 } else := []
 
 # It runs after the job or command that waits for the rollout, if there is one.

@@ -472,6 +472,9 @@ rows:
   - {uses: dflook/terraform-apply@v2, with: {path: infra, auto_approve: true}, effects: {touches: [{verb: change, namespace: null}]}}
   - {uses: dflook/terraform-destroy@v2, with: {path: infra}, effects: {touches: [{verb: change, namespace: null}]}}
   - {uses: dflook/terraform-plan@v2, with: {path: infra}, effects: {touches: [{verb: observe}], checks: [{of: build, blocks: true}]}}
+  - {uses: dflook/tofu-apply@v2, with: {path: infra, auto_approve: true}, effects: {touches: [{verb: change, namespace: null}]}}
+  - {uses: dflook/tofu-destroy@v2, with: {path: infra}, effects: {touches: [{verb: change, namespace: null}]}}
+  - {uses: dflook/tofu-plan@v2, with: {path: infra}, effects: {touches: [{verb: observe}], checks: [{of: build, blocks: true}]}}
   - {uses: azure/k8s-create-secret@v5, with: {namespace: prod, secret-name: shop}, effects: {touches: [{verb: change, namespace: prod}]}}
   - {uses: superfly/flyctl-actions@1.1, with: {args: deploy}, effects: {touches: [{verb: deploy, namespace: null, waits: deployment}]}}
   - {uses: w9jds/firebase-action@v14, with: {args: deploy}, effects: {touches: [{verb: deploy, namespace: null, waits: deployment}]}}

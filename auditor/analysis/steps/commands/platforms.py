@@ -150,6 +150,21 @@ def note_polling(command: Command, context: JobContext) -> None:
             touches[index] = msgspec.structs.replace(touch, waits="unknown")
 
 
+def note_swap(command: Command, words: list[str], context: JobContext) -> None:
+    """Record that a swap in Azure App Service waits for the earlier deployment to its slot. It fails unless all instances
+    respond."""
+    if words[2:4] != ["slot", "swap"] or not command.fails:
+        return
+    slot, touches = (
+        options.parse(command.words, frozenset({"--slot", "-s"})).last("--slot", "-s"),
+        context.actions.touches,
+    )
+    for index, touch in enumerate(touches):
+        has_slot = slot in context.actions.clues.get(touch.at, Clues()).arguments
+        if has_slot and (touch.verb, touch.tool, touch.waits) == ("deploy", "az", ""):
+            touches[index] = msgspec.structs.replace(touch, waits="deployment")
+
+
 def record_remote_build(command: Command, words: list[str], context: JobContext) -> bool:
     """Record the image that a cloud service builds. Return whether the command has no other effect."""
     if command.name in {"fly", "flyctl"}:

@@ -249,8 +249,8 @@ def cloud(command: Command, context: JobContext) -> None:
         environment = "preview"
     if command.name == "vercel" and "$" not in (stage := arguments.last("--target")):
         environment = environment or stage
-    if verb in {"change", "deploy"} and words:
-        platforms.note_changed_service(command, words[0], context)
+    if verb in {"change", "deploy"}:
+        _note_service(command, words, context)
     if verb:
         cluster = arguments.last("--cluster", "--project", "--resource-group", "-g")
         record_touch(
@@ -268,6 +268,13 @@ def cloud(command: Command, context: JobContext) -> None:
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",
         )
+
+
+def _note_service(command: Command, words: list[str], context: JobContext) -> None:
+    """Record how a change affects the other deployments of its job. `words`: its positional arguments."""
+    if words:
+        platforms.note_changed_service(command, words[0], context)
+        platforms.note_swap(command, words, context)
 
 
 def _changes_nothing(command: Command, words: list[str]) -> bool:

@@ -100,6 +100,8 @@ def record_probe(
         at=command.at,
     )
     context.actions.probes.append(probe)
+    if any(handler.name not in {"echo", "exit", "printf", "sleep"} for handler in command.on_failure):
+        context.actions.handled_probes.add(command.at)
     earlier = {effect.at for effect in context.actions.unknown_effects} | {touch.at for touch in touches}
     context.actions.effects_before.setdefault(command.at, earlier)
 

@@ -61,7 +61,9 @@ def find_url_secrets(url: str, context: JobContext) -> list[str]:
     is_other = _NO_HOOK.search(mask_references(url)) or _CHAT.search(url) or "HEALTH" in url
     if not names_start_of_deployment(title) or names_other_work(title) or is_other:
         return []
-    has_changed = any(touch.verb != "observe" and touch.tool != "curl" for touch in context.actions.touches)
+    has_changed = any(
+        touch.verb not in {"migrate", "observe"} and touch.tool != "curl" for touch in context.actions.touches
+    )
     may_be_site = url.startswith("$") or "$" in "".join(url.split("/")[2:3])  # the secret can be its address
     is_later = has_changed or (may_be_site and bool(context.actions.unknown_effects))
     return [] if is_later or smoke_targets.is_third_party(["curl", url]) else context.secrets_in(url)

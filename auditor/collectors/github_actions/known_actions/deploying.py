@@ -326,7 +326,7 @@ def run_terraform(verb: str) -> Callable[[ActionStep], None]:
         values = terraform_variables.parse_values(step.value("variables")) or {}
         words += [f"-var={name}={value}" for name, value in values.items()]
         command = step.command(words, at=step.input_location("variables"))
-        images = terraform_variables.find_images(command, step.context) if step.tool == "terraform-apply" else []
+        images = terraform_variables.find_images(command, step.context) if step.tool.endswith("-apply") else []
         record_change(
             step,
             "terraform",
@@ -378,5 +378,6 @@ ACTIONS = {
     "cloud-gov/cg-cli-tools": run_cloud_foundry,
     "pulumi/actions": run_pulumi,
     **dict.fromkeys(("dflook/terraform-apply", "dflook/terraform-destroy"), run_terraform("change")),
-    "dflook/terraform-plan": plan_terraform,
+    **dict.fromkeys(("dflook/tofu-apply", "dflook/tofu-destroy"), run_terraform("change")),
+    **dict.fromkeys(("dflook/terraform-plan", "dflook/tofu-plan"), plan_terraform),
 }

@@ -8,6 +8,7 @@ from auditor.analysis.production.names import ends_with_other_environment, names
 from auditor.analysis.production.purposes import stages_of_arguments, stages_of_name, stages_of_title
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import interpret
+from auditor.analysis.steps.context import Clues
 from auditor.analysis.steps.deployments import record_touch
 from auditor.collectors.github_actions.known_actions.deploying import find_images, record_change
 from auditor.collectors.github_actions.known_actions.running import build_arguments
@@ -22,15 +23,15 @@ _PAGES_ACTION = compile_lazily(
 
 
 def _production_of(step: ActionStep, *names: str) -> str:
-    """Return the environment of the main site of a project. That of `shop-staging` is not production. If the workflow is
-    for another environment, and the name of the project is unknown or agrees, return "": the nearest name decides."""
+    """Return the environment of the main site of a project. Every project has such a site, so the name of the project
+    decides. Return "" if it shows no stage and the workflow is for another environment: then the nearest name decides."""
     known = [name for name in names if name and "$" not in name]
     own = [part.partition(" (")[0].split(".")[0] for part in step.context.identity.partition("#")[2].split("/")]
-    is_unnamed = all(map(names_other_environment, known)) and "production" not in stages_of_arguments(names)
-    is_elsewhere = is_unnamed and {stage for name in own for stage in stages_of_title(name)} == {"other"}
-    if is_elsewhere and not any(map(ends_with_other_environment, known)):
-        return ""
-    return next(filter(ends_with_other_environment, known), "production")
+    if known and len(known) == sum(map(bool, names)) and not any(map(names_other_environment, known)):
+        step.context.actions.clues.setdefault(step.at, Clues()).main_site = " ".join([step.name, *known])
+    is_elsewhere = {stage for name in own for stage in stages_of_title(name)} == {"other"}
+    default = "" if is_elsewhere and "production" not in stages_of_arguments(names) else "production"
+    return next(filter(ends_with_other_environment, known), default)
 
 
 def _may_run_for(step: ActionStep, *branches: str) -> bool:

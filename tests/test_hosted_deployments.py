@@ -1,0 +1,120 @@
+"""Deployments to hosting platforms and by other systems, with their secrets, tests and scans."""
+
+import pytest
+
+from tests.test_production_jobs import job, statuses, step, write
+from tests.test_side_jobs import PRODUCTION, call
+from tests.test_steps_around_deployments import CHECKOUT, results
+
+
+def action(name, **inputs):
+    return {"uses": name, "with": {key.replace("_", "-"): value for key, value in inputs.items()}}
+
+
+def firebase(project):
+    key = "${{ secrets.FIREBASE_KEY }}"
+    return job(
+        action(
+            "FirebaseExtended/action-hosting-deploy@v0", channelId="live", projectId=project, firebaseServiceAccount=key
+        )
+    )
+
+
+@pytest.mark.parametrize(("project", "is_production"), [("shop-4f2a", False), ("shop", True), ("shop-prod", True)])
+def test_the_main_site_in_a_staging_workflow_is_production_only_for_the_production_project(
+    tmp_path, project, is_production
+):
+    write(tmp_path, {"ship": firebase("shop")})
+    write(tmp_path, {"site": firebase(project)}, file="staging")
+    assert (statuses(tmp_path)["site"] != "no") is is_production
+
+
+@pytest.mark.parametrize(
+    ("variable", "secret", "fails"),
+    [("NEXT_PUBLIC_MAP", "PROD_MAP_KEY", False), ("MAP", "PROD_MAP_KEY", True), ("VITE_KEY", "PROD_ADMIN_KEY", True)],
+)
+def test_a_value_for_the_browser_is_no_production_secret(tmp_path, variable, secret, fails):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(
+        tmp_path,
+        {"test": job(step("npm test", ""), env={variable: f"${{{{ secrets.{secret} }}}}"})},
+        "pull_request",
+        "ci",
+    )
+    assert ("fail" in results(tmp_path, "credentials.scoped")) is fails
+
+
+@pytest.mark.parametrize(
+    "steps",
+    [
+        [step("az pipelines run --name shop", "AZURE_KEY")],
+        [step("aws codepipeline start-pipeline-execution --name shop", "AWS_SECRET_ACCESS_KEY")],
+        [step("alembic upgrade head", "DATABASE_URL"), step("curl ${{ secrets.WEB_URL }}", "", name="Deploy web")],
+    ],
+)
+def test_a_deployment_by_another_system_needs_a_smoke_test(tmp_path, steps):
+    write(tmp_path, {"deploy": job(*steps, environment="production")})
+    assert results(tmp_path, "rollouts.smoke_and_rollback") == {"fail"}
+
+
+PROBE = "curl -f https://shop.example/health"
+UNDO = step("zork undo", **{"if": "failure()"})
+
+
+@pytest.mark.parametrize(
+    ("steps", "later", "expected"),
+    [
+        ([step(PROBE, "")], {}, "fail"),
+        ([step(PROBE, ""), UNDO], {}, "unknown"),
+        ([step(f"trap 'zork undo' ERR\n{PROBE}")], {}, "unknown"),
+        ([step(PROBE, "")], {"undo": job(step("zork undo"), needs="deploy", **{"if": "failure()"})}, "unknown"),
+    ],
+)
+def test_an_unknown_tool_has_no_rollback_if_nothing_follows_the_test(tmp_path, steps, later, expected):
+    write(tmp_path, {"deploy": job(step("zork deploy"), *steps), **later})
+    assert results(tmp_path, "rollouts.smoke_and_rollback") == {expected}
+
+
+@pytest.mark.parametrize(("ref", "expected"), [("stable", "no"), ("other", "unknown")])
+def test_a_pushed_branch_is_explained_by_the_job_that_deploys_it(tmp_path, ref, expected):
+    write(tmp_path, {"ship": job(action("actions/checkout@v4", ref=ref), step("flyctl deploy"))})
+    write(tmp_path, {"sync": job(CHECKOUT, step("git push origin stable", ""))}, "workflow_dispatch", "sync")
+    assert statuses(tmp_path)["sync"] == expected
+
+
+@pytest.mark.parametrize(("name", "expected"), [(".github/workflows/main.yml", "assumed"), ("Other", "no")])
+def test_the_name_of_the_workflow_selects_a_branch(tmp_path, name, expected):
+    write(tmp_path, {"go": job(step(f'if [ "${{{{ github.workflow }}}}" = "{name}" ]; then flyctl deploy; fi'))})
+    assert statuses(tmp_path) == {"go": expected}
+
+
+def test_an_unread_workflow_for_versions_may_create_a_tag(tmp_path):
+    write(tmp_path, {"version": call("bump-version", "BOT_TOKEN")})
+    assert results(tmp_path, "pipelines.main_never_releases") == {"unknown"}
+
+
+@pytest.mark.parametrize(("image", "expected"), [("acme/shop:1", "pass"), ("acme/other:1", "fail")])
+def test_separate_scans_of_one_image_cover_the_severities(tmp_path, image, expected):
+    scan = "trivy image --exit-code 1 --severity"
+    write(tmp_path, {"scan": job(step(f"{scan} HIGH acme/shop:1\n{scan} CRITICAL {image}", ""))})
+    assert results(tmp_path, "pipelines.scan_blocks") == {expected}
+
+
+@pytest.mark.parametrize(("slot", "expected"), [("pre-live", "pass"), ("other", "fail")])
+def test_a_swap_waits_for_its_slot(tmp_path, slot, expected):
+    deployment = action("azure/webapps-deploy@v3", app_name="shop", slot_name="pre-live", images="acme/shop:1")
+    swap = step(f"az webapp deployment slot swap -n shop --slot {slot}", "AZURE_KEY")
+    write(tmp_path, {"deploy": job(deployment, swap, environment="production")})
+    assert results(tmp_path, "rollouts.watched") == {expected}
+
+
+def test_an_unreadable_serverless_configuration_may_contain_an_image(tmp_path):
+    write(tmp_path, {"deploy": job(CHECKOUT, step("serverless deploy"))})
+    (tmp_path / "serverless.yml").write_text("functions: [")
+    assert results(tmp_path, "digests.deploy_by_digest") == {"unknown"}
+
+
+def test_powershell_writes_a_secret_to_a_file_without_a_process(tmp_path):
+    script = 'Set-Content .env "${{ secrets.API_TOKEN }}"\n"${{ secrets.API_TOKEN }}" | Out-File key'
+    write(tmp_path, {"build": job(step(script, "", shell="pwsh"))})
+    assert results(tmp_path, "credentials.not_on_argv") == {"pass"}
