@@ -22,6 +22,7 @@ ANSWERS = "data.linked.answers"
 """The rule of a linked module that has the same value as `queries.control_query`."""
 KEPT_MODULES = 64
 
+_OUTPUTS = ("subjects", "failures")
 _IMPORT = "import future.keywords.not"
 _STRING = r'"[^"\\\n]*(?:\\.[^"\\\n]*)*"|`[^`]*`'
 _PACKAGE = compile_lazily(r"(?:\s|#.*\n)*package[ \t]+([\w.]+)[ \t]*\r?\n", re.ASCII)
@@ -69,8 +70,10 @@ class Linker:
             return None
 
     def name(self, package: str, rule: str) -> str:
-        """Return the name of a rule in linked modules."""
-        return f"{rule}__{self._numbers[package]}"
+        """Return the name of a rule in linked modules. Most are numbers, because regorus copies and compares a name at
+        each use."""
+        short = rule if rule in _OUTPUTS else f"r{list(self._statements(package)).index(rule)}"
+        return f"{short}__{self._numbers[package]}"
 
     def module(self, rules: Iterable[Rule]) -> str:
         """Return a module with these rules and all that they use. Raises NotLinkable."""
@@ -91,7 +94,7 @@ class Linker:
             f'"failures": {self.name(f"controls.{control}", "failures")}}}'
             for control in controls
         )
-        module = self.module((f"controls.{control}", name) for control in controls for name in ("subjects", "failures"))
+        module = self.module((f"controls.{control}", name) for control in controls for name in _OUTPUTS)
         return f"{module}answers := {{{answers}}}\n"
 
     def _split(self, package: str) -> dict[str, str]:

@@ -16,6 +16,10 @@ from auditor.errors import EngineError
 MAX_ANSWER = programs.MAX_OUTPUT
 _HINT = "Look for a rule that combines large collections or does not terminate."
 _SCRIPT = Path(__file__).with_name("worker.py")
+_ALLOCATOR = {
+    "MIMALLOC_ARENA_RESERVE": "65536",  # in KiB; by default, the engine reserves a gigabyte
+    "MIMALLOC_PURGE_DELAY": "500",  # in milliseconds; the next document needs the freed memory again
+}
 
 
 class ProcessDied(EngineError):
@@ -47,8 +51,7 @@ class Process:
         try:
             self.server = programs.Server(
                 [sys.executable, "-I", "-S", str(_SCRIPT), library, str(lifeline if is_posix else -1)],
-                # in KiB; by default, the engine reserves a gigabyte
-                environment=programs.bare_environment() | {"MIMALLOC_ARENA_RESERVE": "65536"},
+                environment=programs.bare_environment() | _ALLOCATOR,
                 folder=programs.ROOT,
                 descriptors=[lifeline] if is_posix else [],
             )

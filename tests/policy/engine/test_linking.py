@@ -167,8 +167,10 @@ def test_built_in_controls_do_not_load_the_original_modules(requests):
 
 def test_a_linked_module_contains_only_the_rules_that_it_needs():
     modules = {"a.rego": f"{LIBRARY}\nunused := 2\n", "limited.rego": LIMITED, "named.rego": NAMED}
-    module = Linker(modules, modules).link(["t.limited"])
-    assert ("limit__" in module, "unused" in module, "unnamed" in module) == (True, False, False)
+    linker = Linker(modules, modules)
+    module = linker.link(["t.limited"])
+    names = (linker.name("lib.a", "limit"), linker.name("lib.a", "unused"), "unnamed")
+    assert [name in module for name in names] == [True, False, False]
 
 
 def both(modules, controls, timeout=60):
