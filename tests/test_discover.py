@@ -10,6 +10,7 @@ import yaml
 
 from auditor.collect import discover as discover
 from auditor.collect.defaults import assume, initial_text
+from auditor.discovery import unsupported_deployments
 from auditor.readers.text import files
 
 PIPELINE = "name: a\nwhen: {event: [manual]}\nstages: [s]\njobs: {j: {stage: s, image: i, script: [x]}}\n"
@@ -654,3 +655,30 @@ def test_the_suggested_declaration_can_be_pasted_into_the_initial_file(tmp_path:
     line = '    actions: {"org/deploy": {deploys: "env.CLUSTER"}}\n'
     loaded = yaml.safe_load(text.replace("  github_actions:\n", f"  github_actions:\n{line}"))
     assert list(loaded["sources"]["github_actions"]) == ["actions", "path"]
+
+
+@pytest.mark.parametrize(
+    ("others", "is_read"),
+    [
+        ({"app/go.mod": ""}, False),
+        ({"app/composer.json": "{}", "k/d.yaml": DEPLOYMENT}, False),
+        ({"go.mod": ""}, True),  # a service with this name
+        ({"app/go.mod": "", "k/kustomization.yaml": "resources: [../app/vendor/k8s/d.yaml]"}, True),
+        ({"app/go.mod": "", "k/flux.yaml": FLUX % "./app/vendor/k8s"}, True),
+    ],
+)
+def test_dependencies_are_opened_only_if_a_reference_leads_there(
+    tmp_path: Path, others: dict[str, str], is_read: bool
+) -> None:
+    root = tree(tmp_path, **others, **{"app/vendor/k8s/d.yaml": DEPLOYMENT})
+    with files.track_opened_files() as opened:
+        result = discover.DiscoveryResult(root)
+    assert ((root / "app/vendor/k8s/d.yaml").stat().st_ino in opened) == is_read
+    assert ("app/" in str(discover.sources(result).get("kubernetes"))) == is_read
+    notes = [note.value for note in discover.notes(result) if note.what.startswith("dependencies, ")]
+    assert notes == ([] if is_read else ['["app/vendor"]'])
+
+
+def test_deployment_files_of_dependencies_are_not_listed(tmp_path: Path) -> None:
+    root = tree(tmp_path, **dict.fromkeys(["Gemfile", "vendor/a/Procfile", "apps/vendor/Procfile"], ""))
+    assert unsupported_deployments.find(root) == {"Heroku": ["apps/vendor/Procfile"]}

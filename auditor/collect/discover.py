@@ -144,5 +144,6 @@ def notes(result: DiscoveryResult) -> list[Assumed]:
         value = json.dumps(paths[:MOST_NAMED])[:-1] + and_more(len(paths) - MOST_NAMED, ", ", commas=False) + "]"
         line = f"sources: {{{name}: {flow_style(result.by_collector[name].options(paths[:1]))}}}"
         relation = "may have files for" if result.by_collector[name].lists_unread_folders else "are not in"
-        out.append(Assumed(what=f"examples, tests and archives that {relation} sources.{name}", value=value, line=line))
+        what = f"{result.tree.name_dependencies(left_out)}examples, tests and archives that {relation} sources.{name}"
+        out.append(Assumed(what=what, value=value, line=line))
     return out

@@ -39,8 +39,9 @@ def format_sources(discovered: DiscoveryResult, remotes: Collection[str]) -> dic
             if re.search(r"\$\{(TAG|DIGEST)}", "".join(lines[name])):
                 lines[name].insert(0, "  # ${TAG} and ${DIGEST} stand for values that a pipeline sets. Keep them.")
         if discovery.left_out:
+            kinds = f"{discovered.tree.name_dependencies(discovery.left_out)}examples, tests or archives"
             lines[f"ignored {name}"] = [
-                f"  # {name}: these paths are ignored, because they look like examples, tests or archives:",
+                f"  # {name}: these paths are ignored, because they look like {kinds}:",
                 *[f"  #   {flow_style(discovered.tree.relative_path(path))}" for path in discovery.left_out],
             ]
     servers = {name: list(collector.source_lines(remotes)) for name, collector in collectors.load_all().items()}

@@ -40,6 +40,8 @@ ARCHIVES = frozenset(
     )
 )
 """Folders with outdated files, also with a leading dot or `_`. They are omitted in the same way."""
+_PACKAGE_FILES = ("go.mod", "go.work", "composer.json", "Gemfile", "Cargo.toml")
+"""Beside one of these files, a folder `vendor` contains dependencies. Elsewhere, it can be the name of a service."""
 WORKFLOW_MARKS = compile_lazily(rb"helm|apiVersion:|\0")
 """Matches workflows that may deploy a chart or contain a manifest, and files in UTF-16."""
 _DEPLOYMENTS = compile_lazily(
@@ -50,6 +52,12 @@ _DEPLOYMENTS = compile_lazily(
 _SETTING = compile_lazily(rb"[\w\"'][ \t]*[:={]")
 """A key with a value, which shows that a file is text although it has no valid encoding."""
 _TEST_FOLDER = compile_lazily(r"(?i)(?<![a-z])tests?(?![a-z])")
+
+
+def is_in_dependencies(root: Path, folder: str) -> bool:
+    """Return whether a package manager fills a folder, or one of its parents. `folder` is relative to `root`."""
+    parent, found, _ = f"/{folder}/".partition("/vendor/")
+    return bool(found) and any(lexists(f"{root}{parent}/{name}") for name in _PACKAGE_FILES)
 
 
 class Tree:
@@ -128,6 +136,12 @@ class Tree:
             or (self._test_data and any(fnmatch(path.name, name) for name in self._test_data.get(path.parent, ())))
         )
 
+    def name_dependencies(self, paths: Iterable[Path]) -> str:
+        """Return the text before "examples, tests and archives" in a message about these omitted paths."""
+        return (
+            "dependencies, " if any(is_in_dependencies(self.root, self.relative_path(path)) for path in paths) else ""
+        )
+
     def find_unused_folder(self, folder: str) -> str:
         """Return the outermost folder with examples, tests or an archive in a relative path, "" if there is none."""
         if folder not in self._unused_folders:
@@ -136,9 +150,9 @@ class Tree:
         return self._unused_folders[folder]
 
     def _has_excluded_name(self, folder: str) -> bool:
-        """Return whether the relative path of a folder names examples, tests or an archive."""
+        """Return whether the relative path of a folder names dependencies, examples, tests or an archive."""
         parts = folder.split("/")
-        return any(
+        return is_in_dependencies(self.root, folder) or any(
             part.lstrip("._").lower() in ARCHIVES
             or (part in NOT_LIVE and not (part == "test" and self._is_environment(self.root.joinpath(*parts[:depth]))))
             for depth, part in enumerate(parts, 1)

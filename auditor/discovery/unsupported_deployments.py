@@ -8,7 +8,7 @@ from functools import lru_cache
 from pathlib import Path
 
 from auditor.analysis.production.names import names_production
-from auditor.discovery.base import ARCHIVES, NOT_LIVE
+from auditor.discovery.base import ARCHIVES, NOT_LIVE, is_in_dependencies
 from auditor.readers.folders import ListedFile, walk_names
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
@@ -120,20 +120,22 @@ PRODUCTS = tuple(dict.fromkeys([*_NAMES, *(product for product, *_ in _TEXTS)]))
 def find(root: Path, prefix: str = "") -> dict[str, list[str]]:
     """Return the files below the root of a repository by product, each with `prefix` before its path.
 
-    Examples, tests and archives are left out, and so are Docker Compose files whose path does not name production.
+    Dependencies, examples, tests and archives are left out, and so are Docker Compose files whose path does not
+    name production.
     """
     files_by_product: dict[str, list[str]] = {}
     for file in walk_names(root):
         if isinstance(file, ListedFile) and (file.name.endswith(_ENDINGS) or "helmfile.d/" in file.name):
-            for product in _products_of(file):
+            for product in _products_of(file, root):
                 files_by_product.setdefault(product, []).append(f"{prefix}{file.name}")
     return files_by_product
 
 
-def _products_of(file: ListedFile) -> Iterator[str]:
+def _products_of(file: ListedFile, root: Path) -> Iterator[str]:
     """Yield the products that use a file."""
     name = file.name
-    if _is_unused(name.rpartition("/")[0]):
+    folder = name.rpartition("/")[0]
+    if _is_unused(folder) or is_in_dependencies(root, folder):
         return
     parts, known = tuple(name.split("/")), set[str]()
     for mark, product, pattern in _MARKS:
