@@ -161,7 +161,7 @@ def test_worker_has_no_environment(monkeypatch) -> None:
         if entry
     }
     process.kill()
-    assert names == {b"PATH", b"HOME", b"LC_ALL", b"MIMALLOC_ARENA_RESERVE"}
+    assert names == {b"PATH", b"HOME", b"LC_ALL", b"MIMALLOC_ARENA_RESERVE", b"MIMALLOC_PURGE_DELAY"}
 
 
 def test_starting_is_fast() -> None:
