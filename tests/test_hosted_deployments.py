@@ -114,7 +114,8 @@ def test_an_unreadable_serverless_configuration_may_contain_an_image(tmp_path):
     assert results(tmp_path, "digests.deploy_by_digest") == {"unknown"}
 
 
-def test_powershell_writes_a_secret_to_a_file_without_a_process(tmp_path):
-    script = 'Set-Content .env "${{ secrets.API_TOKEN }}"\n"${{ secrets.API_TOKEN }}" | Out-File key'
-    write(tmp_path, {"build": job(step(script, "", shell="pwsh"))})
-    assert results(tmp_path, "credentials.not_on_argv") == {"pass"}
+@pytest.mark.parametrize(("name", "expected"), [("docker-publish", "fail"), ("lint", "not_applicable")])
+def test_a_restart_after_an_unread_push_is_a_deployment(tmp_path, name, expected):
+    restart = step("kubectl rollout restart deployment shop -n production", "KUBECONFIG")
+    write(tmp_path, {"api": job(action(f"someone/{name}@v1", image_name="acme/shop"), restart)})
+    assert results(tmp_path, "rollouts.watched") == {expected}

@@ -276,10 +276,11 @@ def _add_pulled_images(actions: Actions, earlier_jobs: Collection[Actions]) -> N
     publishes = [publish for job in (*earlier_jobs, actions) for publish in job.publishes]
     references = {f"{publish.image}:{publish.tag}" if publish.tag else publish.image for publish in publishes} - {""}
     has_mutable_tag = any(publish.tag_kind in {"moving", "other"} for publish in publishes)
+    may_move_tag = has_mutable_tag or any(job.possible_pushes for job in (*earlier_jobs, actions))
     deployments = [touch for job in (*earlier_jobs, actions) for touch in job.touches if touch.verb == "deploy"]
     for index, touch in enumerate(actions.touches):
         if touch.verb == "change" and touch.tool == "kubectl" and touch.at in actions.fetched.restarts:
-            if has_mutable_tag and not any(_has_same_target(touch, other) for other in deployments):
+            if may_move_tag and not any(_has_same_target(touch, other) for other in deployments):
                 actions.touches[index] = replace(touch, verb="deploy", command="restart")
                 mark_later_probes(touch.at, actions)
         elif touch.verb == "deploy" and publishes and _pulls_unnamed_image(touch, has_mutable_tag=has_mutable_tag):

@@ -22,7 +22,7 @@ _HAS_VARIABLE = compile_lazily(r"\$| @\w")
 _PUSHES_IMAGE = compile_lazily(
     r"(?i)(?:& )?(?:dotnet .*[:=](?:Publish|Default)Container|(?:docker|podman) (?:push|.* --push))(?!\S)"
 )
-_WITHOUT_PROCESS = compile_lazily(r"(?i)(?:Invoke-(?:RestMethod|WebRequest)|irm|iwr|Out-File|(?:Add|Set)-Content) ")
+_REQUEST = compile_lazily(r"(?i)(?:Invoke-(?:RestMethod|WebRequest)|irm|iwr) ")
 """Cmdlets that are known to start no process."""
 
 
@@ -71,6 +71,6 @@ def _check_powershell_arguments(
     named = [variables.get(word, "") for word in set(re.findall(r"\w+", script.text.upper()))]
     has_secrets = any(map(is_confidential, context.secrets_in(" ".join([expand(script.text), *named]))))
     is_reported = any(each.where != "webhook" for each in context.actions.disclosures)
-    if has_secrets and not is_reported and not all(_WITHOUT_PROCESS.match(command) for _, command in commands):
+    if has_secrets and not is_reported and not all(_REQUEST.match(command) for _, command in commands):
         reason = "a PowerShell script uses a secret, and its variables are not evaluated"
         context.mark_unknown(("disclosures",), reason, script.at, "Run the commands with `shell: bash`.")
