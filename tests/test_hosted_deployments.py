@@ -100,10 +100,13 @@ def test_separate_scans_of_one_image_cover_the_severities(tmp_path, image, expec
     assert results(tmp_path, "pipelines.scan_blocks") == {expected}
 
 
-@pytest.mark.parametrize(("slot", "expected"), [("pre-live", "pass"), ("other", "fail")])
-def test_a_swap_waits_for_its_slot(tmp_path, slot, expected):
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [("{} pre-live", "pass"), ("{} other", "fail"), ('if [ "$(date +%u)" = 1 ]; then {} pre-live; fi', "fail")],
+)
+def test_a_swap_waits_for_its_slot(tmp_path, script, expected):
     deployment = action("azure/webapps-deploy@v3", app_name="shop", slot_name="pre-live", images="acme/shop:1")
-    swap = step(f"az webapp deployment slot swap -n shop --slot {slot}", "AZURE_KEY")
+    swap = step(script.format("az webapp deployment slot swap -n shop --slot"), "AZURE_KEY")
     write(tmp_path, {"deploy": job(deployment, swap, environment="production")})
     assert results(tmp_path, "rollouts.watched") == {expected}
 

@@ -153,12 +153,10 @@ def note_polling(command: Command, context: JobContext) -> None:
 def note_swap(command: Command, words: list[str], context: JobContext) -> None:
     """Record that a swap in Azure App Service waits for the earlier deployment to its slot. It fails unless all instances
     respond."""
-    if words[2:4] != ["slot", "swap"] or not command.fails:
+    if words[2:4] != ["slot", "swap"] or command.weakness:
         return
-    slot, touches = (
-        options.parse(command.words, frozenset({"--slot", "-s"})).last("--slot", "-s"),
-        context.actions.touches,
-    )
+    slot = options.parse(command.words, frozenset({"--slot", "-s"})).last("--slot", "-s")
+    touches = context.actions.touches
     for index, touch in enumerate(touches):
         has_slot = slot in context.actions.clues.get(touch.at, Clues()).arguments
         if has_slot and (touch.verb, touch.tool, touch.waits) == ("deploy", "az", ""):
