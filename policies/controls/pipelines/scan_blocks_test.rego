@@ -275,3 +275,8 @@ test_unknown_whether_the_scanned_image_is_released if {
 	}
 	count(_said(data.lib.github_sample_test.testing({"scans": [_by_tag]}))) == 0
 }
+
+test_pass_separate_scans_for_the_severities if {
+	scans := [object.union(_blocking, {"severities": [name]}) | some name in ["HIGH", "CRITICAL"]]
+	count(_said(_with_job("release/trivy-image", {"scans": scans}))) == 0
+}
