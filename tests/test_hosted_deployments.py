@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests import auditing
 from tests.test_production_jobs import job, statuses, step, write
 from tests.test_side_jobs import PRODUCTION, call
 from tests.test_steps_around_deployments import CHECKOUT, results
@@ -122,3 +123,9 @@ def test_a_restart_after_an_unread_push_is_a_deployment(tmp_path, name, expected
     restart = step("kubectl rollout restart deployment shop -n production", "KUBECONFIG")
     write(tmp_path, {"api": job(action(f"someone/{name}@v1", image_name="acme/shop"), restart)})
     assert results(tmp_path, "rollouts.watched") == {expected}
+
+
+def test_the_report_states_that_another_main_site_is_assumed_not_to_be_production(tmp_path):
+    write(tmp_path, {"ship": firebase("${{ vars.PROJECT }}")})
+    write(tmp_path, {"site": firebase("shop")}, file="staging")
+    assert "assumed not to change production" in repr(auditing.audit(tmp_path))

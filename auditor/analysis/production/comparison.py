@@ -147,10 +147,11 @@ def compare_with_production(change: Change, others: Repository) -> Status:
     return "apart" if others.has_application and is_site else "unnamed"
 
 
-def deploys_main_site(change: Change, others: Repository) -> bool:
-    """Return whether a job deploys the same site as production, or a main site in a repository without production."""
-    site = change.job.clues(change.touch.at).main_site
-    return site in others.main_sites or (bool(site) and not (others.has_named or others.has_application))
+def classify_main_site(site: str, others: Repository) -> Status:
+    """Return the status of a main site that a job for another stage deploys. A production job can deploy the same
+    site through a variable, so the report states the assumption that the sites differ."""
+    has_production = others.has_named or others.has_application
+    return "apart" if has_production and site not in others.main_sites else "named"
 
 
 def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repository) -> str:

@@ -27,8 +27,8 @@ from auditor.analysis.production.changes import (
 from auditor.analysis.production.classification import classify_job
 from auditor.analysis.production.comparison import (
     Repository,
+    classify_main_site,
     compare_with_production,
-    deploys_main_site,
     describe_repository,
     find_assumption,
 )
@@ -103,8 +103,8 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     others = describe_repository(changes, scope, is_complete=is_complete)
     for change in changes:
         job, touch, status = change.job, change.touch, compare_with_production(change, others)
-        if status == "other" and deploys_main_site(change, others) and not job.declaration(scope):
-            status = "named"
+        if status == "other" and (site := job.clues(touch.at).main_site) and not job.declaration(scope):
+            status = classify_main_site(site, others)
         if status == "apart":
             status, what = "other", f"other stage in {job.identity}"
             value = "it is assumed not to change production, because other jobs deploy there"
