@@ -21,7 +21,14 @@ from auditor.words import clip
 ASPECTS = get_args(Aspect)
 MAX_LINE = 2**31
 _EMPTY_IF_UNKNOWN = frozenset(
-    {"job.images", "job.touches.production", "job.inputs.outsiders", "job.publishes.tag", "pipeline.starts.sender"}
+    {
+        "job.images",
+        "job.touches.production",
+        "job.inputs.outsiders",
+        "job.publishes.tag",
+        "job.tag_creations.tool",
+        "pipeline.starts.sender",
+    }
 )
 """Fields that are empty, incomplete or uncertain instead of `null` if they have a gap."""
 _SHARED = frozenset({"access_account", "account_group"})

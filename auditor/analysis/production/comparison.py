@@ -19,6 +19,7 @@ from auditor.analysis.production.names import (
     PRODUCTION_WORDS,
     names_other_environment,
     names_production,
+    production_counterparts,
 )
 from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.other_stages import (
@@ -52,6 +53,10 @@ class Repository(NamedTuple):
     """The tools of deployments that are named production."""
     gated_tools: set[str]
     """The tools of jobs with the environment `production`."""
+    counterparts: set[str]
+    """The environments that exist again for another stage, as `shop` does beside `shop-staging`."""
+    has_environment: bool
+    """Whether a job that is named production has an environment."""
     has_only_releases: bool
     """Whether no push starts a job that is named production."""
     branches: set[str]
@@ -94,6 +99,8 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         gated_tools={
             change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
         },
+        counterparts=production_counterparts({change.job.context.environment for change in changes} - {""}),
+        has_environment=any(change.job.context.environment for change in named),
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
         runs={(change.job.pipeline, change.job.condition) for change in deployments if change.status == "named"},
@@ -163,8 +170,10 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
             if is_last
             else ""
         )
-    if job.offers_all_environments and others.gated_tools:
+    if job.offers_all_environments and others.has_environment:
         return "the person who starts it can select the environment of a production job"
+    if job.context.environment in others.counterparts and job.is_releasing:
+        return "its environment exists again with the name of another stage"
     is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
     is_component = is_same_push and _find_application(touch, job).rpartition("-")[0] not in others.applications
     if job.context.environment and touch.tool in others.gated_tools and not is_component:  # usually another stage

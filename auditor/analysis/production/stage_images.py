@@ -28,6 +28,15 @@ def _mark_unknown_push(job: JobSigns) -> None:
         unknown.setdefault("uploads", unknown.pop("publishes"))
 
 
+def _mark_repeated_pushes(jobs: Sequence[JobSigns], own: Sequence[JobSigns], production: Collection[str]) -> None:
+    """Mark the unknown pushes for other environments, if a production job, one of `own`, has the same unknown push."""
+    reasons = {push.message for job in own if (push := job.context.actions.unknown_lists.get("publishes"))}
+    for job in jobs if reasons else ():
+        push = job.context.actions.unknown_lists.get("publishes")
+        if push and push.message in reasons and job.pipeline not in production and job.is_elsewhere(push.at):
+            _mark_unknown_push(job)
+
+
 def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> None:
     """Mark the images of jobs and pipelines that deploy only to other environments, if each production pipeline that
     deploys an image publishes its own. A promotion can copy the image of staging, a job can overwrite a tag that
@@ -36,6 +45,7 @@ def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> 
     for job in jobs:
         _mark_branch_tags(job)
     own = [job for job in jobs if job.pipeline in production]
+    _mark_repeated_pushes(jobs, own, production)
     publishing = {job.pipeline for job in own if job.context.actions.publishes}
     deploying = {job.pipeline for job in own if any(touch.images for touch in job.context.actions.touches)}
     if not publishing or deploying - publishing:

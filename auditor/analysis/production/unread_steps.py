@@ -177,7 +177,9 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         details = _describe_platform(tool, effect, job) if verb == "deploy" else {}
         if verb == "deploy":
             clues = job.clues(effect.at)
-            is_built = not clues.images and builds_image(tool, clues.arguments, effect.at, context)
+            is_built = not clues.images and (
+                clues.has_dockerfile or builds_image(tool, clues.arguments, effect.at, context)
+            )
             details |= {"images": clues.images, "builds_image": is_built}
         count = len(context.actions.touches)
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)

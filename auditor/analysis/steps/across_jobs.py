@@ -7,8 +7,9 @@ from collections.abc import Collection
 
 import msgspec
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.smoke_targets import check_target
 from auditor.model.configuration import Scope
@@ -42,6 +43,19 @@ def add_smoke_tests(actions: Actions, earlier_jobs: Collection[Actions], scope: 
         Check(of="tests", blocks=smoke.fails, why=smoke.why, at=smoke.at) for smoke in smoke_tests if not smoke.possible
     ]
     actions.checks += [check for check in tests if check.at not in {recorded.at for recorded in actions.checks}]
+
+
+def mark_package_deployments(jobs: Collection[Actions], scope: Scope) -> None:
+    """Mark the changes of infrastructure that update code as deployments, if their pipeline has no other deployment to
+    production. Otherwise, the code is usually a helper, such as a function for alerts."""
+    owners = [job for job in jobs if job.package_deployments]
+    if not owners or any(each.verb == "deploy" and on_production(each, scope) for job in jobs for each in job.touches):
+        return
+    for job in owners:
+        for index, touch in enumerate(job.touches):
+            if touch.verb == "change" and (waits := job.package_deployments.get(touch.at)) is not None:
+                job.touches[index] = msgspec.structs.replace(touch, verb="deploy", platform="source", waits=waits)
+                mark_later_probes(touch.at, job)
 
 
 def mark_last_tests(actions: Actions) -> None:

@@ -219,6 +219,8 @@ class Clues(Struct):
     """The commands that it runs over SSH."""
     images: list[ImageSetting] = []
     """The images in the inputs of an unknown action."""
+    has_dockerfile: bool = False
+    """Whether an input of an unknown action selects a Dockerfile."""
     hint: str = ""
     """How to make an unknown action readable, or to declare its effect."""
 
@@ -317,6 +319,10 @@ class Actions(Struct):
     """The services of clouds that commands change, such as `aws ecs`."""
     pushed_images: list[str] = []
     """The images of `publishes` in the summary of an earlier job."""
+    file_secrets: dict[str, list[str]] = {}
+    """File that a script wrote -> the secrets in it."""
+    package_deployments: dict[At, Literal["", "deployment", "unknown"]] = {}
+    """Change of infrastructure that also updates code -> what it waits for."""
     possible_pushes: list[At] = []
     """Unknown actions that are named after building and pushing an image."""
     local_changes: list[UnknownCommand] = []

@@ -78,6 +78,11 @@ def find_input_images(command: Command, inputs: Mapping[str, Text], context: Job
     return unknown or [setting for setting in settings if setting.form == "tag"] or settings
 
 
+def has_build_inputs(inputs: Mapping[str, Text]) -> bool:
+    """Return whether an action receives a Dockerfile."""
+    return any(_SEPARATOR.sub("", name).startswith("dockerfile") and value.text for name, value in inputs.items())
+
+
 def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext) -> bool:
     """Return whether an unknown action is named after building an image, and can have access to a registry."""
     name = action.partition("/")[2]

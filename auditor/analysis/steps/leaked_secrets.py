@@ -81,6 +81,7 @@ _STAGE_SUFFIX = compile_lazily(
     r"(?<!ACCOUNT)(?<!DATABASE)(?<!LOGIN)_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST|UAT)$"
 )
 _EXTRACTS_SETTING = compile_lazily(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
+_KEEPS_CONTENT = compile_lazily(r"(?:base64|cat|grep -v|paste|sort|tr|uniq)(?: |$)|xargs$")
 ALL_SECRETS = "toJSON(secrets)"
 _ALL_SECRETS = compile_lazily(r"(?i)\$\{\{ ?toJSON\( ?secrets ?\)")
 _CHAT_HOOK = compile_lazily(r"(?i)(?:SLACK|TEAMS|DISCORD|MATTERMOST|CHAT)\w*HOOK(?!\w*(?:KEY|SECRET|TOKEN))")
@@ -128,6 +129,7 @@ def record_disclosures(state: State, context: JobContext) -> None:
     all_words = (word for command in state.commands for word in command.words)
     if not context.secrets and not any("(secrets)" in word or "secrets[" in word for word in all_words):
         return
+    _note_file_secrets(state, context)
     for command in state.commands:
         if command.words and not ("/" not in command.words[0] and command.words[0] in BUILTINS):
             for index, word in enumerate(command.words):
@@ -207,11 +209,28 @@ def secrets_in_word(word: str, context: JobContext) -> list[str]:
         names = [segment.split()[0].rsplit("/", 1)[-1] for segment in inner.split(" | ") if segment.split()]
         is_setting = any(_EXTRACTS_SETTING.match(part) and not _KEY.search(part.upper()) for part in inner.split(" | "))
         if names and all(name in _TEXT_FILTERS for name in names) and not is_setting:
-            secrets += context.secrets_in(inner)
+            secrets += context.secrets_in(inner) + _find_file_secrets(inner, context)
         text = text[:start] + " " + text[end + 1 :]
     secrets += context.secrets_in(text) + ([ALL_SECRETS] if _ALL_SECRETS.search(text) else [])
     computed = [name for name in _COMPUTED.findall(text) if is_confidential(_shown_name(name))]
     return list(dict.fromkeys([*filter(is_confidential, secrets), *computed]))
+
+
+def _find_file_secrets(pipe: str, context: JobContext) -> list[str]:
+    """Return the secrets that the job wrote to the files whose whole content a pipe prints."""
+    if not all(map(_KEEPS_CONTENT.match, pipe.split(" | "))):
+        return []
+    return [name for word in pipe.split() for name in context.actions.file_secrets.get(word.removeprefix("./"), ())]
+
+
+def _note_file_secrets(state: State, context: JobContext) -> None:
+    """Note the secrets that a script writes to files. In later steps, its variables have other values."""
+    actions = context.actions
+    for path, text in state.files.items():
+        if text != (before := actions.files.get(path, "")) and not path.startswith("$"):
+            name, is_appended = path.removeprefix("./"), bool(before) and text.startswith(before)
+            earlier = actions.file_secrets.get(name, []) if is_appended else []
+            actions.file_secrets[name] = earlier + secrets_in_word(text.removeprefix(before), context)
 
 
 def _shown_name(expression: str) -> str:

@@ -53,11 +53,14 @@ text_filters:
   - grep
   - head
   - od
+  - paste
   - printf
   - rev
   - sed
+  - sort
   - tail
   - tee
   - tr
+  - uniq
   - xargs
   - xxd

@@ -5,6 +5,7 @@ from __future__ import annotations
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.digest_origin import exports_digest
 from auditor.analysis.steps.storage import full_path
+from auditor.analysis.steps.terraform_modules import Module
 from auditor.analysis.steps.terraform_variables import MAX_MODULE_FILES
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
@@ -16,11 +17,14 @@ _IMAGE = compile_lazily(
     r'(?m)^[ \t]{0,80}"?((?:container_|docker_)?image(?:_uri)?)"?[ \t]{0,80}[=:][ \t]{0,80}"?([^"\n]{1,300})'
 )
 _SERVICE = compile_lazily(r"(?i)apprunner|cloud_?run|container|docker|\becs|_ecs_|kubernetes|lambda|portMappings")
-_FILE = compile_lazily(r"\.tf$|(?:container|task)[^.]{0,100}\.json$|\.json\.(?:tftpl|tmpl|tpl)$")
-_OWN_IMAGE = compile_lazily(r"\b(?:aws_ecr_|local\.|module\.)|\.dkr\.ecr\.|\.azurecr\.io/|\$\{\w+\}$")
+_OWN_IMAGE = compile_lazily(
+    r"\b(?:aws_ecr_|ko_(?:build|image)\.|local\.|module\.)|\.dkr\.ecr\.|\.azurecr\.io/|\$\{\w+\}$"
+)
 """An image from a private registry, or one that the module or a template computes."""
 _IGNORED = compile_lazily(r"ignore_changes\s{0,40}=\s{0,40}(?:all|\[[^=}]{0,500}(?:container|image|task_def|template))")
-_BUILDS = compile_lazily(r'(?m)^(?:resource "docker_registry_image"|[ \t]{1,80}docker_?file_?(?:name|path)? {0,80}=)')
+_BUILDS = compile_lazily(
+    r'(?m)^(?:resource "(?:docker_registry_image|ko_build|ko_image)"|[ \t]{1,80}docker_?file_?(?:name|path)? {0,80}=)'
+)
 _PROGRAM = compile_lazily(r"(?!.*(?:node_modules|venv|\btests?)[/._]).*(?:\.(?:cs|go|[jt]s|py)|Pulumi\.yaml)")
 _PROGRAM_SERVICE = compile_lazily(
     r"(?i)\b(?:apprunner|cloudrun(?:v2)?|ecs)[.:](?:New)?(?:EC2|Fargate)?Service\b|ContainerApp\(|v1[.:](?:New)?Deployment\b"
@@ -47,15 +51,11 @@ def note_program_image(folder: str, command: Command, context: JobContext) -> No
         context.actions.clues.setdefault(command.at, Clues()).images = [image]
 
 
-def find_module_images(folder: str, command: Command, context: JobContext) -> list[ImageSetting]:
+def find_module_images(module: Module, command: Command, context: JobContext) -> list[ImageSetting]:
     """Return the images that a module computes or takes from a private registry, if the run or the module may push one."""
     jobs = [*context.earlier_jobs.values(), context.actions]
     has_pushed = any(job.publishes or job.possible_pushes for job in jobs)
-    try:
-        names = [name for name in context.workspace.files(folder) if _FILE.search(name)][:MAX_MODULE_FILES]
-        texts = [context.workspace.text(full_path(folder, name), {}) or "" for name in names]
-    except Unreadable:
-        return []
+    texts = module.texts
     if any(map(_IGNORED.search, texts)):  # another tool deploys the image
         return []
     if not has_pushed and not any(map(_BUILDS.search, texts)):

@@ -30,12 +30,6 @@ _NAMES = {
     compile_lazily(r"(?:.*_)?(?:image|docker|container)_(?:tag|version|sha)"): "tag",
     compile_lazily(r"(?:.*_)?image(?:_(?:id|uri|url|ref|reference|name))?"): "image",
 }
-_ECS_SERVICE = compile_lazily(r'(?m)^[ \t]*resource[ \t]+"aws_ecs_service"')
-_STEADY_STATE = compile_lazily(r"(?m)^[ \t]*wait_for_steady_state[ \t]*=(?![ \t]*false)")
-_WAITING_SERVICE = compile_lazily(
-    r'(?m)^[ \t]*resource[ \t]+"(?:aws_apprunner_service|aws_lambda_function|azurerm_container_(?:app|group)'
-    r'|google_cloud_run(?:_v2)?_service|helm_release|kubernetes_deployment(?:_v1)?)"'
-)
 _MACHINE = compile_lazily(r"(?:^|_)(?:ami|vm|os|machine|boot|disk|node|instance|source)_")
 
 
@@ -168,32 +162,6 @@ def variable_setting(variable: str, text: str, word: str, command: Command, cont
     if name.endswith("_id") and setting.trace.kind == "unknown" and not has_digest:
         return None  # it can be the image of a virtual machine
     return replace(setting, key=variable)
-
-
-def find_waiting(command: Command, context: JobContext) -> str:
-    """Return what `terraform apply` waits for, as in `Touch.waits`. Providers wait for their resources, except that
-    of AWS for services of ECS."""
-    arguments = options.parse(command.words[1:], _OPTIONS, single_dash=True)
-    folder = locate_file(arguments.last("-chdir") or ".", context)
-    try:
-        folder = _find_only_module(context) or folder if "$" in folder else folder
-        has_module = any(name.endswith(".tf") for name in _list_files(folder, context))
-        names = [name for name in context.workspace.files(folder) if name.endswith(".tf")] if has_module else []
-        text = "\n".join(context.workspace.text(full_path(folder, name), {}) or "" for name in names[:MAX_MODULE_FILES])
-    except Unreadable:
-        return "unknown"
-    services = len(_ECS_SERVICE.findall(text))
-    if services > len(_STEADY_STATE.findall(text)):
-        return ""
-    is_known = 0 < len(names) <= MAX_MODULE_FILES and (services or _WAITING_SERVICE.search(text))
-    return "deployment" if is_known else "unknown"
-
-
-def _find_only_module(context: JobContext) -> str:
-    """Return the module whose folder contains all Terraform files, "" if there is none. Raises Unreadable."""
-    folders = {name[: name.rfind("/") + 1] for name in context.workspace.files(".") if name.endswith(".tf")}
-    top = min(folders, key=len, default="")
-    return (top.rstrip("/") or ".") if folders and all(name.startswith(top) for name in folders) else ""
 
 
 def _list_files(folder: str, context: JobContext) -> list[str]:

@@ -142,6 +142,8 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     platform = secret_names.platform_of_tool(touch.tool)
     hook = touch.credential if touch.verb == "deploy" and may_be_deploy_hook(touch.credential) else ""
     secrets = [item for item in reach.secrets if _may_give_access(item) or item.name == hook]
+    if touch.tool == "nais":  # the other variables of the workflow are not for its action
+        secrets = [item for item in secrets if item.origin != "workflow" or item.variable in {"APIKEY", "VAR"}]
     if touch.tool == "curl":  # it reads no variables, and the address alone can start a deployment
         secrets = [item for item in secrets if item.origin in {"step", "earlier"}]
         secrets = secrets or [

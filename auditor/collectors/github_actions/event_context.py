@@ -77,6 +77,8 @@ def _event_value(event: Event, path: tuple[str, ...], repository: str, default_b
             return event.actions
         case ("ref_type",) if event.name == "create":
             return _ref_types(event.refs)
+        case ("repository", "owner", "login") if repository:
+            return known(repository.partition("/")[0])
         case ("repository", "default_branch") if default_branch:
             return known(default_branch)
         case ("repository", "full_name") | ("pull_request", "base", "repo", "full_name") if repository:

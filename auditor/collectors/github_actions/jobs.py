@@ -34,6 +34,7 @@ from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.guards import Guards, Visit, list_closed_events, list_visits
 from auditor.collectors.github_actions.images import list_job_images
 from auditor.collectors.github_actions.job_files import JobFiles
+from auditor.collectors.github_actions.job_gates import find_gates, is_preview_job, list_required_jobs
 from auditor.collectors.github_actions.job_inputs import list_job_inputs
 from auditor.collectors.github_actions.job_outputs import (
     Variant,
@@ -57,7 +58,6 @@ from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches
-from auditor.collectors.github_actions.preview_environments import has_preview_environment
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.registry_keys import add_push_key
 from auditor.collectors.github_actions.runners import list_runners
@@ -68,6 +68,7 @@ from auditor.collectors.github_actions.step_values import StepValues
 from auditor.collectors.github_actions.steps import StepReader
 from auditor.collectors.github_actions.targets import find_target_input, name_target
 from auditor.collectors.github_actions.unread_calls import apply_call_declaration, record_unread_call
+from auditor.collectors.github_actions.unread_tags import note_possible_tags
 from auditor.collectors.github_actions.upstream_runs import list_run_checks
 from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_call_outputs, uses_request
 from auditor.collectors.github_actions.weakening import count_actions
@@ -188,6 +189,7 @@ def _analyze(
         context.earlier_jobs = done
         counts = count_actions(context.actions)
         reader.run(variant)
+        context.variables = {**context.variables, **reader.values.written}  # the outputs follow the last step
         own_clusters.append(context.actions.has_own_cluster)
         weaken_job(context.actions, counts, variant, pipeline.graph)
         variants.append(finish_variant(variant, context))
@@ -221,6 +223,7 @@ def _complete_changes(job: AnalyzedJob, repository: Repository) -> None:
     steps = apply_call_declaration(steps, context, job.lookup, repository.declared_actions)
     if (question := record_unread_steps(steps, job.signs)) is not None:
         context.mark_unknown(("touches",), question.reason, question.at, question.hint)
+    note_possible_tags(job.signs, job.node)
     actions.touches = [name_target(touch, job.environment or "", job.lookup) for touch in actions.touches]
     job.secrets = mark_unused_secrets(job.secrets, job.lookup, actions, repository.find_action)
 
@@ -256,6 +259,9 @@ def job_facts(
         earlier = [other.actions for other in preceding[job.node.id]]
         note_unread_pushes(job.actions, earlier)
         add_pushed_images(job.actions, earlier)
+    across_jobs.mark_package_deployments([job.actions for job in jobs], scope)
+    for job in jobs:
+        earlier = [other.actions for other in preceding[job.node.id]]
         mark_cancelled_waiting(job.actions, job.lookup)
         mark_third_party(job.actions, earlier, identity.partition("/")[0], scope)
         across_jobs.add_smoke_tests(job.actions, earlier, scope)
@@ -289,25 +295,33 @@ def _convert_rollback_job(job: AnalyzedJob, pipeline: Pipeline) -> None:
 
 def _connect_rollbacks(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:
     """Mark the smoke tests whose failure starts a later job that restores the previous version."""
-    for later in jobs:
-        if not any(touch.verb == "rollback" for touch in later.actions.touches):
-            continue
-        for job in jobs:
-            if job.node.id in pipeline.graph.preceding_jobs(later.node.id) and pipeline.graph.starts_after(
-                job.node.id, "failure", later.node.id
-            ):
-                job.actions.smokes = [msgspec.structs.replace(smoke, rolls_back=True) for smoke in job.actions.smokes]
+    rollbacks = [job for job in jobs if any(touch.verb == "rollback" for touch in job.actions.touches)]
+    handled = _find_handled_tests(jobs, rollbacks, pipeline)
+    for job in jobs:
+        if job.node.id in handled:
+            job.actions.smokes = [msgspec.structs.replace(smoke, rolls_back=True) for smoke in job.actions.smokes]
 
 
 def _mark_last_tests(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:
     """Mark the smoke tests after whose failure nothing runs that could be the rollback of an unknown tool."""
     if not any(touch.unread for job in jobs for touch in job.actions.touches):
         return
-    graph, active = pipeline.graph, [job.node.id for job in jobs if job.actions.unknown_effects or job.actions.touches]
-    for job in (job for job in jobs if job.actions.smokes):
-        later = (other for other in active if job.node.id in graph.preceding_jobs(other))
-        if not any(graph.starts_after(job.node.id, "failure", other) for other in later):
+    active = [job for job in jobs if job.actions.unknown_effects or job.actions.touches]
+    handled = _find_handled_tests(jobs, active, pipeline)
+    for job in jobs:
+        if job.actions.smokes and job.node.id not in handled:
             across_jobs.mark_last_tests(job.actions)
+
+
+def _find_handled_tests(jobs: list[AnalyzedJob], handlers: list[AnalyzedJob], pipeline: Pipeline) -> set[str]:
+    """Return the IDs of the jobs with smoke tests whose failure can start one of the handlers."""
+    graph, tests = pipeline.graph, {job.node.id for job in jobs if job.actions.smokes}
+    return {
+        test
+        for handler in handlers
+        for test in tests & graph.preceding_jobs(handler.node.id)
+        if graph.starts_after(test, "failure", handler.node.id)
+    }
 
 
 def _build_job(
@@ -340,36 +354,21 @@ def _build_job(
     if authentication is None:
         yield job_gap(job.id, "authentication", *problem, actions.unreadable_at or at)
     yield from _list_unread_actions(job, pipeline, repository)
-    optional = {other.id for other in pipeline.graph.select_jobs(pipeline.graph.can_be_skipped)}
-    gating = [
-        other
-        for other in preceding
-        if other.environment != "" and len(by_node[other.node.id]) == 1 and not _is_preview(other)
-        if other.node.id not in optional or pipeline.graph.is_required(other.node.id, node.id)
-    ]
-    environments = [other.environment for other in gating]
     changes_production = any(on_production(touch, repository.scope) for touch in lists["touches"] or ())
-    is_preview = not changes_production and _is_preview(job)
-    if not is_preview and (
-        authentication != "identity"
-        or not changes_production
-        or not is_free_text(Lookup(run=pipeline.graph.run, node=node))
-    ):
-        environments.insert(0, job.environment)  # free text can be the name of an environment without reviewers
-    gates = [f"{repository.name}#environments/{name}" for name in dict.fromkeys(environments) if name]
+    is_preview = not changes_production and is_preview_job(job)
+    can_avoid_gate = (  # free text can be the name of an environment without reviewers
+        authentication == "identity" and changes_production and is_free_text(Lookup(run=pipeline.graph.run, node=node))
+    )
+    required = list_required_jobs(job, [other for other in preceding if len(by_node[other.node.id]) == 1], pipeline)
+    gates = find_gates(
+        job, lists["touches"] or [], required, repository, has_own_gate=not (is_preview or can_avoid_gate)
+    )
     if changes_production and node.job.environment is not None and not node.job.environment.is_deployment:
         reason = "GitHub does not record the deployments of this job, because it has `deployment: false`."
         hint = "Remove `deployment: false` from its `environment`."
         yield gap_at(node.job.environment.name.at, "deployment", job.id, reason, hint=hint, origin="history")
-    if node.problem and any(touch.verb != "observe" for touch in lists["touches"] or ()):
-        environments.append(None)  # a declaration does not show the environments in the called workflow
-        yield job_gap(job.id, "gates", f"{node.problem}. Its environments are unknown", node.hint, at)
-    elif None in environments:
-        owner = next(other.node for other in (job, *gating) if other.environment is None)
-        name = "the job" if owner is node else f"the earlier job `{owner.id}`"
-        reason = f"the environment of {name} depends on a value that the files do not contain"
-        location = owner.job.environment.name.at if owner.job.environment is not None else at
-        yield job_gap(job.id, "gates", reason, "Use an input of type `choice` or a literal name.", location)
+    if isinstance(gates, Gap):
+        yield gates
     fetches_request = uses_request(actions.inputs, job.lookup)
     runs_request: bool | None = fetches_request or any(event.runs_request_code for event in pipeline.events)
     if job.has_undecided_start and (runs_request or changes_production):
@@ -400,7 +399,7 @@ def _build_job(
                 for name in (() if actions.unknown_effects else list_ignored_failures(node.id, pipeline.graph))
                 for other in by_node.get(name, [])
             ],
-            gates=None if None in environments else gates,
+            gates=None if isinstance(gates, Gap) else gates,
             notification=False,
             plugin="",
             environment=job.environment or "",
@@ -445,10 +444,6 @@ def _add_credentials(job: AnalyzedJob, runner: Runner) -> None:
     touches = (add_access(touch, credentials, runner) for touch in actions.touches)
     actions.touches = [remove_other_secrets(touch, job.signs.selection) for touch in touches]
     actions.publishes = [add_push_key(publish, credentials.registries) for publish in actions.publishes]
-
-
-def _is_preview(job: AnalyzedJob) -> bool:
-    return job.environment is None and has_preview_environment(job.lookup)
 
 
 def _classify_publication(job: AnalyzedJob, pipeline: Pipeline) -> Publication:

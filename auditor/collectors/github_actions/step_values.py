@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from contextlib import suppress
 
 from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.file_text import resolve_output
 from auditor.analysis.steps.scripts import has_unnamed_values, read_variables
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues
 from auditor.collectors.github_actions.known_actions.image_tags import TAGS_VARIABLE
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.model.facts.actions import Trace
+from auditor.readers.shell.state import State
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 
@@ -29,6 +33,8 @@ _LOWER_CASE = compile_lazily(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
 _VARIABLE = compile_lazily(r"\$\{\{\s*env\.([\w-]+)\s*\}\}")
+_FILE_CONTENT = compile_lazily(r"\$\(cat [\w./-]+\)")
+_LITERAL_VARIABLE = compile_lazily(r"\w+=[^$`]*")
 # A variable with a default value: `${NAME:-prod}`.
 _DEFAULT = compile_lazily(r"\$\{(\w+):?[-=]")
 
@@ -111,6 +117,18 @@ class StepValues(Struct):
         if not self.context.variables.keys() >= set(_SHELL_VARIABLE.findall(name)):
             return value
         return _SHELL_VARIABLE.sub(r"${{ env.\1 }}", name) + value[len(name) :]
+
+    def insert_files(self, state: State) -> None:
+        """Replace the output of `cat FILE >> "$GITHUB_ENV"` by the variables in this file, unless an unknown command
+        can have changed it."""
+        actions, text = self.context.actions, state.files.get(ENVIRONMENT, "").strip()
+        if actions.unknown_effects or not _FILE_CONTENT.fullmatch(text) or len(state.commands) != 1:
+            return
+        with suppress(Unreadable):  # the variables remain unknown
+            content = resolve_output(text, state.commands[0], self.context)
+            if content and all(map(_LITERAL_VARIABLE.fullmatch, filter(None, content.splitlines()))):
+                state.files = {**state.files, ENVIRONMENT: content}
+                actions.files = {**actions.files, ENVIRONMENT: content}
 
     def record_variables(self, script: str, *, is_optional: bool) -> None:
         """Keep the variables that the last script wrote to GITHUB_ENV. `is_optional`: whether the step can be skipped."""

@@ -18,7 +18,12 @@ from auditor.analysis.steps.commands.smoke_tests import STEP_NAME, record_named_
 from auditor.analysis.steps.context import Actions, Clues, JobContext, remove_marks
 from auditor.analysis.steps.deployment_repository import note_branch_action
 from auditor.analysis.steps.digest_origin import output_origin
-from auditor.analysis.steps.implied_images import find_input_images, may_push_image, note_possible_scan
+from auditor.analysis.steps.implied_images import (
+    find_input_images,
+    has_build_inputs,
+    may_push_image,
+    note_possible_scan,
+)
 from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.scripts import read_outputs, read_variables, run_script
@@ -278,6 +283,7 @@ class StepReader(Struct, kw_only=True):
             note_work=lookup.run.budget.evaluate,
         )
         lookup.run.budget.spend(len(state.commands) // 2)
+        self.values.insert_files(state)
         tested = find_tested_commands(script.text, state.commands)
         mark_tested_outputs(actions, touch_count, lambda touch: touch.at in tested)
         unknown = {effect.at for effect in actions.unknown_effects[unknown_count:]}
@@ -405,6 +411,8 @@ class StepReader(Struct, kw_only=True):
             )
             if images := find_input_images(action.command([]), action.inputs, self.context):
                 self.context.actions.clues.setdefault(uses.at, Clues()).images += images
+            if has_build_inputs(action.inputs):
+                self.context.actions.clues.setdefault(uses.at, Clues()).has_dockerfile = True
             self._note_scan(uses)
         if level == 0 and "digest" in action.outputs and action.outputs["digest"].kind == "build":
             builds[earlier_builds:] = [replace(build, step=step.id) for build in builds[earlier_builds:]]

@@ -58,9 +58,6 @@ _TEXT_CHECK = compile_lazily(
     r"(?i)(?<![a-z])titles?(?![a-z])|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
 )
 _CODE_CHECK = compile_lazily(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
-_TAGS = compile_lazily(
-    r"(?i)bump.?version|version.?bump|(?:auto|create|git).?tag|tag.?(?:release|version)|semantic.?release"
-)
 _BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
 
 
@@ -86,8 +83,6 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     if has_secrets:
         context.mark_unknown(("disclosures",), node.problem, at, node.hint)
     _record_possible_changes(name, node, job, scope, at)
-    if _TAGS.search(file_name) and job.is_releasing and (has_secrets or permissions_of(node).allows_write("contents")):
-        context.mark_unknown(("tag_creations",), node.problem, at, node.hint)
     inputs = node.job.inputs if job.has_identity and job.is_releasing and "build" in file_name else ()
     names = [file_name, *(name for name in inputs if _IMAGE_NAME.fullmatch(name))]
     if NAMES_IMAGE_PUSH.search(" ".join(names)):  # the token of the job can be enough

@@ -18,8 +18,9 @@
 #     requests receive it, only the first of them has such a result.
 #   - An unread workflow with `id-token: write` can use the roles in its inputs.
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
-#     must not use this credential for another environment. A secret with the same name in another GitHub
-#     environment is a different secret.
+#     must not log in with this credential for another environment. Environments may share other secrets,
+#     such as the key of a map service. A secret with the same name in another GitHub environment is a
+#     different secret.
 #   - In a workflow for pushes with a name such as `test.yml`, jobs that change nothing count as tests. This
 #     does not apply if the workflow changes production.
 #   - Tests before a deployment, or of their own build, must not have the deployment key. This also applies
@@ -333,6 +334,12 @@ _does_not_need(held) if {
 	held.credential.authenticates == true
 	not data.lib.scope.production_environment(held.job.environment)
 	held.job.pipeline in _other_deployments
+}
+
+# The password of a registry can also replace the production image.
+_does_not_need(held) if {
+	held.credential.indirect == "image"
+	{object.get(image, "for_stage", false) | some image in held.job.publishes} == {true}
 }
 
 # A plan needs only read access, and other changes need their own key. In the pipeline or environment of

@@ -250,6 +250,12 @@ test_pass_upload_with_the_password_of_the_registry if {
 	count(_other("lint", [], {}, password)) == 1
 }
 
+test_fail_staging_image_with_the_password_of_the_registry if {
+	password := {"authenticates": false, "indirect": "image"}
+	count(_other("build", [], {"publishes": [{"for_stage": true}]}, password)) == 1
+	count(_other("build", [], {"publishes": [{"for_stage": true}, {}]}, password)) == 0
+}
+
 test_fail_tests_before_the_deployment if {
 	tests := {"checks": [{"of": "tests"}]}
 	every fields in [tests, {"name": "e2e"}] {

@@ -27,7 +27,7 @@
 #   severity: high
 #   step: 3
 #   aspects: [design]
-#   subjects: [pipeline.starts, job.pipeline, job.tag_creations.what, job.publishes]
+#   subjects: [pipeline.starts, job.pipeline, job.tag_creations.tool, job.tag_creations.what, job.publishes]
 #   subjects_description: pipelines that create a tag or publish a release image
 #   reads: [job.pipeline, job.tag_creations, job.publishes, job.after, job.run_checks]
 #   looks_up: [job.tag_creations, absent pipeline.starts, absent pipeline.name, absent job.builds]

@@ -22,6 +22,7 @@
 #   reads:
 #     - job.pipeline
 #     - job.publishes
+#     - job.tag_creations.tool
 #     - job.tag_creations.what
 #     - job.touches
 #     - job.touches.production

@@ -404,6 +404,7 @@ rows:
     effects: {touches: [{verb: observe, cluster: shop-prod}]}
   - {uses: azure/arm-deploy@v2, with: {resourceGroupName: shop-prod, template: main.json}, effects: {touches: [{verb: change, cluster: shop-prod}]}}
   - {uses: azure/webapps-deploy@v3, with: {app-name: shop, images: *image}, effects: {touches: [{verb: deploy, environment: production, images: [tag]}]}}
+  - {uses: azure/functions-container-action@v1, with: {app-name: shop, image: *image}, effects: {touches: [{verb: deploy, environment: production, images: [tag]}]}}
   - uses: azure/functions-action@v1
     with: {app-name: shop, package: dist, publish-profile: *secret}
     effects: {touches: [{verb: deploy, environment: production, credential: SHOP_KEY, waits: deployment}]}

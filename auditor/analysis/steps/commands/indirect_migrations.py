@@ -44,6 +44,7 @@ def record_named_migration(command: Command, context: JobContext, *, is_local: b
         return
     if command.name in {"aws", "az", "cf", "gcloud"}:
         _record_cloud_job(command, context)
+        _record_function_call(command, context)
     elif _names_migration(command) and not context.actions.is_migration_task:
         if migration_names.names_only_migration(_find_script_name(command)):  # other words can name a deployment
             context.actions.migration_scripts.add(remove_marks(clip(" ".join(command.words))))
@@ -151,6 +152,20 @@ def _record_cloud_job(command: Command, context: JobContext) -> None:
     if any(map(_names_migration, inner)) or (is_named and all(each.name not in migrations.TOOLS for each in inner)):
         command = replace(command, fails=False, why=why) if why and command.fails else command
         migrations.record_change(command.name, command, context, " ".join(command.words), None)
+
+
+def _record_function_call(command: Command, context: JobContext) -> None:
+    """Record the call of a Lambda function that migrates according to its name, its payload or its step. The client
+    succeeds if the function fails, so only a later check of the response can stop the job."""
+    arguments = options.parse(command.words[1:], _JOB_OPTIONS | {"--function-name", "--payload"})
+    if arguments.positional[:2] != ["lambda", "invoke"]:
+        return
+    text = f"{arguments.last('--function-name')} {arguments.last('--payload')}"
+    is_named = migration_names.mentions_migration(text) and not migration_names.names_other_work(text)
+    if is_named or migration_names.is_migration_title(context.actions.current.get(STEP_NAME, "")):
+        touches, first = context.actions.touches, len(context.actions.touches)
+        migrations.record_change(command.name, command, context, " ".join(command.words), None)
+        touches[first:] = [replace(each, fails=None) if each.fails else each for each in touches[first:]]
 
 
 def record_wrapped_migration(command: Command, context: JobContext) -> None:

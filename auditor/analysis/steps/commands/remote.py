@@ -16,10 +16,9 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images, with_default_tag
 from auditor.analysis.steps.digest_origin import locate_file
 from auditor.analysis.steps.inputs import remote_manifests
-from auditor.analysis.steps.workspace import join_path
+from auditor.analysis.steps.terraform_modules import Module, note_package, read_module
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
-from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import is_reference, mask_references
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -66,11 +65,6 @@ _WITHOUT_VERB = compile_lazily(
 _READS_DEPLOYMENT = compile_lazily(r"describe|list|list-.*|show|status|tail|validate|view|wait|what-if")
 _MAY_PROMOTE = compile_lazily(r" (?:-p|--prod\S*|--target\S*|promote|alias|redeploy)(?: |$)| \$")
 _OPTION_VALUE = compile_lazily(r"(?:--(?:alias|auth|dir|message|scope|site|token)|-[adst])[ =](?:\$\{\{.*?\}\}|\S)+")
-_RESOURCE = compile_lazily(r"""(?m)^[ \t]*(?:resource\s+["\w]|removed\s*\{)|\bbackend[ \t]+"|\bcloud[ \t]*\{""")
-"""With a stored state, a module without resources destroys the previous ones."""
-_MODULE = compile_lazily(r"""(?m)^[ \t]*module[ \t]+["\w]""")
-_SOURCE = compile_lazily(r"""(?m)(?:^|\{)[ \t]*source[ \t]*=[ \t]*"?([^"\n]*)""")
-MAX_MODULE_FILES = 50
 _TERRAFORM = _LISTS.mapping("terraform_effects")
 _LOCAL = _LISTS.words("local_cloud_commands")
 
@@ -133,20 +127,23 @@ def terraform(command: Command, context: JobContext) -> None:
     verb = _TERRAFORM.get(words[0] if words else "", "")
     if verb == "change" and words[0] == "state" and words[1:2] in (["list"], ["show"], ["pull"]):
         verb = "observe"
-    if verb == "change" and _is_configuration_only(arguments.last("-chdir") or context.folder, context):
+    folder = locate_file(arguments.last("-chdir") or ".", context) or "."
+    module = read_module(folder, context.workspace) if verb == "change" else Module([], is_complete=False)
+    if module.has_only_outputs():
         verb = "observe"
     verb = verb or _record_variable_command(command, words, context)
     if verb == "change" or words[:1] == ["plan"]:
         remote_manifests.record_modules(context.resolve_path(arguments.last("-chdir") or "."), command, context)
     images = terraform_variables.find_images(command, context)
-    folder = locate_file(arguments.last("-chdir") or ".", context) or "."
     if (
         not images
         and verb == "change"
         and words[0] == "apply"
         and not arguments.has("-destroy", "-refresh-only", "-target")
+        and "-target" not in command.variable("TF_CLI_ARGS_apply")
     ):
-        images = terraform_images.find_module_images(folder, command, context)
+        images = terraform_images.find_module_images(module, command, context)
+        note_package(module, command.at, context)
     if command.name == "pulumi" and {"up", "update"} & set(words[:1]) and not arguments.has("--target", "-t"):
         program = options.parse(command.words[1:], frozenset({"-C", "--cwd"})).last("-C", "--cwd")
         terraform_images.note_program_image(locate_file(program or ".", context) or ".", command, context)
@@ -161,31 +158,9 @@ def terraform(command: Command, context: JobContext) -> None:
             credentials=context.login_credentials() or context.secrets_like(_CLOUD),
             images=images,
             folder=folder if verb == "change" and words[:1] == ["apply"] else "",
-            waits=terraform_variables.find_waiting(command, context) if deploys else "",
+            waits=module.find_waiting() if deploys else "",
             why=command.why if deploys and not command.fails else "",
         )
-
-
-def _is_configuration_only(folder: str, context: JobContext, level: int = 0) -> bool:
-    """Return whether a Terraform module only has outputs: neither it nor the modules that it uses have resources."""
-    try:
-        names = [name for name in context.workspace.files(folder) if name.endswith(".tf")]
-        texts = [context.workspace.text(join_path(folder, name), {}) or "" for name in names[:MAX_MODULE_FILES]]
-    except Unreadable:
-        return False
-    if not 0 < len(names) <= MAX_MODULE_FILES or level > 3 or any(map(_RESOURCE.search, texts)):
-        return False
-    sources = {  # relative to the folder of the file
-        (join_path(folder, name).rpartition("/")[0], match[1])
-        for name, text in zip(names, texts, strict=False)
-        if _MODULE.search(text)
-        for match in _SOURCE.finditer(text)
-        if not match[1].startswith("./")
-    }
-    return all(
-        source.startswith("../") and _is_configuration_only(join_path(parent, source), context, level + 1)
-        for parent, source in sources
-    )
 
 
 def _normalize(command: Command) -> Command:

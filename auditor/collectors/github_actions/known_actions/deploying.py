@@ -318,7 +318,7 @@ def plan_terraform(step: ActionStep) -> None:
 def run_terraform(verb: str) -> Callable[[ActionStep], None]:
     """Return a function that records Terraform. The workspace is usually named after the environment."""
 
-    from auditor.analysis.steps import terraform_variables
+    from auditor.analysis.steps import terraform_images, terraform_modules, terraform_variables
 
     def record(step: ActionStep) -> None:
         words = ["terraform", f"-chdir={step.value('path', '.')}", "apply"]
@@ -327,13 +327,17 @@ def run_terraform(verb: str) -> Callable[[ActionStep], None]:
         words += [f"-var={name}={value}" for name, value in values.items()]
         command = step.command(words, at=step.input_location("variables"))
         images = terraform_variables.find_images(command, step.context) if step.tool.endswith("-apply") else []
+        module = terraform_modules.read_module(step.value("path", "."), step.context.workspace)
+        if step.tool.endswith("-apply") and not (images or step.value("target") or step.is_enabled("destroy")):
+            images = terraform_images.find_module_images(module, command, step.context)
+            terraform_modules.note_package(module, step.at, step.context)
         record_change(
             step,
             "terraform",
             verb="deploy" if images else verb,
             environment=step.value("workspace"),
             images=images,
-            waits=terraform_variables.find_waiting(command, step.context) if images else "",
+            waits=module.find_waiting() if images else "",
         )
 
     return record

@@ -15,6 +15,7 @@ _OTHER_PURPOSE = compile_lazily(r"bump|chart|check|clean|delete|deploy|exist|git
 _PLATFORM = compile_lazily(
     r"cluster|k8s|kube|(?<![a-z])(?:aks|ecs|eks|gke|lambda)(?![a-z])|^(?:deployment|service)(?:.?name)?$"
 )
+_LOGIN_INPUT = compile_lazily(r"password|secret.?access")
 _BUILD_INPUTS = ("buildargs", "context", "dockerfile", "file", "platforms")
 _SOURCE_INPUTS = ("source", "src", "from", "sourceimage", "sourcetag", "oldtag")
 _TARGET_INPUTS = ("destination", "dest", "dst", "to", "destinationimage", "targetimage", "targettag")
@@ -43,6 +44,8 @@ def record_similar_build(step: ActionStep) -> bool:
     unknown."""
     words = set(_SEPARATOR.split(step.name.partition("/")[2]))
     is_named = bool(words & _SUBJECTS and words & {"publish", "push"})
+    has_login = any(map(_LOGIN_INPUT.search, step.inputs))
+    is_named = is_named or bool(words & _SUBJECTS and has_login and _find_input(step, "dockerfile"))
     builds = bool(_find_input(step, *_BUILD_INPUTS)) or (is_named and "build" in words)
     switch = _find_input(step, "push", "pushimage", *(("publish", "publishimage") if words & _SUBJECTS else ()))
     pushes = step.is_enabled(switch, default=is_named)

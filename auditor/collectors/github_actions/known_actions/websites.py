@@ -108,7 +108,7 @@ def deploy_azure_app(step: ActionStep) -> None:
     """Record a deployment to Azure App Service. The default slot is production."""
     name, slot = step.value("app-name"), step.value("slot-name", "production")
     environment = _production_of(step, name) if slot.lower() == "production" else slot
-    images = find_images(step, "images")
+    images = find_images(step, "images") or find_images(step, "image")
     waits = "" if images else "deployment"  # App Service pulls an image after the action has ended
     record_change(
         step, "az", "publish-profile", environment=environment, name=name, images=images, platform="source", waits=waits
@@ -168,7 +168,9 @@ ACTIONS = {
     "firebaseextended/action-hosting-deploy": deploy_to_firebase,
     "akhileshns/heroku-deploy": deploy_to_heroku,
     "azure/static-web-apps-deploy": deploy_static_web_app,
-    **dict.fromkeys(("azure/webapps-deploy", "azure/functions-action"), deploy_azure_app),
+    **dict.fromkeys(
+        ("azure/webapps-deploy", "azure/functions-action", "azure/functions-container-action"), deploy_azure_app
+    ),
     "cloudflare/pages-action": deploy_to_cloudflare_pages,
     "cloudflare/wrangler-action": run_wrangler,
     **dict.fromkeys(

@@ -1,0 +1,100 @@
+"""Read a Terraform module with the local modules that it calls, and determine what its resources do."""
+
+from __future__ import annotations
+
+from typing import Literal, NamedTuple
+
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.workspace import Workspace, join_path
+from auditor.model.place import At
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+
+MAX_FILES = 400
+_FILE = compile_lazily(r"\.tf$|(?:container|task)[^.]{0,100}\.json$|\.json\.(?:tftpl|tmpl|tpl)$")
+_RESOURCE = compile_lazily(r"""(?m)^[ \t]*(?:resource\s+["\w]|removed\s*\{)|\bbackend[ \t]+"|\bcloud[ \t]*\{""")
+"""With a stored state, a module without resources destroys the previous ones."""
+_MODULE = compile_lazily(r"""(?m)^[ \t]*module[ \t]+["\w]""")
+_SOURCE = compile_lazily(r"""(?m)(?:^|\{)[ \t]*source[ \t]*=[ \t]*"?([^"\n]*)""")
+_ECS_SERVICE = compile_lazily(r'(?m)^[ \t]*resource[ \t]+"aws_ecs_service"')
+_STEADY_STATE = compile_lazily(r"(?m)^[ \t]*wait_for_steady_state[ \t]*=(?![ \t]*false)")
+_WAITING_SERVICE = compile_lazily(
+    r'(?m)^[ \t]*resource[ \t]+"(?:aws_apprunner_service|aws_lambda_function|azurerm_container_(?:app|group)'
+    r'|google_cloud_run(?:_v2)?_service|helm_release|kubernetes_deployment(?:_v1)?)"'
+    r'|^[ \t]*source[ \t]*=[ \t]*"terraform-aws-modules/lambda/aws"'
+)
+_PACKAGE = compile_lazily(
+    r"(?m)^[ \t]*(?:(?:local|s3)_existing_package|source_archive_object|source_code_hash|storage_source|zip_deploy_file)"
+    r"[ \t]*[={]"
+)
+_IGNORED_PACKAGE = compile_lazily(
+    r"ignore_changes\s{0,40}=\s{0,40}(?:all|\[[^=}]{0,500}(?:build_config|filename|package|s3_key|source_|zip_deploy))"
+    r"|ignore_source_code_hash\s{0,40}=\s{0,40}true"
+)
+
+
+class Module(NamedTuple):
+    """The configuration that one Terraform command applies."""
+
+    texts: list[str]
+    """The Terraform files and the container definitions."""
+    is_complete: bool
+    """Whether the folder is a module, and all local files were read."""
+    has_remote_modules: bool = False
+
+    def has_only_outputs(self) -> bool:
+        return self.is_complete and not self.has_remote_modules and not any(map(_RESOURCE.search, self.texts))
+
+    def deploys_package(self) -> bool:
+        """Return whether the module updates the code of a function or an application."""
+        return any(_PACKAGE.search(text) and not _IGNORED_PACKAGE.search(text) for text in self.texts)
+
+    def find_waiting(self) -> Literal["", "deployment", "unknown"]:
+        """Return what `terraform apply` waits for. Providers wait for their resources, except for ECS services."""
+        if not self.is_complete:
+            return "unknown"
+        text = "\n".join(self.texts)
+        services = len(_ECS_SERVICE.findall(text))
+        if services > len(_STEADY_STATE.findall(text)):
+            return ""
+        return "deployment" if services or _WAITING_SERVICE.search(text) else "unknown"
+
+
+def note_package(module: Module, at: At, context: JobContext) -> None:
+    """Note that the command at this location deploys code, if its module has a package."""
+    if module.deploys_package():
+        context.actions.package_deployments[at] = module.find_waiting()
+
+
+def read_module(folder: str, workspace: Workspace) -> Module:
+    """Return the files in a folder and its subfolders, and those of the local modules outside of it."""
+    try:
+        return _read_folders(_find_only_module(workspace) or folder if "$" in folder else folder, workspace)
+    except Unreadable:
+        return Module([], is_complete=False)
+
+
+def _read_folders(root: str, workspace: Workspace) -> Module:
+    texts: dict[str, str] = {}
+    folders, is_complete, has_remote_modules = [root], True, False
+    for folder in folders:  # the loop appends the called modules
+        names = list(filter(_FILE.search, workspace.files(folder)))
+        is_complete &= any(name.endswith(".tf") and "/" not in name for name in names)
+        for path in (path for name in names if (path := join_path(folder, name)) not in texts):
+            if max(len(texts), len(folders)) >= MAX_FILES:
+                return Module(list(texts.values()), is_complete=False)
+            texts[path] = text = workspace.text(path, {}) or ""
+            for source in _SOURCE.findall(text)[:MAX_FILES] if _MODULE.search(text) else ():
+                if not source.startswith("."):
+                    has_remote_modules = True
+                elif (called := join_path(path, f"../{source}")) not in folders:
+                    is_file = workspace.path(called) and not workspace.folder(called)  # the source of an upload
+                    folders += [] if is_file else [called]
+    return Module(list(texts.values()), is_complete, has_remote_modules)
+
+
+def _find_only_module(workspace: Workspace) -> str:
+    """Return the module whose folder contains all Terraform files, "" if there is none. Raises Unreadable."""
+    folders = {name[: name.rfind("/") + 1] for name in workspace.files(".") if name.endswith(".tf")}
+    top = min(folders, key=len, default="")
+    return (top.rstrip("/") or ".") if folders and all(name.startswith(top) for name in folders) else ""

@@ -1,0 +1,145 @@
+"""Changes of production through Terraform modules, functions, files and unread workflows."""
+
+import pytest
+
+from tests import auditing
+from tests.test_hosted_deployments import action
+from tests.test_production_jobs import job, statuses, step, write
+from tests.test_side_jobs import PRODUCTION, call
+from tests.test_steps_around_deployments import CHECKOUT, results
+
+KEY = "AWS_SECRET_ACCESS_KEY"
+APPLY = step("terraform -chdir=infra/prod apply -auto-approve", KEY)
+PUSH = step("docker build -t ghcr.io/acme/shop:$GITHUB_SHA .\ndocker push ghcr.io/acme/shop:$GITHUB_SHA", "")
+PACKAGE = 'source_code_hash = filebase64sha256("app.zip")'
+
+
+def write_module(root, *lines):
+    texts = {
+        "prod": 'module "app" {\n  source = "../app"\n}\n',
+        "app": "\n".join(['resource "aws_lambda_function" "app" {', *lines, "}"]),
+    }
+    for folder, text in texts.items():
+        (root / "infra" / folder).mkdir(parents=True)
+        (root / "infra" / folder / "main.tf").write_text(text)
+
+
+def by_job(root, control):
+    found = (result for result in auditing.audit(root).results if result.control == control)
+    return {result.subject.rpartition("/")[2]: result.status for result in found}
+
+
+@pytest.mark.parametrize("apply", [APPLY, action("dflook/terraform-apply@v2", path="infra/prod")])
+@pytest.mark.parametrize(
+    ("lines", "deploys"),
+    [([PACKAGE], True), ([PACKAGE, "lifecycle { ignore_changes = [source_code_hash] }"], False), ([], False)],
+)
+def test_terraform_deploys_the_package_of_a_called_module(tmp_path, apply, lines, deploys):
+    write_module(tmp_path, *lines)
+    write(tmp_path, {"apply": job(CHECKOUT, apply, environment="production")})
+    assert ("fail" in results(tmp_path, "rollouts.smoke_and_rollback")) is deploys
+    assert ("pass" in results(tmp_path, "rollouts.watched")) is deploys
+
+
+def test_a_package_beside_another_deployment_is_no_rollout(tmp_path):
+    write_module(tmp_path, PACKAGE)
+    write(tmp_path, {"apply": job(CHECKOUT, APPLY, environment="production"), "ship": PRODUCTION})
+    assert by_job(tmp_path, "rollouts.smoke_and_rollback") == {"ship": "fail"}
+
+
+@pytest.mark.parametrize(("options", "deploys"), [("", True), ("-target=module.task", False)])
+def test_terraform_deploys_the_image_of_a_called_module(tmp_path, options, deploys):
+    write_module(tmp_path, 'image_uri = "ghcr.io/acme/shop:${var.release}"')
+    apply = job(CHECKOUT, APPLY, environment="production", needs="build", env={"TF_CLI_ARGS_apply": options})
+    write(tmp_path, {"build": job(CHECKOUT, PUSH), "apply": apply})
+    assert ("fail" in results(tmp_path, "digests.deploy_by_digest")) is deploys
+
+
+@pytest.mark.parametrize(("task", "fails"), [("migrate", True), ("warm", False)])
+def test_a_function_can_migrate_after_the_deployment(tmp_path, task, fails):
+    update = step("aws lambda update-function-code --function-name api --zip-file fileb://app.zip", KEY)
+    invoke = step(f"""aws lambda invoke --function-name api --payload '{{"task": "{task}"}}' out.json""", KEY)
+    write(tmp_path, {"ship": job(update, invoke, environment="production")})
+    assert ("fail" in results(tmp_path, "migrations.before_deploy")) is fails
+
+
+@pytest.mark.parametrize(
+    ("name", "access", "expected"),
+    [("create-tag", "write", "unknown"), ("create-tag", "read", "pass"), ("create-release-notes", "write", "pass")],
+)
+def test_an_unread_action_may_create_a_tag_but_no_image(tmp_path, name, access, expected):
+    write(tmp_path, {"ship": PRODUCTION}, "workflow_dispatch")
+    write(tmp_path, {"version": job(action(f"acme/{name}@v1"), permissions={"contents": access})}, file="version")
+    assert results(tmp_path, "pipelines.main_never_releases") == {expected}
+    assert "unknown" not in results(tmp_path, "attestations.sbom_attested")
+
+
+@pytest.mark.parametrize(("workflow", "expected"), [("deploy", "unknown"), ("lint", "fail")])
+def test_an_unread_deployment_in_needs_may_have_the_approval(tmp_path, workflow, expected):
+    first = call(workflow, KEY, environment="production") if workflow == "deploy" else call(workflow, "CODECOV_TOKEN")
+    write(tmp_path, {"first": first, "ship": {**PRODUCTION, "needs": "first"}})
+    assert by_job(tmp_path, "duties.production_gated")["ship"] == expected
+
+
+def test_an_unknown_deployment_with_a_dockerfile_builds_an_image(tmp_path):
+    deploy = action("acme/host-deploy@v1", dockerfile_name="Dockerfile", api_key="${{ secrets.HOST_API_KEY }}")
+    write(tmp_path, {"deploy": job(CHECKOUT, deploy, environment="production")})
+    assert results(tmp_path, "attestations.sbom_attested") == {"fail"}
+
+
+@pytest.mark.parametrize(("twin", "expected"), [("tools-staging", "assumed"), ("staging", "unknown")])
+def test_an_environment_with_a_staging_twin_is_production(tmp_path, twin, expected):
+    names = ("production", "tools", twin)
+    write(tmp_path, {name: job(step("cf push", "CF_PASSWORD"), environment=name) for name in names})
+    assert statuses(tmp_path)["tools"] == expected
+
+
+@pytest.mark.parametrize(
+    ("reader", "fails"), [("paste -sd, .env", True), ("grep -v '^#' .env | xargs", True), ("wc -l .env", False)]
+)
+def test_a_secret_reaches_an_argument_through_a_file(tmp_path, reader, fails):
+    save = {"run": 'echo "$VALUES" > .env', "env": {"VALUES": "${{ secrets.APP_SECRETS }}"}}
+    write(tmp_path, {"ship": job(save, step(f"gcloud run deploy shop --set-env-vars=$({reader})", ""))})
+    assert ("fail" in results(tmp_path, "credentials.not_on_argv")) is fails
+
+
+@pytest.mark.parametrize(("before", "is_known"), [([], True), ([step("configure-target", "")], False)])
+def test_a_file_sets_the_variables_of_later_steps(tmp_path, before, is_known):
+    (tmp_path / "ci.env").write_text("APP=shop-staging\n")
+    load, deploy = step('cat ci.env >> "$GITHUB_ENV"', ""), step('flyctl deploy --app "$APP"', "FLY_API_TOKEN")
+    write(tmp_path, {"ship": job(CHECKOUT, *before, load, deploy)})
+    assert (statuses(tmp_path)["ship"] == "no") is is_known
+
+
+@pytest.mark.parametrize(("password", "fails"), [("REGISTRY_PASSWORD", True), ("OTHER_PASSWORD", False)])
+def test_staging_must_not_push_with_the_registry_password_of_production(tmp_path, password, fails):
+    for stage, secret in (("production", "REGISTRY_PASSWORD"), ("staging", password)):
+        login = action("docker/login-action@v3", username="ci", password=f"${{{{ secrets.{secret} }}}}")
+        build = action("docker/build-push-action@v6", push=True, tags=f"acme/shop:{stage}")
+        deploy = step(f"kubectl -n {stage} set image deploy/web web=acme/shop:{stage}", f"{stage.upper()}_KUBECONFIG")
+        write(tmp_path, {"ship": job(CHECKOUT, login, build, deploy)}, file=stage)
+    assert ("fail" in results(tmp_path, "credentials.scoped")) is fails
+
+
+@pytest.mark.parametrize(("prefix", "expected"), [("", "assumed"), ("team-", "unknown")])
+def test_free_text_can_select_the_production_environment(tmp_path, prefix, expected):
+    deploy = step("cf push", "CF_PASSWORD")
+    write(tmp_path, {name: job(deploy, environment=name) for name in ("production", "staging")})
+    manual = {"workflow_dispatch": {"inputs": {"target": {"type": "string", "required": True}}}}
+    write(tmp_path, {"ship": job(deploy, environment=prefix + "${{ inputs.target }}")}, manual, "manual")
+    assert statuses(tmp_path)["ship"] == expected
+
+
+def test_a_registry_action_with_a_dockerfile_and_a_key_pushes_an_image(tmp_path):
+    key = f"${{{{ secrets.{KEY} }}}}"
+    push = action("acme/ecr-action@v1", repo="shop", tags="latest", dockerfile="Dockerfile", secret_access_key=key)
+    restart = step("aws ecs update-service --cluster prod --service web --force-new-deployment", KEY)
+    write(tmp_path, {"build": job(CHECKOUT, push), "ship": job(restart, needs="build")})
+    assert results(tmp_path, "attestations.sbom_attested") == {"fail"}
+
+
+def test_an_output_contains_the_commit_that_the_last_step_wrote_to_a_variable(tmp_path):
+    name = job(step('echo "TAG=$(git rev-parse HEAD)" >> "$GITHUB_ENV"', ""), outputs={"tag": "${{ env.TAG }}"})
+    build = action("docker/build-push-action@v6", push=True, tags="acme/shop:${{ needs.name.outputs.tag }}")
+    write(tmp_path, {"name": name, "build": job(build, needs="name")})
+    assert results(tmp_path, "pipelines.main_never_releases") == {"pass"}
