@@ -143,3 +143,51 @@ def test_an_output_contains_the_commit_that_the_last_step_wrote_to_a_variable(tm
     build = action("docker/build-push-action@v6", push=True, tags="acme/shop:${{ needs.name.outputs.tag }}")
     write(tmp_path, {"name": name, "build": job(build, needs="name")})
     assert results(tmp_path, "pipelines.main_never_releases") == {"pass"}
+
+
+@pytest.mark.parametrize(
+    ("command", "file", "text", "expected"),
+    [
+        ("gradle jib", "build.gradle", "jib { to {\n image = 'acme/shop'\n tags = ['1.2.3']\n} }", "fail"),
+        ("gradle jib", "build.gradle", "jib { to {\n image = 'acme/shop'\n tags = listTags()\n} }", "unknown"),
+        ("mvn jib:build", "pom.xml", "<to><image>acme/shop:1.2.3</image></to>", "fail"),
+        ("mvn -pl api jib:build", "pom.xml", "<to><image>acme/shop:1.2.3</image></to>", "unknown"),
+    ],
+)
+def test_the_build_file_names_the_image_of_jib(tmp_path, command, file, text, expected):
+    (tmp_path / file).write_text(text)
+    write(tmp_path, {"build": job(CHECKOUT, step(command, "REGISTRY_PASSWORD"))})
+    assert results(tmp_path, "attestations.sbom_attested") == {expected}
+
+
+@pytest.mark.parametrize(("name", "expected"), [("next", "no"), ("eu", "assumed")])
+def test_another_environment_of_the_same_tool_is_a_stage(tmp_path, name, expected):
+    key = "CLOUDFLARE_API_TOKEN"
+    write(tmp_path, {"ship": job(step("wrangler deploy", key), environment="production")}, "workflow_dispatch")
+    write(tmp_path, {"other": job(step(f"wrangler deploy --env {name}", key))}, file="other")
+    assert statuses(tmp_path)["other"] == expected
+
+
+@pytest.mark.parametrize(("service", "expected"), [("web", "unknown"), ("web2", "no")])
+def test_a_development_job_with_the_service_and_key_of_production_is_a_question(tmp_path, service, expected):
+    for stage, name in (("production", "web"), ("dev", service)):
+        login = action("aws-actions/configure-aws-credentials@v4", aws_secret_access_key=f"${{{{ secrets.{KEY} }}}}")
+        deploy = action("aws-actions/amazon-ecs-deploy-task-definition@v2", cluster="shop", service=name)
+        write(tmp_path, {stage: job(login, deploy)}, file=stage)
+    assert statuses(tmp_path)["dev"] == expected
+
+
+def test_a_push_to_a_branch_publishes_no_version_with_the_name_of_the_ref(tmp_path):
+    build = {"uses": "docker/build-push-action@v1", "with": {"repository": "acme/shop", "tag_with_ref": True}}
+    write(tmp_path, {"build": job(build)}, {"push": {"branches": ["develop"], "tags": ["*"]}})
+    assert results(tmp_path, "pipelines.main_never_releases") == {"pass"}
+
+
+@pytest.mark.parametrize(
+    "start",
+    ["export TF_VAR_image = acme/shop:$(TAG)\napply:", "apply:\n\t$(eval export TF_VAR_image=acme/shop:$(TAG))"],
+)
+def test_a_makefile_exports_the_image_to_terraform(tmp_path, start):
+    (tmp_path / "Makefile").write_text(f"{start}\n\tterraform apply\n")
+    write(tmp_path, {"ship": job(CHECKOUT, step("make apply TAG=main", KEY), environment="production")})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}

@@ -33,6 +33,7 @@ from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch
 
 _FOR_SERVICES = frozenset({"docker", "helm", "kamal", "kubectl", "ssh"})
+_ENVIRONMENT_OPTIONS = frozenset({"--env", "--environment", "--stage"})
 _EACH_PUSH = frozenset({"push", "upstream"})
 
 
@@ -63,6 +64,8 @@ class Repository(NamedTuple):
     """The branches whose pushes start a job that is named production. "" stands for the default branch."""
     applications: set[str]
     """The names of the applications that only jobs which are named production change."""
+    deployments: set[tuple[str, ...]]
+    """The deployments that are named production, as in `_identify_deployment`."""
     main_sites: set[str]
     """The sites at hosting platforms that production jobs deploy, as in `Clues.main_site`."""
     pipelines: set[str]
@@ -107,6 +110,7 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         applications={_find_application(change.touch, change.job) for change in named}
         - {""}
         - {_find_application(change.touch, change.job) for change in changes if change.status == "other"},
+        deployments=set(filter(None, map(_identify_deployment, named))),
         main_sites={change.job.clues(change.touch.at).main_site for change in named} - {""},
         pipelines={change.job.pipeline for change in named},
         preceding={name for change in named for name in change.job.context.earlier_jobs},
@@ -136,7 +140,7 @@ def _ends_assumptions(change: Change, scope: Scope) -> bool:
     return touch.verb == "deploy" or not any(map(names_backup, [*job.names, *job.pipeline_names]))
 
 
-def compare_with_production(change: Change, others: Repository) -> Status:
+def compare_with_production(change: Change, others: Repository, scope: Scope) -> Status:
     """Return the status of a change after a comparison with the production jobs."""
     touch, job = change.touch, change.job
     if change.status == "unexplained":
@@ -144,6 +148,8 @@ def compare_with_production(change: Change, others: Repository) -> Status:
         return "apart" if others.has_named and has_other_key else "question"
     if change.status == "named" and _precedes_production(touch, job, others):
         return "question"
+    if change.status == "other" and _identify_deployment(change) in others.deployments and not job.declaration(scope):
+        return "question"  # a copy of the production job can still differ in its region
     if job.is_for_feature_branches and _find_application(touch, job) in others.applications:
         return change.status
     if change.status != "unnamed":
@@ -176,7 +182,9 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
         return "its environment exists again with the name of another stage"
     is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
     is_component = is_same_push and _find_application(touch, job).rpartition("-")[0] not in others.applications
-    if job.context.environment and touch.tool in others.gated_tools and not is_component:  # usually another stage
+    if (
+        _selects_environment(touch, job) and touch.tool in others.gated_tools and not is_component
+    ):  # usually another stage
         return ""
     has_own_gate = job.has_gate and touch.tool not in PAGES_TOOLS  # GitHub creates the environment of Pages
     deploys = any(each.verb == "deploy" for each in job.context.actions.touches)
@@ -195,6 +203,22 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     if others.has_named or (has_namespaces and not on_production(touch, scope)):
         return ""
     return "it deploys, and no job of the repository names production"
+
+
+def _selects_environment(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a job has an environment, or its command selects one that is not named like a region or a copy."""
+    options = {word.partition("=")[0] for word in job.clues(touch.at).arguments}
+    is_selected = bool(options & _ENVIRONMENT_OPTIONS) and "$" not in touch.environment
+    return bool(job.context.environment) or (is_selected and not MAY_BE_PRODUCTION.search(touch.environment))
+
+
+def _identify_deployment(change: Change) -> tuple[str, ...]:
+    """Return the arguments and secrets of a deployment to a literal service. Empty if they do not show its target."""
+    touch, context = change.touch, change.job.context
+    is_literal = touch.name and touch.cluster and "$" not in touch.name + touch.cluster
+    if touch.verb != "deploy" or not (is_literal and touch.credential) or context.environment:
+        return ()
+    return (touch.cluster, touch.name, *change.job.clues(touch.at).arguments, *sorted(context.secrets))
 
 
 def _precedes_production(touch: Touch, job: JobSigns, others: Repository) -> bool:
@@ -219,7 +243,7 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bo
     """Return whether a job has a side purpose, deploys each push to an environment of its own while production gets only
     releases, or has its own credentials and deploys another branch. So does a workflow that nothing calls. If a job for
     a side branch has a production credential, `credentials.scoped` reports it."""
-    is_stage = bool(job.context.environment) and touch.tool in others.gated_tools and others.has_only_releases
+    is_stage = _selects_environment(touch, job) and touch.tool in others.gated_tools and others.has_only_releases
     branches = _list_pushed_branches(job)
     is_twin = touch.tool in others.tools and bool(branches and others.branches) and branches.isdisjoint(others.branches)
     is_shared = not others.credentials.isdisjoint(list_credentials(touch, job))

@@ -102,7 +102,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     changes = list(map(apply_selection, changes))
     others = describe_repository(changes, scope, is_complete=is_complete)
     for change in changes:
-        job, touch, status = change.job, change.touch, compare_with_production(change, others)
+        job, touch, status = change.job, change.touch, compare_with_production(change, others, scope)
         if status == "other" and (site := job.clues(touch.at).main_site) and not job.declaration(scope):
             status = classify_main_site(site, others)
         if status == "apart":

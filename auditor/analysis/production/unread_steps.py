@@ -52,6 +52,7 @@ _SERVES = compile_lazily(
     rf"|^(?:{'|'.join(sorted(SERVICE_MANAGERS))})(?!.* (?:containerd|docker|mysql|postgres|redis)).* (?:re)?(?:start|load)"
 )
 """Commands that change what a server runs, except for the services that a build needs."""
+_SETS_UP = compile_lazily(r"\S+/set-(?:kubeconfig|kubectl|kubelogin|up)[\w-]*")
 _LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
@@ -401,7 +402,9 @@ def _runs_other_work(command: str, *, is_named: bool) -> bool:
     if _is_listed_deployment(command):
         return False
     command = command.partition("@")[0] if _ACTION.fullmatch(command) else command  # its version shows no purpose
-    return names_other_work(_OPTION_VALUE.sub(r"\1", command) if is_named else command)
+    return bool(_SETS_UP.fullmatch(command)) or names_other_work(
+        _OPTION_VALUE.sub(r"\1", command) if is_named else command
+    )
 
 
 def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool:

@@ -18,6 +18,7 @@ _ASSIGNMENT = compile_lazily(r"\.image\s*\|?=\s*(?:\$([A-Za-z_]\w*)(?!\w)|\"?([^
 _IMAGE_NAME = compile_lazily(r"(?i)image(?:_?(?:ref|ur[il]))?$|digest")
 _BUILD_IMAGE = compile_lazily(r"(?i)(?<![a-z])(?:base|builder|cache|ci|runner|test|tools?)(?:_|image)")
 _OFFICIAL_IMAGE = compile_lazily(r"(?!sha256:)(?:[\w./]{1,80}/library/|docker\.io/)?[\w.-]+(?::[^/@]*)?")
+_WITHOUT_TAG = compile_lazily(r"[a-z\d-]+\.[a-z\d.-]+/[a-z\d_./-]+")
 _VARIABLE = compile_lazily(r"\.image\s*\|?=\s*(?:env\.|\$ENV\.|env\[\")([A-Za-z_]\w*)")
 
 
@@ -75,4 +76,5 @@ def _read_images(text: str) -> list[str]:
         return []
     definitions = document.get("containerDefinitions") or document.get("taskDefinition", "containerDefinitions")
     images = [container.get("image") for container in (definitions or document).children()]
-    return [image.text for image in images if image is not None and image.kind == "scalar"]
+    texts = [image.text for image in images if image is not None and image.kind == "scalar"]
+    return [f"{text}:latest" if _WITHOUT_TAG.fullmatch(text) else text for text in texts]

@@ -201,7 +201,8 @@ def _describe_variables(lookup: Lookup) -> str:
 def _derives_image_tags(nodes: Mapping[str, JobNode]) -> bool:
     """Return whether a step names images after the ref, so that only Git tags publish versions."""
     return any(
-        step.uses is not None and step.uses.text.lower().startswith("docker/metadata-action@")
+        "tag_with_ref" in step.inputs
+        or (step.uses is not None and step.uses.text.lower().startswith("docker/metadata-action@"))
         for node in nodes.values()
         for step in node.job.steps
     )

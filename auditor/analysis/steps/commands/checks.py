@@ -87,7 +87,6 @@ _IMAGE_GOAL = compile_lazily(
     r"^jib:build|\b[Dd]ocker ?[/:] ?publish\b|\bdocker(?:BuildAndPush|Push|PushImage)\b(?!=false)"
 )
 _DOTNET_PROPERTY = compile_lazily(r"(?:[-/]{1,2}p(?:roperty)?:)?Container(\w+)=(.+)")
-_JIB_IMAGE = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _GRADLE = frozenset({"gradle", "gradlew"})
 _GRADLE_OPTIONS = frozenset({"-x", "--exclude-task", "-p", "--project-dir", "--tests", "-P", "-D"})
 _GRADLE_CHECKS = frozenset({"build", "buildDependents", "buildNeeded", "check"})  # tasks that depend on `check`
@@ -215,9 +214,11 @@ def runs_own_program(command: Command) -> bool:
 
 
 def _record_plugin_image(command: Command, context: JobContext) -> None:
-    """Record the image that .NET or a plugin of Maven, Gradle or sbt pushes. Only options show its name."""
-    if images := [match[1] for word in command.words if (match := _JIB_IMAGE.fullmatch(word))]:
-        record_builds(command, images[-1:], context, pushes=True)
+    """Record the image that .NET or a plugin of Maven, Gradle or sbt pushes."""
+    from auditor.analysis.steps.commands import jib
+
+    if images := jib.find_images(command, context):
+        record_builds(command, images, context, pushes=True)
         return
     given = {match[1]: match[2] for word in command.words if (match := _DOTNET_PROPERTY.fullmatch(word))}
     tags = given.get("ImageTags", given.get("ImageTag", "")).strip('"')

@@ -73,7 +73,9 @@ class ServerFiles:
                 source = posixpath.normpath(copy.source + path.removeprefix(copy.target))
                 if not _is_excluded(source, copy.excluded) and (script := self._context.find_script(source)):
                     return script
-        return None
+        repository = self._context.identity.partition("#")[0].rpartition("/")[2]
+        source = path.partition(f"/{repository}/")[2]  # `git clone` names its folder after the repository
+        return self._context.find_script(source) if source and not self._copies else None
 
 
 def record_clones(host: str, commands: Iterable[Command], context: JobContext) -> None:

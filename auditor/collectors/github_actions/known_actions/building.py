@@ -65,8 +65,8 @@ def _build_and_push_v1(step: ActionStep) -> None:
     image = f"{registry}/{step.value('repository')}" if registry else step.value("repository")
     tags = step.items("tags")
     if step.may_be_enabled("tag_with_ref"):
-        is_tag = [start.ref.startswith("refs/tags/") for start in step.starts] or [False]
-        tags += sorted({"{{version}}" if each else "{{branch}}" for each in is_tag})
+        folders = [start.ref.removeprefix("refs/").partition("/")[0] for start in step.starts] or ["heads"]
+        tags += sorted({{"tags": "{{version}}", "pull": "pr-{{number}}"}.get(name, "{{branch}}") for name in folders})
     if step.may_be_enabled("tag_with_sha"):
         tags.append("sha-{{sha}}")
     words = ["docker", "build", *(word for tag in tags or ["latest"] for word in ("--tag", f"{image}:{tag}"))]

@@ -30,6 +30,10 @@ _WITHOUT_TEXT = frozenset({"call", "error", "eval", "info", "warning"})
 _GUARD = compile_lazily(r"\$\(if [^,]*,\s*,?\s*\$\((?:error|info|warning) .*\)\s*,?\s*\)")
 """A condition that only stops `make` or prints a message."""
 _EVAL = compile_lazily(r"\$\(eval\s+((?:[^()]|\([^()]*\))*)\)")
+_EXPORT = compile_lazily(r"(?:@?\$\(eval )?export +(\w+) *[:?]{0,2}=")
+_DEFAULT = compile_lazily(r"\$\(if \$[({](\w+)[)}], *, *\$\(eval ")
+"""The start of an assignment that applies only if a variable is empty."""
+_PLAIN_VALUE = compile_lazily(r"(?:[\w./:@,=-]|\$\{\w+\})+")
 _CONDITION = compile_lazily(r"(else\s+)?(ifeq|ifneq|ifdef|ifndef)\s*(.*)|(else|endif)\s*(?:#.*)?")
 _INCLUDE = compile_lazily(r"[-s]?include\s+([^=:]+)")
 _VALUED = frozenset({"-C", "-f", "-o", "-W", "-I", "--directory", "--file", "--makefile", "-l", "-O"})
@@ -50,6 +54,8 @@ class _Makefile(Struct):
     """The variables of the command line."""
     values: dict[str, str]
     rules: dict[str, _Rule] = {}
+    exports: dict[str, tuple[Script, int]] = {}
+    """Variable in `export NAME = VALUE` -> its file and line."""
     line_count: int = 0
 
 
@@ -82,7 +88,7 @@ def _read_makefile(file: Script, call: Call, folder: str, given: dict[str, str])
 
     sources: Readers = {"file": call.read_file, "variable": call.find_variable}
     parsed = call.repository.memo.evaluate((file, folder, *given.items()), sources, parse)
-    return replace(parsed, values=dict(parsed.values)) if parsed.line_count <= MAX_LINES else None
+    return replace(parsed, call=call, values=dict(parsed.values)) if parsed.line_count <= MAX_LINES else None
 
 
 def _parse_makefile(file: Script, makefile: _Makefile, depth: int = 0) -> None:
@@ -112,6 +118,8 @@ def _parse_makefile(file: Script, makefile: _Makefile, depth: int = 0) -> None:
                     _parse_makefile(other, makefile, depth + 1)
         elif text and not text.startswith("#"):
             current = _parse_line(line, makefile) if len(line) < 4000 else []
+            if export := _EXPORT.match(text):
+                makefile.exports[export[1]] = file, number
 
 
 def _parse_line(line: str, makefile: _Makefile) -> list[_Rule]:
@@ -173,6 +181,15 @@ def _find_rule(name: str, rules: dict[str, _Rule]) -> tuple[_Rule, str] | None:
 def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
     recipe_lines: list[tuple[str, Script, int]] = []
     added: set[str] = set()
+    varying = {name for rule in makefile.rules.values() for name in rule.values}
+
+    def add_export(name: str, file: Script, number: int) -> None:
+        """Pass a variable to later commands, unless a function, a command or a target determines its value."""
+        value = _expand_references(
+            makefile.values.get(name, ""), lambda key: None if key in varying else makefile.values.get(key)
+        )
+        if name not in varying and _PLAIN_VALUE.fullmatch(value):
+            recipe_lines.append((f'export {name}="{value}"', file, number))
 
     def add_target(name: str, outer: dict[str, str], level: int) -> None:
         found = _find_rule(name, makefile.rules)
@@ -186,7 +203,9 @@ def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
                 add_target(target, own, level + 1)
         continued, after_failure, end = False, "", ""
         for text, file, number in rule.lines:
-            _set_variables(text, makefile.values)
+            _set_variables(text, makefile)
+            if not continued and "$(eval " in text and (export := _EXPORT.match(text)):
+                add_export(export[1], file, number)
             filled = _expand_references(text, (makefile.values | own | {"@": name, "*": stem}).get)
             bare = filled if continued else filled.lstrip("-@+ ")
             if not continued:
@@ -202,16 +221,25 @@ def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
         _, file, number = recipe_lines[min(line, len(recipe_lines) - 1)]
         return file.locate(number)
 
+    for name, place in makefile.exports.items():
+        add_export(name, *place)
+    export_count = len(recipe_lines)
     for name in targets:
         add_target(name, {}, 0)
-    return Script("\n".join(text for text, _, _ in recipe_lines), locate) if recipe_lines else None
+    return Script("\n".join(text for text, _, _ in recipe_lines), locate) if recipe_lines[export_count:] else None
 
 
-def _set_variables(text: str, values: dict[str, str]) -> None:
+def _set_variables(text: str, makefile: _Makefile) -> None:
     """Set the variables that `$(eval NAME=VALUE)` assigns for all later lines."""
+    if (default := _DEFAULT.match(text)) and _has_value(default[1], makefile):
+        return
     for match in _EVAL.finditer(text):
         if (assign := _ASSIGN.fullmatch(match[1].strip())) is not None:
-            values[assign[1]] = assign[3]
+            makefile.values[assign[1]] = assign[3]
+
+
+def _has_value(name: str, makefile: _Makefile) -> bool:
+    return bool(makefile.values.get(name)) or any(makefile.call.find_variable(name) or ())
 
 
 def _expand_functions(text: str) -> str:

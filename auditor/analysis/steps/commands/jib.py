@@ -1,0 +1,42 @@
+"""Find the image that Jib pushes, in its options or in the build file of Gradle or Maven."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
+from auditor.readers.text.regex import compile_lazily
+
+_OPTION = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
+_OTHER_SETTINGS = ("--file", "--project", "-Djib.to.tags", "-b", "-f", "-p")
+_BUILD_FILES = {"jib": ("build.gradle", "build.gradle.kts"), "jib:build": ("pom.xml",)}
+"""Task of the root project -> its configuration."""
+_TARGET = compile_lazily(r"\bto\s{0,9}\{((?:\{[^{}]{0,500}\}|[^{}]){1,2000})\}|<to>([\s\S]{1,2000}?)</to>")
+_IMAGE = compile_lazily(r"""(?m)\bimage ?= ?["']([^"'\s]+)["'][ \t\r]*$|<image>([^<\s]+)</image>""")
+_TAGS = compile_lazily(r"""\btags ?= ?(?:\[|setOf\()((?:\s*["'][^"']+["'],?)+)\s*[\])]|<tags>([\s\S]*?)</tags>""")
+_TAG = compile_lazily(r"""["']([^"']+)["']|<tag>([^<]+)</tag>""")
+
+
+def find_images(command: Command, context: JobContext) -> list[str]:
+    """Return the pushed references, or an empty list if they are unknown."""
+    if images := [match[1] for word in command.words if (match := _OPTION.fullmatch(word))]:
+        return images[-1:]
+    if any(word.startswith(_OTHER_SETTINGS) for word in command.words):
+        return []
+    try:
+        texts = [context.read_text(name, {}) or "" for word in command.words for name in _BUILD_FILES.get(word, ())]
+    except Unreadable:
+        return []
+    targets = ["".join(groups) for text in texts for groups in _TARGET.findall(text)]
+    return _read_target(targets[0]) if len(targets) == 1 else []
+
+
+def _read_target(text: str) -> list[str]:
+    """Return the references in the setting `to`, unless code computes its image or its tags."""
+    images, lists = (["".join(groups) for groups in pattern.findall(text)] for pattern in (_IMAGE, _TAGS))
+    if len(images) != 1 or images[0].startswith("$") or len(lists) != ("tags" in text):
+        return []
+    name, tag, _ = split(images[0])
+    tags = [tag or "latest", *("".join(groups) for each in lists for groups in _TAG.findall(each))]
+    return [f"{name}:{each}" for each in dict.fromkeys(tags)]
