@@ -5,7 +5,7 @@ import pytest
 from tests import auditing
 from tests.test_hosted_deployments import action
 from tests.test_production_jobs import job, statuses, step, write
-from tests.test_side_jobs import PRODUCTION, call
+from tests.test_side_jobs import PRODUCTION, WORKLOAD, call
 from tests.test_steps_around_deployments import CHECKOUT, results
 
 KEY = "AWS_SECRET_ACCESS_KEY"
@@ -43,7 +43,8 @@ def test_terraform_deploys_the_package_of_a_called_module(tmp_path, apply, lines
 
 def test_a_package_beside_another_deployment_is_no_rollout(tmp_path):
     write_module(tmp_path, PACKAGE)
-    write(tmp_path, {"apply": job(CHECKOUT, APPLY, environment="production"), "ship": PRODUCTION})
+    write(tmp_path, {"apply": job(CHECKOUT, APPLY, environment="production")})
+    write(tmp_path, {"ship": PRODUCTION}, file="app")
     assert by_job(tmp_path, "rollouts.smoke_and_rollback") == {"ship": "fail"}
 
 
@@ -65,7 +66,12 @@ def test_a_function_can_migrate_after_the_deployment(tmp_path, task, fails):
 
 @pytest.mark.parametrize(
     ("name", "access", "expected"),
-    [("create-tag", "write", "unknown"), ("create-tag", "read", "pass"), ("create-release-notes", "write", "pass")],
+    [
+        ("create-tag", "write", "unknown"),
+        ("bump-version-and-changelog", "write", "unknown"),
+        ("create-tag", "read", "pass"),
+        ("create-release-notes", "write", "pass"),
+    ],
 )
 def test_an_unread_action_may_create_a_tag_but_no_image(tmp_path, name, access, expected):
     write(tmp_path, {"ship": PRODUCTION}, "workflow_dispatch")
@@ -87,7 +93,7 @@ def test_an_unknown_deployment_with_a_dockerfile_builds_an_image(tmp_path):
     assert results(tmp_path, "attestations.sbom_attested") == {"fail"}
 
 
-@pytest.mark.parametrize(("twin", "expected"), [("tools-staging", "assumed"), ("staging", "unknown")])
+@pytest.mark.parametrize(("twin", "expected"), [("tools-staging", "assumed"), ("tools-test", "unknown")])
 def test_an_environment_with_a_staging_twin_is_production(tmp_path, twin, expected):
     names = ("production", "tools", twin)
     write(tmp_path, {name: job(step("cf push", "CF_PASSWORD"), environment=name) for name in names})
@@ -103,7 +109,10 @@ def test_a_secret_reaches_an_argument_through_a_file(tmp_path, reader, fails):
     assert ("fail" in results(tmp_path, "credentials.not_on_argv")) is fails
 
 
-@pytest.mark.parametrize(("before", "is_known"), [([], True), ([step("configure-target", "")], False)])
+@pytest.mark.parametrize(
+    ("before", "is_known"),
+    [([], True), ([step("configure-target", "")], False), ([step("cp live.env ci.env", "")], False)],
+)
 def test_a_file_sets_the_variables_of_later_steps(tmp_path, before, is_known):
     (tmp_path / "ci.env").write_text("APP=shop-staging\n")
     load, deploy = step('cat ci.env >> "$GITHUB_ENV"', ""), step('flyctl deploy --app "$APP"', "FLY_API_TOKEN")
@@ -151,6 +160,8 @@ def test_an_output_contains_the_commit_that_the_last_step_wrote_to_a_variable(tm
         ("gradle jib", "build.gradle", "jib { to {\n image = 'acme/shop'\n tags = ['1.2.3']\n} }", "fail"),
         ("gradle jib", "build.gradle", "jib { to {\n image = 'acme/shop'\n tags = listTags()\n} }", "unknown"),
         ("mvn jib:build", "pom.xml", "<to><image>acme/shop:1.2.3</image></to>", "fail"),
+        ("mvn jib:build", "pom.xml", "<to><image>acme/shop:${project.version}</image></to>", "fail"),
+        ("mvn jib:build", "pom.xml", "<to><image>acme/shop:${tag}</image></to>", "unknown"),
         ("mvn -pl api jib:build", "pom.xml", "<to><image>acme/shop:1.2.3</image></to>", "unknown"),
     ],
 )
@@ -160,8 +171,8 @@ def test_the_build_file_names_the_image_of_jib(tmp_path, command, file, text, ex
     assert results(tmp_path, "attestations.sbom_attested") == {expected}
 
 
-@pytest.mark.parametrize(("name", "expected"), [("next", "no"), ("eu", "assumed")])
-def test_another_environment_of_the_same_tool_is_a_stage(tmp_path, name, expected):
+@pytest.mark.parametrize(("name", "expected"), [("next", "no"), ("api", "unknown"), ("eu", "assumed")])
+def test_a_shared_key_makes_another_environment_production_only_for_a_region(tmp_path, name, expected):
     key = "CLOUDFLARE_API_TOKEN"
     write(tmp_path, {"ship": job(step("wrangler deploy", key), environment="production")}, "workflow_dispatch")
     write(tmp_path, {"other": job(step(f"wrangler deploy --env {name}", key))}, file="other")
@@ -191,3 +202,61 @@ def test_a_makefile_exports_the_image_to_terraform(tmp_path, start):
     (tmp_path / "Makefile").write_text(f"{start}\n\tterraform apply\n")
     write(tmp_path, {"ship": job(CHECKOUT, step("make apply TAG=main", KEY), environment="production")})
     assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+def test_a_swap_deploys_the_image_of_the_slot(tmp_path):
+    deploy = action("azure/webapps-deploy@v3", app_name="shop", slot_name="staging", images="ghcr.io/acme/shop:main")
+    write(tmp_path, {"stage": job(CHECKOUT, PUSH, deploy)})
+    swap = step("az webapp deployment slot swap -n shop -s staging", "AZURE_CREDENTIALS")
+    write(tmp_path, {"swap": job(swap, environment="production")}, "workflow_dispatch", "swap")
+    assert by_job(tmp_path, "digests.deploy_by_digest")["swap"] == "fail"
+    assert results(tmp_path, "attestations.sbom_attested") == {"fail"}
+
+
+def test_an_unread_push_for_development_is_no_release(tmp_path):
+    write(tmp_path, {"ship": PRODUCTION})
+    push = action("acme/build-push-image@v1", password="${{ secrets.REGISTRY_PASSWORD }}")
+    write(tmp_path, {"build": job(push)}, ["pull_request", "workflow_dispatch"], "deploy-dev")
+    assert "unknown" not in results(tmp_path, "attestations.sbom_attested")
+    assert "pass" not in results(tmp_path, "pipelines.pr_never_publishes")
+
+
+@pytest.mark.parametrize(("name", "expected"), [("ruff", "fail"), ("ruff-gitleaks", "unknown")])
+def test_the_workflow_of_one_linter_scans_for_no_secrets(tmp_path, name, expected):
+    write(tmp_path, {"ship": PRODUCTION})
+    jobs = {"lint": call(name, "CODECOV_TOKEN"), "test": job(step("pytest", ""))}
+    write(tmp_path, jobs, "pull_request", "ci")
+    assert results(tmp_path, "pipelines.pr_validates") == {expected}
+
+
+@pytest.mark.parametrize(
+    "start",
+    [
+        "ifeq ($(shell hostname),a)\nexport APP = shop-production\nelse\nexport APP = shop-staging\nendif",
+        "APP = shop-production\nexport APP ?= shop-dev",
+    ],
+)
+def test_a_later_export_in_a_makefile_does_not_hide_production(tmp_path, start):
+    (tmp_path / "Makefile").write_text(f"{start}\ndeploy:\n\tflyctl deploy --app $$APP\n")
+    write(tmp_path, {"ship": job(CHECKOUT, step("make deploy", "FLY_API_TOKEN"))})
+    assert statuses(tmp_path)["ship"] in {"assumed", "named", "scope"}
+
+
+@pytest.mark.parametrize(("kinds", "is_rollout"), [(["Job", "ConfigMap"], False), (["Job", "Deployment"], True)])
+def test_a_manifest_with_only_jobs_starts_no_rollout(tmp_path, kinds, is_rollout):
+    (tmp_path / "sync.yaml").write_text("---\n".join(WORKLOAD.replace("Deployment", kind) for kind in kinds))
+    write(tmp_path, {"sync": job(CHECKOUT, step("kubectl -n production apply -f sync.yaml", "KUBECONFIG"))})
+    assert ("fail" in results(tmp_path, "rollouts.watched")) is is_rollout
+
+
+@pytest.mark.parametrize(("source", "is_built"), [("yarn nx container web", True), ("docker pull web:main", False)])
+def test_an_image_that_a_job_has_not_pulled_is_its_own_build(tmp_path, source, is_built):
+    push = step(f"{source}\ndocker tag web:main acme/shop:1.2.3\ndocker push acme/shop:1.2.3", "")
+    write(tmp_path, {"build": job(CHECKOUT, push)})
+    assert ("fail" in results(tmp_path, "attestations.sbom_attested")) is is_built
+
+
+def test_a_container_group_from_a_file_is_a_deployment(tmp_path):
+    create = step("az container create -g shop-prod --file group.yml", "AZURE_CREDENTIALS")
+    write(tmp_path, {"ship": job(CHECKOUT, create)})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"unknown"}

@@ -34,6 +34,7 @@ from auditor.model.facts.actions import Touch
 
 _FOR_SERVICES = frozenset({"docker", "helm", "kamal", "kubectl", "ssh"})
 _ENVIRONMENT_OPTIONS = frozenset({"--env", "--environment", "--stage"})
+_PRERELEASES = frozenset({"next", "nightly", "unstable"})
 _EACH_PUSH = frozenset({"push", "upstream"})
 
 
@@ -82,6 +83,7 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
     named = [change for change in changes if change.status in {"declared", "named"}]
     releases = [change for change in named if _ends_assumptions(change, scope)]
     deployments = [change for change in changes if is_deployment(change.touch, change.job) and not change.touch.commits]
+    environments = {change.job.context.environment for change in changes}
     return Repository(
         has_named=not is_complete or any(is_deployment(change.touch, change.job) for change in releases),
         has_application=any(map(_may_deploy_application, deployments)),
@@ -102,7 +104,7 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         gated_tools={
             change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
         },
-        counterparts=production_counterparts({change.job.context.environment for change in changes} - {""}),
+        counterparts=production_counterparts({name for name in environments if name and not name.endswith("test")}),
         has_environment=any(change.job.context.environment for change in named),
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
@@ -179,7 +181,7 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     if job.offers_all_environments and others.has_environment:
         return "the person who starts it can select the environment of a production job"
     if job.context.environment in others.counterparts and job.is_releasing:
-        return "its environment exists again with the name of another stage"
+        return f"`{job.context.environment}` has a separate environment for staging or development"
     is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
     is_component = is_same_push and _find_application(touch, job).rpartition("-")[0] not in others.applications
     if (
@@ -243,7 +245,8 @@ def _is_beside_production(touch: Touch, job: JobSigns, others: Repository) -> bo
     """Return whether a job has a side purpose, deploys each push to an environment of its own while production gets only
     releases, or has its own credentials and deploys another branch. So does a workflow that nothing calls. If a job for
     a side branch has a production credential, `credentials.scoped` reports it."""
-    is_stage = _selects_environment(touch, job) and touch.tool in others.gated_tools and others.has_only_releases
+    has_environment = bool(job.context.environment) or touch.environment in _PRERELEASES
+    is_stage = has_environment and touch.tool in others.gated_tools and others.has_only_releases
     branches = _list_pushed_branches(job)
     is_twin = touch.tool in others.tools and bool(branches and others.branches) and branches.isdisjoint(others.branches)
     is_shared = not others.credentials.isdisjoint(list_credentials(touch, job))

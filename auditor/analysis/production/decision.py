@@ -54,6 +54,7 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.pushed_images import (
     add_committed_image,
     add_requested_images,
+    add_swapped_images,
     list_jobs_without_handover,
     record_pushed_image,
 )
@@ -125,16 +126,25 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
             value = value.strip(". ")
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("excluded_jobs")))
     if is_complete:
-        _settle_pushed_branches(jobs, changes, scope)
-        deployments = (change.touch for change in changes if change.touch.verb == "deploy")
-        limit_unread_steps(jobs, has_deployment=any(on_production(touch, scope) for touch in deployments))
-        ask_about_images(jobs)
-        production = {job.pipeline for job in jobs if _may_change_production(job, scope)}
-        if not has_declared_targets(scope):
-            ask_about_pulled_images(jobs, scope, production)
-        mark_stage_images(jobs, production)
-        add_requested_images(jobs)
+        _complete_jobs(jobs, changes, scope)
     return list(assumptions.values())
+
+
+def _complete_jobs(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> None:
+    """Correct the questions and images of all jobs of a repository, after its production jobs are known."""
+    _settle_pushed_branches(jobs, changes, scope)
+    deployments = (change.touch for change in changes if change.touch.verb == "deploy")
+    has_deployment = any(on_production(touch, scope) for touch in deployments)
+    limit_unread_steps(jobs, has_deployment=has_deployment)
+    for job in jobs if has_deployment else ():  # the code in their modules is usually a helper
+        job.context.actions.package_deployments.clear()
+    ask_about_images(jobs)
+    production = {job.pipeline for job in jobs if _may_change_production(job, scope)}
+    if not has_declared_targets(scope):
+        ask_about_pulled_images(jobs, scope, production)
+    add_swapped_images(jobs)
+    mark_stage_images(jobs, production)
+    add_requested_images(jobs)
 
 
 def _is_one_question(change: Change, others: Repository, scope: Scope) -> bool:

@@ -57,6 +57,27 @@ def add_requested_images(jobs: Sequence[JobSigns]) -> None:
                 touches[index] = replace(touch, images=[image])
 
 
+def add_swapped_images(jobs: Sequence[JobSigns]) -> None:
+    """Add the images that other pipelines deploy to an Azure App Service app to each swap of its slots."""
+    deployments = [(job, touch) for job in jobs for touch in job.context.actions.touches if touch.tool == "az"]
+    sources = [(job, touch) for job, touch in deployments if touch.platform == "source" and job.is_releasing]
+    with_images = [touch for _, touch in sources if touch.images]
+    complete = {job.pipeline for job, touch in sources if "swap" not in job.clues(touch.at).arguments}
+    for job, touch in (pair for pair in sources if pair[0].pipeline not in complete):
+        words = job.clues(touch.at).arguments
+        images = [
+            image
+            for each in with_images
+            if each.name in words or "$" in each.name or not each.name
+            for image in each.images
+        ]
+        if touch.verb == "deploy" and images:
+            is_tag = all(image.trace.kind == "tag" for image in images)
+            trace = Trace(kind="tag" if is_tag else "unknown", text=images[0].trace.text)
+            touches = job.context.actions.touches
+            touches[touches.index(touch)] = replace(touch, images=[replace(images[0], trace=trace)])
+
+
 def add_committed_image(touch: Touch, job: JobSigns) -> Touch:
     """Return a commit without a known image as the deployment of an unknown reference, if the run has pushed an image."""
     if touch.verb != "change" or not touch.commits:

@@ -14,6 +14,8 @@ from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference
 from auditor.readers.text.regex import compile_lazily
 
+PULLED = "pulled"
+"""Key in `Actions.current` after `docker pull`."""
 UNNAMED_BUILD = "unnamed build"
 """Key in `Actions.current` after a command has built images whose names it does not show, such as `docker compose build`."""
 TAG_SOURCE = "source of "
@@ -132,12 +134,7 @@ def record_push(command: Command, reference: str, context: JobContext) -> None:
         or context.actions.local_images.get(origin) == "(built)"
         or find_built_image(name, tag or "latest", context) is not None
     )
-    if (
-        not built
-        and UNNAMED_BUILD in context.actions.current
-        and "/" not in origin
-        and split(origin)[1] in {"", "latest"}
-    ):
+    if not built and _has_unnamed_build(origin, context):
         record_build(context, name, [tag or "latest"], command.at, pushes=True, defaulted=not tag)
         return
     if not built and origin:
@@ -153,6 +150,17 @@ def record_push(command: Command, reference: str, context: JobContext) -> None:
             builds[index] = msgspec.structs.replace(build, image=image, pushes=not _LOCAL_REGISTRY.match(image))
     context.actions.pushed_references.append(f"{name}:{tag or 'latest'}")
     record_publication(context, name, tag or "latest", command.at, by="build", defaulted=not tag)
+
+
+def _has_unnamed_build(source: str, context: JobContext) -> bool:
+    """Return whether a command has built the image that `docker tag` renames. On a new machine, an image without a
+    registry that the job has neither pulled nor loaded can have no other origin."""
+    actions = context.actions
+    if "/" in source:
+        return False
+    is_fetched = PULLED in actions.current or actions.storage.has_loaded_images or "$" in source
+    is_local = bool(source) and actions.has_temporary_machine and not is_fetched
+    return is_local or (UNNAMED_BUILD in actions.current and split(source)[1] in {"", "latest"})
 
 
 def record_copy(command: Command, source: str, reference: str, context: JobContext, *, joined: bool = False) -> None:

@@ -4,6 +4,7 @@ logged."""
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from functools import partial
 
 from auditor.analysis.steps.context import JobContext, remove_marks
@@ -129,8 +130,9 @@ def record_disclosures(state: State, context: JobContext) -> None:
     all_words = (word for command in state.commands for word in command.words)
     if not context.secrets and not any("(secrets)" in word or "secrets[" in word for word in all_words):
         return
-    _note_file_secrets(state, context)
+    files: Mapping[str, str] = context.actions.files
     for command in state.commands:
+        files = _note_file_secrets(files, command.files, context)
         if command.words and not ("/" not in command.words[0] and command.words[0] in BUILTINS):
             for index, word in enumerate(command.words):
                 if "--build-arg" in word or "--build-arg" in command.words[index - 1]:
@@ -139,6 +141,7 @@ def record_disclosures(state: State, context: JobContext) -> None:
                     _check_word(word, command.words, index, command.locate_argument(word), context)
     for words, at in state.started_programs:
         record_arguments(words, at, context)
+    _note_file_secrets(files, state.files, context)
 
 
 def record_arguments(words: list[str], at: At, context: JobContext) -> None:
@@ -223,14 +226,15 @@ def _find_file_secrets(pipe: str, context: JobContext) -> list[str]:
     return [name for word in pipe.split() for name in context.actions.file_secrets.get(word.removeprefix("./"), ())]
 
 
-def _note_file_secrets(state: State, context: JobContext) -> None:
-    """Note the secrets that a script writes to files. In later steps, its variables have other values."""
+def _note_file_secrets(noted: Mapping[str, str], files: Mapping[str, str], context: JobContext) -> Mapping[str, str]:
+    """Note the secrets that a script has written since `noted`, and return `files`. Later steps have other variables."""
     actions = context.actions
-    for path, text in state.files.items():
-        if text != (before := actions.files.get(path, "")) and not path.startswith("$"):
+    for path, text in files.items() if files is not noted else ():
+        if text != (before := noted.get(path, "")) and not path.startswith("$"):
             name, is_appended = path.removeprefix("./"), bool(before) and text.startswith(before)
             earlier = actions.file_secrets.get(name, []) if is_appended else []
             actions.file_secrets[name] = earlier + secrets_in_word(text.removeprefix(before), context)
+    return files
 
 
 def _shown_name(expression: str) -> str:

@@ -209,6 +209,15 @@ def runs_no_pods(name: str, command: Command, context: JobContext) -> bool:
     return text is not None and _read_images(text, applied) and applied.has_no_pods
 
 
+def runs_only_jobs(names: list[str], command: Command, context: JobContext) -> bool:
+    """Return whether files can be read, and their only workloads are Jobs and CronJobs."""
+    try:
+        kinds = [set(_KIND.findall(_manifest_text(name, command, context) or "")) for name in names]
+    except Unreadable:
+        return False
+    return bool(kinds) and all(each and each - _KINDS_WITHOUT_PODS <= {"CronJob", "Job"} for each in kinds)
+
+
 def templates_run_no_pods(names: list[str], command: Command, context: JobContext) -> bool:
     """Return whether templates, which need not be valid YAML, can be read and contain only kinds that run no Pods."""
     try:

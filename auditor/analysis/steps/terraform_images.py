@@ -56,7 +56,7 @@ def find_module_images(module: Module, command: Command, context: JobContext) ->
     jobs = [*context.earlier_jobs.values(), context.actions]
     has_pushed = any(job.publishes or job.possible_pushes for job in jobs)
     texts = module.texts
-    if any(map(_IGNORED.search, texts)):  # another tool deploys the image
+    if any(_IGNORED.search(text) and _SERVICE.search(text) for text in texts):  # another tool deploys the image
         return []
     if not has_pushed and not any(map(_BUILDS.search, texts)):
         return []

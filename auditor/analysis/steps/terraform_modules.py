@@ -12,6 +12,7 @@ from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 400
 _FILE = compile_lazily(r"\.tf$|(?:container|task)[^.]{0,100}\.json$|\.json\.(?:tftpl|tmpl|tpl)$")
+_EXAMPLE = compile_lazily(r"(?:^|/)(?:examples?|tests)/")
 _RESOURCE = compile_lazily(r"""(?m)^[ \t]*(?:resource\s+["\w]|removed\s*\{)|\bbackend[ \t]+"|\bcloud[ \t]*\{""")
 """With a stored state, a module without resources destroys the previous ones."""
 _MODULE = compile_lazily(r"""(?m)^[ \t]*module[ \t]+["\w]""")
@@ -22,6 +23,9 @@ _WAITING_SERVICE = compile_lazily(
     r'(?m)^[ \t]*resource[ \t]+"(?:aws_apprunner_service|aws_lambda_function|azurerm_container_(?:app|group)'
     r'|google_cloud_run(?:_v2)?_service|helm_release|kubernetes_deployment(?:_v1)?)"'
     r'|^[ \t]*source[ \t]*=[ \t]*"terraform-aws-modules/lambda/aws"'
+)
+_REMOTE_SERVICE = compile_lazily(
+    r'(?m)^[ \t]*source[ \t]*=[ \t]*"(?!\.)[^"\n]{0,300}\b(?:app|application|ecs|fargate|service)(?![a-z]|-account)'
 )
 _PACKAGE = compile_lazily(
     r"(?m)^[ \t]*(?:(?:local|s3)_existing_package|source_archive_object|source_code_hash|storage_source|zip_deploy_file)"
@@ -57,6 +61,8 @@ class Module(NamedTuple):
         services = len(_ECS_SERVICE.findall(text))
         if services > len(_STEADY_STATE.findall(text)):
             return ""
+        if _REMOTE_SERVICE.search(text):
+            return "unknown"
         return "deployment" if services or _WAITING_SERVICE.search(text) else "unknown"
 
 
@@ -69,7 +75,8 @@ def note_package(module: Module, at: At, context: JobContext) -> None:
 def read_module(folder: str, workspace: Workspace) -> Module:
     """Return the files in a folder and its subfolders, and those of the local modules outside of it."""
     try:
-        return _read_folders(_find_only_module(workspace) or folder if "$" in folder else folder, workspace)
+        only_module = _find_only_module(workspace) if "$" in folder else ""
+        return _read_folders(only_module or folder, workspace)
     except Unreadable:
         return Module([], is_complete=False)
 
@@ -78,7 +85,7 @@ def _read_folders(root: str, workspace: Workspace) -> Module:
     texts: dict[str, str] = {}
     folders, is_complete, has_remote_modules = [root], True, False
     for folder in folders:  # the loop appends the called modules
-        names = list(filter(_FILE.search, workspace.files(folder)))
+        names = [name for name in workspace.files(folder) if _FILE.search(name) and not _EXAMPLE.search(name)]
         is_complete &= any(name.endswith(".tf") and "/" not in name for name in names)
         for path in (path for name in names if (path := join_path(folder, name)) not in texts):
             if max(len(texts), len(folders)) >= MAX_FILES:

@@ -14,7 +14,12 @@ from auditor.analysis.production.purposes import names_secret_reading
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.steps import secret_names
 from auditor.analysis.steps.context import Actions, Login
-from auditor.analysis.steps.setting_names import has_setting_noun, list_login_names
+from auditor.analysis.steps.setting_names import (
+    has_setting_noun,
+    is_browser_variable,
+    list_login_names,
+    may_be_browser_value,
+)
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.passed_roles import list_passed_roles
 from auditor.collectors.github_actions.secrets import find_secrets
@@ -196,6 +201,8 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
 
 
 def _may_give_access(secret: Received) -> bool:
+    if is_browser_variable(secret.variable) and may_be_browser_value(secret.name):
+        return False
     return _is_login_named_like_setting(secret) or not secret_names.gives_no_access(secret.name, secret.variable)
 
 

@@ -455,8 +455,9 @@ def _classify_publication(job: AnalyzedJob, pipeline: Pipeline) -> Publication:
     if all(event.cause == "call" for event in pipeline.events):  # only a caller can start a release
         return "stage"
     stages = {stage for name in job.signs.pipeline_names for stage in stages_of_title(name)}
-    is_stage = stages == {"other"} and {"tag", "release", "pull_request"}.isdisjoint(job.signs.causes)
-    return "stage" if is_stage else "release"
+    if stages != {"other"} or not {"tag", "release"}.isdisjoint(job.signs.causes):
+        return "release"
+    return "preview" if "pull_request" in job.signs.causes else "stage"
 
 
 def _check_name(node: JobNode) -> str:

@@ -16,7 +16,7 @@ from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUT
 from auditor.collectors.github_actions.known_actions.image_tags import TAGS_VARIABLE
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.model.facts.actions import Trace
-from auditor.readers.shell.state import State
+from auditor.readers.shell.state import Command, State
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
@@ -33,7 +33,8 @@ _LOWER_CASE = compile_lazily(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
 _VARIABLE = compile_lazily(r"\$\{\{\s*env\.([\w-]+)\s*\}\}")
-_FILE_CONTENT = compile_lazily(r"\$\(cat [\w./-]+\)")
+_FILE_CONTENT = compile_lazily(r"\$\(cat ((?:[\w.-]+/)*([\w.-]+))\)")
+_FILE_WRITERS = frozenset({"aws", "az", "cp", "gcloud", "git", "gsutil", "mv", "rsync", "scp", "tar", "unzip"})
 _LITERAL_VARIABLE = compile_lazily(r"\w+=[^$`]*")
 # A variable with a default value: `${NAME:-prod}`.
 _DEFAULT = compile_lazily(r"\$\{(\w+):?[-=]")
@@ -48,6 +49,8 @@ class StepValues(Struct):
     certain: CertainValues = field(default_factory=CertainValues)
     may_be_replaced: bool = False
     """Whether a step may have written variables to GITHUB_ENV that `written` lacks."""
+    _commands: list[Command] = []
+    """The commands of earlier steps."""
     _optional: set[str] = set()
     """The variables, and the outputs as `steps.ID.outputs.NAME`, that are empty if a step or command is skipped."""
 
@@ -119,10 +122,16 @@ class StepValues(Struct):
         return _SHELL_VARIABLE.sub(r"${{ env.\1 }}", name) + value[len(name) :]
 
     def insert_files(self, state: State) -> None:
-        """Replace the output of `cat FILE >> "$GITHUB_ENV"` by the variables in this file, unless an unknown command
+        """Replace the output of `cat FILE >> "$GITHUB_ENV"` by the variables in this file, unless an earlier command
         can have changed it."""
         actions, text = self.context.actions, state.files.get(ENVIRONMENT, "").strip()
-        if actions.unknown_effects or not _FILE_CONTENT.fullmatch(text) or len(state.commands) != 1:
+        file = _FILE_CONTENT.fullmatch(text) if len(state.commands) == 1 else None
+        if file is None:
+            self._commands += state.commands
+            return
+        if actions.unknown_effects or actions.storage.may_be_downloaded(file[1]):
+            return
+        if any(each.name in _FILE_WRITERS or file[2] in " ".join(each.words) for each in self._commands):
             return
         with suppress(Unreadable):  # the variables remain unknown
             content = resolve_output(text, state.commands[0], self.context)

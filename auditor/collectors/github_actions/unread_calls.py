@@ -57,6 +57,9 @@ _IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
 _TEXT_CHECK = compile_lazily(
     r"(?i)(?<![a-z])titles?(?![a-z])|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
 )
+_LINTER = compile_lazily(
+    r"(?i)(?:reusable.)?(?:(?:action|es|hado|yaml)lint|flake8|mypy|prettier|rubocop|ruff|shellcheck)\.ya?ml"
+)
 _CODE_CHECK = compile_lazily(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
 _BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
 
@@ -78,7 +81,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
     has_secrets = has_secrets or node.job.inherits_secrets
-    if (has_secrets or not skips_target_requests(lookup)) and not _is_only_for_texts(file_name):
+    if (has_secrets or not skips_target_requests(lookup)) and not _has_known_purpose(file_name):
         context.mark_unknown(("checks",), node.problem, at, node.hint)
     if has_secrets:
         context.mark_unknown(("disclosures",), node.problem, at, node.hint)
@@ -93,10 +96,11 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         job.possible_push = Question(node.problem, node.hint, at)
 
 
-def _is_only_for_texts(file_name: str) -> bool:
-    """Return whether a workflow is named after documentation, titles or commit messages, and not after checks of code."""
-    is_for_texts = _TEXT_CHECK.search(file_name) or names_documentation_site(file_name)
-    return bool(is_for_texts) and not _CODE_CHECK.search(file_name)
+def _has_known_purpose(file_name: str) -> bool:
+    """Return whether a workflow is named after one linter, documentation, titles or commit messages, and not after other
+    checks. The controls still treat it as a possible linter."""
+    is_named = _TEXT_CHECK.search(file_name) or _LINTER.fullmatch(file_name) or names_documentation_site(file_name)
+    return bool(is_named) and not _CODE_CHECK.search(file_name)
 
 
 def _record_possible_push(node: JobNode, job: JobSigns, at: At) -> None:

@@ -13,20 +13,23 @@ _CREATES_TAG = compile_lazily(
     r"(?i)(?:auto(?:matic)?|bump|create|git|push|release|semantic).?(?:a.)?(?:new.)?(?:release|tag|version)"
     r"|version.?bump|tag.?(?:and.)?(?:release|version)|release.automation"
 )
+_VERSIONING = compile_lazily(r"(?i)bump|git.?tag|semantic|[-_]and[-_]")
+"""Names that indicate a Git tag even beside another subject."""
 _OTHER_SUBJECT = compile_lazily(
     r"(?i)(?<![a-z])(?:get|pr|read)(?![a-z])|branch|changelog|comment|docker|draft|image|jira|note|octopus|pull|sentry"
 )
 
 
 def note_possible_tags(job: JobSigns, node: JobNode) -> None:
-    """Record a gap if such an action or workflow can write to the repository. The known tags of the job remain, and the
-    controls for images do not read this gap."""
+    """Record a gap if an action or workflow is named after creating tags, and can write to the repository. The gap is
+    for one field, so that the controls for images, which read only `tag_creations.what`, keep their results."""
     context = job.context
     for effect in context.actions.unknown_effects if job.is_releasing and not context.actions.tag_creations else ():
         if (uses := _USES.fullmatch(effect.command)) is None:
             continue
         names = [uses[1], *job.clues(effect.at).titles[:1]]
-        if not any(map(_CREATES_TAG.search, names)) or any(map(_OTHER_SUBJECT.search, names)):
+        is_other = any(map(_OTHER_SUBJECT.search, names)) and not _VERSIONING.search(uses[1])
+        if is_other or not any(map(_CREATES_TAG.search, names)):
             continue
         has_token = node.job.inherits_secrets or any(node.problem or is_for_git_host(name) for name in context.secrets)
         if has_token or permissions_of(node).allows_write("contents"):

@@ -148,7 +148,12 @@ def kubectl(command: Command, context: JobContext) -> None:
         images=images,
         waits=waits,
         command_text=sets_image,
-        is_task=effect == "deploy" and (verb == "run" or kind in _TASKS),
+        is_task=effect == "deploy"
+        and (
+            verb == "run"
+            or kind in _TASKS
+            or manifests.runs_only_jobs(arguments.all("-f", "--filename"), command, context)
+        ),
         without_rollouts=bool(waits) and not may_have_rollouts(context.workspace),
     )
 

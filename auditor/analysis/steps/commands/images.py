@@ -9,6 +9,7 @@ from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.images import (
+    PULLED,
     TAG_SOURCE,
     UNNAMED_BUILD,
     UNNAMED_IMAGE,
@@ -57,6 +58,8 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         )
     if verb in {"build", "bud", "build-using-dockerfile"}:
         _build(command, operands, context)
+    elif verb == "pull":
+        context.actions.current[PULLED] = verb
     elif verb == "push":
         _push(command, operands, context)
     elif verb == "tag" and len(operands) > 1:

@@ -15,6 +15,7 @@ _BUILD_FILES = {"jib": ("build.gradle", "build.gradle.kts"), "jib:build": ("pom.
 _TARGET = compile_lazily(r"\bto\s{0,9}\{((?:\{[^{}]{0,500}\}|[^{}]){1,2000})\}|<to>([\s\S]{1,2000}?)</to>")
 _IMAGE = compile_lazily(r"""(?m)\bimage ?= ?["']([^"'\s]+)["'][ \t\r]*$|<image>([^<\s]+)</image>""")
 _TAGS = compile_lazily(r"""\btags ?= ?(?:\[|setOf\()((?:\s*["'][^"']+["'],?)+)\s*[\])]|<tags>([\s\S]*?)</tags>""")
+_VERSION = compile_lazily(r"\$\{(?:project\.)?version\}|\$(?:project\.)?version\b")
 _TAG = compile_lazily(r"""["']([^"']+)["']|<tag>([^<]+)</tag>""")
 
 
@@ -29,7 +30,7 @@ def find_images(command: Command, context: JobContext) -> list[str]:
     except Unreadable:
         return []
     targets = ["".join(groups) for text in texts for groups in _TARGET.findall(text)]
-    return _read_target(targets[0]) if len(targets) == 1 else []
+    return _read_target(targets[0]) if len(targets) == 1 and not any("to.tags" in text for text in texts) else []
 
 
 def _read_target(text: str) -> list[str]:
@@ -39,4 +40,7 @@ def _read_target(text: str) -> list[str]:
         return []
     name, tag, _ = split(images[0])
     tags = [tag or "latest", *("".join(groups) for each in lists for groups in _TAG.findall(each))]
+    tags = [_VERSION.sub("{{version}}", each) for each in tags]
+    if any("$" in each and "{{version}}" not in each for each in tags):
+        return []
     return [f"{name}:{each}" for each in dict.fromkeys(tags)]

@@ -27,6 +27,7 @@ aws elasticbeanstalk update-environment: {platform: other, waits: never, deploys
 aws lambda: {platform: source, waits: never}
 aws lightsail create-container-service-deployment: {platform: containers, waits: never, deploys: "true"}
 az container: {platform: containers, waits: unless --no-wait}
+az container create: {platform: containers, waits: unless --no-wait, deploys: "true"}
 az containerapp: {platform: containers, waits: unless --no-wait}
 az containerapp job: {platform: task}
 az containerapp up: {platform: source, waits: always, deploys: "true"}

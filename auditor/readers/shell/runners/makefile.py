@@ -18,6 +18,7 @@ NAMES = ("GNUmakefile", "makefile", "Makefile")
 MAX_LINES = 20_000
 MAX_TARGETS = 200
 MAX_INCLUDES = 3
+MAX_EXPORTS = 200
 _RULE = compile_lazily(r"([\w./%$(){} -]{1,200}?)\s*::?(?!=)\s*([^=#]{0,2000})(?:#.*)?")
 _ASSIGN = compile_lazily(r"(?:export\s+|override\s+)?([\w.-]{1,100})\s*(\?|:{1,3}|\+)?=\s*(.*)")
 _REFERENCE = compile_lazily(r"\$\(([\w.-]+)\)|\$\{([\w.-]+)\}|\$([@*])|\$\$")
@@ -56,6 +57,8 @@ class _Makefile(Struct):
     rules: dict[str, _Rule] = {}
     exports: dict[str, tuple[Script, int]] = {}
     """Variable in `export NAME = VALUE` -> its file and line."""
+    uncertain: set[str] = set()
+    """The variables that are assigned under a condition with an unknown result."""
     line_count: int = 0
 
 
@@ -118,8 +121,10 @@ def _parse_makefile(file: Script, makefile: _Makefile, depth: int = 0) -> None:
                     _parse_makefile(other, makefile, depth + 1)
         elif text and not text.startswith("#"):
             current = _parse_line(line, makefile) if len(line) < 4000 else []
-            if export := _EXPORT.match(text):
+            if (export := _EXPORT.match(text)) and len(makefile.exports) < MAX_EXPORTS:
                 makefile.exports[export[1]] = file, number
+            if any(None in block for block in blocks) and (assign := _ASSIGN.match(text)):
+                makefile.uncertain.add(assign[1])
 
 
 def _parse_line(line: str, makefile: _Makefile) -> list[_Rule]:
@@ -141,12 +146,14 @@ def _parse_line(line: str, makefile: _Makefile) -> list[_Rule]:
 
 
 def _assign(text: str, values: dict[str, str], makefile: _Makefile) -> bool:
-    """Set a variable, unless the command line or, for `?=`, the environment sets it. Return False for other texts."""
+    """Set a variable, unless the command line or, for `?=`, the environment or an earlier line sets it. Return False
+    for other texts."""
     assign = _ASSIGN.fullmatch(text)
     if assign is None:
         return False
     name, operator, value = assign.groups()
-    if name not in makefile.given and not (operator == "?" and makefile.call.find_variable(name) is not None):
+    is_set = operator == "?" and (name in values or makefile.call.find_variable(name) is not None)
+    if name not in makefile.given and not is_set:
         values[name] = f"{values.get(name, '')} {value}" if operator == "+" else value
     return True
 
@@ -181,10 +188,10 @@ def _find_rule(name: str, rules: dict[str, _Rule]) -> tuple[_Rule, str] | None:
 def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
     recipe_lines: list[tuple[str, Script, int]] = []
     added: set[str] = set()
-    varying = {name for rule in makefile.rules.values() for name in rule.values}
+    varying = makefile.uncertain | {name for rule in makefile.rules.values() for name in rule.values}
 
     def add_export(name: str, file: Script, number: int) -> None:
-        """Pass a variable to later commands, unless a function, a command or a target determines its value."""
+        """Pass a variable to later commands, unless a function, a condition or a target determines its value."""
         value = _expand_references(
             makefile.values.get(name, ""), lambda key: None if key in varying else makefile.values.get(key)
         )
