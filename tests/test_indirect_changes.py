@@ -260,3 +260,48 @@ def test_a_container_group_from_a_file_is_a_deployment(tmp_path):
     create = step("az container create -g shop-prod --file group.yml", "AZURE_CREDENTIALS")
     write(tmp_path, {"ship": job(CHECKOUT, create)})
     assert results(tmp_path, "digests.deploy_by_digest") == {"unknown"}
+
+
+@pytest.mark.parametrize("options", [["staging", "production"], ["production", "staging"]])
+def test_each_option_reaches_the_inputs_of_an_unknown_action(tmp_path, options):
+    deploy = action("acme/deploy@v1", app="shop-${{ inputs.environment }}", kubeconfig="${{ secrets.KUBECONFIG }}")
+    manual = {"workflow_dispatch": {"inputs": {"environment": {"type": "choice", "options": options}}}}
+    write(tmp_path, {"ship": job(deploy)}, manual)
+    assert results(tmp_path, "duties.production_gated") == {"fail"}
+
+
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [(" -F draft=true", "pass"), ("/1 -X PATCH -f body=a", "pass"), ("/1 -X PATCH -F draft=false", "fail")],
+)
+def test_a_draft_through_the_api_is_no_release(tmp_path, arguments, expected):
+    write(tmp_path, {"notes": job(step(f"gh api repos/acme/shop/releases{arguments}", ""))})
+    assert results(tmp_path, "pipelines.main_never_releases") == {expected}
+
+
+def test_a_patch_of_an_argo_cd_application_deploys_its_image(tmp_path):
+    patch = '{"spec":{"source":{"kustomize":{"images":["acme/shop:main"]}}}}'
+    deploy = step(f"kubectl patch application shop -p '{patch}'", "KUBECONFIG")
+    poll = "while true; do kubectl get rollout shop -o jsonpath={.status.phase} | grep Healthy && break; sleep 9; done"
+    write(tmp_path, {"ship": job(deploy, step(poll, "KUBECONFIG"), environment="production")})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+    assert results(tmp_path, "rollouts.watched") == {"unknown"}
+
+
+def test_a_secret_that_gets_a_tag_contains_only_the_name_of_the_image(tmp_path):
+    write(tmp_path, {"build": job(step("docker build -t $IMAGE:latest .\ndocker push $IMAGE", "IMAGE"))})
+    assert "unknown" not in results(tmp_path, "pipelines.scan_before_publish")
+
+
+def test_the_workflow_and_branch_of_production_outweigh_the_name_of_a_secret(tmp_path):
+    access = {"host": "${{ secrets.STAGING_HOST }}", "key": "${{ secrets.STAGING_KEY }}"}
+    deploy = action("appleboy/ssh-action@v1", script="git pull && docker compose up -d", **access)
+    write(tmp_path, {"ship": job(deploy)}, {"push": {"branches": ["production"]}}, "production")
+    assert statuses(tmp_path)["ship"] == "named"
+
+
+@pytest.mark.parametrize("apps", [["shop-staging", "shop"], ["shop", "shop-staging"]])
+def test_each_leg_reaches_the_inputs_of_an_unknown_action(tmp_path, apps):
+    deploy = action("acme/deploy@v1", app="${{ matrix.app }}", kubeconfig="${{ secrets.KUBECONFIG }}")
+    write(tmp_path, {"ship": job(deploy, strategy={"matrix": {"app": apps}})})
+    assert results(tmp_path, "duties.production_gated") == {"fail"}

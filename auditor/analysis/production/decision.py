@@ -37,6 +37,7 @@ from auditor.analysis.production.names import (
     ends_with_other_environment,
     is_platform_namespace,
     may_be_product_name,
+    names_production,
     resembles_production,
     undeclared_reason,
 )
@@ -217,7 +218,7 @@ def _reconsider(change: Change, scope: Scope) -> Status:
 
 def _prefer_pipeline_names(changes: list[Change], scope: Scope) -> list[Change]:
     """Doubt the targets in a pipeline that is named after production, if all of them name another environment. A
-    credential that is named after production settles this, and so does a promotion, which names its source."""
+    credential or branch that is named after production settles this, and so does a promotion, which names its source."""
     settled = {change.job.pipeline_names[0] for change in changes if change.status != "other"}
 
     def correct(change: Change) -> Change:
@@ -226,7 +227,8 @@ def _prefer_pipeline_names(changes: list[Change], scope: Scope) -> list[Change]:
         is_release = touch.verb == "deploy" and job.is_releasing and not job.declaration(scope)
         if job.pipeline_names[0] in settled or stages != {"production"} or not is_release:
             return change
-        is_named = has_production_credential(touch, job)
+        has_branch = all(map(names_production, job.branches or [job.default_branch])) and not list_targets(touch)
+        is_named = has_production_credential(touch, job) or has_branch
         is_promotion = any(
             title.lower().startswith("promote ") and " to " not in title.lower() for title in job.clues(touch.at).titles
         )

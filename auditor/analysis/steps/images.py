@@ -105,7 +105,7 @@ def record_publication(
     if _LOCAL_REGISTRY.match(image):
         return
     actions, earlier = context.actions, list[At]()
-    if defaulted and is_reference(image):
+    if defaulted and is_reference(image) and f"{image}:latest" not in actions.local_images:
         tag, defaulted = "", False  # the variable contains the tag
     if by == "promotion":
         for done in (actions.scans, actions.signs, actions.attests):

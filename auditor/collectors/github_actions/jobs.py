@@ -185,8 +185,9 @@ def _analyze(
         record_unread_call(lookup, signs, repository.declared_actions, scope)
     variants, own_clusters = list[Variant](), list[bool]()
     effects: list[LegEffects] = []
+    call_effects = context.actions.unknown_effects
     for variant in legs.lookups:
-        context.earlier_jobs = done
+        context.earlier_jobs, context.actions.unknown_effects = done, list(call_effects)
         counts = count_actions(context.actions)
         reader.run(variant)
         context.variables = {**context.variables, **reader.values.written}  # the outputs follow the last step

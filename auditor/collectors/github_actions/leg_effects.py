@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.purposes import stages_of_arguments
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.context import Actions, Clues, Login
-from auditor.model.facts.actions import Smoke, Touch
+from auditor.model.facts.actions import Smoke, Touch, UnknownCommand
 from auditor.model.place import At
 
 
@@ -22,18 +22,20 @@ class LegEffects(NamedTuple):
     touches: list[Touch]
     probes: list[Smoke]
     logins: list[Login]
+    unknown_effects: list[UnknownCommand]
+    """A command that an earlier variant also runs can have another target and other secrets."""
     clues: dict[At, Clues]
     """The arguments, titles and settings of its commands."""
 
 
 def take_effects(actions: Actions) -> LegEffects:
     """Remove the effects of the variant that has just been evaluated, and return them."""
-    effects = LegEffects(actions.touches, actions.probes, actions.logins, {})
+    effects = LegEffects(actions.touches, actions.probes, actions.logins, actions.unknown_effects, {})
     for at, clues in actions.clues.items():
         if clues.arguments or clues.titles or clues.settings:
             effects.clues[at] = replace(clues)
             clues.arguments, clues.titles, clues.settings = [], [], []
-    actions.touches, actions.probes, actions.logins = [], [], []
+    actions.touches, actions.probes, actions.logins, actions.unknown_effects = [], [], [], []
     return effects
 
 
@@ -46,6 +48,7 @@ def restore_effects(actions: Actions, legs: Sequence[LegEffects]) -> None:
         actions.touches += [replace(touch, leg=number if are_numbered else UNSET) for touch in leg.touches]
         actions.probes += [replace(probe, leg=number if are_numbered else UNSET) for probe in leg.probes]
     actions.logins = [login for leg in legs for login in leg.logins]
+    actions.unknown_effects = list(dict.fromkeys(effect for leg in legs for effect in leg.unknown_effects))
     for at, clues in actions.clues.items():
         variants = [leg.clues[at] for leg in legs if at in leg.clues]
         # Production is often the default, so that only the other variants name their target.

@@ -106,6 +106,14 @@ def kubectl(command: Command, context: JobContext) -> None:
         return
     if verb in _KUBECTL_READS or (arguments.last("--dry-run") not in {"none", "false"} and arguments.has("--dry-run")):
         waits, name, why = waiting.parse_kubectl_wait(operands, arguments) if verb == "wait" else ("", "", "")
+        if (
+            command.is_polled
+            and operands[:1] in (["application"], ["rollout"])
+            and ".status." in " ".join(command.words)
+        ):
+            from auditor.analysis.steps.commands.platforms import note_polling
+
+            note_polling(command, context)
         record_deployment(
             command,
             context,
@@ -256,16 +264,11 @@ def _images_from_sed(command: Command, context: JobContext) -> list[ImageSetting
 def _images_from_patch(arguments: Options, command: Command, context: JobContext) -> tuple[str, list[ImageSetting]]:
     """Return effect and image of `kubectl patch`."""
     patch = arguments.last("-p", "--patch")
-    mark = (
-        patch.find('"image"') + 7
-        if '"image"' in patch
-        else patch.find('"value"') + 7
-        if '/image"' in patch and '"value"' in patch
-        else -1
-    )
-    if mark < 0:
+    keys = ['"image"', '"images"', *(['"value"'] if '/image"' in patch else [])]  # `images`: an Argo CD application
+    key = next((key for key in keys if key in patch), "")
+    if not key:
         return "change", []
-    value = patch[mark:].lstrip(": ").lstrip('"').split('"', 1)[0]
+    value = patch.partition(key)[2].lstrip(": [").lstrip('"').split('"', 1)[0]
     image = reference_setting(command, patch, "image", value, context)
     return "deploy", [image] if image is not None else []
 

@@ -152,7 +152,11 @@ def gh(command: Command, context: JobContext) -> None:
         if "/git/refs" in text and "refs/tags/" in text and writes:
             record_creation(command, context, command.name, "tag", forced="PATCH" in words)
         elif "/releases" in text and writes:
-            record_creation(command, context, command.name, "release")
+            is_edit = "PATCH" in words and not any(
+                word.startswith(("--input", "draft=", "tag_name=")) for word in words
+            )
+            if not is_edit and "draft=true" not in words:
+                record_creation(command, context, command.name, "release")
         elif writes:
             context.add_unknown_command(f"{command.name} api", command.at)
     elif words[:2] == ["workflow", "run"]:

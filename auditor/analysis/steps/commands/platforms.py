@@ -11,6 +11,7 @@ from typing import Literal
 
 import msgspec
 
+from auditor.analysis.production.purposes import find_action_tool
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.images import UNNAMED_IMAGE, record_build, record_builds, record_push
@@ -283,7 +284,7 @@ def _has_build(program: str, words: list[str], context: JobContext) -> bool:
         return serverless_images.builds_image(words, context)
     if program == "dokku/github-action" or (program, verb) == ("railway", "up"):
         return context.workspace.path("Dockerfile") is not None
-    if program == "cdk":
+    if program == "cdk" or ("/" in program and find_action_tool(program) == "cdk"):
         return cdk_images.builds_image(context.workspace, context.resolve_path("."))
     if program == "wrangler":
         names = [file] if file else ["wrangler.toml", "wrangler.jsonc", "wrangler.json"]

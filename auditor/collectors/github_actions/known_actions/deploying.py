@@ -209,12 +209,13 @@ def run_over_ssh(step: ActionStep) -> None:
 def _record_copied_files(step: ActionStep, host: str) -> None:
     """Record the files that an action copies to a server."""
     target = step.value("target") or step.value("remote_path")
-    if step.tool == "scp-action" and not step.value("strip_components"):
+    if step.tool == "scp-action" and (level := step.value("strip_components") or "0") in set("0123456789"):
         from auditor.analysis.steps.commands import server_files
 
         for source in step.items("source"):
             path = source.removesuffix("*")
-            server_files.record_copy(host, f"{target}/{path}", path, step.context)
+            if len(parts := path.rstrip("/").split("/")) >= int(level):
+                server_files.record_copy(host, "/".join([target, *parts[int(level) :]]), path, step.context)
     elif _COPYING_TOOLS.get(step.tool) == "rsync" and target:
         words = [*build_arguments(step, "{switches} {args}"), *(f"--exclude={name}" for name in step.items("exclude"))]
         words += [*(split_words(step.value("source") or step.value("path")) or ["./"]), f"{host}:{target}"]

@@ -14,7 +14,7 @@ from auditor.model.place import At
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
-_COMMAND_INPUTS = ("run", "command", "commands")
+_COMMAND_INPUTS = ("run", "command", "commands", "exec")
 _CHECK_INPUT = compile_lazily(r"(?:build|lint|test)(?:[-_]?(?:cmd|commands?|script))?")
 _PROGRAM = compile_lazily(r"\./|[a-z][\w-]*\s+\S")
 """The beginning of a command, unlike a switch or the name of a target."""
@@ -104,7 +104,7 @@ def run_possible_commands(step: ActionStep) -> None:
     names = [name for name in step.inputs if _CHECK_INPUT.fullmatch(name) and _PROGRAM.match(step.value(name))]
     at = step.input_location(*_COMMAND_INPUTS, *names)
     script = "\n".join(filter(None, map(step.value, [*names, *_COMMAND_INPUTS])))
-    if script and not _NAMES.fullmatch(script.strip()):
+    if script and not (_NAMES.fullmatch(script.strip()) or "slash-command" in step.name):
         run_script(script, lambda _: at, step.context)
     step.context.actions.unreadable_reason, step.context.actions.unreadable_at = "", None  # the input is no script
 
