@@ -305,3 +305,9 @@ def test_each_leg_reaches_the_inputs_of_an_unknown_action(tmp_path, apps):
     deploy = action("acme/deploy@v1", app="${{ matrix.app }}", kubeconfig="${{ secrets.KUBECONFIG }}")
     write(tmp_path, {"ship": job(deploy, strategy={"matrix": {"app": apps}})})
     assert results(tmp_path, "duties.production_gated") == {"fail"}
+
+
+def test_an_upload_in_two_legs_is_no_copy_within_its_bucket(tmp_path):
+    upload = step("aws s3 cp version.txt s3://shop-prod/", KEY)
+    write(tmp_path, {"deploy": job(upload, strategy={"matrix": {"part": ["a", "b"]}})})
+    assert results(tmp_path, "rollouts.watched") == {"unknown"}

@@ -53,8 +53,9 @@ def restore_effects(actions: Actions, legs: Sequence[LegEffects]) -> None:
         variants = [leg.clues[at] for leg in legs if at in leg.clues]
         # Production is often the default, so that only the other variants name their target.
         unnamed = [each for each in variants if len(variants) == 1 or stages_of_arguments(each.arguments) != {"other"}]
+        for words in dict.fromkeys(tuple(variant.arguments) for variant in unnamed or variants):
+            clues.arguments += words if len(clues.arguments) < MAX_ARGUMENTS else ()
         for variant in unnamed or variants:
-            clues.arguments += variant.arguments if len(clues.arguments) < MAX_ARGUMENTS else []
             clues.titles += variant.titles
             clues.settings += variant.settings
 

@@ -126,6 +126,7 @@ class StepReader(Struct, kw_only=True):
         cluster contexts of other variants."""
         actions = self.context.actions
         actions.current, actions.checkouts, actions.edits, actions.server_copies = {}, {}, [], []
+        actions.local_images, actions.file_secrets, actions.compared_digests = {}, {}, set()
         actions.has_cloned = actions.has_own_cluster = self._is_tested = False
         self.context.variables, self._continued, self._probes = {}, [], {}
         self.values = StepValues(self.context)
