@@ -87,15 +87,16 @@ def resolve_release_tags(actions: Actions, earlier_jobs: Collection[Actions], *,
 def mark_released(jobs: Collection[Actions], causes: Collection[str], scope: Scope) -> None:
     """Treat other tags as the release if a pipeline that no commit starts publishes no release tag. These are its mutable
     tags, otherwise its versions with a prefix or suffix. Any other tag counts if a Git tag starts the pipeline
-    and no job signs or deploys the image."""
+    and no job signs the image. A commit counts only if no job deploys."""
     if not {"push", "pull_request", "poll"}.isdisjoint(causes):
         return
     publishes = [publish for actions in jobs for publish in actions.publishes]
     if any(publish.tag_kind == "release" for publish in publishes):
         return
     released = [publish for publish in publishes if _is_release_tag(publish, scope)]
-    only_publishes = "tag" in causes and not any(actions.signs or actions.touches for actions in jobs)
-    for kinds in ({"candidate"}, {"commit", "other"} if only_publishes else set()):
+    is_unsigned_version = "tag" in causes and not any(actions.signs for actions in jobs)
+    others = {"other"} if any(actions.touches for actions in jobs) else {"commit", "other"}
+    for kinds in ({"candidate"}, others if is_unsigned_version else set()):
         final = [publish for publish in publishes if publish.tag_kind in kinds and _may_be_final(publish, scope)]
         released = released or [publish for publish in final if publish.by == "promotion"] or final
     for actions in jobs:

@@ -10,7 +10,7 @@ from functools import partial
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.options import HTTP_CLIENTS
-from auditor.analysis.steps.setting_names import has_setting_noun, normalize
+from auditor.analysis.steps.setting_names import has_setting_noun, is_browser_variable, may_be_browser_value, normalize
 from auditor.model.facts.actions import Disclosure
 from auditor.model.place import At
 from auditor.readers.shell.state import State
@@ -154,6 +154,8 @@ def record_arguments(words: list[str], at: At, context: JobContext) -> None:
 def _check_word(word: str, words: list[str], index: int, at: At, context: JobContext) -> None:
     if words[index - 1] == "--secret-id" and words[0] == "aws":  # in Vault, this ID is a password
         return
+    if words[index - 1] in {"--resource-group", "--subscription"}:
+        return
     text = str(getattr(word, "dynamic", word))  # in single quotes, `$NAME` is literal text
     if context.resolves_in_scripts:  # the CI system inserts expressions before the shell reads the quotes
         text = " ".join([text, *(found for found in _EXPRESSION.findall(word[:MAX_WORD]) if found not in text)])
@@ -164,6 +166,8 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
         ]
     for secret in secrets:
         before = words[index - 1 : index]
+        if is_browser_variable(word.partition("=")[0]) and may_be_browser_value(secret):
+            continue
         if not (may_be_identifier(secret) and is_only_identifier([*before, *_mark(word, secret, context).split()])):
             record_disclosure(secret, exposure_type(word, words, index, secret), " ".join(words), at, context)
 

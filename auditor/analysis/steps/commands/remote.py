@@ -193,7 +193,10 @@ def cloud(command: Command, context: JobContext) -> None:
     if arguments.has("--help"):
         return
     indirect_migrations.mark_awaited_migrations(words, context)
-    if platforms.record_remote_build(command, words, context) or _record_ssm_deployment(command, words, context):
+    if any(
+        record(command, words, context)
+        for record in (platforms.record_remote_build, _record_ssm_deployment, _record_cloud_build)
+    ):
         return
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
@@ -243,6 +246,14 @@ def cloud(command: Command, context: JobContext) -> None:
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",
         )
+
+
+def _record_cloud_build(command: Command, words: list[str], context: JobContext) -> bool:
+    if [command.name, *words[:2]] != ["gcloud", "builds", "submit"]:
+        return False
+    from auditor.analysis.steps.commands import cloud_build
+
+    return cloud_build.record_submission(command, cloud_credentials(command, context), context)
 
 
 def _note_service(command: Command, words: list[str], context: JobContext) -> None:
