@@ -5,7 +5,7 @@
 #     `env NAME=...`, in `sh -c` and in a plugin's `command` are arguments too.
 #   - The control still finds a secret after a script has copied it to a variable or file, or has encoded it.
 #   - The control fails for a secret in a build argument, even if the command contains only its name.
-#     `--secret` is allowed.
+#     `--secret` is allowed, and so are values for the browser, such as `VITE_MAP_KEY=...`.
 #   - The control accepts standard input, here-documents, files, environment variables, `env://` and shell
 #     built-ins such as `echo`, `printf` and `test`.
 #   - User names, addresses and identifiers that are stored as secrets may appear in arguments. A part of
