@@ -233,6 +233,7 @@ def test_the_workflow_of_one_linter_scans_for_no_secrets(tmp_path, name, expecte
     "start",
     [
         "ifeq ($(shell hostname),a)\nexport APP = shop-production\nelse\nexport APP = shop-staging\nendif",
+        "TO = staging\nexport APP = shop-$(TO)\ndeploy: select\nselect:\n\t$(eval TO=production)",
         "APP = shop-production\nexport APP ?= shop-dev",
     ],
 )
@@ -321,7 +322,9 @@ def test_cloud_build_can_push_and_deploy(tmp_path, arguments, deploys):
     assert ("fail" in results(tmp_path, "rollouts.watched")) is deploys
 
 
-@pytest.mark.parametrize(("variable", "expected"), [("VITE_MAP_KEY", "pass"), ("MAP_KEY", "fail")])
+@pytest.mark.parametrize(
+    ("variable", "expected"), [("VITE_MAP_KEY", "pass"), ("MAP_KEY", "fail"), ("VITE_A=1,KEY", "fail")]
+)
 def test_a_build_argument_for_the_browser_is_public(tmp_path, variable, expected):
     write(tmp_path, {"build": job(step(f"docker build --build-arg {variable}=$MAP_KEY .", "MAP_KEY"))})
     assert results(tmp_path, "credentials.not_on_argv") == {expected}

@@ -53,9 +53,7 @@ def is_deployment(touch: Touch, job: JobSigns) -> bool:
     return (
         touch.verb != "change"
         or touch.tool in _GENERAL_TOOLS
-        or bool(
-            touch.commits or (touch.environment and touch.environment.lower() != "build")
-        )  # it only stores build secrets
+        or bool(touch.commits or touch.environment)
         or any(map(names_deployment, [*titles, *job.pipeline_names]))
         or not _DEPLOYING_COMMANDS.isdisjoint(job.clues(touch.at).arguments[:4])
         or ("sync" in job.clues(touch.at).arguments and any(map(names_publication, titles)))

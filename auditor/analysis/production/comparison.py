@@ -184,10 +184,8 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
         return f"`{job.context.environment}` has a separate environment for staging or development"
     is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
     is_component = is_same_push and _find_application(touch, job).rpartition("-")[0] not in others.applications
-    if (
-        _selects_environment(touch, job) and touch.tool in others.gated_tools and not is_component
-    ):  # usually another stage
-        return ""
+    if _selects_environment(touch, job) and touch.tool in others.gated_tools and not is_component:
+        return ""  # usually another stage
     has_own_gate = job.has_gate and touch.tool not in PAGES_TOOLS  # GitHub creates the environment of Pages
     deploys = any(each.verb == "deploy" for each in job.context.actions.touches)
     if has_own_gate and deploys and list_targets(touch) and not job.is_for_requests:

@@ -14,7 +14,7 @@ from auditor.analysis.steps.setting_names import has_setting_noun, is_browser_va
 from auditor.model.facts.actions import Disclosure
 from auditor.model.place import At
 from auditor.readers.shell.state import State
-from auditor.readers.text.references import mask_references
+from auditor.readers.text.references import is_reference, mask_references
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 from auditor.readers.text.word_lists import WordLists
@@ -166,7 +166,8 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
         ]
     for secret in secrets:
         before = words[index - 1 : index]
-        if is_browser_variable(word.partition("=")[0]) and may_be_browser_value(secret):
+        name, _, value = word.partition("=")
+        if is_browser_variable(name) and is_reference(value) and may_be_browser_value(secret):
             continue
         if not (may_be_identifier(secret) and is_only_identifier([*before, *_mark(word, secret, context).split()])):
             record_disclosure(secret, exposure_type(word, words, index, secret), " ".join(words), at, context)

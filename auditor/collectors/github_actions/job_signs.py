@@ -42,7 +42,7 @@ _TEXT_INPUTS = frozenset(
 _VERSION = compile_lazily(r"v?(?:[\d.*+]|\[0-9\])+")
 _PREFIXED_VERSION = compile_lazily(rf"([a-z]+)[-_/]{_VERSION.pattern}")
 """A pattern such as `staging-v*`. With more words, as in `dev-portal-v*`, it names a component."""
-_WHOLE_VALUE = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.([\w-]+) *(?:\|\|[^{}]*)?\}\}")
+_WHOLE_VALUE = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.[\w-]+ *(?:\|\|[^{}]*)?\}\}")
 
 
 def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> JobSigns:
@@ -91,11 +91,12 @@ def _names_deployment(node: JobNode) -> bool:
 def _offers_all_environments(lookup: Lookup) -> bool:
     """Return whether the person who starts a run can enter or select any environment."""
     environment = lookup.node.job.environment
-    match = _WHOLE_VALUE.fullmatch(lookup.fill(environment.name.text)) if environment is not None else None
-    if match is None:
+    if environment is None or "inputs." not in environment.name.text:
         return False
+    text = lookup.fill(environment.name.text)
+    types = {"environment", "string"} if _WHOLE_VALUE.fullmatch(text) else {"environment"}
     inputs = (item for event in lookup.run.events if event.cause == "manual" for item in event.trigger.inputs.items())
-    return any(each.type in {"environment", "string"} and name.lower() == match[1].lower() for name, each in inputs)
+    return any(each.type in types and f"inputs.{name}" in text for name, each in inputs)
 
 
 def _list_tags(pipeline: Pipeline) -> list[str]:

@@ -34,6 +34,7 @@ _EVAL = compile_lazily(r"\$\(eval\s+((?:[^()]|\([^()]*\))*)\)")
 _EXPORT = compile_lazily(r"(?:@?\$\(eval )?export +(\w+) *[:?]{0,2}=")
 _DEFAULT = compile_lazily(r"\$\(if \$[({](\w+)[)}], *, *\$\(eval ")
 """The start of an assignment that applies only if a variable is empty."""
+_UNKNOWN_VALUE = "${make}"
 _PLAIN_VALUE = compile_lazily(r"(?:[\w./:@,=-]|\$\{\w+\})+")
 _CONDITION = compile_lazily(r"(else\s+)?(ifeq|ifneq|ifdef|ifndef)\s*(.*)|(else|endif)\s*(?:#.*)?")
 _INCLUDE = compile_lazily(r"[-s]?include\s+([^=:]+)")
@@ -188,15 +189,16 @@ def _find_rule(name: str, rules: dict[str, _Rule]) -> tuple[_Rule, str] | None:
 def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
     recipe_lines: list[tuple[str, Script, int]] = []
     added: set[str] = set()
+    exported: dict[str, str] = {}
     varying = makefile.uncertain | {name for rule in makefile.rules.values() for name in rule.values}
 
     def add_export(name: str, file: Script, number: int) -> None:
-        """Pass a variable to later commands, unless a function, a condition or a target determines its value."""
-        value = _expand_references(
-            makefile.values.get(name, ""), lambda key: None if key in varying else makefile.values.get(key)
-        )
-        if name not in varying and _PLAIN_VALUE.fullmatch(value):
+        """Pass a variable to later commands. It is unknown if a function, a condition or a target determines it."""
+        value = _expand_references(f"$({name})", lambda key: None if key in varying else makefile.values.get(key))
+        value = value if name not in varying and _PLAIN_VALUE.fullmatch(value) else _UNKNOWN_VALUE
+        if exported.get(name, _UNKNOWN_VALUE) != value:
             recipe_lines.append((f'export {name}="{value}"', file, number))
+        exported[name] = value
 
     def add_target(name: str, outer: dict[str, str], level: int) -> None:
         found = _find_rule(name, makefile.rules)
@@ -211,8 +213,9 @@ def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
         continued, after_failure, end = False, "", ""
         for text, file, number in rule.lines:
             _set_variables(text, makefile)
-            if not continued and "$(eval " in text and (export := _EXPORT.match(text)):
-                add_export(export[1], file, number)
+            if not continued and "$(eval " in text:  # it can also change the values of earlier exports
+                for variable in [*exported, *_EXPORT.findall(text.partition("$(if ")[0])][:MAX_EXPORTS]:
+                    add_export(variable, file, number)
             filled = _expand_references(text, (makefile.values | own | {"@": name, "*": stem}).get)
             bare = filled if continued else filled.lstrip("-@+ ")
             if not continued:
