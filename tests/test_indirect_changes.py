@@ -328,3 +328,23 @@ def test_cloud_build_can_push_and_deploy(tmp_path, arguments, deploys):
 def test_a_build_argument_for_the_browser_is_public(tmp_path, variable, expected):
     write(tmp_path, {"build": job(step(f"docker build --build-arg {variable}=$MAP_KEY .", "MAP_KEY"))})
     assert results(tmp_path, "credentials.not_on_argv") == {expected}
+
+
+@pytest.mark.parametrize(("setting", "is_built"), [("Dockerfile: Dockerfile", True), ("BuildMethod: esbuild", False)])
+def test_sam_builds_the_image_of_a_function(tmp_path, setting, is_built):
+    (tmp_path / "template.yml").write_text(f"Resources:\n  Api:\n    Metadata:\n      {setting}\n")
+    write(tmp_path, {"ship": job(CHECKOUT, step("sam build\nsam deploy", KEY), environment="production")})
+    assert ("fail" in results(tmp_path, "attestations.sbom_attested")) is is_built
+
+
+@pytest.mark.parametrize(("secret", "expected"), [("TEST_FLY_TOKEN", "no"), ("FLY_TOKEN", "named")])
+def test_the_workflow_and_its_secrets_outweigh_the_title_of_a_step(tmp_path, secret, expected):
+    write(tmp_path, {"ship": job(step("flyctl deploy", secret, name="Deploy Prod"))}, file="deploy-dev")
+    assert statuses(tmp_path)["ship"] == expected
+
+
+def test_a_file_in_the_folder_of_aws_is_no_login(tmp_path):
+    login = action("aws-actions/configure-aws-credentials@v4", role_to_assume="arn:aws:iam::123456789012:role/shop")
+    deploy = step("sam deploy --config-file .aws/prod.toml --parameter-overrides Map=$MAP_API_KEY", "MAP_API_KEY")
+    write(tmp_path, {"ship": job(login, deploy, permissions={"id-token": "write"})})
+    assert results(tmp_path, "credentials.workload_identity") == {"pass"}

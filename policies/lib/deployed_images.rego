@@ -55,7 +55,7 @@ built_by_tools contains {"resource": resource, "at": touch.at, "text": text, "fi
 _builder(tool) := ["The server", "pull it on the server"] if {
 	tool in {"aws ssm", "ssh"}
 } else := [sprintf("`%v`", [tool]), "deploy this image instead of the Dockerfile"] if {
-	tool in {"cdk", "dokku/github-action", "heroku", "railway", "serverless", "sls", "wrangler"}
+	tool in {"cdk", "dokku/github-action", "heroku", "railway", "sam", "serverless", "sls", "wrangler"}
 } else := [sprintf("`%v`", [tool]), sprintf("pass it to `%v` with `%v`", [tool, option])] if {
 	option := object.get({"azd": "--from-package"}, tool, "--image")
 }

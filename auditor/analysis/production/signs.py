@@ -7,6 +7,7 @@ from typing import Literal, NamedTuple
 
 from msgspec import Struct
 
+from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.production.declared import find_job_declaration, remove_variants
 from auditor.analysis.production.names import production_counterparts
 from auditor.analysis.production.purposes import (
@@ -229,9 +230,11 @@ class JobSigns(Struct, kw_only=True):
             () if self.context.environment in self.choices else self.choices
         )  # its environment is the selected option
         has_branch = any("ref_name" in word.lower() for word in arguments)  # the branch selects the target
+        keys = [stages_of_secret(name) for name in clues.credentials if is_for_infrastructure(name)]
+        has_copied_title = _agree(keys) == {"other"} and self.named_stages == {"other"}
         levels = [
             stages_of_arguments(_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments) - doubtful,
-            _unite(map(stages_of_title, clues.titles)),
+            set() if has_copied_title else _unite(map(stages_of_title, clues.titles)),
             _unite(map(stages_of_name, [*choices, *(self.branches if has_branch else ())])) & {"production"},
             _unite(map(stages_of_title, self.names)),
             stages_of_arguments(clues.settings) - doubtful,

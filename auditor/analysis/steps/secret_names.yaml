@@ -56,7 +56,7 @@ platforms:
     tools: [amazon-.*, aws.*, cdk, copilot, eb, sam]
     variables: [AWS_SECRET_ACCESS_KEY]
     words: [AWS]
-    logins: ['\.aws/', aws configure]
+    logins: ['\.aws/(?:config|credentials)', aws configure]
   azure:
     tools: [az, azd, func]
     variables:

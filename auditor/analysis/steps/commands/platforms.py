@@ -57,6 +57,8 @@ _CHECK_PROJECT = compile_lazily(r"(?i:(?<![a-z])(?:check(?!out)|e2e|lint|migrat|
 _FLY_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
 _FLY_APP = compile_lazily(r"""(?m)^app[ \t]*=[ \t]*["']([\w-]+)""")
 _WRANGLER_BUILD = compile_lazily(r"""(?m)^[^#/\n]{0,200}\bimage"? *[=:] *["'][^"'\n]{0,200}[Dd]ockerfile""")
+_SAM_TEMPLATE = frozenset({"--template", "--template-file", "-t"})
+_SAM_BUILD = compile_lazily(r"(?m)^ {1,40}Docker(?:Context|file):")
 _AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
 
 
@@ -286,6 +288,9 @@ def _has_build(program: str, words: list[str], context: JobContext) -> bool:
         return context.workspace.path("Dockerfile") is not None
     if program == "cdk" or ("/" in program and find_action_tool(program) == "cdk"):
         return cdk_images.builds_image(context.workspace, context.resolve_path("."))
+    if (program, verb) == ("sam", "deploy"):
+        names = options.parse(words, _SAM_TEMPLATE).all(*sorted(_SAM_TEMPLATE)) or ["template.yaml", "template.yml"]
+        return any(_SAM_BUILD.search(context.read_text(name, {}) or "") for name in names)
     if program == "wrangler":
         names = [file] if file else ["wrangler.toml", "wrangler.jsonc", "wrangler.json"]
         return any(_WRANGLER_BUILD.search(context.read_text(name, {}) or "") for name in names)
