@@ -348,3 +348,24 @@ def test_a_file_in_the_folder_of_aws_is_no_login(tmp_path):
     deploy = step("sam deploy --config-file .aws/prod.toml --parameter-overrides Map=$MAP_API_KEY", "MAP_API_KEY")
     write(tmp_path, {"ship": job(login, deploy, permissions={"id-token": "write"})})
     assert results(tmp_path, "credentials.workload_identity") == {"pass"}
+
+
+def test_a_digest_in_a_patch_does_not_hide_a_later_tag(tmp_path):
+    build = {**action("docker/build-push-action@v6", push=True, tags="acme/shop:main"), "id": "build"}
+    patch = '{"kustomize":{"images":["acme/shop@${{ steps.build.outputs.digest }}", "acme/worker:main"]}}'
+    deploy = step(f"kubectl patch application shop -p '{patch}'", "KUBECONFIG")
+    write(tmp_path, {"ship": job(build, deploy, environment="production")})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+def test_a_module_with_only_outputs_does_not_hide_an_unknown_module(tmp_path):
+    (tmp_path / "outputs.tf").write_text('output "name" { value = "shop" }\n')
+    apply = step("terraform -chdir=${{ vars.MODULE }} apply", KEY)
+    write(tmp_path, {"apply": job(CHECKOUT, apply, environment="production")})
+    assert statuses(tmp_path)["apply"] != "no"
+
+
+def test_an_unreadable_serverless_configuration_may_build_an_image(tmp_path):
+    (tmp_path / "serverless.yml").write_text("functions: [")
+    write(tmp_path, {"ship": job(CHECKOUT, step("serverless deploy --stage prod", KEY))})
+    assert results(tmp_path, "attestations.sbom_attested") == {"unknown"}

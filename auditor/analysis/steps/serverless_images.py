@@ -20,8 +20,10 @@ _VARIABLE = compile_lazily(r"\$\{env:(\w+)\}")
 
 
 def builds_image(words: list[str], context: JobContext) -> bool:
-    """Return whether a function runs an image that the framework builds."""
-    return any(image.get("path") is not None for _, image in _list_images(words, context) or ())
+    """Return whether a function runs an image that the framework builds. Raises Unreadable."""
+    if (images := _list_images(words, context)) is None:
+        raise Unreadable("the file is unreadable or not valid YAML")
+    return any(image.get("path") is not None for _, image in images)
 
 
 def find_images(command: Command, context: JobContext) -> list[ImageSetting]:

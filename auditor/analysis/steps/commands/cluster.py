@@ -262,15 +262,19 @@ def _images_from_sed(command: Command, context: JobContext) -> list[ImageSetting
 
 
 def _images_from_patch(arguments: Options, command: Command, context: JobContext) -> tuple[str, list[ImageSetting]]:
-    """Return effect and image of `kubectl patch`."""
+    """Return the effect and the images of `kubectl patch`."""
     patch = arguments.last("-p", "--patch")
     keys = ['"image"', '"images"', *(['"value"'] if '/image"' in patch else [])]  # `images`: an Argo CD application
     key = next((key for key in keys if key in patch), "")
     if not key:
         return "change", []
-    value = patch.partition(key)[2].lstrip(": [").lstrip('"').split('"', 1)[0]
-    image = reference_setting(command, patch, "image", value, context)
-    return "deploy", [image] if image is not None else []
+    rest = patch.partition(key)[2].lstrip(": ")
+    values = rest[1:].partition("]")[0].split(",") if rest.startswith("[") else [rest]
+    images = (
+        reference_setting(command, patch, "image", each.strip().lstrip('"').partition('"')[0], context)
+        for each in values
+    )
+    return "deploy", [image for image in images if image is not None]
 
 
 def argo_rollouts(command: Command, context: JobContext) -> None:

@@ -129,7 +129,7 @@ def terraform(command: Command, context: JobContext) -> None:
         verb = "observe"
     folder = locate_file(arguments.last("-chdir") or ".", context) or "."
     module = read_module(folder, context.workspace) if verb == "change" else Module([], is_complete=False)
-    if module.has_only_outputs():
+    if "$" not in folder and module.has_only_outputs():
         verb = "observe"
     verb = verb or _record_variable_command(command, words, context)
     if verb == "change" or words[:1] == ["plan"]:
