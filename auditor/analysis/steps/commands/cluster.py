@@ -26,7 +26,7 @@ from auditor.readers.shell.printed import BLANK
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.references import split_words
+from auditor.readers.text.references import mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
@@ -269,7 +269,8 @@ def _images_from_patch(arguments: Options, command: Command, context: JobContext
     if not key:
         return "change", []
     rest = patch.partition(key)[2].lstrip(": ")
-    values = rest[1:].partition("]")[0].split(",") if rest.startswith("[") else [rest]
+    end = mask_references(rest).find("]")  # a command that prints the digest can contain brackets
+    values = rest[:end].split('"')[1::2] if rest.startswith("[") else [rest]
     images = (
         reference_setting(command, patch, "image", each.strip().lstrip('"').partition('"')[0], context)
         for each in values
