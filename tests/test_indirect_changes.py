@@ -314,14 +314,6 @@ def test_an_upload_in_two_legs_is_no_copy_within_its_bucket(tmp_path):
     assert results(tmp_path, "rollouts.watched") == {"unknown"}
 
 
-@pytest.mark.parametrize(("arguments", "deploys"), [("[run, deploy, shop]", True), ("[build, deploy/web]", False)])
-def test_cloud_build_can_push_and_deploy(tmp_path, arguments, deploys):
-    (tmp_path / "cloudbuild.yaml").write_text(f"steps:\n- args: {arguments}\nimages: [acme/shop]\n")
-    write(tmp_path, {"ship": job(CHECKOUT, step("gcloud builds submit --async", "GCP_KEY"), environment="production")})
-    assert results(tmp_path, "attestations.sbom_attested") == {"unknown"}
-    assert ("fail" in results(tmp_path, "rollouts.watched")) is deploys
-
-
 @pytest.mark.parametrize(
     ("variable", "expected"), [("VITE_MAP_KEY", "pass"), ("MAP_KEY", "fail"), ("VITE_A=1,KEY", "fail")]
 )

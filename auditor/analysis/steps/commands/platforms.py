@@ -24,6 +24,7 @@ from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import load_table
+from auditor.words import clip
 
 _OPTIONS = frozenset({"--cli-input-json", "--task-definition", "--version", "--config-file"})
 _WAITERS = compile_lazily(
@@ -182,7 +183,20 @@ def record_remote_build(command: Command, words: list[str], context: JobContext)
         images = [image if ".azurecr.io/" in image else f"{host}/{image}" for image in images]
     if images:
         record_builds(command, images, context, pushes=not arguments.has("--no-push"))
-    return bool(images)
+    elif command.name == "gcloud":
+        _record_unread_build(command, context)
+    return bool(images) or command.name == "gcloud"
+
+
+def _record_unread_build(command: Command, context: JobContext) -> None:
+    """Record the steps of Cloud Build that are unknown. The known ones are evaluated like the tasks of a Makefile."""
+    if not command.started_count:
+        context.add_unknown_command(clip(" ".join(command.words)), command.at)
+    touches = context.actions.touches
+    is_explained = context.actions.publishes or (touches and not any(touch.images for touch in touches))
+    if not (command.is_expanded or (command.started_count and is_explained)):
+        reason = "Cloud Build can push an image, and not all of its steps were evaluated"
+        context.mark_unknown(("publishes",), reason, command.at, "Build the image in the pipeline.")
 
 
 def _record_fly_build(command: Command, context: JobContext) -> bool:

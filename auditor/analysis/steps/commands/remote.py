@@ -193,10 +193,7 @@ def cloud(command: Command, context: JobContext) -> None:
     if arguments.has("--help"):
         return
     indirect_migrations.mark_awaited_migrations(words, context)
-    if any(
-        record(command, words, context)
-        for record in (platforms.record_remote_build, _record_ssm_deployment, _record_cloud_build)
-    ):
+    if platforms.record_remote_build(command, words, context) or _record_ssm_deployment(command, words, context):
         return
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
@@ -246,14 +243,6 @@ def cloud(command: Command, context: JobContext) -> None:
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",
         )
-
-
-def _record_cloud_build(command: Command, words: list[str], context: JobContext) -> bool:
-    if [command.name, *words[:2]] != ["gcloud", "builds", "submit"]:
-        return False
-    from auditor.analysis.steps.commands import cloud_build
-
-    return cloud_build.record_submission(command, cloud_credentials(command, context), context)
 
 
 def _note_service(command: Command, words: list[str], context: JobContext) -> None:
@@ -344,6 +333,8 @@ def cloud_effect(command: Command, words: list[str]) -> str:
             return "deploy"
         if "update-traffic" in words and any(word.startswith("--to-revisions") for word in command.words):
             return "rollback"
+        words = words[1:]
+    if command.name == "aws" and words[:1] == ["deploy"] and words[1:2] != ["create-deployment"]:  # CodeDeploy
         words = words[1:]
     if command.name == "az":  # a group of commands, as in `az webapp config appsettings set`
         words = [word for word in words if word != "config"]

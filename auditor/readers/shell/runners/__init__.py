@@ -14,6 +14,7 @@ RUNNERS = {
     **dict.fromkeys(("npm", "pnpm", "yarn", "bun", "node", "turbo", "lerna"), "package_json"),
     **dict.fromkeys(("npm-run-all", "run-s", "run-p", "concurrently"), "package_json"),
     **dict.fromkeys(("composer", "deno", "hatch", "mise", "pdm", "pipenv", "pixi", "poe", "rye"), "script_tables"),
+    "gcloud": "cloud_build",
     "just": "justfile",
     "semantic-release": "semantic_release",
     **dict.fromkeys(("task", "go-task"), "taskfile"),
