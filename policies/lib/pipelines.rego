@@ -186,6 +186,18 @@ _reviewed(job, item) if {
 	data.lib.gates.approved(job)
 }
 
+# Jobs that may change production, except in workflows that only a person starts.
+possibly_automatic_changes contains id if {
+	some id in data.lib.jobs.undecided.change
+	not data.lib.jobs.production[id]
+	not _is_manual_workflow(input.job[id])
+}
+
+_is_manual_workflow(job) if {
+	data.lib.ci.is_github(job)
+	starts_only_by(input.pipeline[job.pipeline], "manual")
+}
+
 # A pipeline that tests, builds or publishes something, also in its production jobs.  The image that a
 # deployment command builds does not count.
 has_other_purposes(id) if id in _with_other_purposes
@@ -203,15 +215,25 @@ _is_own_build(field, touch) if {
 	touch.verb == "deploy"
 }
 
-# Tests before the first change of a job are not smoke tests.  Only lines of one file show the order.
+# Tests before the first change of a job are not smoke tests.
 _with_other_purposes contains job.pipeline if {
 	some job_id, job in data.lib.jobs.production
 	is_array(job.checks)
 	some check in job.checks
 	check.of == "tests"
-	check.at.source == job.at.source
 	not check.at in {smoke.at | is_array(job.smokes); some smoke in job.smokes}
 	{id | some id in data.lib.jobs.up_to(job_id); data.lib.jobs.production[id]} == {job_id}
+	_precedes_changes(check, job)
+}
+
+# Tests after a deployment are in `smokes`.  For other changes, only the lines of one file show the order.
+_precedes_changes(_, job) if {
+	job.smokes == []
+	data.lib.jobs.deployments(job) != []
+}
+
+_precedes_changes(check, job) if {
+	check.at.source == job.at.source
 	count(job.touches) > 0
 	every touch in job.touches {
 		touch.at.source == check.at.source

@@ -41,6 +41,7 @@ from auditor.analysis.production.names import (
     resembles_production,
     undeclared_reason,
 )
+from auditor.analysis.production.operations import mark_operations
 from auditor.analysis.production.options import apply_selection, mark_other_options
 from auditor.analysis.production.other_stages import (
     is_shared_staging,
@@ -61,6 +62,7 @@ from auditor.analysis.production.pushed_images import (
 )
 from auditor.analysis.production.questions import (
     ask_about_images,
+    ask_about_named_jobs,
     ask_about_pulled_images,
     limit_unread_steps,
     points_to_production,
@@ -134,6 +136,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
 def _complete_jobs(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> None:
     """Correct the questions and images of all jobs of a repository, after its production jobs are known."""
     _settle_pushed_branches(jobs, changes, scope)
+    mark_operations([change for change in changes if on_production(change.touch, scope)])
     deployments = (change.touch for change in changes if change.touch.verb == "deploy")
     has_deployment = any(on_production(touch, scope) for touch in deployments)
     limit_unread_steps(jobs, has_deployment=has_deployment)
@@ -143,6 +146,7 @@ def _complete_jobs(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope
     production = {job.pipeline for job in jobs if _may_change_production(job, scope)}
     if not has_declared_targets(scope):
         ask_about_pulled_images(jobs, scope, production)
+    ask_about_named_jobs(jobs, scope, production)
     add_swapped_images(jobs)
     mark_stage_images(jobs, production)
     add_requested_images(jobs)

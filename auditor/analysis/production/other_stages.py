@@ -15,8 +15,10 @@ from auditor.analysis.production.names import (
     names_stage,
 )
 from auditor.analysis.production.purposes import (
+    names_deployment,
     names_documentation_site,
     names_pull_request,
+    names_test,
     stages_of_arguments,
     stages_of_name,
     stages_of_title,
@@ -36,14 +38,15 @@ _MAIN_SITE = "production"
 
 
 def is_side_job(job: JobSigns) -> bool:
-    """Return whether a job publishes documentation, or runs for an early stage or only for branches of developers. Such
-    a job is production only if no other one is."""
+    """Return whether a job publishes documentation or tests, or runs for an early stage or only for branches of
+    developers. Such a job is production only if no other one is."""
     names = [job.context.environment] if job.context.environment else [*job.branches, *job.pipeline_names]
     has_patterns = has_only_side_branches(job) and all("*" in name for name in job.branches)
     is_for_features = job.is_for_feature_branches or has_patterns
     return (
         any(map(_EARLY_STAGE.search, names))
         or publishes_documentation(job)
+        or (all(map(names_test, job.names)) and not (job.has_gate or any(map(names_deployment, job.names))))
         or (is_for_features and not job.has_gate)
         or (not job.context.environment and names_other_environment(job.default_branch))
     )
@@ -61,11 +64,16 @@ def is_preview(touch: Touch, job: JobSigns) -> bool:
 
 
 def is_shared_staging(touch: Touch, job: JobSigns) -> bool:
-    """Return whether pull requests deploy to staging itself, and only the literal arguments show this target."""
-    if touch.verb != "deploy" or list_targets(touch) or "pull_request" not in job.causes or touch.unread:
+    """Return whether a deployment without a target goes to staging. Pull requests often deploy previews, so only their
+    literal arguments count."""
+    if touch.verb != "deploy" or touch.environment or touch.namespace or touch.commits:
         return False
     words = job.clues(touch.at).arguments
-    return not any("$" in word for word in words) and any(names_stage(word) for word in words if word[:1] != "-")
+    if "pull_request" not in job.causes:
+        is_known = all(image.trace.kind != "unknown" for image in touch.images)
+        return is_known and any(map(names_stage, [*job.names, *job.pipeline_names])) and job.is_elsewhere(touch.at)
+    is_literal = not (touch.unread or touch.cluster or any("$" in word for word in words))
+    return is_literal and any(names_stage(word) for word in words if word[:1] != "-")
 
 
 def has_only_side_branches(job: JobSigns) -> bool:

@@ -46,7 +46,7 @@ _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
 _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
 _NO_CHANGE = compile_lazily(
-    r"--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation"
+    r"--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation|\.(?:spec|test)\.[cm]?[jt]s$"
     r"|(?i:^(?:mark|record|tag|track) (?:the )?deployment$)"
 )
 _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
@@ -69,7 +69,7 @@ _PRODUCTS = compile_lazily(
 )
 """Products, settings and numbered steps that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
 _PREVIEW = compile_lazily(
-    r"(?i)(?<![a-z])(?<!code[ _-])(?:review[ _-]?apps?|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
+    r"(?i)(?<![a-z])(?<!code[ _-])(?:review[ _-]?apps?|^review[ _-]deploy(?:ment)?$|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
 )
 _NO_TARGET = compile_lazily(
     r"/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
@@ -179,6 +179,12 @@ def names_image_cleanup(title: str, arguments: Iterable[str]) -> bool:
     words = set(_words(title))
     has_registry = not _IMAGE_STORES.isdisjoint([*words, *arguments])
     return has_registry and not words.isdisjoint({*_CLEANUP, "clean"}) and not names_deployment(title)
+
+
+def names_cleanup(title: str) -> bool:
+    """Return whether a title names only the removal of something."""
+    is_named = not {*_CLEANUP, "clean", "destroy", "teardown"}.isdisjoint(_words(title))
+    return is_named and not _CONJUNCTION.search(title)
 
 
 def names_backup(text: str) -> bool:

@@ -13,7 +13,9 @@ from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.passed_tags import find_requested_tag
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Touch, Trace
+from auditor.readers.text.regex import compile_lazily
 
+_SELECTED = compile_lazily(r"(?:&&|\|\|) *'(\w+)'")
 PULLED_IMAGE = "an image that a platform pulls"
 
 
@@ -28,7 +30,7 @@ def record_pushed_image(job: JobSigns, scope: Scope) -> range:
     deployments. Return the positions of the new changes."""
     context = job.context
     touches, first = context.actions.touches, len(context.actions.touches)
-    named = [image for image in context.actions.publishes if image.tag.lower() in PRODUCTION_WORDS]
+    named = [image for image in context.actions.publishes if _can_be_production(image.tag)]
     image = next(iter(named or [image for image in context.actions.publishes if image.tag_kind == "moving"]), None)
     if image is None or not job.is_releasing or job.declaration(scope) or job.is_elsewhere(image.at):
         return range(0)
@@ -43,6 +45,11 @@ def record_pushed_image(job: JobSigns, scope: Scope) -> range:
             context, image.at, "deploy", PULLED_IMAGE, credentials=credentials, images=images, platform="containers"
         )
     return range(first, len(touches))
+
+
+def _can_be_production(tag: str) -> bool:
+    """Return whether a tag is `production`, or an expression that selects this value."""
+    return not PRODUCTION_WORDS.isdisjoint([tag.lower(), *_SELECTED.findall(tag.lower())])
 
 
 def add_requested_images(jobs: Sequence[JobSigns]) -> None:

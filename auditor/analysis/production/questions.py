@@ -12,7 +12,8 @@ from auditor.analysis.production.names import names_other_environment, names_pro
 from auditor.analysis.production.purposes import names_deployment, names_other_work
 from auditor.analysis.production.pushed_images import list_jobs_without_handover
 from auditor.analysis.production.signs import JobSigns, Question
-from auditor.analysis.steps.context import UnknownList
+from auditor.analysis.production.unread_steps import is_production_deployment
+from auditor.analysis.steps.context import REGISTRY, UnknownList
 from auditor.model.configuration import Scope
 from auditor.model.place import At
 
@@ -70,9 +71,10 @@ def ask_about_images(jobs: Sequence[JobSigns]) -> None:
 
 
 def _find_building_deployment(job: JobSigns) -> Question | None:
-    """Return a deployment with an unknown tool, if a registry login and a Dockerfile suggest that it pushes an image."""
+    """Return a deployment with an unknown tool, if registry access and a Dockerfile suggest that it pushes an image."""
     actions = job.context.actions
-    if not job.is_releasing or actions.builds or all(login.target != "registry" for login in actions.logins):
+    has_login = any(login.target == "registry" for login in actions.logins)
+    if not job.is_releasing or actions.builds or not (has_login or any(map(REGISTRY.search, job.context.secrets))):
         return None
     for touch in actions.touches:
         is_unknown = touch.verb == "deploy" and touch.unread and not (touch.platform or touch.images)
@@ -102,6 +104,19 @@ def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope, production: 
             if is_pulled and image.tag_kind == "moving" and image.tag not in tags and not job.is_elsewhere(image.at):
                 reason = "It is unknown whether production pulls the mutable tag that the job pushes."
                 record_question(job, job.ask(reason, image.at))
+
+
+def ask_about_named_jobs(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:
+    """Record a question for each job that is named like a production deployment and runs an unknown command, if its
+    pipeline has no known or possible change of production."""
+    for job in (job for job in jobs if job.pipeline not in production):
+        actions = job.context.actions
+        is_explained = (
+            actions.touches or actions.dispatches or actions.tag_creations or actions.uploads or job.declaration(scope)
+        )
+        if actions.unknown_effects and not is_explained and is_production_deployment(job):
+            effect = actions.unknown_effects[-1]
+            record_question(job, job.ask(f"{effect.message}, and the job is named like a deployment", effect.at))
 
 
 def _has_only_doubted_steps(job: JobSigns) -> bool:

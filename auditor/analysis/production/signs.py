@@ -89,6 +89,8 @@ class JobSigns(Struct, kw_only=True):
     """Whether pushes to arbitrary branches start the job, but those to the default branch do not."""
     is_for_final_releases: bool = False
     """Whether only releases, version tags without a suffix, and people start the job."""
+    removes_previews: bool = False
+    """Whether the job is named after a cleanup, and runs only for pull requests or deleted branches."""
     choices: Collection[str] = ()
     """The targets from which the person who starts the job can choose."""
     offers_all_environments: bool = False
@@ -244,6 +246,7 @@ class JobSigns(Struct, kw_only=True):
             _agree(list(map(stages_of_name, self.branches))),
             set() if len(_unite(credentials)) > 1 else _agree(credentials),
             _agree(list(map(stages_of_name, self.tags))),
+            {"other"} if self.removes_previews else set(),
         ]
         decided = next((stages for stages in levels if len(stages) == 1), None)
         return min(decided) if decided else "production" if any(levels) else None

@@ -32,6 +32,7 @@ from auditor.analysis.production.purposes import (
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
 from auditor.analysis.steps.commands.containers import RESTART_POLICY
+from auditor.analysis.steps.commands.inspections import reads_state
 from auditor.analysis.steps.commands.platforms import Target, builds_image, find_target
 from auditor.analysis.steps.commands.servers import SERVICE_MANAGERS
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
@@ -96,7 +97,13 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     if declaration == "excluded":
         return []
     if not changes and job.has_own_runner:
-        steps += _find_local_deployments(job, has_deployment=any(step.deploys for step in steps))
+        local = _find_local_deployments(job, has_deployment=any(step.deploys for step in steps))
+        if any(
+            step.effect.command == "docker" for step in local
+        ):  # the other commands prepare or expose the containers
+            steps = [step for step in steps if names_deployment(step.effect.command) and not step.effect.runs]
+            return [*(step for step in steps if step.deploys), *local]
+        steps += local
     if changes:  # a migration script that was not read explains only its own command
         known = [touch for touch in changes if touch.command is not None]
         steps = [step for step in steps if step.effect.command not in actions.migration_scripts]
@@ -296,7 +303,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     credentials = declared or context.login_credentials() or list(filter(is_for_infrastructure, secrets)) or secrets
     may_log_in = job.has_identity and bool(context.environment) and _ACTION.fullmatch(effect.command) is not None
     credentials = credentials or ([""] if context.identity_tokens or may_log_in else [])
-    if effect.runs == "push":  # it only publishes an image
+    if effect.runs == "push" or reads_state(effect.command):
         return None
     is_named = _is_named_deployment(effect, job)
     names_production = _names_production(effect, job)
@@ -347,9 +354,9 @@ def _rate_without_key(
 ) -> UnreadStep | None:
     """Return an unknown command that may deploy, although none of its secrets is named like a key for deployments."""
     context, clues = job.context, job.clues(effect.at)
-    if is_named and is_in_deployment and (job.has_own_runner or job.has_identity):
+    if is_named and is_in_deployment and (job.has_own_runner or job.has_identity or (job.has_gate and clues.images)):
         return UnreadStep(effect, [""], True)
-    if job.is_elsewhere(effect.at) and not _is_production_deployment(job):
+    if job.is_elsewhere(effect.at) and not is_production_deployment(job):
         return None
     hooks = sorted(filter(may_be_deploy_hook, clues.credentials)) if _REQUEST.search(effect.command) else []
     if hooks and is_in_deployment and any(map(names_start_of_deployment, clues.titles[:1])):
@@ -363,7 +370,7 @@ def _rate_without_key(
     is_suggested = (is_server and _names_production(effect, job)) or (
         job.is_releasing and effect.runs == "deployment" and bool(context.secrets or context.actions.logins)
     )
-    if not (secrets or context.actions.touches or job.hands_over) and (is_suggested or _is_production_deployment(job)):
+    if not (secrets or context.actions.touches or job.hands_over) and (is_suggested or is_production_deployment(job)):
         secrets = [_RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
     return UnreadStep(effect, secrets, False) if secrets else None
 
@@ -436,7 +443,7 @@ def _is_deployment_job(job: JobSigns) -> bool:
     return (bool(environment) and not is_publication) or any(map(names_deployment, names))
 
 
-def _is_production_deployment(job: JobSigns) -> bool:
+def is_production_deployment(job: JobSigns) -> bool:
     """Return whether a job runs for releases and is named like a deployment, and a name or its environment indicates
     production."""
     names = (name for name in job.purpose_names if names_deployment(name) and not names_other_work(name))
@@ -470,8 +477,13 @@ def _adds_to(changes: list[Touch], step: UnreadStep, job: JobSigns, scope: Scope
     """Return whether the known changes of a job do not explain an unknown command."""
     stage = job.find_stage(step.effect.at)
     deployments = [touch for touch in changes if touch.verb == "deploy" and not touch.commits]
-    is_named_action = _ACTION.fullmatch(step.effect.command) and _is_named_deployment(step.effect, job)
-    if step.deploys and (is_named_action or names_deployment(step.effect.command)) and not deployments:
+    title = job.clues(step.effect.at).titles[:1]
+    has_own_step = _ACTION.fullmatch(step.effect.command) or (
+        any(map(names_start_of_deployment, title))
+        and all(title[0] not in job.clues(each.at).titles for each in changes)
+    )
+    is_named_step = has_own_step and _is_named_deployment(step.effect, job)
+    if step.deploys and (is_named_step or names_deployment(step.effect.command)) and not deployments:
         return True
     if step.deploys and "deploy" in step.effect.command.split()[1:3] and _has_own_key(step, changes, job):
         return True

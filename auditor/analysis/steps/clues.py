@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from itertools import takewhile
+from itertools import pairwise, takewhile
 
+from auditor.analysis.steps.commands.servers import note_containers
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.shell.state import Command
@@ -31,11 +32,13 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
     """Add the arguments and variables of the commands that changed something or are unknown to their clues."""
     actions = context.actions
     commands = list(commands)
-    for command in commands if not actions.has_temporary_machine else ():
+    for number, command in enumerate(commands if not actions.has_temporary_machine else ()):
         text = " ".join(command.words)
         if name := "docker" if _STARTS_CONTAINERS.match(text) else _CHANGES_SERVER.match(text) and command.name:
             message = f"`{name}` may change what the runner serves"
             actions.local_changes.append(UnknownCommand(message=message, at=command.at, command=name))
+            if name == "docker":
+                note_containers(command, commands[max(number - MAX_ARGUMENTS, 0) : number], context)
     places = {effect.at for effect in (*actions.local_changes, *actions.unknown_effects)}
     places.update(touch.at for touch in actions.touches)
     for command in (command for command in commands if command.at in places and command.name not in {"echo", "printf"}):
@@ -49,7 +52,9 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
 
 
 def _skip_tasks(words: list[str]) -> list[str]:
-    """Return the words without the tasks of a build tool that resemble environments, as in `nix develop`."""
+    """Return the words without the tasks and modes that resemble environments, as in `nix develop`."""
+    if "pm2" in words[:2]:  # `--env production` selects the mode of Node.js, which staging also uses
+        return [word for previous, word in pairwise(["", *words]) if (previous, word) != ("--env", "production")]
     if _BUILD_TOOLS.isdisjoint(word.removeprefix("./") for word in words[:2]):
         return words
     tasks = list(takewhile(lambda word: not word.startswith("-") and "deploy" not in word.lower(), words))

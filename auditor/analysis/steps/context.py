@@ -218,9 +218,9 @@ class Clues(Struct):
     server_commands: list[Command] = []
     """The commands that it runs over SSH."""
     images: list[ImageSetting] = []
-    """The images in the inputs of an unknown action."""
+    """The images in the inputs of an unknown action, or those that a self-hosted runner starts."""
     has_dockerfile: bool = False
-    """Whether an input of an unknown action selects a Dockerfile."""
+    """Whether an unknown action gets a Dockerfile, or a self-hosted runner builds the image that it starts."""
     hint: str = ""
     """How to make an unknown action readable, or to declare its effect."""
 

@@ -149,7 +149,8 @@ def referenced_images(command: Command, references: Iterable[str], context: JobC
 def with_default_tag(reference: str) -> str:
     """Return the reference that a platform pulls: with `latest` if it has no tag, digest or variable that can hold one."""
     name, tag, digest = split(reference)
-    return reference if tag or digest or not name or "$" in name else f"{name}:latest"
+    last = name[mask_references(name).rfind("/") + 1 :]
+    return reference if tag or digest or not name or "$" in last else f"{name}:latest"
 
 
 def digest_trace(value: str, context: JobContext, command: Command) -> Trace:

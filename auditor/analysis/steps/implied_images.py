@@ -46,6 +46,8 @@ _IMAGE_TOOL = compile_lazily(r"buildah|docker|nerdctl|podman")
 _PUSH = compile_lazily(r"""(?<!git)[ "'-]push\b|images?\.push\(""")
 _STATIC_SITE = compile_lazily(r"(?<![a-z])(?:assets|cdn|docs|frontend|pages|s3|static|storybook|website)(?![a-z])")
 _ONLY_PULLS = compile_lazily(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
+_PULLING_COMMANDS = frozenset({"create-deployment", "start-deployment", "start-instance-refresh", "update-environment"})
+"""Commands with which a cloud service pulls the image that its settings name."""
 _REMOVALS = frozenset({"-destroy", "-refresh-only", "delete", "destroy", "import", "refresh", "state"})
 _TARGET_INPUT = compile_lazily(r"(?i)(?:build|docker|dockerfile|image)[-_]?(?:stage|target)")
 _TEST_TARGETS = frozenset({"ci", "debug", "dev", "devcontainer", "development", "e2e", "lint", "test", "tests"})
@@ -205,10 +207,10 @@ def _add_only_tag(actions: Actions, publishes: list[Publish]) -> None:
     pushed_sites = _find_site_words(publish.image for publish in publishes)
     for index, touch in enumerate(actions.touches):
         is_local = bool(actions.publishes) and touch.tool not in {"aws", "aws ssm", "ssh"}
-        if touch.verb == "deploy" and _may_start_image(touch) and not is_local:
-            clues = actions.clues.get(touch.at, Clues())
-            if touch.images or _find_site_words([*clues.arguments[:4], *clues.titles]) <= pushed_sites:
-                actions.touches[index] = _with_tag(touch, publishes[-1])
+        clues = actions.clues.get(touch.at, Clues())
+        is_other_site = not (touch.images or _find_site_words([*clues.arguments[:4], *clues.titles]) <= pushed_sites)
+        if touch.verb == "deploy" and _may_start_image(touch, clues) and not (is_local or is_other_site):
+            actions.touches[index] = _with_tag(touch, publishes[-1])
 
 
 def _find_site_words(texts: Iterable[str]) -> set[str]:
@@ -225,14 +227,15 @@ def _only_pulls(commands: list[Command]) -> bool:
     return all(matches) and any(match and match[1] for match in matches)
 
 
-def _may_start_image(touch: Touch) -> bool:
+def _may_start_image(touch: Touch, clues: Clues) -> bool:
     """Return whether a deployment is likely to run the image of its run. Templates and manifests often have none."""
     if touch.images and all(_LITERAL_IMAGE.fullmatch(image.trace.text) for image in touch.images):
         return False
     if touch.images:
         return touch.tool != "kubectl" and all(image.form == "reference" for image in touch.images)
     is_script = bool(touch.unread and not touch.platform) or touch.tool in {"ansible", "ecspresso", "nomad", "ssh"}
-    return (is_script or "beanstalk" in touch.tool) and touch.platform != "source" and not touch.builds_image
+    is_service = "beanstalk" in touch.tool or not _PULLING_COMMANDS.isdisjoint(clues.arguments)
+    return (is_script or is_service) and touch.platform != "source" and not touch.builds_image
 
 
 def note_digests(actions: Actions, outputs: Collection[Trace], texts: Iterable[str]) -> None:

@@ -38,6 +38,9 @@ Publication = Literal["release", "preview", "stage"]
 _get_lists = attrgetter(*ACTIONS)
 _LONG_OPTION = compile_lazily(r" --(?!\S*(?:docker|push|publish))\S+|(?i:pre-?release|release[-_ ]?(?:notes|drafter))")
 _PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib|(?:docker|image)(?!_)", re.IGNORECASE)
+_LOCAL_TASK = compile_lazily(
+    r"\b(?:lint|pull|run|start|stop|test)(?:[-:]all)?[-:]docker\b|\bdocker[-:](?:down|lint|pull|run|start|stop|test|up)\b"
+)
 
 
 def action_fields(
@@ -140,7 +143,7 @@ def _find_setting_gaps(identity: str, fields: Mapping[str, Any]) -> Iterator[Gap
 
 def _names_publication(command: str) -> bool:
     """Return whether the program, a subcommand or a flag such as `--push` suggests a push. Longer options describe values."""
-    return _PUBLISHES.search(_LONG_OPTION.sub("", mask_references(command))) is not None
+    return _PUBLISHES.search(_LOCAL_TASK.sub("", _LONG_OPTION.sub("", mask_references(command)))) is not None
 
 
 def _find_unknown_publication(actions: Actions, secrets: Collection[str]) -> Remark | None:

@@ -128,13 +128,16 @@ def _explain_doubt(name: str, user: Job, uses: list[_Use]) -> tuple[str, str]:
 
 
 def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
-    """Yield the credentials that reach the steps with which a job changes production. Commits do not count, because the
-    rules of their branch apply."""
+    """Yield the credentials that reach the steps with which a job changes production. The token of a pull request does not
+    count, because the rules of its branch apply."""
     twins = _list_other_stage_twins([secret.name for secret in job.secrets]) if job.touches else set()
     for touch in job.touches or ():
-        if touch.verb == "observe" or touch.commits or not on_production(touch, scope):
+        if touch.verb == "observe" or not on_production(touch, scope):
             continue
-        if isinstance(touch.access, list):
+        if touch.commits:
+            if touch.commits[0].way == "push" and touch.credential.upper() not in {"", "GITHUB_TOKEN"}:
+                yield _Use("secret", touch.credential, identity, job, authenticates=False)
+        elif isinstance(touch.access, list):
             for credential in (item for item in touch.access if item.name not in twins):
                 if credential.platform == POSSIBLE_KEY:
                     yield _Use("secret", credential.name, identity, job, is_certain=False)

@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 
 from auditor.analysis.production.access import is_for_hosting
 from auditor.analysis.production.names import names_production, names_stage
-from auditor.analysis.production.purposes import names_deployment
+from auditor.analysis.production.purposes import names_cleanup, names_deployment
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.clues import MAX_ARGUMENTS, list_settings
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
@@ -39,6 +39,7 @@ _TEXT_INPUTS = frozenset(
     }
 )
 """Inputs of actions whose text does not name a target."""
+_BRANCH_ENDS = frozenset({"delete", "pull_request", "pull_request_target"})
 _VERSION = compile_lazily(r"v?(?:[\d.*+]|\[0-9\])+")
 _PREFIXED_VERSION = compile_lazily(rf"([a-z]+)[-_/]{_VERSION.pattern}")
 """A pattern such as `staging-v*`. With more words, as in `dev-portal-v*`, it names a component."""
@@ -73,6 +74,8 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         default_branch=branches[0] if branches == [default] else "",
         is_for_feature_branches=_is_for_feature_branches(pipeline),
         is_for_final_releases=_is_for_final_releases(pipeline) and all(node.job.condition is None for node in nodes),
+        removes_previews=all(event.name in _BRANCH_ENDS for event in pipeline.events)
+        and all(map(names_cleanup, titles[0])),
         choices=[target] if target else _list_choices(lookup),
         condition=lookup.node.job.condition.text if lookup.node.job.condition is not None else "",
         has_gate=lookup.node.job.environment is not None,

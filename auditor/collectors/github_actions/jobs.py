@@ -282,16 +282,15 @@ def job_facts(
 
 def _convert_rollback_job(job: AnalyzedJob, pipeline: Pipeline) -> None:
     """Turn the deployments of a job that runs only after a failure into rollbacks. Their names must indicate this,
-    because such a job can also be a second attempt."""
+    because such a job can also be a second attempt. An unknown command is not known to restore anything."""
     touches = job.actions.touches
     for index, touch in enumerate(touches):
-        is_known = touch.verb == "deploy" and not touch.unread
         if (
-            is_known
+            touch.verb == "deploy"
             and any(map(_RESTORES.search, [*job.signs.names, *job.signs.clues(touch.at).titles]))
             and pipeline.graph.needs_failure(job.node.id)
         ):
-            touches[index] = msgspec.structs.replace(touch, verb="rollback", images=[])
+            touches[index] = msgspec.structs.replace(touch, verb="change" if touch.unread else "rollback", images=[])
 
 
 def _connect_rollbacks(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:

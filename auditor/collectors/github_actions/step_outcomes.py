@@ -83,7 +83,28 @@ def list_handled_steps(step: Step, lookup: Lookup) -> list[str]:
 
 def is_failure_raised(step: Step, later_steps: Iterable[Step], lookup: Lookup) -> bool:
     """Return whether a later step always fails the job if this step has failed."""
-    return any(_raises_failure(later, step.id, lookup) for later in later_steps if later.continue_on_error is None)
+    attempts = {step.id}
+    for later in later_steps:
+        is_retry = _is_retry(later, step, attempts, lookup)
+        if later.continue_on_error is None and (is_retry or _raises_failure(later, step.id, lookup)):
+            return True
+        attempts |= {later.id} if is_retry else set()
+    return False
+
+
+def _is_retry(later: Step, step: Step, attempts: set[str], lookup: Lookup) -> bool:
+    """Return whether a later step repeats a step whenever all attempts so far have failed."""
+    if later.condition is None or _describe_work(later) != _describe_work(step):
+        return False
+    names = set(_OUTCOME.findall(later.condition.text))
+    earlier = _OUTCOME.findall(step.condition.text) if step.condition is not None else []
+    failed = Text(_OUTCOME.sub("'failure'", later.condition.text), later.condition.at)
+    return bool(names & attempts) and names <= {*attempts, *earlier} and _is_certain(failed, lookup)
+
+
+def _describe_work(step: Step) -> list[object]:
+    settings = [{name: text.text for name, text in each.items()} for each in (step.inputs, step.env)]
+    return [*(each.text for each in (step.run, step.uses) if each is not None), *settings]
 
 
 def _raises_failure(step: Step, failed: str, lookup: Lookup) -> bool:

@@ -15,6 +15,7 @@ from auditor.analysis.production.purposes import (
     names_documentation_site,
     names_maintenance,
     names_other_work,
+    stages_of_arguments,
     stages_of_name,
     stages_of_title,
 )
@@ -162,11 +163,13 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     may_deploy = (node.job.inherits_secrets or has_access) and not is_routine
     if is_named and "pull_request" in job.causes:  # also for another environment, it can publish
         context.mark_unknown(("uploads",), node.problem, at, node.hint)
-    stages = {stage for name in job.names for stage in stages_of_title(name)}
-    is_for_other_stage = job.find_stage(at) == "other" and (bool(job.choices) or is_named or stages == {"other"})
+    stages = {stage for name in job.names for stage in stages_of_title(name)} or stages_of_title(file_name)
+    is_shown = bool(job.choices) or is_named or stages == {"other"} or job.removes_previews
+    is_for_other_stage = job.find_stage(at) == "other" and is_shown
     hint = f"{node.hint} {suggest_declaration(workflow, node.job.inputs, {})}".strip()
     texts = [file_name, *job.names, *node.job.inputs, *secrets]
     stages = stages or {stage for name in job.choices for stage in stages_of_name(name)}
+    stages = stages or stages_of_arguments(text.text for text in node.job.inputs.values() if "$" not in text.text)
     is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
     is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"

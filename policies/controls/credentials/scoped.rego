@@ -342,6 +342,13 @@ _does_not_need(held) if {
 	{object.get(image, "for_stage", false) | some image in held.job.publishes} == {true}
 }
 
+_does_not_need(held) if {
+	held.credential.indirect == "image"
+	held.job.pipeline in _other_deployments
+	held.job.pipeline != input.job[held.credential.used_by].pipeline
+	count(held.job.publishes) > 0
+}
+
 # A plan needs only read access, and other changes need their own key. In the pipeline or environment of
 # production, they prepare the deployment.
 _does_not_need(held) if {

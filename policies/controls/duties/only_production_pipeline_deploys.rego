@@ -11,7 +11,7 @@
 #     it.
 #   - In GitHub Actions, a workflow passes if it starts only manually, or if it only deploys.
 #     `pipelines.production_manual_only` evaluates its triggers.
-#   - Tests in a production job count if the workflow file runs them before the first deployment.
+#   - Tests in a production job count if they run before the first deployment.
 #   - If the `if` of a job depends on the unknown output of a script, it is unknown whether a pull request
 #     starts the job. This does not apply to the outputs of path filters and `git diff`.
 #   - Several dedicated production pipelines are allowed. All controls for production apply to each of them.
@@ -25,9 +25,14 @@
 #     In GitHub Actions, it may share a workflow with these jobs if it needs approval or a manual start.
 #   severity: critical
 #   aspects: [design]
-#   subjects: [job.touches]
+#   subjects: [job.pipeline]
 #   subjects_description: production jobs
-#   reads: [job.pipeline, absent job.gates, absent job.approved, absent job.runs_request_code]
+#   reads:
+#     - job.pipeline
+#     - job.touches.namespace
+#     - absent job.gates
+#     - absent job.approved
+#     - absent job.runs_request_code
 #   looks_up: [pipeline.starts, job.pipeline, absent job.tag_creations.what, absent job.publishes]
 #   in_pipeline: true
 #   per: repository
@@ -64,6 +69,8 @@ package controls.duties.only_production_pipeline_deploys
 import future.keywords.not
 
 subjects contains id if some id, _ in data.lib.jobs.production
+
+subjects contains id if some id in data.lib.pipelines.possibly_automatic_changes
 
 failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} if {
 	some id, job in data.lib.jobs.production

@@ -25,10 +25,11 @@
 #     needs approval.
 #   severity: high
 #   aspects: [design, implementation]
-#   subjects: [job.touches, job.pipeline, pipeline.name, server_pipeline.production]
+#   subjects: [job.pipeline, pipeline.name, server_pipeline.production]
 #   subjects_description: pipelines that change production
 #   reads:
 #     - pipeline.starts
+#     - absent job.touches.namespace
 #     - absent job.gates
 #     - absent job.runs_request_code
 #     - server_pipeline.name
@@ -64,6 +65,8 @@ import future.keywords.not
 subjects contains id if some id, _ in _pipelines
 
 subjects contains id if some id, _ in _on_server
+
+subjects contains id if some id in data.lib.pipelines.possibly_automatic_changes
 
 _on_server[id] := pipeline if {
 	some id, pipeline in input.server_pipeline
@@ -122,6 +125,12 @@ failures contains {"subject": id, "message": run.message, "at": run.at, "fix": f
 	is_array(pipeline.automatic_runs)
 	some run in pipeline.automatic_runs
 	fix := "Review what this run deployed, and remove the trigger or schedule that started it."
+}
+
+failures contains {"subject": id, "message": message, "at": at, "absent": ["job.touches.namespace"]} if {
+	some id in data.lib.pipelines.possibly_automatic_changes
+	at := input.job[id].at
+	message := sprintf("Job `%v` may change production after an automatic start.", [data.lib.fixes.name(id)])
 }
 
 _unasked(pipeline) := " without an approval" if data.lib.ci.is_github(pipeline)

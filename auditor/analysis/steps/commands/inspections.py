@@ -11,7 +11,7 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
 _READS_STATE = compile_lazily(
-    r"(?:df|du|free|journalctl(?!.* --(?:rotate|vacuum))|netstat|pgrep|ps|ss|tail|uptime|nc -\w*z\w*"
+    r"(?:df|du|free|journalctl(?!.* --(?:rotate|vacuum))|lsof|netstat|nginx -t|pgrep|ps|ss|tail|uptime|nc -\w*z\w*"
     r"|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}(?: container| image| service| stack)?"
     r" (?:images|inspect|logs|ls|ps|services|stats|top)"
     r"|(?:pm2|supervisorctl|systemctl)(?: --\S+){0,3} (?:describe|is-active|is-failed|jlist|list|logs|ls|show|status)"
@@ -28,6 +28,11 @@ _COMPONENT = compile_lazily(r"(?<=[^/])/(?:all|api|app|cache|database|db|details
 _WITHOUT_FILE = compile_lazily(r"--spider|O ?(?:-|/dev/null)")
 _HEALTH = compile_lazily(r"\.Health\b")
 _IS_HEALTHY = compile_lazily(r"""(?:= |-\w*[wx]\w* |\^)["']*healthy\b""")
+
+
+def reads_state(command: str) -> bool:
+    """Return whether a command only reads the state of a server."""
+    return _READS_STATE.match(command) is not None
 
 
 def only_inspects(commands: list[Command]) -> bool:

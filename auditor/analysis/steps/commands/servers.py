@@ -59,6 +59,11 @@ _BACKING_SERVICE = compile_lazily(
     r"|rabbitmq|redis|valkey)(?:-server)?(?:\.service)?"
 )
 _PROXY = compile_lazily(r"(?:caddy|haproxy|nginx|traefik)(?:\.service)?")
+_ENDS_SWITCH = compile_lazily(
+    r"(?:caddy|nginx|rm|sed|tee|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}(?: builder| container| image)?"
+    r" (?:down|port|prune|rm|rmi|stop))(?: |$)|.* (?:reload|restart|up -d) (?:caddy|haproxy|nginx)$|.* nginx (?:-t|(?:-s )?reload)$"
+)
+"""Commands that route requests to a version that already runs, or remove the previous one."""
 
 
 def record_commands(commands: list[Command], at: At, context: JobContext, record: Callable[..., None]) -> None:
@@ -85,6 +90,14 @@ def record_commands(commands: list[Command], at: At, context: JobContext, record
     record_server_migrations(commands[before:], context)
     server_checks.record_requests(commands, end, context)
     server_checks.record_unread_script(commands[end or (before if before < len(commands) else 0) :], context)
+
+
+def note_containers(start: Command, earlier: list[Command], context: JobContext) -> None:
+    """Note the images that a command starts on a self-hosted runner, which may be the server."""
+    details, _ = _find_deployment([*(each for each in earlier if not _starts_application(each)), start], context)
+    clues = context.actions.clues.setdefault(start.at, Clues())
+    clues.images += [image for image in details.get("images", ()) if image.trace.kind != "unknown"]
+    clues.has_dockerfile |= details.get("builds_image", False)
 
 
 def _shorten(command: Command) -> Command:
@@ -137,6 +150,8 @@ def _proves_health(commands: list[Command]) -> bool:
 
 
 def _may_start(command: Command) -> bool:
+    if _ENDS_SWITCH.match(" ".join(command.words[:16])):
+        return False
     return not server_checks.starts_nothing(command) and not server_checks.list_requests([command])
 
 

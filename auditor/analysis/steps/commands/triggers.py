@@ -25,7 +25,7 @@ _HOOK = compile_lazily(
 )
 _DEPLOY_URL = compile_lazily(r"(?i)(?:^|_)(?:DEPLOY|REDEPLOY|RENDER)_\w{0,60}UR[IL]$")
 _HOOK_URL = compile_lazily(
-    r"/v1/webhooks/native$|/api/stacks/webhooks/|//api\.(?:render\.com/deploy|netlify\.com/build_hooks)/"
+    r"/v1/webhooks/native$|(?:/api/stacks|(?i:portainer)[^/]{0,80}/api)/webhooks/|//api\.(?:render\.com/deploy|netlify\.com/build_hooks)/"
     r"|//api\.vercel\.com/v1/integrations/deploy/|//api\.render\.com/v1/services/.{1,100}/deploys$"
 )
 _NO_HOOK = compile_lazily(r"(?i)health|/(?:ping|ready|status|version)\b|github|gitlab|/api/v[34]/|bitbucket")

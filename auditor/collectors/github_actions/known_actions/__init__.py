@@ -80,6 +80,9 @@ def run_action(step: ActionStep) -> bool:
     is unknown."""
     step.context.actions.storage.has_unknown_artifacts |= not is_known(step.name)
     if not is_known(step.name):
+        if deploying.is_ssh_client(step):
+            deploying.run_over_ssh(step)
+            return True
         if running.run_named_client(step) or running.call_deploy_hook(step) or websites.publish_named_pages(step):
             return True
         running.run_possible_commands(step)

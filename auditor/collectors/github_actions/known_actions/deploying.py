@@ -12,6 +12,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, resembles_production
+from auditor.analysis.production.purposes import find_action_tool
 from auditor.analysis.steps import manifests
 from auditor.analysis.steps.commands import nested, servers
 from auditor.analysis.steps.commands.indirect_migrations import record_named_migration, record_server_migrations
@@ -32,6 +33,9 @@ from auditor.readers.text.regex import compile_lazily
 
 _VARIABLE = compile_lazily(r"\$(?:(\w+)|\{(\w+)\})")
 _HAS_SCRIPT_STOP = compile_lazily(r"v(?:0\.[\d.]+|1\.[01]\.\d+|1\.2\.0)")
+_SCRIPT_INPUTS = ("script", "command", "commands", "cmd", "run")
+_HOST_INPUT = compile_lazily(r"(?:(?:remote|ssh)[-_])?(?:host(?:name|s)?|server)")
+_KEY_INPUT = compile_lazily(r"(?:(?:private|remote|ssh)[-_]?){0,2}(?:key|pass|password|passphrase)")
 _COPYING_TOOLS = {"ftp-deploy-action": "sftp", "rsync-deployments": "rsync", "scp-action": "scp", "ssh-deploy": "rsync"}
 
 
@@ -170,14 +174,22 @@ def deploy_to_nais(step: ActionStep) -> None:
     )
 
 
+def is_ssh_client(step: ActionStep) -> bool:
+    """Return whether an action is named only after SSH, and receives a host and a script."""
+    is_named = set(find_action_tool(step.name).split("-")) - {"command", "commands", "exec", "execute", "remote"} == {
+        "ssh"
+    }
+    return is_named and any(map(step.value, _SCRIPT_INPUTS)) and any(map(_HOST_INPUT.fullmatch, step.inputs))
+
+
 def run_over_ssh(step: ActionStep) -> None:
     """Record `appleboy/ssh-action` and similar ones. Their commands run on the server."""
-    host = step.value("host") or step.value("remote_host") or step.value("server")
-    keys = ("key", "password", "ssh_private_key", "remote_key", "passphrase")
+    host = next((step.value(name) for name in step.inputs if _HOST_INPUT.fullmatch(name)), "")
+    keys = sorted(filter(_KEY_INPUT.fullmatch, step.inputs), key=lambda name: "passphrase" in name)
     is_dry_run = {"--dry-run", "-n"} & set(build_arguments(step, "{switches} {args}"))  # options of rsync
     verb = "observe" if is_dry_run and not (step.value("script_before") or step.value("script_after")) else "change"
     file = step.value("script_path") or step.value("script_file")
-    script = step.value("script") or step.value("script_after") or (file and f"source {file}")
+    script = next(filter(None, map(step.value, (*_SCRIPT_INPUTS, "script_after"))), file and f"source {file}")
     client = step.command([])
     if step.value("script_after") and not step.is_enabled("script_after_required"):
         client = replace(client, fails=False, why="`SCRIPT_AFTER_REQUIRED` is not set")

@@ -8,7 +8,9 @@ from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 
 _SEPARATOR = compile_lazily(r"[-_/]")
-_SUBJECTS = frozenset({"acr", "container", "docker", "ecr", "gcr", "ghcr", "image", "kaniko", "oci", "registry"})
+_SUBJECTS = frozenset(
+    {"acr", "buildkit", "container", "docker", "ecr", "gcr", "ghcr", "image", "kaniko", "oci", "registry"}
+)
 _COPIES = frozenset({"copy", "mirror", "promote", "retag", "tag"})
 _OTHER_WORK = compile_lazily(r"attest|sbom|scan|sign|dry.?run|(?:no|skip).?push|build.?only")
 _OTHER_PURPOSE = compile_lazily(r"bump|chart|check|clean|delete|deploy|exist|gitops|helm|readme|remove|update")
@@ -45,7 +47,7 @@ def record_similar_build(step: ActionStep) -> bool:
     words = set(_SEPARATOR.split(step.name.partition("/")[2]))
     is_named = bool(words & _SUBJECTS and words & {"publish", "push"})
     has_login = any(map(_LOGIN_INPUT.search, step.inputs))
-    is_named = is_named or bool(words & _SUBJECTS and has_login and _find_input(step, "dockerfile"))
+    is_named = is_named or bool(words & _SUBJECTS and has_login and _find_input(step, "dockerfile", "context"))
     builds = bool(_find_input(step, *_BUILD_INPUTS)) or (is_named and "build" in words)
     switch = _find_input(step, "push", "pushimage", *(("publish", "publishimage") if words & _SUBJECTS else ()))
     pushes = step.is_enabled(switch, default=is_named)

@@ -1,0 +1,32 @@
+"""Separate operations, such as reports and data transfers, from the deployments of a repository."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from msgspec.structs import replace
+
+from auditor.analysis.production.changes import Change
+from auditor.analysis.production.purposes import names_deployment, names_publication
+
+
+def mark_operations(production: Sequence[Change]) -> None:
+    """Turn assumed deployments into other changes if nothing suggests a new version, and another job deploys. They
+    still need an approval, but no smoke test."""
+    deployments = [change for change in production if change.touch.verb == "deploy"]
+    operations = list(filter(_is_operation, deployments))
+    for change in operations if len(operations) < len(deployments) else ():
+        change.job.context.actions.touches[change.number] = replace(change.touch, verb="change")
+
+
+def _is_operation(change: Change) -> bool:
+    """Return whether only people or schedules start an unknown command, and neither a name nor a build shows a release."""
+    touch, job = change.touch, change.job
+    clues, actions = job.clues(touch.at), job.context.actions
+    if not touch.unread or touch.platform or touch.images or touch.builds_image or job.is_unread_deployment:
+        return False
+    is_built = any(each.builds or each.pushed_images for each in (actions, *job.context.earlier_jobs.values()))
+    if is_built or any(check.of == "build" for check in actions.checks) or set(job.causes) - {"manual", "schedule"}:
+        return False
+    names = [touch.tool, *clues.arguments, *clues.titles, *job.names, *job.pipeline_names]
+    return not any(names_deployment(name) or names_publication(name) for name in names)

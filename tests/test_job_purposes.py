@@ -1,0 +1,86 @@
+"""Which jobs deploy, and which ones only test, clean up or operate production."""
+
+import pytest
+
+from tests.test_hosted_deployments import action
+from tests.test_indirect_changes import KEY, PUSH, by_job
+from tests.test_production_jobs import SERVER, job, statuses, step, write
+from tests.test_side_jobs import PRODUCTION
+from tests.test_steps_around_deployments import CHECKOUT, results
+
+
+@pytest.mark.parametrize(("event", "is_rollout"), [("workflow_dispatch", False), ("push", True)])
+def test_an_operation_needs_an_approval_but_no_smoke_test(tmp_path, event, is_rollout):
+    write(tmp_path, {"ship": PRODUCTION})
+    write(tmp_path, {"copy": job(step("transfer --to prod", KEY))}, on=event, file="data")
+    assert by_job(tmp_path, "duties.production_gated")["copy"] == "fail"
+    assert ("copy" in by_job(tmp_path, "rollouts.smoke_and_rollback")) is is_rollout
+
+
+def test_a_test_on_the_production_server_is_not_production(tmp_path):
+    copy = step("rsync -a . app@shop.example:$FOLDER", "SSH_KEY", name="Deploy")
+    write(tmp_path, {"integration-test": job(copy), "production": job(copy)})
+    assert statuses(tmp_path) == {"integration-test": "no", "production": "named"}
+
+
+@pytest.mark.parametrize(("service", "expected"), [("$NAME", "no"), ("shop-prod", "named")])
+def test_a_cleanup_after_a_pull_request_removes_a_preview(tmp_path, service, expected):
+    events = {"pull_request": {"types": ["closed"]}}
+    write(tmp_path, {"cleanup": job(step(f"helm uninstall {service}", "KUBECONFIG"))}, on=events)
+    assert statuses(tmp_path) == {"cleanup": expected}
+
+
+def test_a_job_named_like_a_production_deployment_is_never_silent(tmp_path):
+    write(tmp_path, {"deploy-production": job(step("acme/build-image@v1", ""))})
+    assert statuses(tmp_path) == {"deploy-production": "unknown"}
+
+
+def test_an_expression_can_select_the_production_tag(tmp_path):
+    tag = "acme/shop:${{ github.ref_name == 'main' && 'production' || 'development' }}"
+    push = action("docker/build-push-action@v6", push=True, tags=tag)
+    write(tmp_path, {"image": job(push)}, on={"push": {"branches": ["main", "next"]}})
+    assert results(tmp_path, "duties.production_gated") == {"fail"}
+
+
+def test_a_migration_does_not_explain_a_later_deployment_step(tmp_path):
+    steps = step("alembic upgrade head", "DATABASE_URL"), step("python update.py", KEY, name="Deploy the service")
+    write(tmp_path, {"ship": job(*steps, environment="production")})
+    assert results(tmp_path, "rollouts.smoke_and_rollback") == {"fail"}
+
+
+@pytest.mark.parametrize(("name", "inputs"), [("run-production", {}), ("run", {"service": "shop-prod"})])
+def test_the_file_or_an_input_of_an_unread_workflow_names_production(tmp_path, name, inputs):
+    write(tmp_path, {"go": {"uses": f"acme/ci/.github/workflows/{name}.yml@v1", "with": inputs, "secrets": "inherit"}})
+    assert statuses(tmp_path)["go"] in {"assumed", "named"}
+
+
+def test_the_mode_of_pm2_names_no_environment(tmp_path):
+    write(tmp_path, {"deploy-staging": job(step("pm2 start app.js --env production", ""), **SERVER)})
+    assert statuses(tmp_path) == {"deploy-staging": "no"}
+
+
+@pytest.mark.parametrize("control", ["pipelines.production_manual_only", "duties.only_production_pipeline_deploys"])
+@pytest.mark.parametrize(("event", "is_unknown"), [("workflow_dispatch", False), ("push", True)])
+def test_a_manual_start_settles_the_trigger_of_a_possible_change(tmp_path, control, event, is_unknown):
+    write(tmp_path, {"go": job(step("transfer", KEY))}, on=event)
+    assert ("unknown" in results(tmp_path, control)) is is_unknown
+
+
+def test_the_name_of_a_workflow_shows_a_deployment_to_staging(tmp_path):
+    write(tmp_path, {"go": job(step("gcloud run deploy shop --image gcr.io/$PROJECT/shop", "GCP_KEY"))}, file="staging")
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+@pytest.mark.parametrize(("order", "expected"), [(1, "fail"), (-1, "pass")])
+def test_only_tests_before_the_deployment_are_another_purpose(tmp_path, order, expected):
+    (tmp_path / "package.json").write_text('{"scripts": {"test": "vitest run"}}')
+    write(tmp_path, {"ship": job(CHECKOUT, *[step("npm test", ""), step("flyctl deploy")][::order])})
+    assert results(tmp_path, "duties.only_production_pipeline_deploys") == {expected}
+
+
+def test_pull_requests_must_not_get_the_token_that_pushes_to_production(tmp_path):
+    clone = action("actions/checkout@v4", repository="acme/deployments", token="${{ secrets.PAT }}")
+    commit = step("yq -i '.image.tag = \"v2\"' values.yaml\ngit commit -am release\ngit push", "")
+    write(tmp_path, {"deploy-production": job(PUSH, clone, commit)})
+    write(tmp_path, {"test": job(CHECKOUT, step("pytest", "PAT"))}, on="pull_request", file="checks")
+    assert by_job(tmp_path, "credentials.scoped")["test#PAT"] == "fail"
