@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from auditor.readers.text.regex import compile_lazily
 
+BUILDER_SUFFIXES = (".cjs", ".cs", ".exs", ".js", ".mjs", ".php", ".ts")
+"""The languages that the package `builders` reads."""
 _SCRIPT = compile_lazily(
     rb"\bimplements\s+MigrationInterface\b"  # TypeORM
     rb"|\bclass\s+\w+\s+extends\s+Migration\b"  # MikroORM
@@ -48,6 +50,11 @@ _TESTS = ("_test.go", ".d.ts", ".test.ts", ".spec.ts", ".test.js", ".spec.js", "
 def is_test(path: str) -> bool:
     """Return whether the name of a file shows that it contains only tests or types."""
     return path.endswith(_TESTS)
+
+
+def may_use_builder(path: str) -> bool:
+    """Return whether a file is in a language that `builders` reads, and is neither a test nor a generated model."""
+    return path.endswith(BUILDER_SUFFIXES) and not path.endswith((*_TESTS, ".Designer.cs", "ModelSnapshot.cs"))
 
 
 def may_be_migration(path: str) -> bool:

@@ -203,7 +203,35 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
         both = migrations.folders[home] + migrations.folders.get(home._replace(dialect=""), [])
         migrations.folders[home] = of_dialect(both, home.dialect)
     _marked_code(files, read, migrations)
+    for folder, (_, first) in list(migrations.code.items()):
+        if code_markers.may_use_builder(first) and all(home.path != folder for home in migrations.folders):
+            _add_builder_folder(folder, files, read, migrations, declared)
     return migrations
+
+
+def _add_builder_folder(
+    folder: str, files: list[str], read: Callable[[str], bytes], migrations: MigrationFiles, declared: Declarations
+) -> None:
+    """Move a folder from `code` to `folders` if one of its migrations uses a supported framework."""
+    from auditor.analysis.migrations.builders.frameworks import defines_migration, find_framework
+
+    paths = [path for path in files if path.startswith(folder) and path.rpartition("/")[0] == folder]
+    paths = [path for path in paths if not code_markers.is_test(path)]
+    known = {path for path in paths if _language_by_path(path) or declared.language(path)}
+    known.update(migrations.marked.get(folder, ()))
+    if not all(path.endswith(code_markers.BUILDER_SUFFIXES) for path in known):
+        return
+    texts = {}
+    for path in filter(code_markers.may_use_builder, paths):
+        try:
+            texts[path] = as_utf8(read(path)).decode(errors="replace")
+        except Unreadable as error:
+            migrations.unread[path] = error.reason
+    defined = {path for path, text in texts.items() if defines_migration(path, text)}
+    if any(find_framework(path, texts[path]) for path in defined):
+        migrations.folders[Home("code", folder)] = sorted(defined | (known & texts.keys()))
+        del migrations.code[folder]
+        migrations.marked.pop(folder, None)
 
 
 def _may_matter(path: str) -> bool:
@@ -325,7 +353,9 @@ def belongs(tool: Tool, suffix: str, path: str) -> bool:
     """Return whether a file can be a migration in a folder of a tool, based on its path."""
     name = path.rpartition("/")[2]
     if tool == "code":
-        return name.endswith((".py", ".rb")) and not name.startswith(("__", "."))
+        return (name.endswith((".py", ".rb")) or code_markers.may_use_builder(name)) and not name.startswith(
+            ("__", ".")
+        )
     if not name.endswith(".sql") or dialect_of(name) not in {suffix, ""} or (goes_back(path) and tool != "goose"):
         return False
     return _FLYWAY.fullmatch(name) is not None if tool == "flyway" else _NO_MIGRATION.fullmatch(name) is None

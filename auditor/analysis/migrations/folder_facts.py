@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Generator, Iterator
 from pathlib import Path
 
 from auditor.analysis.migrations import assumptions, scripts
+from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
 from auditor.analysis.migrations.contract_facts import Contracts, is_recent, may_be_unused
 from auditor.analysis.migrations.declared import Declarations
 from auditor.analysis.migrations.history import FolderHistories, History
@@ -14,6 +15,7 @@ from auditor.analysis.migrations.liquibase import ChangelogCache, Changelogs
 from auditor.analysis.migrations.locking import locks, may_lock
 from auditor.analysis.migrations.migration_files import MigrationFiles
 from auditor.analysis.migrations.other_mentions import UnparsedMigrations, collect_unparsed
+from auditor.analysis.migrations.presence import HOMES
 from auditor.analysis.migrations.reading import Readings
 from auditor.analysis.migrations.release_losses import databases, is_schema_dump, losses_by_release, may_take, replay
 from auditor.analysis.migrations.releases import OLDER, Releases
@@ -96,9 +98,15 @@ def folder_facts(
 
 def _migration_paths(folders: list[Folder]) -> frozenset[str]:
     """Return the files and folders of migrations, which do not count as code that uses the schema. For Liquibase,
-    only the files are included."""
+    and for source code beside the code of the application, only the files are included."""
     files = {step.file for folder in folders for step in folder.steps}
-    return frozenset(files | {folder.path for folder in folders if folder.tool != "liquibase"})
+    return frozenset(files | {folder.path for folder in folders if _has_only_migrations(folder)})
+
+
+def _has_only_migrations(folder: Folder) -> bool:
+    if any(step.converted for step in folder.steps):
+        return any(name.lower().endswith(tuple(HOMES)) for name in folder.path.split("/")[-2:])
+    return folder.tool != "liquibase"
 
 
 def _changes(
@@ -266,7 +274,7 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
 def _code(
     locations: MigrationFiles, reader: RepositoryReader, other_mentions: UnparsedMigrations, since: int
 ) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
-    """Return folders and gaps for migrations in programming languages, which are not supported. Schema changes are
+    """Return folders and gaps for migrations in unsupported languages and frameworks. Schema changes are
     reported as missing only if no release before `since` contained the migration."""
     place = reader.place
     reported = {home.path for home in locations.folders}
@@ -282,12 +290,15 @@ def _code(
             else other_mentions.find_newer_file(folder, file, since)
         )
         older += [] if newer else [folder or "."]
+        framework = " with this framework" if file.endswith(BUILDER_SUFFIXES) else ""
+        framework = " beside other migrations" if framework and folder in reported else framework
+        written = f"{'for' if language == 'pgroll' else 'in'} {language}{framework}"
         for kind, unread in (("migration", file), ("schema_change", newer)):
             if unread:
                 yield Gap(
                     kind=kind,
                     path=reader.identify(unread),
-                    reason=f"Migrations written {'for' if language == 'pgroll' else 'in'} {language} are not supported.",
+                    reason=f"Migrations written {written} are not supported.",
                     source=reader.context.mention(place.root / unread).source,
                     unsupported=True,
                 )

@@ -44,7 +44,7 @@ def _in_use(action: Action, step: Step, schema: Schema) -> bool:
         return True  # no migration made it, so it was there before them all
     state = table.columns.get(action.column)
     created = table.born is not None and table.born.step is step
-    return not created and (action.verb != "required" or state is None or not state.column.required)
+    return not created and (action.verb not in {"required", "column"} or state is None or not state.column.required)
 
 
 def _fact(step: Step, doing: StatementAction) -> tuple[str, SchemaChange]:

@@ -29,7 +29,7 @@ class MigrationFiles(Struct):
     changelogs: list[str] = []
     """Changelogs of Liquibase."""
     code: dict[str, tuple[str, str]] = {}
-    """The language and the first file of each folder with migrations in other languages than SQL, Python and Ruby."""
+    """The language and the first file of each folder with migrations whose language or framework is not supported."""
     marked: dict[str, list[str]] = {}
     """The migrations in each folder of `code` that also contains other source files."""
     unread: dict[str, str] = {}

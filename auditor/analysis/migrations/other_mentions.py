@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 
 from auditor.analysis.migrations.migration_files import MigrationFiles
 from auditor.analysis.migrations.releases import Release, Releases
@@ -95,7 +95,7 @@ class UnparsedMigrations:
 
 
 def collect_unparsed(
-    folders: Iterable[Folder],
+    folders: list[Folder],
     locations: MigrationFiles,
     paths: list[str],
     read: Callable[[str], bytes],
@@ -116,4 +116,5 @@ def collect_unparsed(
     }
     files = [path for path in paths if (path.rpartition("/")[0], path.rpartition(".")[2]) in kinds]
     files += [path for marked in locations.marked.values() for path in marked]
+    files += [step.file for folder in folders for step in folder.steps if step.converted and step.unread_code]
     return UnparsedMigrations(texts, files, read, releases)

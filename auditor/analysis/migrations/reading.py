@@ -87,17 +87,18 @@ class Readings:
                 if earlier_run and not step.repeatable:
                     continue
                 doings = step.doings
-                if not step.read:
+                if not step.read and not step.converted:
                     doings = [*step.doings]
                     for statement in step.statements:
                         doings += self.actions_of(statement, dialect, [] if earlier_run else step.troubles)
                     if step.doings:  # changes of a changelog stand between its SQL
                         doings.sort(key=lambda doing: doing.line)
+                if not step.read:
                     doings = list(_expand_calls(doings))
                 if not earlier_run and not step.read:
                     step.doings, step.read = doings, True
                     texts = (*(sql.text for sql in step.statements), *(trouble[0] for trouble in step.troubles))
-                    step.content = hash((texts, *(doing.key for doing in doings)))
+                    step.content = hash((texts, step.unread_code, *(doing.key for doing in doings)))
                 _calls(doings, programs, [] if earlier_run else step.troubles)
 
     def actions_of(self, statement: Statement, dialect: str, troubles: list[tuple[str, int]]) -> list[StatementAction]:
@@ -173,7 +174,7 @@ def _calls(doings: Iterable[StatementAction], programs: dict[str, bool], trouble
             troubles.append((f"`{action.name}` {MAY_TAKE}", doing.line))
 
 
-def _simplify_types(action: Action) -> Action:
+def simplify_types(action: Action) -> Action:
     """Return an action with the types that SQLite distinguishes: numbers and text. SQLite ignores the length of a
     type."""
 
@@ -202,7 +203,7 @@ def actions(text: str, dialect: str) -> list[Action]:
     if dialect == "clickhouse":
         return clickhouse.read(bare)
     if dialect == "sqlite":
-        return [_simplify_types(action) for action in dialects.read(bare, dialect)]
+        return [simplify_types(action) for action in dialects.read(bare, dialect)]
     if dialect != "postgres":
         return dialects.read(bare, dialect)
     try:

@@ -15,6 +15,7 @@ from typing import Any, BinaryIO
 
 from msgspec import Struct
 
+from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
 from auditor.analysis.migrations.deployment_tags import find_other_tags, names_test_environment
 from auditor.analysis.migrations.dumps import MAX_DUMP
 from auditor.analysis.production.names import names_other_environment
@@ -35,7 +36,7 @@ _MAPPED = 1000
 """Number of objects after which the memory pages of packs are released."""
 _COMMIT, _TREE, _BLOB, _TAG = 1, 2, 3, 4
 _KINDS = {_COMMIT: "commit", _TREE: "tree", _BLOB: "blob", _TAG: "tag"}
-MADE_OF = (".sql", ".xml", ".yaml", ".yml", ".json", ".py", ".rb", ".go")
+MADE_OF = (".sql", ".xml", ".yaml", ".yml", ".json", ".py", ".rb", ".go", *BUILDER_SUFFIXES)
 _VERSION = compile_lazily(
     r"(?P<of>(?:.*[/@_-])?)(?:v|ver|version|r|rel|release)?[._-]?(?P<version>\d+(?:[._]\d+){0,3})(?P<rest>.*)",
     re.IGNORECASE,

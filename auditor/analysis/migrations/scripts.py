@@ -1,4 +1,4 @@
-"""Read migrations that are separate files: SQL for Goose, Flyway and tools with plain folders, or Python and Ruby.
+"""Read migrations that are separate files: SQL for Goose, Flyway and tools with plain folders, or source code.
 
 Tools with plain folders are golang-migrate, dbmate, sqlx, Diesel, Prisma and Atlas.
 """
@@ -9,6 +9,7 @@ import re
 from collections.abc import Callable
 
 from auditor.analysis.migrations import python
+from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
 from auditor.analysis.migrations.dumps import is_too_large
 from auditor.analysis.migrations.encoding import text_of
 from auditor.analysis.migrations.finding import dialect_in
@@ -61,18 +62,25 @@ def folder(
             result.unread.append((file, f"larger than {MAX_BYTES // 1024} KiB, even without its rows", 0))
         else:
             texts.append((file, document, text))
-    declared = (
-        scan.settings.rails_dialect(home.path) or "postgres"
-        if home.tool == "code"
-        else home.dialect or scan.settings.dialects.get(home.path) or dialect_in(home.path)
-    )
-    result.dialect = declared or dialect(["\n".join(body for body, _ in parts(text)) for _, _, text in texts])
+    result.dialect = _folder_dialect(home, {file: text for file, _, text in texts}, scan)
     result.dialect = GRAMMARS.get(result.dialect, result.dialect)
     for file, document, text in texts:
         result.steps.append(step(result, home.path, file, document, text, identify(file)))
     unread = [file for file in scan.unread if file.startswith(home.path + "/" if home.path else "")]
     order(result, [*unread, *(file for file, _, _ in result.unread)])
     return result
+
+
+def _folder_dialect(home: Home, texts: dict[str, str], scan: MigrationFiles) -> str:
+    """Return the dialect of a folder, "" if its schema builder can run on any database. `texts`: the files by path."""
+    declared = home.dialect or scan.settings.dialects.get(home.path) or dialect_in(home.path)
+    if home.tool != "code":
+        return declared or dialect(["\n".join(body for body, _ in parts(text)) for text in texts.values()])
+    if any(file.endswith(BUILDER_SUFFIXES) for file in texts):
+        from auditor.analysis.migrations.builders.frameworks import detect_dialect
+
+        return declared or detect_dialect(texts)
+    return scan.settings.rails_dialect(home.path) or "postgres"
 
 
 def order(folder: Folder, unread: list[str]) -> None:
@@ -122,6 +130,10 @@ def sort_steps(steps: list[Step]) -> list[Step]:
 
 def step(folder: Folder, path: str, file: str, document: Document, text: str, identity: str) -> Step:
     """Return a file as a migration. `path` is the path of the migration folder."""
+    if folder.tool == "code" and file.endswith(BUILDER_SUFFIXES):
+        from auditor.analysis.migrations.builders.migration import read_migration
+
+        return read_migration(file, document, text, identity, folder.dialect)
     if folder.tool == "code":
         return _script(folder, file, document, text, identity)
     inner = file[len(path) :].lstrip("/")
@@ -161,6 +173,7 @@ def _script(folder: Folder, file: str, document: Document, text: str, identity: 
         version, after = script.revision or stem, script.after
     names = (stem, name, version)
     migration = Step(identity, file, names, version, (0, (), stem), document, troubles=script.troubles, after=after)
+    migration.unread_code = name if script.troubles else ""
     for action, line in script.actions:
         if isinstance(action, str):
             grammar = dialect([action])

@@ -71,11 +71,16 @@ class Step(Struct):
     """The position that the name suggests, if `key` is None."""
     read: bool = False
     """Whether `doings` contains the actions of the statements."""
+    converted: bool = False
+    """Whether the reader of the file has already added the actions of the statements, in the order of execution."""
     after: tuple[str, ...] = ()
     """The versions that run before this migration."""
     content: int = 0
     """A hash that is equal for migrations with the same content, whatever their names. It is set when the migration is
     read."""
+    unread_code: str = ""
+    """The file name of a migration with code that could not be read. It is a part of `content`, because different code
+    can have the same `troubles`."""
 
     def actions_for(self, database: str) -> Iterator[StatementAction]:
         """Return the actions that run on a database. If `database` is "", all actions are returned."""

@@ -20,15 +20,8 @@ from auditor.analysis.migrations.ruby.operations import (
     create_table,
     new_columns,
 )
-from auditor.analysis.migrations.ruby.syntax import (
-    UNREAD,
-    Literals,
-    children,
-    descendants,
-    line_of,
-    parse,
-    source_of,
-)
+from auditor.analysis.migrations.ruby.syntax import UNREAD, Literals, children, descendants
+from auditor.analysis.migrations.syntax_trees import line_of, parse, source_of
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
@@ -95,9 +88,11 @@ class _Table(Struct, frozen=True):
 
 def read(text: str, dialect: str = "postgres") -> Script:
     """Return what a migration does when it is applied to a database of a dialect. Never raises."""
+    import tree_sitter_ruby
+
     script = Script()
     try:
-        _Migration(parse(text), script).run()
+        _Migration(parse(text, tree_sitter_ruby.language()), script).run()
     except (ValueError, RecursionError):
         script.troubles.append(("it is not a valid Active Record migration", 0))
     if dialect in {"mysql", "sqlite"}:

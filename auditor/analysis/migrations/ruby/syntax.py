@@ -1,26 +1,17 @@
-"""Parse Ruby with tree-sitter and evaluate its literals."""
+"""Evaluate the literals in a syntax tree of Ruby."""
 
 from __future__ import annotations
 
 import re
-import time
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any
 
 from auditor.analysis.migrations.actions import MADE_UP
+from auditor.analysis.migrations.syntax_trees import source_of
 
 if TYPE_CHECKING:
     from tree_sitter import Node
 
-MAX_SIZE = 1024 * 1024
-"""Bytes of a file."""
-_MAX_SECONDS = 0.5
-_MAX_SECONDS_PER_MIB = 5
-"""Processor time of the parser. Valid code needs about 1 second per MiB. The time for some invalid code grows with the
-square of its size."""
-_CHUNK = 4096
-_MAX_READS = 20
-"""How often the parser may read a chunk, on average. Real migrations need up to 6 reads."""
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "s": " ", "0": "\0", "e": "\x1b", "\n": ""}
 _UNCHANGED = frozenset({"chomp", "dup", "freeze", "squish", "strip", "strip_heredoc", "to_s", "to_sym"})
 """Methods that return their text as it is, except for white space."""
@@ -32,43 +23,6 @@ class _UnreadValue:
 
 UNREAD = _UnreadValue()
 """The value of an expression that is not a literal."""
-
-
-def parse(text: str) -> Node:
-    """Return the root of the syntax tree. Raises ValueError if the code is invalid or too large, or if the
-    parser needs too much time."""
-    import tree_sitter
-    import tree_sitter_ruby
-
-    data = text.encode(errors="replace")
-    if len(data) > MAX_SIZE:
-        raise ValueError
-    remaining = _MAX_READS * (len(data) // _CHUNK + 50)
-    end = time.thread_time() + _MAX_SECONDS + _MAX_SECONDS_PER_MIB * len(data) / 1024 / 1024
-
-    def read(offset: int, _point: object) -> bytes:
-        nonlocal remaining
-        remaining = remaining - 1 if time.thread_time() < end else 0
-        return data[offset : offset + _CHUNK] if remaining > 0 else b""
-
-    def is_over(*_: object) -> bool:
-        return time.thread_time() > end
-
-    language = tree_sitter.Language(tree_sitter_ruby.language())
-    tree = tree_sitter.Parser(language).parse(read, progress_callback=is_over)
-    if tree is None or remaining <= 0 or tree.root_node.has_error:
-        raise ValueError
-    tree = tree_sitter.Parser(language).parse(data)  # the nodes of the first tree would call `read` for their text
-    return tree.root_node
-
-
-def source_of(node: Node | None) -> str:
-    """Return the code of a node as it is written."""
-    return ((node.text if node is not None else None) or b"").decode(errors="replace")
-
-
-def line_of(node: Node) -> int:
-    return node.start_point.row + 1
 
 
 def children(node: Node | None) -> list[Node]:

@@ -1,0 +1,115 @@
+"""Read a file that uses a schema builder as a migration."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+
+from msgspec.structs import replace
+
+from auditor.analysis.migrations import reading
+from auditor.analysis.migrations.actions import Action, Opaque
+from auditor.analysis.migrations.builders.calls import Calls
+from auditor.analysis.migrations.builders.frameworks import find_framework
+from auditor.analysis.migrations.builders.operations import IF_EXISTS, Operation, convert
+from auditor.analysis.migrations.builders.syntax import parse_file
+from auditor.analysis.migrations.splitting import cut
+from auditor.analysis.migrations.steps import StatementAction, Step
+from auditor.analysis.migrations.syntax_trees import InvalidCode
+from auditor.readers.text.document import Document
+from auditor.readers.text.regex import compile_lazily
+
+_COMMENT = compile_lazily(r"[ \t]*(?://|#|/?\*|--)(.*contract-of:.*)")
+_VERSION = compile_lazily(r"\d+(?:_\d+)*")
+_REVERTS = {
+    "optional": {"required", "add column"},
+    "default": {"no default", "add column", "required"},
+    "type": {"type", "column"},
+    "column": {"type", "column", "required"},
+    "rename": {"rename"},
+    "rename column": {"rename column"},
+}
+"""The earlier actions on an object whose effect an action can hide."""
+
+
+def read_migration(file: str, document: Document, text: str, identity: str, dialect: str) -> Step:
+    """Return a file as a migration. `dialect`: "" if it is unknown. Never raises; `troubles` contains the errors."""
+    name = file.rpartition("/")[2]
+    stem = name.rpartition(".")[0]
+    version = match[0] if (match := _VERSION.search(stem)) else stem
+    step = Step(identity, file, (stem, name, version), version, (0, (), stem), document, converted=True)
+    text = text.replace("\r\n", "\n").replace("\r", "\n")
+    if framework := find_framework(file, text):
+        calls = Calls(framework)
+        step.troubles = calls.troubles
+        try:
+            calls.read(parse_file(file, text))
+            _add_operations(step, calls.operations, dialect)
+        except InvalidCode as error:
+            step.troubles = [("the code cannot be parsed", error.args[0])]
+        except (ValueError, RecursionError):
+            step.troubles = [("the code is too large or too complex", 1)]
+    else:
+        step.troubles.append(("the file uses no supported migration framework", 1))
+    step.troubles = list(dict.fromkeys(step.troubles))
+    step.unread_code = stem if step.troubles else ""
+    comments = enumerate(map(_COMMENT.match, text.split("\n")), 1)
+    step.comments = [(comment[1], document.at(line=line, column=1)) for line, comment in comments if comment]
+    return step
+
+
+def _add_operations(step: Step, operations: list[Operation], dialect: str) -> None:
+    children = defaultdict(list)
+    for operation in operations:
+        children[operation.parent if operation.fields["verb"] == "add" else None].append(operation)
+    branches: list[int] = []
+    for operation in children[None]:
+        try:
+            for item in convert(operation, children[operation]):
+                if isinstance(item, str):
+                    _add_sql(step, item, operation.line, dialect)
+                else:
+                    _add_action(step, item, operation.line, dialect)
+        except Opaque:
+            step.troubles.append((f"an argument of `{operation.method}` is not written explicitly", operation.line))
+        branches += [operation.branch] * (len(step.doings) - len(branches))
+    _check_branches(step, branches)
+    created = set()
+    for index, doing in reversed(list(enumerate(step.doings))):
+        if doing.action.verb == "create":
+            created.add(doing.action.name)
+        elif doing.action.what == IF_EXISTS and doing.action.name in created:
+            step.doings[index] = replace(doing, action=replace(doing.action, lenient=True))
+
+
+def _check_branches(step: Step, branches: list[int]) -> None:
+    """Report actions that revert an action of another branch. The schema has both, but only one of them may run."""
+    earlier: dict[tuple[str, str], tuple[Action, int]] = {}
+    for doing, branch in zip(step.doings, branches, strict=True):
+        action = doing.action
+        name = {"rename": action.to, "rename column": f"{action.name}.{action.to}"}.get(action.verb, action.object)
+        reverted = filter(None, (earlier.get((name, verb)) for verb in _REVERTS.get(action.verb, ())))
+        if any(other != action and other_branch != branch for other, other_branch in reverted):
+            step.troubles.append((f"the definition of `{name}` depends on a condition", doing.line))
+        earlier[action.object, action.verb] = action, branch
+
+
+def _add_action(step: Step, action: Action, line: int, dialect: str) -> None:
+    action = action if dialect == "postgres" else replace(action, slow="")
+    action = reading.simplify_types(action) if dialect == "sqlite" else action
+    key = hash((action, step.version) if action.kind == "index" else action)
+    step.doings.append(StatementAction(action, line, key))
+
+
+def _add_sql(step: Step, text: str, line: int, dialect: str) -> None:
+    """Add the statements of a text. A migration can also contain SQL for other databases than that of its folder."""
+    for grammar in dict.fromkeys((dialect, "")):
+        used = grammar or reading.dialect([text])
+        script, readings = cut(text, used, line), reading.Readings()
+        # The text can come from a variable, so only the line of the call is certain.
+        script.statements = [replace(item, line=line) for item in script.statements]
+        doings = [doing for item in script.statements for doing in readings.actions_of(item, used, script.troubles)]
+        if not script.troubles:
+            break
+    step.statements += script.statements
+    step.doings += doings
+    step.troubles += [(reason, line) for reason, _ in script.troubles]
