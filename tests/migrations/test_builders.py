@@ -77,6 +77,7 @@ def read(framework, code, dialect="postgres"):
         ("ecto", "alter table(:users) do remove :mail end", "drop column"),
         ("ecto", "rename table(:users), :mail, to: :a", "rename"),
         ("ecto", "rename table(:users), to: table(:a)", "rename"),
+        ("ecto", 'execute "SELECT 1", &undo/0', ""),
         ("ecto", 'execute "SELECT 1", "DROP TABLE users"', ""),
     ],
 )
@@ -140,6 +141,12 @@ def test_code_beyond_the_limits_is_unknown(code):
 def test_an_index_locks_a_table_only_in_postgresql(options, dialect, locks):
     step = read("ecto", f"create index(:users, [:mail]{options})", dialect)
     assert any(doing.action.slow for doing in step.doings) == locks
+
+
+def test_a_template_is_reported_at_its_first_line_and_has_the_comment():
+    step = read("kysely", f"// contract-of: 1_a\nawait sql`\n{DROP}\n`.execute(db)")
+    assert [doing.line for doing in step.doings] == [3]
+    assert [text.strip() for text, _ in step.comments] == ["contract-of: 1_a"]
 
 
 def release_and_add(collect, old, new, folder="migrations"):

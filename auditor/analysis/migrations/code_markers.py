@@ -21,7 +21,7 @@ _MARKERS = {
         "C#",
         compile_lazily(
             rb"[\[,][ \t]*(?:FluentMigrator\.)?\w{0,40}Migration(?:Attribute)?\("
-            rb"|\bvoid\s+Up\(MigrationBuilder\b"  # Entity Framework
+            rb"|\bUp\(\s*MigrationBuilder\b"  # Entity Framework
         ),
     ),
     "exs": ("Elixir", compile_lazily(rb"\buse\s+Ecto\.Migration\b")),

@@ -248,6 +248,8 @@ class Calls:
         elif rule.verb not in {"none", "each", "append", "identity"}:
             keys = ["text"] if rule.verb == "sql" else ["table", "schema"]
             inherited = {key: operation.fields[key] for key in keys if operation and key in operation.fields}
+            if operation and "text" in inherited and "text" not in call.fields:  # sql`...`.execute(db)
+                call.line = operation.line
             call.fields = {"verb": rule.verb} | inherited | call.fields
             call.parent = operation if operation is None or operation.fields["verb"] == "create" else operation.parent
             self.operations.append(operation := call)

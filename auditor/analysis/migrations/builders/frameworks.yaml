@@ -182,7 +182,7 @@ receivers:
     set partial=true: limit join leftJoin innerJoin
     set table: from into table
     none: select selectAll distinct orderBy groupBy insertUsing insert insertGetId insertOrIgnore values returning
-      transacting orWhere orWhereNull count max
+      transacting orWhere orWhereIn orWhereNotIn orWhereNull count max
     none > value: get cursor first pluck value exists doesntExist execute executeTakeFirst columnInfo
     each _ body > value: chunk chunkById each forEach map
 
@@ -377,12 +377,12 @@ receivers:
     drop_column table columns: dropColumns
     none > value: hasTable hasColumn hasColumns hasIndex getColumnListing getColumnType getIndexes getForeignKeys
   laravel db:
-    none: connection getDoctrineSchemaManager getDatabasePlatform beginTransaction commit rollBack
+    none: connection getPdo getDoctrineSchemaManager getDatabasePlatform beginTransaction commit rollBack
     none body: transaction
     sql text > value: statement unprepared select selectOne insert update delete
     describe text: raw
     describe table > rows: table
-    none > value: getDriverName getTablePrefix getDatabaseName listTableIndexes registerDoctrineTypeMapping
+    none > value: getDriverName getAttribute getTablePrefix getDatabaseName listTableIndexes registerDoctrineTypeMapping
   laravel table:
     none > value: .engine .charset .collation
     add column generated unsigned type=$ nullable=false > laravel column: integer bigInteger mediumInteger smallInteger tinyInteger
@@ -448,7 +448,7 @@ receivers:
 
   # `create table(:users)` is the method `create_table`, whose second argument contains the options of `table`
   ecto:
-    sql text _ > value: execute
+    sql text > value: execute
     create table options body primary=true > ecto table: create_table
     describe table options body > ecto table: alter_table
     drop table options options: drop_table

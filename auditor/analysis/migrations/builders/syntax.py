@@ -158,6 +158,8 @@ def _macro(target: Expression, arguments: list[Expression]) -> Expression:
             return Expression("define", line, "", [Expression("text", line, name.text), function])
         case "for", [Expression("computed", _, "<-", [variable, items]), body]:
             return Expression("loop", line, "", [variable, items, body])
+        case "execute", [forward, _]:  # the second argument runs only in a rollback
+            arguments = [forward]
         case "if" | "unless", _:
             return Expression("branch", line, "", arguments)
         case "create" | "create_if_not_exists" | "alter" | "drop" | "drop_if_exists" | "rename", [
