@@ -156,7 +156,8 @@ def release_and_add(collect, old, new, folder="migrations"):
             f"{folder}/1_a.js": template % old,
             f"{folder}/2_b.js": template % new,
             "db/users.js": "query('SELECT mail FROM users')",
-            "releases.yaml": f"v1.0.0: [{folder}/1_a.js, db/users.js]",
+            "app.js": "query('SELECT id FROM users')",
+            "releases.yaml": f"v1.0.0: [{folder}/1_a.js, db/users.js, app.js]",
         }
     )
     return [fact for fact in facts.values() if isinstance(fact, SchemaChange)], gaps
