@@ -46,11 +46,15 @@ built_by_tools contains {"resource": resource, "at": touch.at, "text": text, "fi
 	data.lib.jobs.on_production(touch)
 	resource := data.lib.releases.resource_of(id, job)
 	[builder, handover] := _builder(touch.tool)
-	text := sprintf("%v builds an image and deploys it", [builder])
+	text := sprintf("%v %v and deploys it", [builder, _acquisition(touch)])
 	fix := sprintf("First, build and push the image in an earlier step, and %v. %v", [
 		handover, "Then run the audit again to get the next fix.",
 	])
 }
+
+_acquisition(touch) := "loads an image from an archive" if {
+	touch.command == "load"
+} else := "builds an image"
 
 _builder(tool) := ["The server", "pull it on the server"] if {
 	tool in {"aws ssm", "ssh"}

@@ -29,6 +29,7 @@ from auditor.analysis.production.other_stages import (
 )
 from auditor.analysis.production.purposes import names_backup, names_other_work
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch
 
@@ -148,6 +149,8 @@ def compare_with_production(change: Change, others: Repository, scope: Scope) ->
     if change.status == "unexplained":
         has_other_key = bool(others.credentials) and others.credentials.isdisjoint(list_credentials(touch, job))
         return "apart" if others.has_named and has_other_key else "question"
+    if change.status == "named" and _find_pushed_branch(touch, job) in others.branches - _list_pushed_branches(job):
+        return "apart"  # the push only starts a production job, whose approval counts
     if change.status == "named" and _precedes_production(touch, job, others):
         return "question"
     if change.status == "other" and _identify_deployment(change) in others.deployments and not job.declaration(scope):
@@ -160,6 +163,12 @@ def compare_with_production(change: Change, others: Repository, scope: Scope) ->
         return "apart" if _is_beside_production(touch, job, others) else "unnamed"
     is_site = publishes_documentation(job) and not (touch.images or touch.builds_image or touch.tool in _FOR_SERVICES)
     return "apart" if others.has_application and is_site else "unnamed"
+
+
+def _find_pushed_branch(touch: Touch, job: JobSigns) -> str | None:
+    """Return the branch if a change is a push that a hosting platform may deploy."""
+    commands = (effect.command for effect in job.context.actions.unknown_effects if effect.at == touch.at)
+    return next((text.removeprefix(BRANCH_PUSH) for text in commands if text.startswith(BRANCH_PUSH)), None)
 
 
 def classify_main_site(site: str, others: Repository) -> Status:

@@ -105,16 +105,16 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     assumptions = {item.what: item for item in mark_other_options(changes, scope)}
     changes = list(map(apply_selection, changes))
     others = describe_repository(changes, scope, is_complete=is_complete)
-    for change in changes:
-        job, touch, status = change.job, change.touch, compare_with_production(change, others, scope)
+    changes = [change._replace(status=compare_with_production(change, others, scope)) for change in changes]
+    for change, assumed in zip(changes, _list_assumptions(changes, others, scope), strict=True):
+        job, touch, status = change.job, change.touch, change.status
         if status == "other" and (site := job.clues(touch.at).main_site) and not job.declaration(scope):
             status = classify_main_site(site, others)
         if status == "apart":
             status, what = "other", f"other stage in {job.identity}"
             value = "it is assumed not to change production, because other jobs deploy there"
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("jobs")))
-        reason = find_assumption(touch, job, scope, others) if status == "unnamed" else ""
-        reason = "it is the only deployment, and its settings name production" if status == "assumed" else reason
+        reason = "it is the only deployment, and its settings name production" if status == "assumed" else assumed
         if reason and not on_production(touch, scope):
             what = PRODUCTION_JOB + job.identity
             assumptions.setdefault(what, Assumed(what=what, value=reason, line=job.setting("excluded_jobs")))
@@ -131,6 +131,21 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     if is_complete:
         _complete_jobs(jobs, changes, scope)
     return list(assumptions.values())
+
+
+def _list_assumptions(changes: list[Change], others: Repository, scope: Scope) -> list[str]:
+    """Return why each change is assumed to be production, "" if it is not. A deployment without a literal target shares
+    the assumption of its job."""
+    reasons = [
+        find_assumption(change.touch, change.job, scope, others) if change.status == "unnamed" else ""
+        for change in changes
+    ]
+    by_job = {change.job.identity: reason for change, reason in zip(changes, reasons, strict=True) if reason}
+    for index, change in enumerate(changes):
+        is_open = change.status == "unnamed" and all("$" in name for name in list_targets(change.touch))
+        if is_open and change.touch.verb == "deploy" and not change.touch.commits:
+            reasons[index] = reasons[index] or by_job.get(change.job.identity, "")
+    return reasons
 
 
 def _complete_jobs(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> None:

@@ -53,7 +53,9 @@ _SERVES = compile_lazily(
     rf"|^(?:{'|'.join(sorted(SERVICE_MANAGERS))})(?!.* (?:containerd|docker|mysql|postgres|redis)).* (?:re)?(?:start|load)"
 )
 """Commands that change what a server runs, except for the services that a build needs."""
-_SETS_UP = compile_lazily(r"\S+/set-(?:kubeconfig|kubectl|kubelogin|up)[\w-]*")
+_SETS_UP = compile_lazily(
+    r"\S+/set-(?:kubeconfig|kubectl|kubelogin|up)[\w-]*|(?:npx )?[\w-]+ (?:link|login|logout)(?: -.*)?"
+)
 _LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")

@@ -28,7 +28,7 @@ def record_comparison(command: Command, context: JobContext) -> bool:
         return False
     left, right, equal = sides
     current, released = (left, right) if _is_lookup(left) else (right, left)
-    if not _is_lookup(current):
+    if not _is_lookup(current) or released in {"None", "null"}:  # this only tests whether the tag exists
         return False
     stops = command.fails if equal else command.stops
     kind = "tag" if _is_lookup(released) else digest_origin(_digest(released), context, command.files).kind

@@ -291,7 +291,11 @@ def _add_pulled_images(actions: Actions, earlier_jobs: Collection[Actions]) -> N
             if may_move_tag and not any(_has_same_target(touch, other) for other in deployments):
                 actions.touches[index] = replace(touch, verb="deploy", command="restart")
                 mark_later_probes(touch.at, actions)
-        elif touch.verb == "deploy" and publishes and _pulls_unnamed_image(touch, has_mutable_tag=has_mutable_tag):
+        elif (
+            touch.verb == "deploy"
+            and publishes
+            and _pulls_unnamed_image(touch, actions, has_mutable_tag=has_mutable_tag)
+        ):
             clues = actions.clues.get(touch.at, Clues())
             text = " ".join([*clues.arguments, *(word for each in clues.server_commands for word in each.words)])
             if not _MAY_SEND_DIGEST.search(text):
@@ -333,11 +337,12 @@ def _applies_template(touch: Touch, clues: Clues) -> bool:
     return touch.verb == "change" and is_tool and not is_removal
 
 
-def _pulls_unnamed_image(touch: Touch, *, has_mutable_tag: bool) -> bool:
-    """Return whether a request names no image, or a server starts containers from a file that only it has."""
+def _pulls_unnamed_image(touch: Touch, actions: Actions, *, has_mutable_tag: bool) -> bool:
+    """Return whether a request or restart names no image, or a server starts containers from its own file."""
     if touch.tool == "ssh":
         return has_mutable_tag and [image.trace.kind for image in touch.images] == ["unknown"]
-    return touch.tool == "curl" and not touch.images
+    is_restart = has_mutable_tag and "redeploy" in actions.clues.get(touch.at, Clues()).arguments[:3]
+    return (touch.tool == "curl" or is_restart) and not touch.images
 
 
 def _has_same_target(touch: Touch, other: Touch) -> bool:

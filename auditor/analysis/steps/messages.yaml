@@ -8,11 +8,14 @@ messengers:
   - api.rollbar.com
   - build.bugsnag.com
   - chat.googleapis
+  - cronitor
   - datadog
   - discord
+  - hc-ping.com
   - honeycomb
   - mattermost
   - newrelic
+  - nodeping
   - opsgenie
   - pagerduty
   - push.appsignal.com

@@ -29,6 +29,9 @@ from auditor.model.record import container_of, prefixes
 from auditor.readers.text.regex import compile_lazily
 
 _RECEIVED = compile_lazily(r"\b(?:inputs|client_payload)(?:\.[\w-]+)*\.([\w-]+)")
+_TESTS = compile_lazily(
+    r"(?i)(?:run[ _-])?(?:(?:acceptance|e2e|integration|regression|smoke|tests?)[ _-]?){1,3}(?:\.ya?ml)?"
+)
 _TRACED = frozenset({"build", "check", "promotion"})
 
 
@@ -231,6 +234,8 @@ def _suggests_deployment(job: Job, dispatch: Dispatch) -> bool:
     """Return whether a dispatch passes a value or an environment, or a name around it suggests a deployment."""
     names = (dispatch.name, dispatch.repository, job.name, job.pipeline.partition("#")[2])
     if {stage for name in names for stage in stages_of_title(name)} == {"other"} and not dispatch.environment:
+        return False
+    if _TESTS.fullmatch(dispatch.name):
         return False
     has_payload = bool(dispatch.values or dispatch.environment or job.environment) or "$" in dispatch.name
     return has_payload or any(suggests_deployment(name) or names_deployment(name) for name in names)

@@ -32,18 +32,20 @@ class RegistryLogin(NamedTuple):
     """The stored password, "" for other credentials."""
 
 
-def list_registry_logins(step: Step, lookup: Lookup) -> Iterator[RegistryLogin]:
-    """Yield the logins of an action or script."""
+def list_registry_logins(step: Step, lookup: Lookup, cloud_key: str) -> Iterator[RegistryLogin]:
+    """Yield the logins of an action or script. `cloud_key`: the secret with which the step requests a password."""
     if step.uses is not None and _ACTION.match(step.uses.text):
         inputs = {key.lower(): text.text for key, text in step.inputs.items()}
         address = lookup.fill(inputs.get("registry") or inputs.get("login-server") or "")
         host = _find_host(address or _DOCKER_HUB) if "password" in inputs else ""
-        yield RegistryLogin(host, _find_password(inputs.get("password", ""), lookup))
+        yield RegistryLogin(host, _find_password(inputs.get("password", ""), lookup) or cloud_key)
     for line in step.run.text.replace("\\\n", " ").splitlines() if step.run is not None else ():
         if "login" in line and (command := _COMMAND.search(line)):
             variables = "".join(f" ${{{{ env.{name} }}}}" for name in _VARIABLE.findall(line))
             address = _find_operand(split_words(lookup.fill(command[1])))
-            yield RegistryLogin(_find_host(address or _DOCKER_HUB), _find_password(line + variables, lookup))
+            yield RegistryLogin(
+                _find_host(address or _DOCKER_HUB), _find_password(line + variables, lookup) or cloud_key
+            )
 
 
 def _find_password(text: str, lookup: Lookup) -> str:

@@ -40,6 +40,7 @@ _STORING_ACTION = compile_lazily(
 _LOGIN_ACTION = compile_lazily(
     r"(?i)/.*(?:log-?in|auth|assume|cred|oidc|kubeconfig|(?:configure|setup)-(?:aws|az|gc)|(?:aws|azure|gcp)-setup)"
 )
+_ECR_LOGIN = compile_lazily(r"ecr[ -](?:get-)?login")
 _PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|registry|oras|crane|npm) login|\.npmrc")
 _REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
 _VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
@@ -121,7 +122,9 @@ class StepCredentials(Struct):
         if not (touches or unknown or may_store):
             return
         own = list(_list_received(step, lookup, text))
-        self.registries = list(dict.fromkeys([*self.registries, *list_registry_logins(step, lookup)]))[:MAX_LOGINS]
+        cloud_key = next((login.secret for login in reversed(actions.logins) if login.platform == "aws"), "")
+        registries = list_registry_logins(step, lookup, cloud_key if _ECR_LOGIN.search(text) else "")
+        self.registries = list(dict.fromkeys([*self.registries, *registries]))[:MAX_LOGINS]
         is_known_login = len(actions.logins) > before[2]
         if any(touch.tool in {"pulumi", "terraform"} for touch in touches):
             self._add_roles(list_provider_roles(lookup), actions)

@@ -16,10 +16,10 @@ from pathlib import Path
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps.options import Options
 from auditor.collectors.helm.action_charts import find_action_arguments
-from auditor.collectors.helm.defaults import find_production_values, has_value, is_production_name
+from auditor.collectors.helm.defaults import NOT_VALUES, has_value, is_production_name
 from auditor.collectors.helm.gitops import Delivery
 from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST, UNREAD_VALUES
 from auditor.discovery.base import File
@@ -54,6 +54,7 @@ _PATH = compile_lazily(r"[\w./${}-]+")
 _COMMIT = compile_lazily(
     r"^(?>[^\n]*?\bgit\b)[^\n]*\b(?:commit|push)\b|create-pull-request|git-auto-commit|add-and-commit", re.MULTILINE
 )
+_VALUES_PATTERN = compile_lazily(r"(?!/|.*\.\.)[\w./-]{1,200}\*[\w./-]{0,200}")
 _REFERENCE = compile_lazily(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+|<[\w-]+>")
 _DIGEST = compile_lazily(r"digest|sha256", re.IGNORECASE)
 _TAG = compile_lazily(
@@ -178,7 +179,7 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
     if production is None and (command.is_beside_tests or names_other_environment(file.stem)):
         production = False
     values = [value.removeprefix("./") for value in options.all("-f", "--values")]
-    values = [_choose_production_file(value, chart, root) for value in values]
+    values = [_choose_production_file(value, root) for value in values]
     folder = _working_folder(chart, command, values, root)
     files = [path for name in values if (path := Path(normpath(folder / name))).is_relative_to(root)]
     settings: dict[str, str] = {}
@@ -207,13 +208,15 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
     )
 
 
-def _choose_production_file(path: str, chart: Path, root: Path) -> str:
+def _choose_production_file(path: str, root: Path) -> str:
     """Return the only values file for production that a path such as `values-$STAGE.yaml` matches, otherwise the path."""
     pattern, count = _REFERENCE.subn("*", path)
-    if count != 1 or not pattern.endswith((".yaml", ".yml")):
+    if count != 1 or not _VALUES_PATTERN.fullmatch(pattern):
         return path
-    names = [file.relative_to(root).as_posix() for file in find_production_values(chart, root)]
-    matching = [name for name in names if fnmatchcase(name, pattern) and name.count("/") == pattern.count("/")]
+    start, _, end = pattern.partition("*")
+    names = [file.relative_to(root).as_posix() for file in root.glob(pattern) if file.suffix in {".yaml", ".yml"}]
+    parts = {name: name.removeprefix(start).removesuffix(end) for name in names}
+    matching = [name for name, part in parts.items() if names_production(part) and not NOT_VALUES.search(part)]
     return matching[0] if len(matching) == 1 else path
 
 

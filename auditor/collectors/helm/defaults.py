@@ -23,7 +23,7 @@ _VALUES_FOLDERS = frozenset({"values", "env", "envs", "environment", "environmen
 """Folders in or beside a chart that contain a values file for each environment."""
 _SUFFIXES = frozenset({".yaml", ".yml"})
 _PRODUCTION_FILES = frozenset({"prod", "production"})
-_NOT_VALUES = compile_lazily(r"(?i)(?<![a-z])(?:secrets?|examples?|samples?|templates?|schema|enc)(?![a-z])")
+NOT_VALUES = compile_lazily(r"(?i)(?<![a-z])(?:secrets?|examples?|samples?|templates?|schema|enc)(?![a-z])")
 """Words in file names that show that the file does not contain the values of a deployment."""
 
 
@@ -155,7 +155,7 @@ def _find_values_files(folder: Path) -> Iterator[Path]:
 def _environment_name(file: Path) -> str:
     """Return the part of a path that names the environment: `prod` for `values-prod.yaml` and `prod/values.yaml`.
     Return "" for files that do not contain complete values."""
-    if _NOT_VALUES.search(file.stem):
+    if NOT_VALUES.search(file.stem):
         return ""
     return file.parent.name if file.stem == "values" else file.stem
 

@@ -213,7 +213,8 @@ class Touch(Record, frozen=True, kw_only=True):
     unless these manifests are known to be deployed."""
     command: str | None = ""
     """Subcommands of a migration tool, such as `up`, `down` or `repair`, and `null` for a migration script that was not
-    read. `promote --full` for a rollout, `set image`, `restart` or `wait` for `kubectl`."""
+    read. `promote --full` for a rollout, `set image`, `restart` or `wait` for `kubectl`, `load` for an image that a
+    server loads from an archive."""
     disabled_timeouts: list[Remark] = []
     """Lock or statement timeouts that a migration disables."""
     waits: Literal["", "rollout", "deployment", "release", "application", "unknown"] = ""

@@ -258,3 +258,5 @@ test_fail_branch_of_a_fork if {
 	contains(failure.message, "a fork's branch `main`")
 	contains(failure.fix, "workflow_run.event == 'push'")
 }
+
+test_fail_tests_in_another_file if _checking("tests", _place("package.json", 5), {"smokes": []}) == 1

@@ -235,3 +235,11 @@ test_unknown_start_only_for_pull_requests if {
 	found := data.controls.pipelines.production_manual_only.failures with input as undecided
 	{failure.absent | some failure in found} == {[], ["job.runs_request_code"]}
 }
+
+test_unknown_changes_count_unless_only_people_start_the_workflow if {
+	every cause, expected in {"manual": 0, "push": 1} {
+		started := data.lib.github_sample_test.started_by([data.lib.github_sample_test.start(cause, cause)])
+		doc := object.union(started, {"job": {"o/r#deploy.yml/deploy": {"touches": null}}})
+		count([text | some text in _said(doc); contains(text, "may change production")]) == expected
+	}
+}

@@ -262,7 +262,7 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
     if command.name == "bundle" and command.words[1:2] == ["audit"]:
         scanning.record_other_scan(replace(command, words=["bundler-audit", *command.words[2:]]), context)
         return True
-    is_audit = command.name in _AUDITING and "audit" in command.words[1:3]
+    is_audit = command.name in _AUDITING and "audit" in command.words[1:3] and command.words[1] != "run"
     is_deny = command.words == ["cargo", "deny", "check"]
     if is_audit or is_deny or command.words[:2] in (["mix", "sobelow"], ["mix", "deps.audit"]):
         tool = f"{command.name}-{'audit' if is_audit else command.words[1]}"

@@ -38,8 +38,8 @@ database_words: [alembic, database, databases, db, django, drizzle, ef, flyway, 
 
 # Words beside `migrate` that mean that no migration is applied. Add such a word.
 other_work: [add, announce, badge, build, bundle, check, compile, copy, count, create, detect, diff, download, dry,
-  executed, generate, help, history, info, init, install, lint, list, make, new, notify, pending, plan, preview,
-  report, show, status, test, tests, upload, validate, verify, version, wait]
+  executed, generate, help, history, info, init, install, lint, list, make, makemigrations, new, notify, pending, plan,
+  preview, report, show, status, test, tests, upload, validate, verify, version, wait]
 
 # Package for Node.js -> its function that only applies the pending migrations.
 forward_calls:

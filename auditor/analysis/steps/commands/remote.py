@@ -10,7 +10,14 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options, terraform_images, terraform_variables
-from auditor.analysis.steps.commands import dokku, indirect_migrations, platforms, server_files, servers
+from auditor.analysis.steps.commands import (
+    cloud_registries,
+    dokku,
+    indirect_migrations,
+    platforms,
+    server_files,
+    servers,
+)
 from auditor.analysis.steps.commands.nested import SSH_OPTIONS, ssh_commands, ssm_commands
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images, with_default_tag
@@ -44,7 +51,7 @@ _BUCKET = compile_lazily(r"(?:gs|s3)://")
 _STORED = compile_lazily(r"\$\{\{ *(?:secrets|vars)\.")
 _LOCAL_FOLDER = compile_lazily(r"(?i)te?mp(?!l)|workspace|\$\{?(?:HOME|PWD)\b|cache")
 _READ_VERBS = compile_lazily(
-    r"describe.*|list.*|get.*|show.*|info|status|wait|logs?|help|version|config|login|auth|configure|sts"
+    r"describe.*|list.*|(?:batch-)?get.*|show.*|info|status|wait|logs?|help|version|config|login|auth|configure|sts"
     r"|components|ls|account|head.*|tail|print.*|read|query|tokens?"
 )
 _WRITE_VERBS = compile_lazily(
@@ -69,16 +76,17 @@ _TERRAFORM = _LISTS.mapping("terraform_effects")
 _LOCAL = _LISTS.words("local_cloud_commands")
 
 
-def ssh(command: Command, context: JobContext) -> None:
+def ssh(command: Command, context: JobContext, logins: list[str] | None = None, cluster: str = "") -> None:
+    """Record `ssh` or a copy. `logins`, `cluster`: the credentials and the project of a cloud client that runs it."""
     arguments = options.parse(command.words[1:], SSH_OPTIONS)
     if command.name in {"scp", "rsync"} and not _copies_to_host(arguments.positional, command, context):
         return
     key = arguments.last("-i")
-    secrets = context.secrets_in(key + command.files.get(key, ""))
+    secrets = logins or context.secrets_in(key + command.files.get(key, ""))
 
     def record(verb: str = "", **details: Any) -> None:
         verb, credentials = verb or ("deploy" if details else "change"), secrets or context.secrets_like(_SSH)
-        record_touch(context, command.at, verb, command.name, credentials=credentials, **details)
+        record_touch(context, command.at, verb, command.name, cluster=cluster, credentials=credentials, **details)
 
     if command.name in {"scp", "rsync"}:
         server_files.record_copy_command(command, context)
@@ -193,7 +201,11 @@ def cloud(command: Command, context: JobContext) -> None:
     if arguments.has("--help"):
         return
     indirect_migrations.mark_awaited_migrations(words, context)
-    if platforms.record_remote_build(command, words, context) or _record_ssm_deployment(command, words, context):
+    if (
+        _record_cloud_ssh(command, words, context)
+        or platforms.record_remote_build(command, words, context)
+        or _record_ssm_deployment(command, words, context)
+    ):
         return
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
@@ -206,6 +218,7 @@ def cloud(command: Command, context: JobContext) -> None:
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     if verb == "observe" and command.is_polled and not is_waiter:
         platforms.note_polling(command, context)
+    cloud_registries.record_promotion(command, context)
     platforms.note_preparation(command, words, context)
     platforms.note_default_target(command, context)
     references = arguments.all(*sorted(_IMAGE_OPTIONS))
@@ -256,6 +269,18 @@ def _changes_nothing(command: Command, words: list[str]) -> bool:
     """Return whether a command without a known verb only reads or prepares. Otherwise, its effect is unknown."""
     text = " ".join([command.name, *command.words[1:]])
     return bool(_PREPARATION.search(" ".join(words[:2])) or _WITHOUT_VERB.match(text))
+
+
+def _record_cloud_ssh(command: Command, words: list[str], context: JobContext) -> bool:
+    """Record the script of `gcloud compute ssh --command`. Return False for other commands."""
+    if [command.name, *words[:2]] != ["gcloud", "compute", "ssh"]:
+        return False
+    arguments = options.parse(command.words, frozenset({"--command", "--project"}))
+    if script := arguments.last("--command"):
+        client = replace(command, words=["ssh", "".join(words[2:3]), script])
+        cluster = arguments.last("--project") or context.actions.current.get("cluster", "")
+        ssh(client, context, cloud_credentials(command, context), cluster)
+    return bool(script)
 
 
 def _record_ssm_deployment(command: Command, words: list[str], context: JobContext) -> bool:

@@ -78,6 +78,8 @@ def record_commands(commands: list[Command], at: At, context: JobContext, record
         _record_inspection(commands, context, record)
         return
     details, end = _find_deployment(commands, context)
+    if details.get("images") and _loads_archive(context):
+        details |= _describe([], details["waits"]) | {"builds_image": True, "command": "load"}
     if details and _proves_health(commands[end:]):
         details["waits"] = "deployment"
     elif details and any(map(_may_wait, commands[end:])) and not (details["waits"] and commands[end - 1].fails):
@@ -113,6 +115,14 @@ def _record_inspection(commands: list[Command], context: JobContext, record: Cal
     if not waits:
         inspections.record_possible_wait(commands, context)
     server_checks.record_requests(commands, 0, context)
+
+
+def _loads_archive(context: JobContext) -> bool:
+    """Return whether a server loads the image of the run from an archive, and no registry is involved."""
+    jobs = (context.actions, *context.earlier_jobs.values())
+    commands = (command for clues in context.actions.clues.values() for command in clues.server_commands)
+    verbs = {word for command in commands if command.name in _CONTAINER_TOOLS for word in command.words[1:3]}
+    return "load" in verbs and "pull" not in verbs and not any(job.publishes or job.pushed_images for job in jobs)
 
 
 def _has_copied(context: JobContext) -> bool:
@@ -217,7 +227,8 @@ def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict
                 is_built = arguments.has("--build") or any(
                     _BUILDS.match(" ".join(each.words)) for each in commands[:number]
                 )
-                images = [] if is_built else _find_compose_images(arguments, commands[:number], context)
+                images = _find_compose_images(arguments, commands[:number], context)
+                images = [] if is_built and any(image.trace.kind == "unknown" for image in images) else images
                 waits = "deployment" if arguments.has("--wait") else ""
                 return _describe(images, waits) | {"builds_image": not images}, number
         elif command.name in {"docker", "podman"} and words[:1] == ["run"] and {"-d", "--detach"} & set(words):
