@@ -3,7 +3,7 @@
 import pytest
 
 from tests.test_hosted_deployments import action
-from tests.test_indirect_changes import KEY, PUSH
+from tests.test_indirect_changes import KEY, PUSH, by_job
 from tests.test_production_jobs import SERVER, job, step, write
 from tests.test_steps_around_deployments import CHECKOUT, results
 
@@ -60,3 +60,69 @@ def test_an_unread_script_with_a_registry_password_may_push_an_image(tmp_path):
     password = {"DOCKER_PASSWORD": "${{ secrets.DOCKER_PASSWORD }}"}
     write(tmp_path, {"deploy": job(CHECKOUT, step("python deploy.py", KEY), env=password)})
     assert results(tmp_path, "attestations.sbom_attested") == {"unknown"}
+
+
+def test_gcloud_runs_a_script_on_a_server(tmp_path):
+    write(tmp_path, {"deploy": job(step(f'gcloud compute ssh shop --command="{START}"', "GCP_KEY"))})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+@pytest.mark.parametrize(
+    ("start", "control"), [("docker run -d shop", "attestations.sbom_attested"), (START, "digests.deploy_by_digest")]
+)
+def test_an_archive_explains_only_its_own_image(tmp_path, start, control):
+    build = step("docker build -t shop .\ndocker save shop -o shop.tar", "")
+    write(tmp_path, {"deploy": job(build, over_ssh(f"docker load -i shop.tar\n{start}"))})
+    assert results(tmp_path, control) == {"fail"}
+
+
+def test_a_platform_pulls_the_tag_of_an_image_that_was_not_pushed_yet(tmp_path):
+    script = "docker build -t gcr.io/acme/shop:a .\ngcloud run deploy shop --image gcr.io/acme/shop:a"
+    write(tmp_path, {"deploy": job(step(script, "GCP_KEY"))})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+def test_the_public_address_reaches_the_previous_version_before_the_switch(tmp_path):
+    check = CHECK.replace("http://localhost:8080", "https://shop.example")
+    write(tmp_path, {"deploy": job(over_ssh(f"{START}\n{check}\nnginx -s reload"))})
+    assert results(tmp_path, "rollouts.watched") == {"unknown"}
+
+
+def test_compose_builds_nothing_without_a_build_section(tmp_path):
+    (tmp_path / "compose.yaml").write_text("services:\n  web:\n    image: ghcr.io/acme/shop:latest\n")
+    write(tmp_path, {"deploy": job(over_ssh("docker compose up -d --build"))})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "aws ecr put-image --repository-name shop --image-tag v1.2.3 --image-manifest $MANIFEST",
+        "az acr import --name acme --source acme.azurecr.io/shop:main --image shop:v1.2.3",
+        "gcloud container images add-tag gcr.io/acme/shop:main gcr.io/acme/shop:v1.2.3",
+    ],
+)
+def test_a_cloud_client_promotes_an_image(tmp_path, command):
+    write(tmp_path, {"release": job(step(command, KEY))}, on="workflow_dispatch")
+    assert results(tmp_path, "pipelines.scan_before_publish") == {"fail"}
+
+
+LATEST = step("docker build --push -t ghcr.io/acme/shop:latest .", "")
+
+
+def test_a_restart_pulls_the_mutable_tag(tmp_path):
+    write(tmp_path, {"deploy": job(LATEST, step("railway redeploy -y", "RAILWAY_TOKEN"))})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+def test_a_restart_pulls_the_image_of_another_workflow(tmp_path):
+    write(tmp_path, {"web": job(LATEST)}, file="web")
+    write(tmp_path, {"deploy": job(step("kubectl rollout restart deployment/shop", "KUBECONFIG"))})
+    assert results(tmp_path, "attestations.sbom_attested") == {"fail"}
+
+
+def test_production_pulls_an_image_that_is_no_release(tmp_path):
+    write(tmp_path, {"deploy": job(over_ssh(START))}, on="workflow_dispatch")
+    write(tmp_path, {"web": job(LATEST)}, file="web")
+    write(tmp_path, {"cli": job(step("docker build --push -t ghcr.io/acme/cli:v1.2.3 .", ""))}, "release", "cli")
+    assert by_job(tmp_path, "attestations.sbom_attested") == {"cli": "fail", "web": "fail"}

@@ -55,8 +55,10 @@ def test_the_file_or_an_input_of_an_unread_workflow_names_production(tmp_path, n
 
 
 def test_the_mode_of_pm2_names_no_environment(tmp_path):
-    write(tmp_path, {"deploy-staging": job(step("pm2 start app.js --env production", ""), **SERVER)})
-    assert statuses(tmp_path) == {"deploy-staging": "no"}
+    write(
+        tmp_path, {"deploy-staging": job(step("pm2 start app.js --env production", ""), **SERVER), "ship": PRODUCTION}
+    )
+    assert statuses(tmp_path)["deploy-staging"] == "no"
 
 
 @pytest.mark.parametrize("control", ["pipelines.production_manual_only", "duties.only_production_pipeline_deploys"])
@@ -84,3 +86,35 @@ def test_pull_requests_must_not_get_the_token_that_pushes_to_production(tmp_path
     write(tmp_path, {"deploy-production": job(PUSH, clone, commit)})
     write(tmp_path, {"test": job(CHECKOUT, step("pytest", "PAT"))}, on="pull_request", file="checks")
     assert by_job(tmp_path, "credentials.scoped")["test#PAT"] == "fail"
+
+
+@pytest.mark.parametrize(("branch", "expected"), [("release", "no"), ("main", "named")])
+def test_a_push_that_starts_the_production_job_is_no_deployment(tmp_path, branch, expected):
+    write(tmp_path, {"ship": PRODUCTION}, on={"push": {"branches": [branch]}})
+    write(
+        tmp_path, {"promote-production": job(CHECKOUT, step("git push origin release", ""))}, "workflow_dispatch", "go"
+    )
+    assert statuses(tmp_path)["promote-production"] == expected
+
+
+def test_a_login_is_no_change(tmp_path):
+    write(tmp_path, {"migration": job(step("supabase link --project-ref prod"))}, on="pull_request")
+    assert statuses(tmp_path) == {"migration": "no"}
+
+
+@pytest.mark.parametrize(
+    ("name", "event"), [("build-test", "push"), ("clean", {"pull_request": {"types": ["closed"]}})]
+)
+def test_the_name_of_a_job_does_not_hide_its_deployment(tmp_path, name, event):
+    write(tmp_path, {"production": job(step("flyctl deploy"))})
+    write(tmp_path, {name: job(step("flyctl deploy"))}, on=event, file="api")
+    assert statuses(tmp_path)[name] != "no"
+
+
+def test_the_cloud_key_that_pushes_the_production_image_is_a_production_credential(tmp_path):
+    login = action("aws-actions/configure-aws-credentials@v4", **{"aws-secret-access-key": "${{ secrets.PUSH_KEY }}"})
+    build = job(login, action("aws-actions/amazon-ecr-login@v2"), step("docker build --push -t $REGISTRY/shop:a .", ""))
+    deploy = job(step("helm upgrade shop . -n prod", "KUBECONFIG"), needs="build")
+    write(tmp_path, {"build": build, "deploy": deploy})
+    write(tmp_path, {"test": job(CHECKOUT, step("pytest", "PUSH_KEY"))}, on="pull_request", file="checks")
+    assert by_job(tmp_path, "credentials.scoped")["test#PUSH_KEY"] == "fail"

@@ -146,6 +146,20 @@ _of_others contains image if {
 	_is_meant(image, deployment, names)
 }
 
+# Production pulls the literal tag that another pipeline pushes.
+_of_others contains image if {
+	some deployment in _deployments
+	some setting in deployment.touch.images
+	setting.trace.kind == "tag"
+	some image in _pushed_in[data.lib.scope.repository_of(deployment.job)]
+	not _is_of_request(image)
+	some build in input.job[image.job].builds
+	build.at == image.at
+	some tag in build.tags
+	not contains(tag, "$")
+	setting.trace.text == concat(":", [image.image, tag])
+}
+
 _pushed_in[repository] contains image if {
 	some image in _pushed
 	repository := data.lib.scope.repository_of(image.job)

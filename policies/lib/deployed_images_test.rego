@@ -194,3 +194,10 @@ test_docker_hub_has_several_names if {
 	not data.lib.releases.other_image("index.docker.io/Acme/web", "acme/web")
 	data.lib.releases.other_image("docker.io/acme/web", "ghcr.io/acme/web")
 }
+
+test_the_server_loads_an_archive if {
+	touch := object.union(_deploy("prod", "", ""), {"tool": "ssh", "command": "load", "builds_image": true})
+	doc := _document({"o/r#ship/job": _job("o/r#ship", {"touches": [touch]})})
+	found := data.lib.deployed_images.built_by_tools with input as doc
+	{image.text | some image in found} == {"The server loads an image from an archive and deploys it"}
+}

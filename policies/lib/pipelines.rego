@@ -212,7 +212,7 @@ _with_other_purposes contains job.pipeline if {
 
 _is_own_build(field, touch) if {
 	field in {"builds", "publishes"}
-	touch.verb == "deploy"
+	touch.verb in {"change", "deploy"}
 }
 
 # Tests before the first change of a job are not smoke tests.

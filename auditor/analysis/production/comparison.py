@@ -64,6 +64,8 @@ class Repository(NamedTuple):
     """Whether no push starts a job that is named production."""
     branches: set[str]
     """The branches whose pushes start a job that is named production. "" stands for the default branch."""
+    deployed_branches: set[str]
+    """Those of these branches whose job deploys, and does not only migrate or push."""
     applications: set[str]
     """The names of the applications that only jobs which are named production change."""
     deployments: set[tuple[str, ...]]
@@ -109,6 +111,12 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         has_environment=any(change.job.context.environment for change in named),
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
+        deployed_branches={
+            name
+            for change in named
+            if change.touch.verb == "deploy" and change.touch.tool != "git"
+            for name in _list_pushed_branches(change.job)
+        },
         runs={(change.job.pipeline, change.job.condition) for change in deployments if change.status == "named"},
         applications={_find_application(change.touch, change.job) for change in named}
         - {""}
@@ -149,7 +157,7 @@ def compare_with_production(change: Change, others: Repository, scope: Scope) ->
     if change.status == "unexplained":
         has_other_key = bool(others.credentials) and others.credentials.isdisjoint(list_credentials(touch, job))
         return "apart" if others.has_named and has_other_key else "question"
-    if change.status == "named" and _find_pushed_branch(touch, job) in others.branches - _list_pushed_branches(job):
+    if change.status == "named" and _find_pushed_branch(touch, job) in others.deployed_branches:
         return "apart"  # the push only starts a production job, whose approval counts
     if change.status == "named" and _precedes_production(touch, job, others):
         return "question"

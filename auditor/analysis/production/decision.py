@@ -33,6 +33,7 @@ from auditor.analysis.production.comparison import (
     find_assumption,
 )
 from auditor.analysis.production.declared import list_targets, on_production
+from auditor.analysis.production.named_deployments import mark_deploying_restarts
 from auditor.analysis.production.names import (
     ends_with_other_environment,
     is_platform_namespace,
@@ -157,6 +158,8 @@ def _complete_jobs(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope
     limit_unread_steps(jobs, has_deployment=has_deployment)
     for job in jobs if has_deployment else ():  # the code in their modules is usually a helper
         job.context.actions.package_deployments.clear()
+    if not has_deployment:
+        mark_deploying_restarts(jobs)
     ask_about_images(jobs)
     production = {job.pipeline for job in jobs if _may_change_production(job, scope)}
     if not has_declared_targets(scope):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Literal
 
 from msgspec.structs import replace
@@ -16,6 +17,7 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.commands import servers
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
+from auditor.analysis.steps.implied_images import mark_restarts
 from auditor.model.facts.actions import Platform, Touch
 from auditor.readers.text.regex import compile_lazily
 
@@ -119,3 +121,10 @@ def _is_named(touch: Touch, job: JobSigns) -> bool:
         if names_deployment(name):
             return True
     return False
+
+
+def mark_deploying_restarts(jobs: Sequence[JobSigns]) -> None:
+    """Record restarts of Pods as deployments if any pipeline moves a tag. The repository has no other deployment."""
+    if any(publish.tag_kind == "moving" for job in jobs for publish in job.context.actions.publishes):
+        for job in (job for job in jobs if any(map(names_deployment, [*job.names, *job.pipeline_names]))):
+            mark_restarts(job.context.actions, ())

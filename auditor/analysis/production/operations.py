@@ -8,6 +8,11 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.changes import Change
 from auditor.analysis.production.purposes import names_deployment, names_publication
+from auditor.readers.text.regex import compile_lazily
+
+_OPERATION = compile_lazily(
+    r"(?i)(?<![a-z])(?:clone|cron|data|dump|export|import|ingest|metrics|ops|reports?|scan|scrape|transfer)(?![a-z])"
+)
 
 
 def mark_operations(production: Sequence[Change]) -> None:
@@ -20,7 +25,7 @@ def mark_operations(production: Sequence[Change]) -> None:
 
 
 def _is_operation(change: Change) -> bool:
-    """Return whether only people or schedules start an unknown command, and neither a name nor a build shows a release."""
+    """Return whether a schedule or a name shows that an unknown command is an operation, and nothing shows a release."""
     touch, job = change.touch, change.job
     clues, actions = job.clues(touch.at), job.context.actions
     if not touch.unread or touch.platform or touch.images or touch.builds_image or job.is_unread_deployment:
@@ -29,4 +34,5 @@ def _is_operation(change: Change) -> bool:
     if is_built or any(check.of == "build" for check in actions.checks) or set(job.causes) - {"manual", "schedule"}:
         return False
     names = [touch.tool, *clues.arguments, *clues.titles, *job.names, *job.pipeline_names]
-    return not any(names_deployment(name) or names_publication(name) for name in names)
+    is_release = any(names_deployment(name) or names_publication(name) for name in names)
+    return not is_release and ("schedule" in job.causes or any(map(_OPERATION.search, names)))

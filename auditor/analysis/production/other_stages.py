@@ -15,10 +15,9 @@ from auditor.analysis.production.names import (
     names_stage,
 )
 from auditor.analysis.production.purposes import (
-    names_deployment,
     names_documentation_site,
     names_pull_request,
-    names_test,
+    names_test_suite,
     stages_of_arguments,
     stages_of_name,
     stages_of_title,
@@ -46,7 +45,7 @@ def is_side_job(job: JobSigns) -> bool:
     return (
         any(map(_EARLY_STAGE.search, names))
         or publishes_documentation(job)
-        or (all(map(names_test, job.names)) and not (job.has_gate or any(map(names_deployment, job.names))))
+        or (all(map(names_test_suite, job.names)) and not job.has_gate)
         or (is_for_features and not job.has_gate)
         or (not job.context.environment and names_other_environment(job.default_branch))
     )
@@ -70,8 +69,7 @@ def is_shared_staging(touch: Touch, job: JobSigns) -> bool:
         return False
     words = job.clues(touch.at).arguments
     if "pull_request" not in job.causes:
-        is_known = all(image.trace.kind != "unknown" for image in touch.images)
-        return is_known and any(map(names_stage, [*job.names, *job.pipeline_names])) and job.is_elsewhere(touch.at)
+        return any(map(names_stage, [*job.names, *job.pipeline_names])) and job.is_elsewhere(touch.at)
     is_literal = not (touch.unread or touch.cluster or any("$" in word for word in words))
     return is_literal and any(names_stage(word) for word in words if word[:1] != "-")
 

@@ -145,6 +145,12 @@ def names_test(title: str) -> bool:
     return not _CONJUNCTION.search(title) and not {"e2e", "test", "tests"}.isdisjoint(_words(title))
 
 
+def names_test_suite(name: str) -> bool:
+    """Return whether a name consists of words for tests, as `integration-tests` does."""
+    words = set(_words(name)) - {"run", "yaml", "yml"}
+    return bool(words) and words <= {"acceptance", "e2e", "integration", "regression", "smoke", "test", "tests"}
+
+
 def names_maintenance(text: str) -> bool:
     """Return whether a command or title names a change that is no deployment, such as a migration."""
     is_named = not _MAINTENANCE.isdisjoint(_words(text)) or "maintenance mode" in " ".join(_words(text))
@@ -183,7 +189,7 @@ def names_image_cleanup(title: str, arguments: Iterable[str]) -> bool:
 
 def names_cleanup(title: str) -> bool:
     """Return whether a title names only the removal of something."""
-    is_named = not {*_CLEANUP, "clean", "destroy", "teardown"}.isdisjoint(_words(title))
+    is_named = not {*_CLEANUP, "clean", "destroy", "teardown", "uninstall"}.isdisjoint(_words(title))
     return is_named and not _CONJUNCTION.search(title)
 
 

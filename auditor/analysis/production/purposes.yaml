@@ -16,9 +16,9 @@ other_work: [
   deps, describe, diff, doctor, download, dry, e2e, eslint, fetch, fmt, format, generate, get, govulncheck, health,
   healthcheck, heartbeat, i18n, init, install, issue, issues, jest, label, labeler, lighthouse, lint, list, login,
   logout, logs, metadata, mutation, notification, notifications, notify, pack, ping, plan, playwright, pytest, read,
-  readme, renovate, report, rspec, sast, scan, semgrep, sentry, setup, sign, slack, smoke, snyk, sourcemaps, stale,
-  status, stryker, summary, synth, test, tests, translate, translations, triage, trivy, typecheck, validate, verify,
-  version, vitest, wait, welcome, whoami, zizmor,
+  readme, renovate, report, rspec, sast, scan, scanning, semgrep, sentry, setup, sign, slack, smoke, snyk, sourcemaps,
+  stale, status, stryker, summary, synth, test, tests, translate, translations, triage, trivy, typecheck, validate,
+  verify, version, vitest, wait, welcome, whoami, zizmor,
 ]
 
 # Words that name a change without a new version. Controls about deployments do not apply to it.

@@ -12,6 +12,7 @@ from auditor.analysis.production.declared import find_job_declaration, remove_va
 from auditor.analysis.production.names import production_counterparts
 from auditor.analysis.production.purposes import (
     Stage,
+    names_cleanup,
     names_deployment,
     names_documentation,
     names_manual,
@@ -218,6 +219,12 @@ class JobSigns(Struct, kw_only=True):
         """The kinds of environments that the names of the job indicate, or else those of its pipeline."""
         return _unite(map(stages_of_title, self.names)) or _unite(map(stages_of_title, self.pipeline_names))
 
+    def _may_remove(self, at: At) -> bool:
+        """Return whether the command at a location removes something, or is not understood."""
+        is_known = any(touch.at == at and not touch.unread for touch in self.context.actions.touches)
+        words = self.clues(at).arguments[:5]
+        return any(map(names_cleanup, words)) or not (is_known or any(map(names_deployment, words)))
+
     def find_stage(self, at: At, *, has_unknown_value: bool = False) -> Stage | None:
         """Return the kind of environment that the command at a location, or the names around it, indicate.
 
@@ -226,6 +233,8 @@ class JobSigns(Struct, kw_only=True):
         """
         clues = self.clues(at)
         arguments = [_COMPARISON.sub("", word) for word in clues.arguments] if self.is_for_requests else clues.arguments
+        if "pm2" in arguments[:2] and self.named_stages == {"other"}:  # staging also runs Node.js in this mode
+            arguments = [word for word in arguments if word != "production"]
         credentials = [stages_of_secret(name) for name in clues.credentials]
         doubtful: set[Stage] = {"other"} if has_unknown_value or _has_counterpart(clues.variants) else set()
         choices = (
@@ -246,7 +255,7 @@ class JobSigns(Struct, kw_only=True):
             _agree(list(map(stages_of_name, self.branches))),
             set() if len(_unite(credentials)) > 1 else _agree(credentials),
             _agree(list(map(stages_of_name, self.tags))),
-            {"other"} if self.removes_previews else set(),
+            {"other"} if self.removes_previews and self._may_remove(at) else set(),
         ]
         decided = next((stages for stages in levels if len(stages) == 1), None)
         return min(decided) if decided else "production" if any(levels) else None

@@ -41,7 +41,7 @@ from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Touch, UnknownCommand
+from auditor.model.facts.actions import ImageSetting, Touch, Trace, UnknownCommand
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
@@ -60,6 +60,7 @@ _LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _IMAGES = compile_lazily(r"(?i)docker|container|image")
+_FOR_KUBERNETES = compile_lazily(r"(?:gke|k8s|kube)[\w-]*$")
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
 _FOLDER = compile_lazily(r"(?<![\w-])deploy\w{0,5}/")
 _WORKFLOWS = "/.github/workflows/"
@@ -100,12 +101,8 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
         return []
     if not changes and job.has_own_runner:
         local = _find_local_deployments(job, has_deployment=any(step.deploys for step in steps))
-        if any(
-            step.effect.command == "docker" for step in local
-        ):  # the other commands prepare or expose the containers
-            steps = [step for step in steps if names_deployment(step.effect.command) and not step.effect.runs]
-            return [*(step for step in steps if step.deploys), *local]
-        steps += local
+        starts = {tuple(job.clues(step.effect.at).titles) for step in local if step.effect.command == "docker"}
+        steps = [step for step in steps if not _accompanies_start(step.effect, starts, job)] + local
     if changes:  # a migration script that was not read explains only its own command
         known = [touch for touch in changes if touch.command is not None]
         steps = [step for step in steps if step.effect.command not in actions.migration_scripts]
@@ -126,6 +123,13 @@ def _find_local_deployments(job: JobSigns, *, has_deployment: bool) -> list[Unre
     may_pull = not actions.uploads and (is_named or not actions.checkouts)  # other jobs update only their checkout
     changes = [each for each in actions.local_changes if each not in containers and (may_pull or each.command != "git")]
     return [UnreadStep(effect, ["" if is_named else _RUNNER], is_named) for effect in changes[-1:]]
+
+
+def _accompanies_start(effect: UnknownCommand, starts: set[tuple[str, ...]], job: JobSigns) -> bool:
+    """Return whether a command only prepares or exposes containers. `starts`: the titles of the steps that start them."""
+    is_start = any(each.at == effect.at for each in job.context.actions.local_changes)
+    has_own_purpose = names_deployment(effect.command) or _names_production(effect, job)
+    return tuple(job.clues(effect.at).titles) in starts and (is_start or not has_own_purpose)
 
 
 def _skip_secret_reading(effects: list[UnknownCommand], job: JobSigns) -> list[UnknownCommand]:
@@ -190,7 +194,11 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
             is_built = not clues.images and (
                 clues.has_dockerfile or builds_image(tool, clues.arguments, effect.at, context)
             )
-            details |= {"images": clues.images, "builds_image": is_built}
+            manifests = ImageSetting(
+                key="image", form="reference", trace=Trace(kind="unknown", text=tool), at=effect.at
+            )
+            images = clues.images or ([manifests] if _FOR_KUBERNETES.match(tool) else [])
+            details |= {"images": images, "builds_image": is_built}
         count = len(context.actions.touches)
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)
         if verb == "deploy":

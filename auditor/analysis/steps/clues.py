@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from itertools import pairwise, takewhile
+from itertools import takewhile
 
 from auditor.analysis.steps.commands.servers import note_containers
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
@@ -52,9 +52,7 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
 
 
 def _skip_tasks(words: list[str]) -> list[str]:
-    """Return the words without the tasks and modes that resemble environments, as in `nix develop`."""
-    if "pm2" in words[:2]:  # `--env production` selects the mode of Node.js, which staging also uses
-        return [word for previous, word in pairwise(["", *words]) if (previous, word) != ("--env", "production")]
+    """Return the words without the tasks of a build tool that resemble environments, as in `nix develop`."""
     if _BUILD_TOOLS.isdisjoint(word.removeprefix("./") for word in words[:2]):
         return words
     tasks = list(takewhile(lambda word: not word.startswith("-") and "deploy" not in word.lower(), words))

@@ -58,6 +58,8 @@ def record_touch(
     """
     if tool in _CLUSTER_TOOLS and _is_in_own_cluster(cluster, context):
         return
+    if images and not unread and tool != "docker":
+        images = [_trace_as_pulled(image, context) for image in images]
     mark_verified_images(images or (), context)
     for credential in credentials or [""]:
         touch = Touch(
@@ -87,6 +89,12 @@ def record_touch(
             if verb == "deploy" and not unread:
                 probes = context.actions.probes
                 probes[:] = [replace(probe, precedes=[*(probe.precedes or ()), at]) for probe in probes]
+
+
+def _trace_as_pulled(image: ImageSetting, context: JobContext) -> ImageSetting:
+    """Return an image as another machine resolves it. That machine pulls the tag, even if the job has built it."""
+    is_local = image.trace.kind == "build" and image.trace.text in map(remove_marks, context.actions.local_images)
+    return replace(image, trace=Trace(kind="tag", text=image.trace.text)) if is_local else image
 
 
 def image_setting(command: Command, word: str, key: str, value: str, context: JobContext) -> ImageSetting | None:

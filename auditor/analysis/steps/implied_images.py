@@ -286,12 +286,10 @@ def _add_pulled_images(actions: Actions, earlier_jobs: Collection[Actions]) -> N
     has_mutable_tag = any(publish.tag_kind in {"moving", "other"} for publish in publishes)
     may_move_tag = has_mutable_tag or any(job.possible_pushes for job in (*earlier_jobs, actions))
     deployments = [touch for job in (*earlier_jobs, actions) for touch in job.touches if touch.verb == "deploy"]
+    if may_move_tag:
+        mark_restarts(actions, deployments)
     for index, touch in enumerate(actions.touches):
-        if touch.verb == "change" and touch.tool == "kubectl" and touch.at in actions.fetched.restarts:
-            if may_move_tag and not any(_has_same_target(touch, other) for other in deployments):
-                actions.touches[index] = replace(touch, verb="deploy", command="restart")
-                mark_later_probes(touch.at, actions)
-        elif (
+        if (
             touch.verb == "deploy"
             and publishes
             and _pulls_unnamed_image(touch, actions, has_mutable_tag=has_mutable_tag)
@@ -305,6 +303,15 @@ def _add_pulled_images(actions: Actions, earlier_jobs: Collection[Actions]) -> N
             traces = [Trace(kind="tag", text=text[:300]) for text in sorted(references & values)]
             images = [ImageSetting(key="image", form="reference", trace=trace, at=touch.at) for trace in traces]
             actions.touches[index] = replace(touch, images=images)
+
+
+def mark_restarts(actions: Actions, deployments: Collection[Touch]) -> None:
+    """Record each restart of Pods as a deployment, unless one of `deployments` has its target."""
+    for index, touch in enumerate(actions.touches):
+        is_restart = touch.verb == "change" and touch.tool == "kubectl" and touch.at in actions.fetched.restarts
+        if is_restart and not any(_has_same_target(touch, other) for other in deployments):
+            actions.touches[index] = replace(touch, verb="deploy", command="restart")
+            mark_later_probes(touch.at, actions)
 
 
 def _add_passed_tags(actions: Actions, earlier_jobs: Collection[Actions]) -> None:

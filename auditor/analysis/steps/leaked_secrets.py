@@ -38,10 +38,11 @@ _PLAIN = compile_lazily(
 )
 _IDENTIFIER = compile_lazily(
     r"(?:CLIENT|TENANT|PROJECT|ACCOUNT|KEY|SUBSCRIPTION|APP|CHAT|TEAM|ORG|SITE|ZONE|ROOM)_?ID$"
-    r"|PUBLIC|^(?:REACT_APP|VITE)_|(?:^|_)PROJECT(?:$|_REF(?:_DEV|_PROD|_PRODUCTION|_STAGING)?$)|ROLE_ARN$"
-    r"|^(?!.*SECRET).*ACCESS_KEY_ID_|(?:CAPTCHA|TURNSTILE)_(?:V\d_)?SITE_?KEY(?:_V\d|_PROD|_PRODUCTION)?$",
+    r"|PUBLIC|^(?:REACT_APP|VITE)_|(?:^|_)PROJECT(?:_REF)?$|ROLE_ARN$"
+    r"|^(?!.*SECRET).*ACCESS_KEY_ID_|(?:CAPTCHA|TURNSTILE)_(?:V\d_)?SITE_?KEY(?:_V\d)?$",
     re.IGNORECASE,
 )
+_STAGE_SUFFIX = compile_lazily(r"(?i)_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST)$")
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"
@@ -87,6 +88,7 @@ ALL_SECRETS = "toJSON(secrets)"
 _ALL_SECRETS = compile_lazily(r"(?i)\$\{\{ ?toJSON\( ?secrets ?\)")
 _CHAT_HOOK = compile_lazily(r"(?i)(?:SLACK|TEAMS|DISCORD|MATTERMOST|CHAT)\w*HOOK(?!\w*(?:KEY|SECRET|TOKEN))")
 _URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://")
+_NEXT_ASSIGNMENT = compile_lazily(r",(?=[A-Z_]{1,80}=)")
 _HOOK = compile_lazily(r"SLACK|TEAMS|DISCORD|HOOK|MATTERMOST|GOOGLE_CHAT|NOTIF|ALERT", re.IGNORECASE)
 _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
@@ -94,7 +96,7 @@ _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 @partial(cache_short_texts, entries=4096, length=200)
 def is_public_name(name: str) -> bool:
     """Return whether the name of a secret suggests a public value, such as a user name, an address or an ID."""
-    return _PLAIN.search(name) is not None or _IDENTIFIER.search(name) is not None
+    return _PLAIN.search(name) is not None or _IDENTIFIER.search(_STAGE_SUFFIX.sub("", name)) is not None
 
 
 @partial(cache_short_texts, entries=4096, length=200)
@@ -276,7 +278,8 @@ def exposure_type(word: str, words: list[str], index: int, secret: str) -> str:
     )
     if addressed or _CHAT_HOOK.search(secret):
         return "webhook" if _HOOK.search(secret) else "url"
-    return "url" if _URL.search(word) else "argument"
+    values = [value for value in _NEXT_ASSIGNMENT.split(word) if secret in value] or [word]
+    return "url" if any(map(_URL.search, values)) else "argument"
 
 
 def _shorten(command: str, secret: str, exposure: str) -> str:

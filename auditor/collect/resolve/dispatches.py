@@ -15,7 +15,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.production.purposes import names_deployment, stages_of_title
+from auditor.analysis.production.purposes import names_deployment, names_test_suite, stages_of_title
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
@@ -29,9 +29,6 @@ from auditor.model.record import container_of, prefixes
 from auditor.readers.text.regex import compile_lazily
 
 _RECEIVED = compile_lazily(r"\b(?:inputs|client_payload)(?:\.[\w-]+)*\.([\w-]+)")
-_TESTS = compile_lazily(
-    r"(?i)(?:run[ _-])?(?:(?:acceptance|e2e|integration|regression|smoke|tests?)[ _-]?){1,3}(?:\.ya?ml)?"
-)
 _TRACED = frozenset({"build", "check", "promotion"})
 
 
@@ -235,7 +232,7 @@ def _suggests_deployment(job: Job, dispatch: Dispatch) -> bool:
     names = (dispatch.name, dispatch.repository, job.name, job.pipeline.partition("#")[2])
     if {stage for name in names for stage in stages_of_title(name)} == {"other"} and not dispatch.environment:
         return False
-    if _TESTS.fullmatch(dispatch.name):
+    if names_test_suite(dispatch.name):
         return False
     has_payload = bool(dispatch.values or dispatch.environment or job.environment) or "$" in dispatch.name
     return has_payload or any(suggests_deployment(name) or names_deployment(name) for name in names)

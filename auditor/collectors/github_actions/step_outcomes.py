@@ -26,6 +26,7 @@ _FAILS = compile_lazily(r"(?:\A|[\n;])\s*exit [1-9]\d?\s*\Z")
 _SUCCEEDS = compile_lazily(r"\bexit(?: 0\b| \$|\s*(?:[\n;]|\Z))")
 _SAVED = compile_lazily(r'(?m)^echo "?([\w-]+)=\$\{?(\w+)\}?"? *>> *"?\$\{?GITHUB_OUTPUT')
 _ONLY_REPORTS = compile_lazily(r"\s*(?:$|[#{}]|(?:cat|echo|else|fi|head|ls|printf|set|tail)\b|if \[|\w+=(?:\d|\$\?))")
+_ONLY_WAITS = compile_lazily(r"(?:(?:echo|sleep) [^\n;&|>]*(?:\n|$))+")
 _SETS_FAILED = compile_lazily(r"\s*core\.setFailed\(")
 _DELIVERS = compile_lazily(r"(?i)deploy|publish|release|migrat|\b(?:apply|push|ssh|tag|upgrade)\b")
 
@@ -88,13 +89,16 @@ def is_failure_raised(step: Step, later_steps: Iterable[Step], lookup: Lookup) -
         is_retry = _is_retry(later, step, attempts, lookup)
         if later.continue_on_error is None and (is_retry or _raises_failure(later, step.id, lookup)):
             return True
-        attempts |= {later.id} if is_retry else set()
+        if is_retry:
+            attempts.add(later.id)
+        elif later.run is None or not _ONLY_WAITS.fullmatch(later.run.text):
+            attempts.clear()  # after a checkout, the same command is a rollback
     return False
 
 
 def _is_retry(later: Step, step: Step, attempts: set[str], lookup: Lookup) -> bool:
     """Return whether a later step repeats a step whenever all attempts so far have failed."""
-    if later.condition is None or _describe_work(later) != _describe_work(step):
+    if later.condition is None or _describe_work(later, lookup) != _describe_work(step, lookup):
         return False
     names = set(_OUTCOME.findall(later.condition.text))
     earlier = _OUTCOME.findall(step.condition.text) if step.condition is not None else []
@@ -102,9 +106,9 @@ def _is_retry(later: Step, step: Step, attempts: set[str], lookup: Lookup) -> bo
     return bool(names & attempts) and names <= {*attempts, *earlier} and _is_certain(failed, lookup)
 
 
-def _describe_work(step: Step) -> list[object]:
+def _describe_work(step: Step, lookup: Lookup) -> list[object]:
     settings = [{name: text.text for name, text in each.items()} for each in (step.inputs, step.env)]
-    return [*(each.text for each in (step.run, step.uses) if each is not None), *settings]
+    return [*(each.text for each in (step.run, step.uses, lookup.folder_of(step)) if each is not None), *settings]
 
 
 def _raises_failure(step: Step, failed: str, lookup: Lookup) -> bool:

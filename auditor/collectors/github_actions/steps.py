@@ -184,6 +184,8 @@ class StepReader(Struct, kw_only=True):
             note_unexplained_key(step, lookup, self.context, counts)
         if handles_failure:  # the step does not run after a successful deployment
             del actions.probes[counts["probes"] :]
+            if actions.touches:
+                del actions.checks[counts["checks"] :]
         elif len(actions.probes) == counts["probes"]:
             record_named_step(actions.unknown_effects[unknown_count:], self.context)
         actions.current |= {"folder": outer_folder, STEP_NAME: outer_name}

@@ -54,6 +54,7 @@ _CONTAINERS = compile_lazily(
     r"|(?<![a-z])(?:acr|aks|ecr|ecs|eks|gke|tags?)(?![a-z])"
 )
 _BESIDE_DEPLOYMENT = compile_lazily(r"(?i)(?<![a-z])(?:pre|post|before|after)[ _-]deploy")
+_TARGET_INPUT = compile_lazily(r"(?i)(?:app|application|cluster|namespace|service)(?:[_-]?name)?")
 _IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
 _TEXT_CHECK = compile_lazily(
     r"(?i)(?<![a-z])titles?(?![a-z])|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
@@ -169,7 +170,9 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     hint = f"{node.hint} {suggest_declaration(workflow, node.job.inputs, {})}".strip()
     texts = [file_name, *job.names, *node.job.inputs, *secrets]
     stages = stages or {stage for name in job.choices for stage in stages_of_name(name)}
-    stages = stages or stages_of_arguments(text.text for text in node.job.inputs.values() if "$" not in text.text)
+    stages = stages or stages_of_arguments(
+        text.text for name, text in node.job.inputs.items() if _TARGET_INPUT.fullmatch(name) and "$" not in text.text
+    )
     is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
     is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"

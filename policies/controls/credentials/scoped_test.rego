@@ -255,7 +255,7 @@ test_fail_staging_image_with_the_password_of_the_registry if {
 	count(_other("build", [], {"publishes": [{"for_stage": true}]}, password)) == 1
 	count(_other("build", [], {"publishes": [{"for_stage": true}, {}]}, password)) == 0
 	staging := data.lib.sample_test.deploy("stage", data.lib.sample_test.built)
-	count(_other("build", [], {"pipeline": "o/r#qa.yml", "publishes": [{}], "touches": [staging]}, password)) == 1
+	count(_other("build", [], {"pipeline": "o/r#qa", "publishes": [{}], "touches": [staging]}, password)) == 1
 }
 
 test_fail_tests_before_the_deployment if {

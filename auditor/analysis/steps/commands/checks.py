@@ -338,6 +338,8 @@ def _check_kinds(name: str, words: list[str]) -> list[str]:
         return ["tests"]
     if (name in _INSTALLERS and plain[:1] == ["install"]) or [name, *words[:1]] == ["bundle", "check"]:
         return []  # only the dependencies
+    if [name, *plain[:1]] == ["go", "install"] and "@" in "".join(plain[1:]):
+        return []  # a tool
     if [name, *words[:1]] == ["dotnet", "test"]:
         is_built = any(word in {"--no-build", "--test-modules"} or word.endswith((".dll", ".exe")) for word in words)
         return ["tests"] if is_built else ["tests", "build"]

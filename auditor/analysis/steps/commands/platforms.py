@@ -337,12 +337,8 @@ def find_images(command: Command, words: list[str], target: Target, context: Job
         is_file = words[1:2] == ["deploy"]
         images = task_definitions.find_images(definition, command, context) if is_file else context.actions.task_images
         return images or [manifests.unknown_setting(definition, command)]
-    if (
-        words[:3] == ["run", "services", "replace"]
-        or words[:2] == ["container", "create"]
-        or words[:1] == ["lightsail"]
-    ):
-        return [manifests.unknown_setting("".join(words[3:4]) or "its template", command)]
+    if words[:3] == ["run", "services", "replace"] or words[:2] == ["container", "create"]:
+        return [manifests.unknown_setting("".join(words[3:4]) or "--file", command)]
     parameters = _list_parameters(command) if target.platform == "other" else []
     settings = (terraform_variables.variable_setting(*parameter, command, context) for parameter in parameters)
     return [setting for setting in settings if setting is not None]

@@ -218,7 +218,6 @@ def cloud(command: Command, context: JobContext) -> None:
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     if verb == "observe" and command.is_polled and not is_waiter:
         platforms.note_polling(command, context)
-    cloud_registries.record_promotion(command, context)
     platforms.note_preparation(command, words, context)
     platforms.note_default_target(command, context)
     references = arguments.all(*sorted(_IMAGE_OPTIONS))
@@ -259,8 +258,9 @@ def cloud(command: Command, context: JobContext) -> None:
 
 
 def _note_service(command: Command, words: list[str], context: JobContext) -> None:
-    """Record how a change affects the other deployments of its job. `words`: its positional arguments."""
+    """Record how a change affects the images and other deployments of its job. `words`: its positional arguments."""
     if words:
+        cloud_registries.record_promotion(command, context)
         platforms.note_changed_service(command, words[0], context)
         platforms.note_swap(command, words, context)
 

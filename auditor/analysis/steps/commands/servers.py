@@ -28,6 +28,7 @@ from auditor.readers.text.regex import compile_lazily
 _IMAGE = compile_lazily(r"""(?m)(?:^[ \t]+|\{ ?)image:[ \t]*["']?([^\s"'#,]+)""")
 _BUILD = compile_lazily(r"(?m)^[ \t]+build:")
 _BUILDS = compile_lazily(r"docker[ -]compose(?: -\S+ \S+)* build(?: -\S+)*$")
+_GETS_IMAGE = compile_lazily(r"(?:docker|podman)(?: image|[ -]compose(?: -\S+ \S+)*)? (load|pull)(?: |$)")
 _CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
 _WRITES_FILES = compile_lazily(
     r"(?:\[\[?|:|apt(?:-get)?|asdf|awk|cat|cd|chgrp|chmod|chown|cp|date|echo|export|false|find|git|grep|gzip|head|hugo|ln"
@@ -59,9 +60,10 @@ _BACKING_SERVICE = compile_lazily(
     r"|rabbitmq|redis|valkey)(?:-server)?(?:\.service)?"
 )
 _PROXY = compile_lazily(r"(?:caddy|haproxy|nginx|traefik)(?:\.service)?")
+_LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1):(?!80\b|443\b)")
 _ENDS_SWITCH = compile_lazily(
     r"(?:caddy|nginx|rm|sed|tee|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}(?: builder| container| image)?"
-    r" (?:down|port|prune|rm|rmi|stop))(?: |$)|.* (?:reload|restart|up -d) (?:caddy|haproxy|nginx)$|.* nginx (?:-t|(?:-s )?reload)$"
+    r" (?:down|port|prune|rm|rmi|stop))(?: |$)|.* (?:reload|restart) (?:caddy|haproxy|nginx)$|.* nginx (?:-t|(?:-s )?reload)$"
 )
 """Commands that route requests to a version that already runs, or remove the previous one."""
 
@@ -78,7 +80,7 @@ def record_commands(commands: list[Command], at: At, context: JobContext, record
         _record_inspection(commands, context, record)
         return
     details, end = _find_deployment(commands, context)
-    if details.get("images") and _loads_archive(context):
+    if details.get("images") and _loads_archive(commands[:end], details["images"], context):
         details |= _describe([], details["waits"]) | {"builds_image": True, "command": "load"}
     if details and _proves_health(commands[end:]):
         details["waits"] = "deployment"
@@ -117,12 +119,15 @@ def _record_inspection(commands: list[Command], context: JobContext, record: Cal
     server_checks.record_requests(commands, 0, context)
 
 
-def _loads_archive(context: JobContext) -> bool:
-    """Return whether a server loads the image of the run from an archive, and no registry is involved."""
+def _loads_archive(commands: list[Command], images: list[ImageSetting], context: JobContext) -> bool:
+    """Return whether a server loads the images that it starts from an archive, and no registry is involved."""
+    verbs = {match[1] for command in commands if (match := _GETS_IMAGE.match(" ".join(command.words[:8])))}
     jobs = (context.actions, *context.earlier_jobs.values())
-    commands = (command for clues in context.actions.clues.values() for command in clues.server_commands)
-    verbs = {word for command in commands if command.name in _CONTAINER_TOOLS for word in command.words[1:3]}
-    return "load" in verbs and "pull" not in verbs and not any(job.publishes or job.pushed_images for job in jobs)
+    if verbs != {"load"} or any(job.publishes or job.pushed_images for job in jobs):
+        return False
+    built = {build.image for job in jobs for build in job.builds}
+    names = [split(image.trace.text)[0] for image in images if image.trace.kind != "unknown"]
+    return all("/" not in name or name in built or _is_product(name) for name in names)
 
 
 def _has_copied(context: JobContext) -> bool:
@@ -153,6 +158,8 @@ def _proves_health(commands: list[Command]) -> bool:
     requests = server_checks.list_requests(commands)
     handlers = {handler for request in requests for handler in request.on_failure}
     changes = [number for number, each in enumerate(commands, 1) if each not in handlers and _may_start(each)]
+    if all(_LOOPBACK.search(" ".join(request.words)) for request in requests):  # they do not pass the proxy
+        changes = [number for number in changes if not _ENDS_SWITCH.match(" ".join(commands[number - 1].words[:16]))]
     later = commands[max(changes, default=0) :]
     return any(map(server_checks.proves_health, server_checks.list_requests(later))) or inspections.requires_health(
         later
@@ -160,8 +167,6 @@ def _proves_health(commands: list[Command]) -> bool:
 
 
 def _may_start(command: Command) -> bool:
-    if _ENDS_SWITCH.match(" ".join(command.words[:16])):
-        return False
     return not server_checks.starts_nothing(command) and not server_checks.list_requests([command])
 
 

@@ -17,6 +17,7 @@ _TOOL_IMAGE = compile_lazily(r"(?:gcr\.io/(?:cloud-builders|k8s-skaffold|kaniko-
 """An image whose entrypoint is the program of the same name."""
 _SDK_IMAGES = ("/cloud-sdk", "/google-cloud-cli")
 _SUBSTITUTION = compile_lazily(r"\$\$|\$\{(\w+)\}|\$(\w+)")
+_ERREXIT = compile_lazily(r"(?:#!|-|\S*sh )(?:.*-)?[a-z]*e[a-z]*(?:\s|$)")
 _SPECIAL = compile_lazily(r'["\\`]')
 
 
@@ -38,7 +39,7 @@ def read_tasks(call: Call) -> list[Task] | None:
             _read_commands(step, file, values),
             join(folder, _fill(step.text_at("dir"), values)),
             values | _parse_pairs(_fill(text, values) for text in step.texts_at("env")),
-            errexit=any(word.startswith("-") and "e" in word for word in step.texts_at("args")[:-1]),
+            errexit=_ERREXIT.match(step.text_at("script") or " ".join(step.texts_at("args")[:-1])) is not None,
             ignores_failure=is_async or bool(step.boolean_at("allowFailure") or step.get("allowExitCodes")),
         )
         for step in build.children("steps")
