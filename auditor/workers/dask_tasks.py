@@ -15,7 +15,20 @@ from auditor.workers.calls import call
 SAME_IMAGE = (
     "Install the same build of `auditor` with the extra `dask` on all workers, such as from one container image."
 )
-_READERS = ("dulwich", "helm-python-sdk", "msgspec", "pgparse", "pyyaml", "sqlglot", "tree-sitter", "tree-sitter-ruby")
+_READERS = (
+    "dulwich",
+    "helm-python-sdk",
+    "msgspec",
+    "pgparse",
+    "pyyaml",
+    "sqlglot",
+    "tree-sitter",
+    "tree-sitter-c-sharp",
+    "tree-sitter-elixir",
+    "tree-sitter-php",
+    "tree-sitter-ruby",
+    "tree-sitter-typescript",
+)
 """Packages whose version can change the evidence."""
 
 
