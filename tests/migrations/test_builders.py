@@ -179,4 +179,4 @@ def test_actions_are_applied_in_the_order_of_execution(collect):
 
 def test_a_new_migration_is_unknown_although_a_released_one_calls_the_same_helper(collect):
     _, gaps = release_and_add(collect, "tidy('a')", "tidy('users')")
-    assert [(gap.path, gap.line) for gap in gaps] == [("o/r/migrations/2_b.js", 2)]
+    assert [(gap.path, gap.line) for gap in gaps if gap.kind == "schema_change"] == [("o/r/migrations/2_b.js", 2)]

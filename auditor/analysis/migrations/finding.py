@@ -10,7 +10,7 @@ from auditor.analysis.migrations import code_markers
 from auditor.analysis.migrations.declared import Declarations
 from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
-from auditor.analysis.migrations.presence import HOMES, may_be_changelog, needs_search
+from auditor.analysis.migrations.presence import HOMES, is_home, may_be_changelog, needs_search
 from auditor.analysis.migrations.settings import DIALECTS, Settings, is_settings_file
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -165,7 +165,8 @@ def was_migration(path: str, data: bytes) -> bool:
 
 def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarations = _NOTHING) -> MigrationFiles:
     """Find the migrations among files. `read` returns the content of a file or raises Unreadable."""
-    files = [path for path in files if (declared.tool(path) != "none" if declared.places else _may_matter(path))]
+    all_files = list(files)
+    files = [path for path in all_files if (declared.tool(path) != "none" if declared.places else _may_matter(path))]
     files.sort(key=lambda path: not looks_like_migration(path))  # first, because the total size is limited
     settings = Settings()
     settings.read(files, read, NOT_RUN)
@@ -205,7 +206,10 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
     _marked_code(files, read, migrations)
     for folder, (_, first) in list(migrations.code.items()):
         if code_markers.may_use_builder(first) and all(home.path != folder for home in migrations.folders):
+            from auditor.analysis.migrations.builders.projects import read_project
+
             _add_builder_folder(folder, files, read, migrations, declared)
+            settings.projects[folder] = read_project(first, all_files, read)
     return migrations
 
 
@@ -227,6 +231,8 @@ def _add_builder_folder(
             texts[path] = as_utf8(read(path)).decode(errors="replace")
         except Unreadable as error:
             migrations.unread[path] = error.reason
+    if is_home(folder):
+        known.update(path for path in texts if re.search(r"\d{4}", path.rpartition("/")[2]))
     defined = {path for path, text in texts.items() if defines_migration(path, text)}
     if any(find_framework(path, texts[path]) for path in defined):
         migrations.folders[Home("code", folder)] = sorted(defined | (known & texts.keys()))

@@ -232,7 +232,7 @@ def _folder(
 
 def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[tuple[str, Fact] | Gap]:
     """Return the facts and gaps of a migration. If it is `known` from a release before the audit period, statements
-    that could not be read are not reported."""
+    that could not be read are not reported as missing schema changes."""
     at = step.document.at(line=step.line, column=1)
     if step.key is None:
         yield Gap(
@@ -259,6 +259,10 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
         Remark(message=f"`{name}` is disabled.", at=step.document.at(line=line, column=1))
         for name, line in step.timeouts[:50]
     ]
+    if is_unread := step.converted and step.troubles and not disabled:
+        reason, line = step.troubles[0]
+        kind = "migration.disabled_timeouts"
+        yield Gap(kind=kind, path=step.identity, reason=sentence(reason), source=at.source, line=line)
     yield (
         step.identity,
         Migration(
@@ -266,7 +270,7 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
             folder=folder,
             version=step.version,
             order=None if step.key is None else order,
-            disabled_timeouts=disabled,
+            disabled_timeouts=None if is_unread else disabled,
         ),
     )
 

@@ -4,21 +4,26 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from msgspec.structs import replace
+
 from auditor.analysis.migrations.actions import Action
 from auditor.analysis.migrations.contract_facts import sanitize_text
 from auditor.analysis.migrations.history import Past
 from auditor.analysis.migrations.schema import Schema
 from auditor.analysis.migrations.steps import Folder, StatementAction, Step
 from auditor.model.facts.migrations import SchemaChange
+from auditor.model.gap import Gap, gap_at
 
 FRIENDLY = "CONCURRENTLY"
+_UNKNOWN_DATABASE = "This migration locks a table in PostgreSQL, but its database is unknown."
+_DECLARE = "Set `database` for this folder under `sources.repository.migrations` in `auditor.yaml`."
 
 
 def may_lock(steps: Iterable[Step]) -> bool:
     return any(doing.action.slow for step in steps for doing in step.doings)
 
 
-def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, SchemaChange]]:
+def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, SchemaChange] | Gap]:
     """Return statements that lock tables which existed before the migration, or that avoid this with CONCURRENTLY.
     Statements that were released before `since`, in seconds since 1970, are omitted."""
     released = next((state for state in reversed(past) if state.release.time < since), None)
@@ -31,7 +36,11 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
                 and not (released is not None and released.has(doing.key))
                 and _in_use(doing.action, step, schema)
             ):
-                yield _fact(step, doing)
+                identity, fact = _fact(step, doing)
+                if fact.holds and step.converted and not folder.dialect:
+                    fact = replace(fact, holds=None)
+                    yield gap_at(fact.at, "schema_change.holds", identity, _UNKNOWN_DATABASE, hint=_DECLARE)
+                yield identity, fact
             schema.apply(step, doing)
         schema.end()
 

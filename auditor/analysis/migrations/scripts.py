@@ -15,7 +15,7 @@ from auditor.analysis.migrations.encoding import text_of
 from auditor.analysis.migrations.finding import dialect_in
 from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
 from auditor.analysis.migrations.reading import dialect
-from auditor.analysis.migrations.settings import GRAMMARS
+from auditor.analysis.migrations.settings import GRAMMARS, Project
 from auditor.analysis.migrations.splitting import cut
 from auditor.analysis.migrations.steps import Folder, Key, Statement, StatementAction, Step
 from auditor.readers.text.document import Document
@@ -62,6 +62,7 @@ def folder(
             result.unread.append((file, f"larger than {MAX_BYTES // 1024} KiB, even without its rows", 0))
         else:
             texts.append((file, document, text))
+    result.laravel = scan.settings.projects.get(home.path, Project()).laravel
     result.dialect = _folder_dialect(home, {file: text for file, _, text in texts}, scan)
     result.dialect = GRAMMARS.get(result.dialect, result.dialect)
     for file, document, text in texts:
@@ -72,14 +73,14 @@ def folder(
 
 
 def _folder_dialect(home: Home, texts: dict[str, str], scan: MigrationFiles) -> str:
-    """Return the dialect of a folder, "" if its schema builder can run on any database. `texts`: the files by path."""
+    """Return the dialect of a folder, "" if the database of a schema builder is unknown. `texts`: the files by path."""
     declared = home.dialect or scan.settings.dialects.get(home.path) or dialect_in(home.path)
     if home.tool != "code":
         return declared or dialect(["\n".join(body for body, _ in parts(text)) for text in texts.values()])
     if any(file.endswith(BUILDER_SUFFIXES) for file in texts):
         from auditor.analysis.migrations.builders.frameworks import detect_dialect
 
-        return declared or detect_dialect(texts)
+        return declared or detect_dialect(texts, scan.settings.projects.get(home.path, Project()).dialects)
     return scan.settings.rails_dialect(home.path) or "postgres"
 
 
@@ -133,7 +134,7 @@ def step(folder: Folder, path: str, file: str, document: Document, text: str, id
     if folder.tool == "code" and file.endswith(BUILDER_SUFFIXES):
         from auditor.analysis.migrations.builders.migration import read_migration
 
-        return read_migration(file, document, text, identity, folder.dialect)
+        return read_migration(file, document, text, identity, folder.dialect, folder.laravel)
     if folder.tool == "code":
         return _script(folder, file, document, text, identity)
     inner = file[len(path) :].lstrip("/")

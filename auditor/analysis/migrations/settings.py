@@ -48,6 +48,15 @@ def is_settings_file(name: str) -> bool:
     return name in _NAMES or name.endswith(".csproj")
 
 
+class Project(Struct, frozen=True):
+    """The application around migrations that use a schema builder."""
+
+    dialects: frozenset[str] = frozenset()
+    """The databases that its drivers and settings name."""
+    laravel: int = 0
+    """The major version of Laravel, 0 if it is unknown."""
+
+
 class Settings(Struct):
     """The settings of migration tools."""
 
@@ -63,6 +72,8 @@ class Settings(Struct):
     """The reason for each file that could not be read."""
     rails: dict[str, str] = {}
     """The dialect of each Rails application, by its folder."""
+    projects: dict[str, Project] = {}
+    """The project of each folder whose migrations use a schema builder."""
     labels: dict[str, str] = {}
     """The label of each Django app that sets one, by its folder."""
 

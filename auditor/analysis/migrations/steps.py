@@ -113,5 +113,7 @@ class Folder(Struct):
     """The positions of the files that a plan lists."""
     app: str = ""
     """The label of the Django app that the folder belongs to."""
+    laravel: int = 0
+    """The major version of Laravel, 0 if it is unknown."""
     shared: bool = False
     """Whether other repositories are declared to use the same database."""

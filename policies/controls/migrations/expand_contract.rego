@@ -49,7 +49,7 @@
 #     it. Otherwise, that release can fail during a rollout or after a rollback.
 #   severity: high
 #   aspects: [design]
-#   subjects: [schema_change]
+#   subjects: [schema_change.change]
 #   subjects_description: destructive statements in migrations
 #   reads: [schema_change.released, schema_change.doubts, schema_change.releases_apart]
 #   per: repository

@@ -35,6 +35,7 @@ class Rule(Struct, frozen=True):
 class _Table(Struct, frozen=True):
     frameworks: dict[str, Framework]
     dialects: dict[str, str]
+    drivers: dict[str, str]
     nodes: dict[str, str]
     options: dict[str, str]
     types: dict[str, str]
@@ -70,15 +71,18 @@ def find_framework(path: str, text: str) -> Framework | None:
 
 def defines_migration(path: str, text: str) -> bool:
     """Return whether a file seems to have a forward function. An index only lists the functions of other files."""
-    pattern = r"(?:exports\.|(?<![\w.>$]))[uU]p ?[(:=]|\bdef (?:up|change)\b"
+    pattern = r"(?:exports\.|(?<![\w.>$]))[uU]p ?[(:=]|(?:[{,]|\bas)\s*up\s*[,}]|\bdef (?:up|change)\b"
     return not path.rpartition("/")[2].startswith("index.") and re.search(pattern, text) is not None
 
 
-def detect_dialect(texts: dict[str, str]) -> str:
-    """Return the dialect that most files indicate, or else the usual dialect of their framework, or else ""."""
+def detect_dialect(texts: dict[str, str], drivers: frozenset[str]) -> str:
+    """Return the dialect of migrations, "" if it is unknown. `drivers`: the dialects that their project names."""
     counts = {
         name: sum(bool(re.search(words, text)) for text in texts.values()) for name, words in TABLE.dialects.items()
     }
     if any(counts.values()):
-        return max(counts, key=counts.__getitem__)
+        dialect = max(counts, key=counts.__getitem__)
+        return "" if drivers and (dialect == "postgres") != ("postgres" in drivers) else dialect
+    if candidates := drivers - {"sqlite"} or drivers:  # beside another database, SQLite is usually for tests
+        return min(candidates) if len(candidates) == 1 else ""
     return next((found.dialect for path, text in texts.items() if (found := find_framework(path, text))), "")

@@ -2,7 +2,7 @@
 
 # The first framework whose `marker` is in a file applies. `forward`: the functions that run on an upgrade, in order.
 # `arguments`, `this` and `names`: the receivers for their parameters, for `this`, and for global or imported names.
-# `dialect`: the database if the files indicate none.
+# `dialect`: the database if neither the migrations nor their project indicate one.
 frameworks:
   typeorm: {suffixes: &javascript [cjs, js, mjs, ts], marker: '[qQ]ueryRunner|MigrationInterface', forward: [up], arguments: [typeorm]}
   mikro-orm: {suffixes: *javascript, marker: '@mikro-orm/migrations["'']|this\.addSql', forward: [up], this: mikro-orm}
@@ -11,17 +11,24 @@ frameworks:
   node-pg-migrate: {suffixes: *javascript, marker: '\bpgm\b|node-pg-migrate', forward: [up], arguments: [pgm], dialect: postgres}
   sequelize: {suffixes: *javascript, marker: '[qQ]ueryInterface|\b[sS]equelize\b', forward: [up], arguments: [sequelize, sequelize types]}
   knex: {suffixes: *javascript, marker: '\b[kK]nex\b', forward: [up], arguments: [knex]}
-  ef-core: {suffixes: [cs], marker: '\bMigrationBuilder\b', forward: [Up], arguments: [ef], names: c#, dialect: tsql}
-  laravel: {suffixes: [php], marker: 'Illuminate\\|\bSchema::', forward: [up], names: php, dialect: mysql}
-  doctrine: {suffixes: [php], marker: 'Doctrine\\|->addSql\(', forward: [preUp, up, postUp], arguments: [doctrine schema], this: doctrine, names: php, dialect: mysql}
+  ef-core: {suffixes: [cs], marker: '\bMigrationBuilder\b', forward: [Up], arguments: [ef], names: c#}
+  laravel: {suffixes: [php], marker: 'Illuminate\\|\bSchema::', forward: [up], names: php}
+  doctrine: {suffixes: [php], marker: 'Doctrine\\|->addSql\(', forward: [preUp, up, postUp], arguments: [doctrine schema], this: doctrine, names: php}
   ecto: {suffixes: [exs], marker: '\bEcto\.Migration\b', forward: [after_begin, up, change, before_commit], names: ecto, dialect: postgres}
 
 # Words that indicate a database.
 dialects:
   postgres: 'Npgsql|[pP]ostgre|jsonb|JSONB|timestamptz|(?:with|without) time zone|(?:WITH|WITHOUT) TIME ZONE|character varying|SERIAL|gen_random_uuid|uuid_generate|CONCURRENTLY|concurrently:|plpgsql'
-  mysql: 'MySql|MySQL|mysql|InnoDB|AUTO_INCREMENT|auto_increment|utf8mb4|(?:TABLE|table) \\?`|->after\('
+  mysql: 'MySql:|MySQL:|MyS[qQ][lL]\d*Platform|InnoDB|AUTO_INCREMENT|auto_increment|utf8mb4|(?:TABLE|table) \\?`'
   tsql: 'SqlServer|nvarchar|uniqueidentifier|datetime2'
   sqlite: 'Sqlite:|db-sqlite|AUTOINCREMENT|type: "(?:TEXT|INTEGER)"|TABLE "temporary_'
+
+# Drivers and settings that indicate the database of a project. Laravel's default setting, SQLite, indicates nothing.
+drivers:
+  postgres: '"(?:pg|pg-promise|postgres|@mikro-orm/postgresql|@(?:vercel/|payloadcms/db-(?:vercel-)?)postgres|@neondatabase/serverless)"\s*:|"Npgsql|:postgrex\b|(?:ext-|driver:\W{1,3})pdo_pgsql|(?:DB_CONNECTION|DATABASE_URL)\W{1,5}(?:pgsql|postgres)'
+  mysql: '"(?:@mikro-orm/)?(?:mysql2?|mariadb)"\s*:|EntityFrameworkCore\.MySql|MySql\.EntityFrameworkCore|:myxql\b|(?:ext-|driver:\W{1,3})pdo_mysql|(?:DB_CONNECTION|DATABASE_URL)\W{1,5}(?:mysql|mariadb)'
+  tsql: '"(?:mssql|tedious|@mikro-orm/mssql)"\s*:|EntityFrameworkCore\.SqlServer|:tds\b|DB_CONNECTION\W{1,5}sqlsrv'
+  sqlite: '"(?:sqlite3|better-sqlite3|@mikro-orm/sqlite|@payloadcms/db-sqlite)"\s*:|EntityFrameworkCore\.Sqlite|:ecto_sqlite3\b'
 
 # The nodes of the tree-sitter grammars for each kind of expression. Comments name the parts.
 nodes:
@@ -198,7 +205,7 @@ receivers:
     none: transacting
   knex functions:
     describe text=now(): now
-    none > value: uuid
+    describe text=gen_random_uuid(): uuid
   knex schema:
     describe schema: withSchema
     sql text: raw
@@ -321,7 +328,7 @@ receivers:
     describe client=true: .NOW .UUIDV1 .UUIDV4 # these defaults are not stored in the database
     set unsigned=true: .UNSIGNED
     describe text: literal col
-    none > value: fn
+    describe function: fn
 
   pgm:
     none: .db
@@ -412,13 +419,13 @@ receivers:
     describe > laravel column: foreign unique primary fullText
     none: dropIndex dropUnique dropForeign dropPrimary dropFullText renameIndex comment engine charset collation
   laravel column:
-    set value:nullable nullable=true: nullable
+    set value:nullable nullable=true explicit=true: nullable
     set value:default: default
     set generated=true: useCurrent autoIncrement storedAs virtualAs
     set unsigned=true: unsigned
     set indexed=true: index
     set concurrently=true: online
-    set verb=redefine: change
+    set verb=change: change
     describe: constrained references # later modifiers apply to the foreign key, not to the column
     none: on onDelete onUpdate cascadeOnDelete cascadeOnUpdate nullOnDelete restrictOnDelete restrictOnUpdate noActionOnDelete
       unique primary after first comment charset collation useCurrentOnUpdate

@@ -31,8 +31,11 @@ _REVERTS = {
 """The earlier actions on an object whose effect an action can hide."""
 
 
-def read_migration(file: str, document: Document, text: str, identity: str, dialect: str) -> Step:
-    """Return a file as a migration. `dialect`: "" if it is unknown. Never raises; `troubles` contains the errors."""
+def read_migration(file: str, document: Document, text: str, identity: str, dialect: str, laravel: int = 0) -> Step:
+    """Return a file as a migration. Never raises; `troubles` contains the errors.
+
+    `dialect`: "" if it is unknown. `laravel`: the major version of Laravel, 0 if it is unknown.
+    """
     name = file.rpartition("/")[2]
     stem = name.rpartition(".")[0]
     version = match[0] if (match := _VERSION.search(stem)) else stem
@@ -43,6 +46,7 @@ def read_migration(file: str, document: Document, text: str, identity: str, dial
         step.troubles = calls.troubles
         try:
             calls.read(parse_file(file, text))
+            _resolve_changes(step, calls.operations, laravel)
             _add_operations(step, calls.operations, dialect)
         except InvalidCode as error:
             step.troubles = [("the code cannot be parsed", error.args[0])]
@@ -55,6 +59,18 @@ def read_migration(file: str, document: Document, text: str, identity: str, dial
     comments = enumerate(map(_COMMENT.match, text.split("\n")), 1)
     step.comments = [(comment[1], document.at(line=line, column=1)) for line, comment in comments if comment]
     return step
+
+
+def _resolve_changes(step: Step, operations: list[Operation], laravel: int) -> None:
+    """Set the effect of Laravel's `change()`. Before version 11, a column keeps the modifiers that are not repeated."""
+    for operation in (item for item in operations if item.fields["verb"] == "change"):
+        fields = operation.fields
+        fields["verb"] = "redefine" if laravel >= 11 or (not laravel and fields.get("explicit")) else "alter"
+        if fields["verb"] == "alter" and not fields.get("explicit"):
+            fields.pop("nullable", None)
+            if not laravel:
+                reason = "the effect of `change` is unknown, because `composer.json` names no single version of Laravel"
+                step.troubles.append((reason, operation.line))
 
 
 def _add_operations(step: Step, operations: list[Operation], dialect: str) -> None:
@@ -94,7 +110,7 @@ def _check_branches(step: Step, branches: list[int]) -> None:
 
 
 def _add_action(step: Step, action: Action, line: int, dialect: str) -> None:
-    action = action if dialect == "postgres" else replace(action, slow="")
+    action = action if dialect in {"postgres", ""} else replace(action, slow="")
     action = reading.simplify_types(action) if dialect == "sqlite" else action
     key = hash((action, step.version) if action.kind == "index" else action)
     step.doings.append(StatementAction(action, line, key))

@@ -8,6 +8,7 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.migrations import postgres
 from auditor.analysis.migrations.actions import GENERATED, Action, Column, Opaque, Type, normalize_name
 from auditor.analysis.migrations.builders.frameworks import TABLE, Rule
 from auditor.analysis.migrations.datatypes import parse_type, type_by_name
@@ -166,6 +167,18 @@ def _each_column(fields: Fields) -> list[Fields]:
     raise Opaque
 
 
+def _describe_rewrite(fields: Fields) -> str:
+    """Return why PostgreSQL rewrites a table to add a column, "" if it does not."""
+    inner = _fields_of(fields.get("default"))
+    default = f"{inner['function']}()" if "function" in inner else inner.get("text", fields.get("default"))
+    kind = "serial" if fields.get("type") in ("serial", "bigserial") else "int"
+    clause = f"DEFAULT {default}" if isinstance(default, str) and "(" in default else ""
+    try:
+        return postgres.read(f"ALTER TABLE t ADD c {kind} {clause}")[0].slow
+    except Opaque:  # a plain text, or SQL for another database
+        return ""
+
+
 def _change_column(table: str, fields: Fields) -> Iterator[Action]:
     verb, column = fields["verb"], _column(fields)
     action = Action("drop column", "table", table, column.name, cascade=fields.get("cascade") is True)
@@ -176,7 +189,7 @@ def _change_column(table: str, fields: Fields) -> Iterator[Action]:
     if verb == "drop_column":
         yield action
     elif verb in {"add", "redefine"}:
-        slow = _CHECKS_ROWS if verb == "redefine" and column.required else ""
+        slow = _describe_rewrite(fields) if verb == "add" else _CHECKS_ROWS if column.required else ""
         yield replace(action, verb="add column" if verb == "add" else "column", columns=(column,), slow=slow)
     elif verb == "rename_column":
         yield replace(action, verb="rename column", to=_text(fields.get("to")).lower())
@@ -260,5 +273,7 @@ def convert(operation: Operation, children: list[Operation]) -> Iterator[Action 
         yield from _change_rows(table, fields)
     elif verb != "index":
         yield from (action for item in _each_column(fields) for action in _change_column(table, item))
-    if (verb == "index" or fields.get("indexed")) and fields.get("concurrently") is not True:
+    if fields.get("concurrently") is True:
+        yield Action("constraint", "index", table, what="CONCURRENTLY")
+    elif verb == "index" or fields.get("indexed"):
         yield Action("constraint", "index", table, slow="creates an index without CONCURRENTLY")
