@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from auditor.analysis.migrations.builders.migration import read_migration
@@ -49,6 +51,7 @@ def read(framework, code, dialect="postgres"):
         ("knex", "knex('users').del()", "delete"),
         ("knex", "knex('users').where({}).update({mail: ''})", "update"),
         ("knex", "knex('users').where('id', 1).del()", ""),
+        ("laravel", "DB::table('users')->delete(1);", ""),
         ("typeorm", f"await q.query(`{DROP}`)", "drop column"),
         ("typeorm", "await q.addColumn('users', new TableColumn({name: 'a', type: 'int'}))", "not null"),
         ("typeorm", "await q.createTable(new Table({name: 'a', columns: [{name: 'b', type: 'int'}]}), true)", ""),
@@ -180,3 +183,38 @@ def test_actions_are_applied_in_the_order_of_execution(collect):
 def test_a_new_migration_is_unknown_although_a_released_one_calls_the_same_helper(collect):
     _, gaps = release_and_add(collect, "tidy('a')", "tidy('users')")
     assert [(gap.path, gap.line) for gap in gaps if gap.kind == "schema_change"] == [("o/r/migrations/2_b.js", 2)]
+
+
+@pytest.mark.parametrize("case", Path(__file__).with_name("destructive_builders.txt").read_text().splitlines())
+def test_a_destructive_migration_fails_or_is_unknown(collect, case):
+    """Each line has a framework and the body of its forward function, or a suffix and a whole file."""
+    framework, _, code = case.partition(" ")
+    suffix, template = FILES.get(framework, (framework, "%s"))
+    tables = (
+        "CREATE TABLE users (mail text, first_name text, score double precision, lastSeen date, data jsonb);"
+        "CREATE TABLE old (a int); CREATE TABLE api_keys (level int NOT NULL DEFAULT 1); CREATE TABLE categories ()"
+    )
+    facts, gaps = collect(
+        {
+            "migrations/1_a.js": FILES["knex"][1] % f"knex.raw('{tables}')",
+            f"migrations/20260101_b.{suffix}": template % code,
+            "app.js": "use(User.mail, User.firstName, User.last_seen, Category, 'api_keys', 'legacy')",
+            "releases.yaml": "v1.0.0: [migrations/1_a.js, app.js]",
+        }
+    )
+    changes = [fact for fact in facts.values() if isinstance(fact, SchemaChange) and fact.change != "lock"]
+    assert any(not change.unused for change in changes) or any(gap.kind == "schema_change" for gap in gaps)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "module.exports = class A { t = 'a'; up(queryRunner) { queryRunner.dropTable(this.t) } }",
+        "exports.up = void 0; function up(knex) { var t = 'a'; knex.schema.dropTable(t) } exports.up = up",
+        "const up = (knex) => knex.schema.dropTable('a'); export default { up }",
+        "export const shorthands = undefined; const up = (pgm) => pgm.dropTable('a'); export { up }",
+    ],
+)
+def test_usual_exports_are_read(text):
+    step = read_migration("1_a.js", Document("", "a", text.encode()), text, "a", "")
+    assert (step.troubles, [doing.action.name for doing in step.doings]) == ([], ["a"])

@@ -39,6 +39,7 @@ class Loss(Struct, frozen=True):
 
 
 _GENERATED = "The columns of the new table are generated at run time."
+_UNDEFINED = "The previous definition of the column is unknown."
 _SOME = "It is unknown whether code needs the rows that the new table omits."
 
 
@@ -169,6 +170,10 @@ def _columns(name: str, old: Table, new: Table, before: Schema, after: Schema) -
             continue  # it was renamed, and its old name is reported
         may_exist = old.open or state.outside
         if state is previous or (previous is None and may_exist and state.typed is None and state.required is None):
+            cause = state.emptied or state.default_removed
+            if previous is None and cause is not None and cause.step.converted:  # a plugin can convert the name
+                change = "update" if state.emptied else "not null"
+                yield Loss(cause, change, f"{name}.{column}", name, outside=True, unsure=_UNDEFINED)
             continue
         outside = old.outside or state.outside
         yield from (

@@ -154,7 +154,9 @@ def _changes(
             change for change in changes if reader.context.older or is_recent(change, since) or not change.loss.unsure
         ]
         evaluated = [change for change in changes if reader.context.older or is_recent(change, since)]
-        searched.look((change.before, change.loss) for change in evaluated if change.before and may_be_unused(change))
+        searched.look(
+            (change.before, change.loss, change.step) for change in evaluated if change.before and may_be_unused(change)
+        )
         counts |= {
             change.before.tag: searched.counts.get(change.before.tree, 0) for change in evaluated if change.before
         }

@@ -444,7 +444,8 @@ class Schema:
             if action.verb == "fill":
                 sources = [table.columns[read].values for read in action.reads if read in table.columns]
                 state = replace(state, values=state.values.union(*sources))
-            if name in table.columns or action.verb not in {"fill", "overwrite"}:
+            ignored = {"fill"} if done.step.converted else {"fill", "overwrite"}
+            if name in table.columns or action.verb not in ignored:
                 table.columns[name] = _alter_column(state, action, done)
 
     def _remove_column(self, table: Table, action: Action, done: PerformedAction) -> None:

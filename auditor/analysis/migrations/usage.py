@@ -22,6 +22,7 @@ from auditor.analysis.migrations.model_declarations import (
 )
 from auditor.analysis.migrations.releases import Release, Releases, TooLarge
 from auditor.analysis.migrations.ruby import table_of_model
+from auditor.analysis.migrations.steps import Step
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
@@ -62,13 +63,13 @@ class ReleaseCode(Struct):
         for the object."""
         return self._found.get((release.tree, loss.object), Usage(unsure=NOT_SEARCHED))
 
-    def look(self, losses: Iterable[tuple[Release, Loss]]) -> None:
+    def look(self, losses: Iterable[tuple[Release, Loss, Step]]) -> None:
         """Search the code of releases for removed objects. A file that several releases share is read once."""
         by_tree: dict[str, set[str]] = {}
         names: dict[str, _SearchTarget] = {}
-        for release, loss in losses:
+        for release, loss, step in losses:
             by_tree.setdefault(release.tree, set()).add(loss.object)
-            names.setdefault(loss.object, _SearchTarget(loss))
+            names.setdefault(loss.object, _SearchTarget(loss, step))
         if not names:
             return
         for name, search in names.items():
@@ -227,6 +228,7 @@ class _Name:
     def __init__(self, name: str, *, singular: bool = False) -> None:
         self.name = name
         self.flat = _flat(name.removesuffix("s") if singular else name).removesuffix("e" if name.endswith("es") else "")
+        self.flat = self.flat.removesuffix("i") if singular and name.endswith("ies") else self.flat
         self.pattern = name_pattern(name, singular=singular)
 
     def occurs_in(self, text: str, flat: str) -> bool:
@@ -236,12 +238,12 @@ class _Name:
 class _SearchTarget:
     """A removed object, with the names that code can use for it."""
 
-    def __init__(self, loss: Loss) -> None:
+    def __init__(self, loss: Loss, step: Step) -> None:
         owner = loss.table or loss.object  # a type has no table
         table = owner.rpartition(".")[2]
         self.column = loss.object.removeprefix(f"{owner}.") if loss.object != owner else ""
-        self.table = _Name(table, singular=True)
-        self.name = _Name(self.column) if self.column else self.table
+        self.table = _Name(_separate_words(table, step), singular=True)
+        self.name = _Name(_separate_words(self.column, step)) if self.column else self.table
         self.whole = _all_columns_pattern(table) if self.column else None
         self.model = table if self.column and loss.done.step.file.endswith(".rb") else ""
         self.owner = owner
@@ -312,6 +314,13 @@ def _is_model(table: str, text: str) -> bool:
     """Return whether a file declares the ActiveRecord model of a table. Such a model uses all columns of the table,
     except for columns that it is configured to ignore."""
     return any(table_of_model(name.replace("::", "")) == table for name in _MODEL.findall(text))
+
+
+def _separate_words(name: str, step: Step) -> str:
+    """Return `last_seen` for `lastseen` if a migration with a schema builder spells the name `lastSeen`."""
+    text = step.document.data.decode(errors="replace") if step.converted else ""
+    spellings = set(re.findall(rf"\b{re.escape(name)}\b", text, re.IGNORECASE)) if text else ()
+    return min((re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", word).lower() for word in spellings), default=name)
 
 
 def _flat(text: str) -> str:

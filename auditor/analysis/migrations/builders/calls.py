@@ -39,16 +39,25 @@ class Calls:
     def read(self, file: Expression) -> None:
         """Follow the code of a file. Raises ValueError or RecursionError if it exceeds a limit."""
         self._evaluate(file, self.members)
-        forward = [name for name in self.framework.forward if name in self.members]
-        if not forward:
+        if all(self._find_entry(name) is None for name in self.framework.forward):
             self.troubles.append(("the file does not define the forward function of its framework", 1))
-        for name in filter(self.members.__contains__, ["constructor", "__construct", *forward]):
-            if isinstance(self.members[name], _Function):
-                self._enter(
-                    self.members[name], list(map(Receiver, self.framework.arguments if name in forward else ()))
-                )
-            else:
+        for name in ["constructor", "__construct", *self.framework.forward]:
+            if isinstance(function := self._find_entry(name), _Function):
+                arguments = self.framework.arguments if name in self.framework.forward else []
+                self._enter(function, list(map(Receiver, arguments)))
+            elif function is not None:
                 self.troubles.append((f"the effect of `{name}` is unknown", 1))
+        if self._find_entry("shorthands") not in (None, {}):
+            self.troubles.append(("the effect of `shorthands` is unknown", 1))
+
+    def _find_entry(self, name: str) -> Any:
+        """Return a member that the framework uses, None if it is missing, or EXTERNAL if it is ambiguous."""
+        found = [value for key, value in self.members.items() if key.lstrip(".").lower() == name.lower()]
+        return next(iter(found), None) if all(value is found[0] for value in found) else EXTERNAL
+
+    def _set_properties(self, values: dict[str, Any], scope: Scope) -> None:
+        """Set properties of `this` or `exports`. In a function or branch, their values become unknown."""
+        self.members.update({f".{key}": value if scope is self.members else EXTERNAL for key, value in values.items()})
 
     def _evaluate(self, code: Expression, scope: Scope) -> Any:
         try:
@@ -70,9 +79,7 @@ class Calls:
                 for part in sorted(parts, key=lambda part: part.kind != "define"):
                     value = self._evaluate(part, inner)
                     if code.text == "export statement" and isinstance(value, dict):
-                        self.members.update(value)
-                    elif part.kind == "name" and code.text == "do block":  # Elixir needs no parentheses
-                        self._evaluate(Expression("call", part.line, "", [part]), inner)
+                        self._set_properties(value, scope)
             case "branch", parts:
                 for part in parts:
                     self.branch += 1
@@ -83,6 +90,8 @@ class Calls:
                 function = Expression("function", code.line, "", [variable, body])
                 self._repeat(_Function(function, scope), self._evaluate(items, scope))
                 self.returned.append(EXTERNAL)
+                if variable.text.startswith("$") and variable.text in scope:  # PHP has no variables of a loop
+                    self._assign(variable, EXTERNAL, scope)
             case "return", parts:
                 values = [self._evaluate(part, scope) for part in parts]
                 self.returned += values or [None]
@@ -164,7 +173,9 @@ class Calls:
     def _assign(self, target: Expression, value: Any, scope: Scope) -> None:
         if target.kind == "name":
             owner = next((names for names in scope.maps if target.text in names), scope.maps[0])
-            if owner is not scope.maps[0] and isinstance(owner[target.text], str | list | dict | _Function):
+            is_captured = target.text.startswith("$") and _Function in map(type, owner.values())  # PHP copies values
+            is_shared = is_captured or owner is not scope.maps[0]
+            if is_shared and isinstance(owner.get(target.text), str | list | dict | _Function):
                 owner[target.text] = EXTERNAL
                 raise Opaque(f"`{target.text}` changes at run time")
             owner[target.text] = value if owner is scope.maps[0] else COMPUTED
@@ -172,10 +183,9 @@ class Calls:
         holder = self._evaluate(target.parts[0], scope) if target.parts else None
         if holder is self.this and target.kind == "member":
             name = target.parts[1].text
-            is_certain = scope is self.members
-            self.members.update(
-                value if name == "exports" and isinstance(value, dict) else {name: value if is_certain else EXTERNAL}
-            )
+            self._set_properties(value if name == "exports" and isinstance(value, dict) else {name: value}, scope)
+            if name == "exports":
+                self.members.setdefault(".up", EXTERNAL)
         elif not (
             isinstance(holder, Receiver)
             and target.parts[0].kind == "name"
@@ -184,8 +194,9 @@ class Calls:
             raise Opaque("a list or object changes at run time")
 
     def _member(self, owner: Any, name: str) -> Any:
-        if owner is self.this and (key := next(filter(self.members.__contains__, (name, f"${name}")), "")):
-            return self.members[key]
+        keys = [f".{name}"] if "js" in self.framework.suffixes else [f".{name}", name, f"${name}"]
+        if owner is self.this and (found := [self.members[key] for key in keys if key in self.members]):
+            return found[0] if len(found) == 1 else EXTERNAL
         if isinstance(owner, dict):
             return owner.get(name, EXTERNAL)
         if not isinstance(owner, Receiver) or owner is COMPUTED:

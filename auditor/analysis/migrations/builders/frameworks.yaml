@@ -95,20 +95,21 @@ options:
   column: field
   columns: columns
   concurrently: concurrently Npgsql:CreatedConcurrently
-  default: default defaultValue defaultValueSql
-  generated: autoIncrement autoincrement isGenerated generated sequenceGenerated expressionGenerated computedColumnSql asExpression rowVersion
+  default: default Default defaultValue defaultValueSql
+  counted: autoIncrement autoincrement isGenerated
+  generated: generated sequenceGenerated expressionGenerated computedColumnSql asExpression rowVersion
     SqlServer:Identity Sqlite:Autoincrement Npgsql:ValueGenerationStrategy MySql:ValueGenerationStrategy
-  length: length maxLength size precision total
+  length: length Length maxLength size precision total
   name: name tableName
   nullable: nullable allowNull isNullable null
   old_default: oldDefaultValue oldDefaultValueSql
   primary: primaryKey primary_key isPrimary
-  required: notNull notnull
+  required: notNull notnull Notnull NotNull
   scale: scale places
   schema: schema prefix
   to: to
-  type: type
-  unread: inserted_at updated_at alterNullable alterType like inherits truncate # their effect is not evaluated
+  type: type Type
+  unread: inserted_at updated_at alterNullable alterType like inherits truncate columnDefinition # their effect is not evaluated
   unsigned: unsigned
   values: values enum
 
@@ -143,6 +144,7 @@ types:
 # Parameters set the field of the same name. `NAME:FIELD` sets another field, `*FIELD` takes all remaining arguments, and `_`
 #   is ignored. `options` and `definition` are objects with options. `body` is a function that gets the returned receiver;
 #   with `chained`, the call itself returns its own receiver. The value `$` is the name of the method, or its type argument.
+#   `evaluates` runs the SQL expressions in the arguments, and `constraint` checks them for NOT NULL and primary keys.
 # Methods: `.NAME` is a property or global name, `()` calls the receiver itself, and `new:NAME` is a constructor.
 receivers:
   promise:
@@ -159,6 +161,7 @@ receivers:
     none > library: .console .logger .JSON .Date .Object .Array .Promise .Math .crypto
     none > value: String Number Boolean parseInt Error new:Date new:Error
     none > external: require
+    describe client=true: .NOW .UUIDV1 .UUIDV4 # imported from Sequelize
     none > sequelize types: .Sequelize .DataTypes .DataType
     identity value: new:Table new:TableColumn new:TableIndex new:TableForeignKey new:TableUnique new:TableCheck
   sql tag:
@@ -180,10 +183,10 @@ receivers:
 
   # Queries of Knex, Kysely and Laravel
   rows:
-    set where=true: whereIn whereNotIn whereNull whereNotNull whereNot whereRaw whereLike whereRef whereColumn whereBetween
-    set where: where andWhere
-    set verb=delete: del
-    set where verb=delete: delete
+    set filtered=true: whereIn whereNull whereNotNull whereNot whereLike whereRef whereColumn whereBetween
+    set where: where andWhere whereRaw
+    set _ where: whereNotIn
+    set verb=delete: del delete
     set verb=truncate: truncate
     set values value verb=update: update set
     set partial=true: limit join leftJoin innerJoin
@@ -192,6 +195,9 @@ receivers:
       transacting orWhere orWhereIn orWhereNotIn orWhereNull count max
     none > value: get cursor first pluck value exists doesntExist execute executeTakeFirst columnInfo
     each _ body > value: chunk chunkById each forEach map
+  laravel rows:
+    include: rows
+    set filtered verb=delete: delete
 
   knex:
     none > knex schema: .schema
@@ -200,7 +206,8 @@ receivers:
     sql text > knex query: raw
     describe text > sql text: ref
     describe table > rows: () table from
-    describe > rows: select insert batchInsert
+    describe evaluates=true > rows: select
+    describe > rows: insert batchInsert
   knex query:
     none: transacting
   knex functions:
@@ -232,7 +239,9 @@ receivers:
     alter column nullable=false: dropNullable
     index: index
     describe > knex column: foreign
-    none: unique primary check comment engine charset collate dropIndex dropUnique dropForeign dropPrimary dropChecks
+    alter columns required=true: primary
+    none constraint=true: check
+    none: unique comment engine charset collate dropIndex dropUnique dropForeign dropPrimary dropChecks
   knex column:
     set nullable=false: notNullable notNull
     set nullable=true: nullable
@@ -268,7 +277,9 @@ receivers:
     drop_column column: dropColumn
     rename_column column to: renameColumn
     rename to: renameTo
-    none: execute ifExists ifNotExists addUniqueConstraint addPrimaryKeyConstraint addForeignKeyConstraint addCheckConstraint
+    alter _ columns required=true: addPrimaryKeyConstraint
+    none constraint=true: addCheckConstraint
+    none: execute ifExists ifNotExists addUniqueConstraint addForeignKeyConstraint
       dropConstraint onDelete onUpdate
   kysely column:
     set nullable=false: notNull setNotNull
@@ -293,7 +304,8 @@ receivers:
     rename_column table column to: renameColumn
     index table: createIndex createIndices
     none > value: hasTable hasColumn getTable createForeignKey createForeignKeys dropForeignKey dropForeignKeys dropIndex
-      createUniqueConstraint dropUniqueConstraint createCheckConstraint dropCheckConstraint
+      createUniqueConstraint dropUniqueConstraint dropCheckConstraint
+    describe constraint=true > value: createCheckConstraint
   mikro-orm:
     sql text > value: addSql execute
   payload:
@@ -316,7 +328,8 @@ receivers:
     index table options options > value: addIndex
     delete table where options > value: bulkDelete
     update table values where > value: bulkUpdate
-    none > value: removeIndex addConstraint removeConstraint bulkInsert describeTable showAllTables showIndex tableExists getDialect
+    describe constraint=true > value: addConstraint
+    none > value: removeIndex removeConstraint bulkInsert describeTable showAllTables showIndex tableExists getDialect
   sequelize types:
     none: .DataTypes
     describe type=$: .STRING .TEXT .CITEXT .CHAR .INTEGER .BIGINT .SMALLINT .TINYINT .FLOAT .DOUBLE .REAL .DECIMAL .BOOLEAN .DATEONLY
@@ -346,7 +359,8 @@ receivers:
     drop_column table columns options > value: dropColumn dropColumns
     rename_column table column to > value: renameColumn
     index table _ options > value: createIndex addIndex
-    none > value: dropIndex addConstraint createConstraint dropConstraint renameConstraint createExtension createSchema createSequence noTransaction
+    describe constraint=true > value: addConstraint createConstraint
+    none > value: dropIndex dropConstraint renameConstraint createExtension createSchema createSequence noTransaction
 
   ef:
     sql sql:text > value: Sql
@@ -360,7 +374,9 @@ receivers:
     rename_column name:column table newName:to schema > ef operation: RenameColumn
     index name table > ef operation: CreateIndex
     describe > ef operation: DropIndex RenameIndex AddForeignKey DropForeignKey AddPrimaryKey DropPrimaryKey AddUniqueConstraint
-      DropUniqueConstraint AddCheckConstraint DropCheckConstraint EnsureSchema CreateSequence InsertData UpdateData DeleteData AlterTable
+      DropUniqueConstraint DropCheckConstraint EnsureSchema CreateSequence InsertData DeleteData AlterTable
+    describe constraint=true > ef operation: AddCheckConstraint
+    update table keyColumns:where where=key > ef operation: UpdateData
     describe > ef table: AlterDatabase # an `OldAnnotation` can remove an enum or extension
     none > value: IsNpgsql IsSqlServer IsSqlite IsMySql
   ef table:
@@ -388,14 +404,15 @@ receivers:
     none body: transaction
     sql text > value: statement unprepared select selectOne insert update delete
     describe text: raw
-    describe table > rows: table
+    describe table > laravel rows: table
     none > value: getDriverName getAttribute getTablePrefix getDatabaseName listTableIndexes registerDoctrineTypeMapping
   laravel table:
     none > value: .engine .charset .collation
     add column generated unsigned type=$ nullable=false > laravel column: integer bigInteger mediumInteger smallInteger tinyInteger
       unsignedInteger unsignedBigInteger unsignedMediumInteger unsignedSmallInteger unsignedTinyInteger
     add column column=$ type=$ nullable=false > laravel column: text tinyText mediumText longText boolean date dateTime dateTimeTz time
-      timestamp timestampTz year json jsonb uuid ulid float double binary ipAddress macAddress
+      timestamp timestampTz year json jsonb uuid ulid binary ipAddress macAddress
+    add column type type=$ nullable=false > laravel column: float double # with a precision, the type is unknown
     add column length type=$ length=255 nullable=false > laravel column: string char
     add column length scale type=$ length=8 scale=2 nullable=false > laravel column: decimal
     add column values type=enum nullable=false > laravel column: enum
@@ -416,7 +433,8 @@ receivers:
     rename_column from:column to: renameColumn
     none _ body: after
     index > laravel column: index
-    describe > laravel column: foreign unique primary fullText
+    alter columns required=true > laravel column: primary
+    describe > laravel column: foreign unique fullText
     none: dropIndex dropUnique dropForeign dropPrimary dropFullText renameIndex comment engine charset collation
   laravel column:
     set value:nullable nullable=true explicit=true: nullable
@@ -465,7 +483,8 @@ receivers:
     describe table options: table
     describe text: fragment
     describe _ options type=bigint: references
-    none > value: flush drop_index drop_unique_index rename_index create_constraint drop_constraint
+    none > value: flush drop_index drop_unique_index rename_index drop_constraint
+    describe constraint=true > value: create_constraint
     none > ecto repository: repo
   ecto repository:
     sql text > value: query query!

@@ -10,7 +10,7 @@ from auditor.analysis.migrations import reading
 from auditor.analysis.migrations.actions import Action, Opaque
 from auditor.analysis.migrations.builders.calls import Calls
 from auditor.analysis.migrations.builders.frameworks import find_framework
-from auditor.analysis.migrations.builders.operations import IF_EXISTS, Operation, convert
+from auditor.analysis.migrations.builders.operations import Operation, convert
 from auditor.analysis.migrations.builders.syntax import parse_file
 from auditor.analysis.migrations.splitting import cut
 from auditor.analysis.migrations.steps import StatementAction, Step
@@ -18,13 +18,15 @@ from auditor.analysis.migrations.syntax_trees import InvalidCode
 from auditor.readers.text.document import Document
 from auditor.readers.text.regex import compile_lazily
 
-_COMMENT = compile_lazily(r"[ \t]*(?://|#|/?\*|--)(.*contract-of:.*)")
+_COMMENT = compile_lazily(r"(?:\A|\s)(?://+|#|/?\*+|--)(.{0,200}contract-of:[^*]*)")
 _VERSION = compile_lazily(r"\d+(?:_\d+)*")
 _REVERTS = {
     "optional": {"required", "add column"},
     "default": {"no default", "add column", "required"},
     "type": {"type", "column"},
     "column": {"type", "column", "required"},
+    "create": {"rename"},
+    "drop column": {"create"},
     "rename": {"rename"},
     "rename column": {"rename column"},
 }
@@ -56,7 +58,7 @@ def read_migration(file: str, document: Document, text: str, identity: str, dial
         step.troubles.append(("the file uses no supported migration framework", 1))
     step.troubles = list(dict.fromkeys(step.troubles))
     step.unread_code = stem if step.troubles else ""
-    comments = enumerate(map(_COMMENT.match, text.split("\n")), 1)
+    comments = enumerate(map(_COMMENT.search, text.split("\n")), 1)
     step.comments = [(comment[1], document.at(line=line, column=1)) for line, comment in comments if comment]
     return step
 
@@ -91,10 +93,16 @@ def _add_operations(step: Step, operations: list[Operation], dialect: str) -> No
     _check_branches(step, branches)
     created = set()
     for index, doing in reversed(list(enumerate(step.doings))):
-        if doing.action.verb == "create":
+        if doing.action.verb.startswith("rename") and doing.action.to == (doing.action.column or doing.action.name):
+            if dialect not in {"sqlite", "tsql"}:
+                step.troubles.append((f"the effect of changing the case of `{doing.action.to}` is unknown", doing.line))
+        elif doing.action.verb == "create":
             created.add(doing.action.name)
-        elif doing.action.what == IF_EXISTS and doing.action.name in created:
-            step.doings[index] = replace(doing, action=replace(doing.action, lenient=True))
+        elif (
+            doing.action.verb == "drop" and doing.action.kind in {"table", "view"} and doing.action.name not in created
+        ):
+            # Despite IF EXISTS, the table counts as existing, because packages and schema dumps also create tables.
+            step.doings[index] = replace(doing, action=replace(doing.action, lenient=False))
 
 
 def _check_branches(step: Step, branches: list[int]) -> None:
@@ -103,7 +111,8 @@ def _check_branches(step: Step, branches: list[int]) -> None:
     for doing, branch in zip(step.doings, branches, strict=True):
         action = doing.action
         name = {"rename": action.to, "rename column": f"{action.name}.{action.to}"}.get(action.verb, action.object)
-        reverted = filter(None, (earlier.get((name, verb)) for verb in _REVERTS.get(action.verb, ())))
+        keys = [(action.name if verb == "create" else name, verb) for verb in _REVERTS.get(action.verb, ())]
+        reverted = filter(None, map(earlier.get, keys))
         if any(other != action and other_branch != branch for other, other_branch in reverted):
             step.troubles.append((f"the definition of `{name}` depends on a condition", doing.line))
         earlier[action.object, action.verb] = action, branch

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from re import Pattern
 from typing import Any
 
 from msgspec import Struct
@@ -15,15 +16,15 @@ from auditor.analysis.migrations.datatypes import parse_type, type_by_name
 from auditor.readers.text.regex import compile_lazily
 
 Fields = dict[str, Any]
-IF_EXISTS = "IF EXISTS"
-"""`what` of such a removal. The object counts as existing unless the same migration creates it, because packages and
-schema dumps also create tables."""
 _CHECKS_ROWS = "checks all rows for NULL"
 _FIELDS = {option: field for field, options in TABLE.options.items() for option in options.split()}
 _STATEMENT = compile_lazily(
     r"(?i);|\b(?:alter|drop|truncate|delete\s+from)\s|\A\s*(?:update|create|insert|rename|call|do|set)\s"
 )
 _BOUND_NAME = compile_lazily(r"\?\?|\s:\w+:(?!:)")
+_ALWAYS = compile_lazily(r"(?i)\s*(?:true|1|1\s*=\s*1)\s*")
+_NULL = compile_lazily(r"(?i)null")
+_REQUIRES = compile_lazily(r"(?i)\W*\w+\W+is not null\W*|primary key")
 _CONSTRAINT = compile_lazily(r"(?i)\bnot\s+null\b|\bprimary\b")
 
 
@@ -67,20 +68,30 @@ def bind_arguments(rule: Rule, method: str, values: list[Any], named: Fields) ->
     fields |= _options(named, "options")
     if isinstance(fields.get("option"), str):
         fields |= _options({fields["option"]: fields.get("value")}, "options")
+    nested = [item for entries in values if isinstance(entries, dict) for item in entries.values()]
+    if fields.get("constraint") and any(_matches(_REQUIRES, value) for value in [*values, *nested, *named.values()]):
+        raise Opaque(f"`{method}` may make a column mandatory")
     if rule.verb != "append" and (rule.verb, rule.returns) != ("none", "value"):
-        for value in [*values, *(item for entries in values if isinstance(entries, dict) for item in entries.values())]:
+        for value in [*values, *nested]:
             inner = _fields_of(value)
             if (
                 inner.get("verb") == "sql"
                 and isinstance(inner.get("text"), str)
                 and not _STATEMENT.search(inner["text"])
             ):
-                inner["verb"] = "describe"  # an expression, such as the default `knex.raw("now()")`
+                # an expression, such as the default `knex.raw("now()")`
+                inner |= {"text": f"SELECT {inner['text']}"} if fields.get("evaluates") else {"verb": "describe"}
     return fields
 
 
 def _fields_of(value: Any) -> Fields:
     return value.operation.fields if isinstance(value, Receiver) and value.operation else {}
+
+
+def _matches(pattern: Pattern[str], value: Any) -> bool:
+    """Return whether a constant or an SQL expression matches a pattern."""
+    value = _fields_of(value).get("text", value)
+    return isinstance(value, str | int) and pattern.fullmatch(str(value)) is not None
 
 
 def _options(value: Any, role: str) -> Fields:
@@ -136,12 +147,15 @@ def _type(fields: Fields) -> Type:
 
 
 def _column(fields: Fields) -> Column:
-    flags = [fields.get("nullable", True), *(fields.get(key, False) for key in ("required", "primary", "generated"))]
-    if fields.get("unread") or not all(isinstance(flag, int) for flag in flags[:3]):
+    flags = [fields.get("nullable", True), *(fields.get(key, False) for key in ("required", "primary", "counted"))]
+    if fields.get("unread") or not all(isinstance(flag, int) for flag in flags):
         raise Opaque
-    nullable, required, primary, generated = flags
+    nullable, required, primary, counted = flags
+    generated = counted or fields.get("generated")
     is_serial = isinstance(fields.get("type"), str) and "serial" in fields["type"].lower()
-    has_default = fields.get("default") is not None and not _fields_of(fields["default"]).get("client")
+    default = fields.get("default")
+    is_stored = isinstance(default, str | int | list | dict | Receiver) and not _fields_of(default).get("client")
+    has_default = is_stored and not _matches(_NULL, default)
     name = _text(fields.get("column", fields.get("name"))).lower() + fields.get("suffix", "")
     return Column(
         name, _type(fields), bool(not nullable or required or primary), bool(has_default or generated or is_serial)
@@ -206,9 +220,9 @@ def _change_column(table: str, fields: Fields) -> Iterator[Action]:
 
 def _change_rows(table: str, fields: Fields) -> Iterator[Action | str]:
     values = fields.get("values")
-    if fields.get("where") in (COMPUTED, EXTERNAL):  # the condition may be empty
+    if fields.get("where") in (COMPUTED, EXTERNAL) or _matches(_ALWAYS, fields.get("where")):  # may match all rows
         raise Opaque
-    if fields.get("where") and fields["verb"] != "truncate":
+    if (fields.get("where") or fields.get("filtered")) and fields["verb"] != "truncate":
         return
     if fields.get("partial"):
         raise Opaque
@@ -263,11 +277,11 @@ def convert(operation: Operation, children: list[Operation]) -> Iterator[Action 
             kind,
             table,
             cascade=fields.get("cascade") in (True, "cascade"),
-            what=IF_EXISTS * operation.method.endswith("IfExists"),
+            lenient=operation.method.endswith("IfExists"),
         )
     elif verb == "rename":
         target = {"to": fields.get("to") or fields["table"], "schema": fields.get("new_schema", fields.get("schema"))}
-        if _table(target, "to") != table:
+        if _table(target, "to") != table or target["to"] != fields.get("table"):
             yield Action("rename", kind, table, to=_table(target, "to"))
     elif verb in {"delete", "truncate", "update"}:
         yield from _change_rows(table, fields)

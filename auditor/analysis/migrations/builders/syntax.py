@@ -7,16 +7,24 @@ from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import shorten
 from auditor.analysis.migrations.builders.frameworks import TABLE
 from auditor.analysis.migrations.syntax_trees import line_of, parse, source_of
+from auditor.readers.text.regex import compile_lazily
 
 if TYPE_CHECKING:
     from tree_sitter import Node
 
 _GRAMMARS = {"cs": ("c_sharp", "language"), "exs": ("elixir", "language"), "php": ("php", "language_php")}
 _KINDS = {node: kind for kind, nodes in TABLE.nodes.items() for node in nodes.split()}
+_HIDDEN_CODE = {
+    "base_clause": compile_lazily(r"\Aextends\s+(?![\w\\]*\b(?:Abstract)?Migration\Z)\S"),
+    "export_clause": compile_lazily(r"\bas\s+(?:up|default)\b"),
+    "expression_statement": compile_lazily(r"""\Arequire\(["']\."""),
+}
+"""Nodes that can replace or extend the forward function: a base class in PHP, an alias, and another script."""
 _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", "\n": ""}
 
 
@@ -36,7 +44,15 @@ def parse_file(path: str, text: str) -> Expression:
 
 
 def _children(node: Node | None) -> list[Node]:
-    return [child for child in node.named_children if _KINDS.get(child.type) != "ignored"] if node else []
+    return [child for child in node.named_children if not _is_ignored(child)] if node else []
+
+
+def _is_ignored(node: Node) -> bool:
+    return _KINDS.get(node.type) == "ignored" and not _hides_code(node)
+
+
+def _hides_code(node: Node) -> bool:
+    return node.type in _HIDDEN_CODE and _HIDDEN_CODE[node.type].search(source_of(node)) is not None
 
 
 def _field(node: Node, *names: str) -> Node | None:
@@ -45,6 +61,7 @@ def _field(node: Node, *names: str) -> Node | None:
 
 def _convert(node: Node) -> Expression:
     kind, line = _KINDS.get(node.type, "unknown"), line_of(node)
+    kind = "unknown" if _hides_code(node) else kind
     if kind in {"name", "constant", "text", "atom", "escape", "unknown"}:
         return _leaf(kind, line, source_of(node))
     if kind == "function":
@@ -61,7 +78,7 @@ def _convert(node: Node) -> Expression:
         ]
     if kind in {"first", "pair"} and len(parts) == 1:
         return parts[0]
-    return _combine(node, kind, parts)
+    return _combine(node, kind, [_in_context(node, part) for part in parts])
 
 
 def _leaf(kind: str, line: int, text: str) -> Expression:
@@ -112,6 +129,18 @@ def _combine(node: Node, kind: str, parts: list[Expression]) -> Expression:
         case "join", _ if node.type == "sigil" and source_of(node)[1] not in "sS":
             kind = "computed"
     return Expression(kind, line, node.type.replace("_", " "), parts)
+
+
+def _in_context(parent: Node, code: Expression) -> Expression:
+    """Convert code whose meaning depends on the node around it."""
+    match parent.type, code.kind, code.parts:
+        case "class_body", "define" | "declare", [name, *rest]:  # a variable can have the same name as a property
+            return replace(code, parts=[replace(name, text=f".{name.text}"), *rest])
+        case "variable_declaration", "declare", [Expression("name"), _] if parent.children[0].type == "var":
+            return replace(code, kind="assign")  # in JavaScript, it can overwrite a variable outside of its block
+        case "do_block" | "else_block", "name", _:  # a call in Elixir needs no parentheses
+            return Expression("call", code.line, "", [code])
+    return code
 
 
 def _operator(operator: str, line: int, parts: list[Expression]) -> Expression:
