@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from auditor.readers import git_example
 from tests import auditing
-from tests.migrations.test_builders import FILES
+from tests.migrations.test_builders import DROP, FILES
 
 SQL = {
     "knex": 'knex.raw("%s")',
@@ -102,3 +104,31 @@ def test_a_changed_column_stays_nullable_before_laravel_11(audit, version, modif
 def test_a_migration_without_its_own_code_is_unknown(collect, name, text):
     _, gaps = collect({"migrations/1_a.js": FILES["knex"][1] % "", f"migrations/{name}": text})
     assert ("schema_change", f"o/r/migrations/{name}") in [(gap.kind, gap.path) for gap in gaps]
+
+
+def code_of_fix(result):
+    return re.findall("`(.+?)`", result.findings[0].fix)
+
+
+@pytest.mark.parametrize("framework", SQL)
+def test_the_comment_of_the_fix_resolves_the_finding(audit, framework):
+    drop = SQL[framework] % DROP
+    [comment] = code_of_fix(audit(framework, drop, {})["expand_contract"])
+    comment = comment.replace("FILE", f"20260102_a.{FILES[framework][0]}")
+    assert not audit(framework, f"{drop} {comment}", {})
+
+
+@pytest.mark.parametrize("framework", SQL)
+def test_the_index_of_the_fix_resolves_the_finding(audit, framework):
+    code, *settings = code_of_fix(audit(framework, INDEX[framework], POSTGRES)["lock_friendly"])
+    suffix, template = FILES[framework]
+    text = template % (SQL[framework] % code if code.startswith("CREATE") else code.replace("migrationBuilder", "m"))
+    if start := {"knex": "exports.up", "laravel": "function up", "ecto": "def change"}.get(framework):
+        text = text.replace(start, "\n".join([*settings[: 2 if framework == "ecto" else 1], start]))
+    assert not audit(framework, "", POSTGRES | {f"Migrations/20260103_a.{suffix}": text})
+
+
+def test_the_check_of_the_fix_resolves_the_finding(audit):
+    require = "knex.schema.table('orders', t => t.dropNullable('note'))"
+    statements = code_of_fix(audit("knex", require, POSTGRES)["lock_friendly"])
+    assert "lock_friendly" not in audit("knex", f"knex.raw('{';'.join(statements)}'); {require}", POSTGRES)

@@ -73,7 +73,7 @@
 #     First, release a migration that adds the new table or column. Remove the old table or column in a later
 #     release, when no code uses it. If `auditor` cannot tell from the code that the removal is safe, add a
 #     comment to the migration, as in this example. The comment starts with `contract-of:`, and names the
-#     migration that added the replacement. In a Python or Ruby migration, use `#` instead of `--`. Do not
+#     migration that added the replacement. In source code, use `//` or `#` instead of `--`. Do not
 #     edit migrations that have already been applied. Instead, add a waiver with a reason, for example with
 #     `subjects: ["my-org/my-app/migrations/00*"]`.
 #   remediation_examples:
@@ -94,7 +94,7 @@ import future.keywords.not
 
 subjects contains id if some id, _ in _changes
 
-failures contains {"subject": id, "message": message, "at": change.at} if {
+failures contains object.union({"subject": id, "message": message, "at": change.at}, _fix(id)) if {
 	some id, change in _used
 	change.declared == ""
 	message := sprintf(
@@ -126,6 +126,17 @@ failures contains {"subject": id, "message": message, "at": change.at, "fix": fi
 		[change.declared, data.lib.words.counted(change.releases_apart, "release"), minimum],
 	)
 }
+
+# The comment in the remediation is a syntax error in these languages.
+_fix(id) := {"fix": fix} if {
+	[[_, suffix]] := regex.find_all_string_submatch_n(`\.([cm]?js|ts|cs|php|exs)#`, id, 1)
+	fix := concat(" ", [
+		"First, release a migration that adds the replacement. Make this change in a later release.",
+		"If the change is already safe, name the file of that earlier migration in a comment:",
+		sprintf("`%v contract-of: FILE`.", [object.get({"exs": "#"}, suffix, "//")]),
+		"If this migration has already been applied, add a waiver instead.",
+	])
+} else := {}
 
 # Changes to something that a release contains and that its code may use.
 _used[id] := change if {

@@ -103,3 +103,12 @@ test_fail_required_column_may_be_new if {
 	some failure in data.controls.migrations.expand_contract.failures with input as doc
 	contains(failure.message, "`users.mail`, whose table exists in v1.4.0")
 }
+
+test_fail_with_the_comment_of_the_language if {
+	every id, text in {"o/r/7_x.ts#drop a": "`// contract-of:", "o/r/7_x.exs#drop a": "`# contract-of:"} {
+		change := object.union(_sound, {"declared": "", "expand": ""})
+		doc := {"scope": _document({}).scope, "schema_change": {id: change}}
+		some failure in data.controls.migrations.expand_contract.failures with input as doc
+		contains(failure.fix, text)
+	}
+}

@@ -6,6 +6,7 @@
 #   - The control fails for `SET NOT NULL`, unless a validated `CHECK` constraint already excludes NULL.
 #   - The control fails if the default of a new column differs from row to row, such as a random UUID.
 #     PostgreSQL then rewrites the whole table.
+#   - The result is unknown if such a statement is in a schema builder whose database is unknown.
 #   - Migrations that were released before the audit period are not evaluated.
 # related_resources:
 #   - ref: https://www.postgresql.org/docs/current/explicit-locking.html
@@ -27,13 +28,13 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     nist-800-53-r5: [CM-3]
 #   remediation: |
-#     Create indexes with `CONCURRENTLY`, in a migration that runs outside a transaction. Before `SET NOT
+#     Create indexes with `CONCURRENTLY`, in a migration that runs outside a transaction. For goose, add
+#     `-- +goose NO TRANSACTION` to the file. Before `SET NOT
 #     NULL`, run `ADD CONSTRAINT c CHECK (note IS NOT NULL) NOT VALID` and then `VALIDATE CONSTRAINT c`. If
 #     the default of a new column differs from row to row, first add the column without the default. Fill the
 #     column in batches, and then set the default.
 #   remediation_examples:
 #     SQL: |
-#       -- goose: also add `-- +goose NO TRANSACTION` to this file
 #       CREATE INDEX CONCURRENTLY orders_note ON orders (note);
 #   examples:
 #     passes: |
@@ -45,7 +46,7 @@ package controls.migrations.lock_friendly
 
 subjects contains id if some id, _ in _locks
 
-failures contains {"subject": id, "message": message, "at": change.at} if {
+failures contains object.union({"subject": id, "message": message, "at": change.at}, _fix(id)) if {
 	some id, change in _locks
 	is_string(change.holds)
 	change.holds != ""
@@ -57,4 +58,37 @@ _locks[id] := change if {
 	data.lib.scope.production_file(id)
 	change.change == "lock"
 	change.recent
+}
+
+_fix(id) := {"fix": _advice(input.schema_change[id].holds, suffix)} if {
+	[[_, suffix]] := regex.find_all_string_submatch_n(`\.([cm]?js|ts|cs|php|exs)#`, id, 1)
+} else := {}
+
+_advice(holds, suffix) := object.get(_index_fixes, suffix, _index_fixes.js) if {
+	contains(holds, "CONCURRENTLY")
+} else := concat(" ", [
+	"In an earlier migration, run `ALTER TABLE orders ADD CONSTRAINT c CHECK (note IS NOT NULL) NOT VALID` as SQL.",
+	"Then run `ALTER TABLE orders VALIDATE CONSTRAINT c` before you make the column mandatory.",
+]) if {
+	contains(holds, "NULL")
+} else := "First, add the column without the default. Fill the column in batches, and then set the default."
+
+_index_fixes := {
+	"cs": concat(" ", [
+		"Create the index with",
+		"`migrationBuilder.Sql(\"CREATE INDEX CONCURRENTLY orders_note ON orders (note)\", suppressTransaction: true);`.",
+	]),
+	"exs": concat(" ", [
+		"Create the index with `create index(:orders, [:note], concurrently: true)`.",
+		"Add `@disable_ddl_transaction true` and `@disable_migration_lock true` to the module.",
+	]),
+	"js": concat(" ", [
+		"Run `CREATE INDEX CONCURRENTLY orders_note ON orders (note)` as SQL, outside a transaction.",
+		"In Knex, add `exports.config = { transaction: false }`.",
+		"In Kysely, set `disableTransactions: true` for the `Migrator`.",
+	]),
+	"php": concat(" ", [
+		"Run `CREATE INDEX CONCURRENTLY orders_note ON orders (note)` as SQL, outside a transaction.",
+		"In Laravel, add `public $withinTransaction = false;`. In Doctrine, return `false` from `isTransactional()`.",
+	]),
 }
