@@ -218,3 +218,8 @@ def test_a_destructive_migration_fails_or_is_unknown(collect, case):
 def test_usual_exports_are_read(text):
     step = read_migration("1_a.js", Document("", "a", text.encode()), text, "a", "")
     assert (step.troubles, [doing.action.name for doing in step.doings]) == ([], ["a"])
+
+
+def test_thousands_of_variables_exceed_the_limit():
+    code = "".join(f"$a{number} = 1;" for number in range(3000))
+    assert read("laravel", code).troubles == [("the code is too large or too complex", 1)]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import lru_cache
 
 from msgspec import Struct
 
@@ -318,9 +319,15 @@ def _is_model(table: str, text: str) -> bool:
 
 def _separate_words(name: str, step: Step) -> str:
     """Return `last_seen` for `lastseen` if a migration with a schema builder spells the name `lastSeen`."""
-    text = step.document.data.decode(errors="replace") if step.converted else ""
-    spellings = set(re.findall(rf"\b{re.escape(name)}\b", text, re.IGNORECASE)) if text else ()
-    return min((re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", word).lower() for word in spellings), default=name)
+    return _snake_case_names(step.document.data).get(name, name) if step.converted else name
+
+
+@lru_cache(maxsize=1)
+def _snake_case_names(data: bytes) -> dict[str, str]:
+    """Return the snake case of each name in camel case in a file, by the name in lower case."""
+    words = dict.fromkeys(re.findall(r"\w+", data.decode(errors="replace")))
+    separated = {word: re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", word) for word in words}
+    return {word.lower(): name.lower() for word, name in separated.items() if name != word}
 
 
 def _flat(text: str) -> str:

@@ -173,6 +173,7 @@ class Calls:
     def _assign(self, target: Expression, value: Any, scope: Scope) -> None:
         if target.kind == "name":
             owner = next((names for names in scope.maps if target.text in names), scope.maps[0])
+            self.work += len(owner) // 10
             is_captured = target.text.startswith("$") and _Function in map(type, owner.values())  # PHP copies values
             is_shared = is_captured or owner is not scope.maps[0]
             if is_shared and isinstance(owner.get(target.text), str | list | dict | _Function):
