@@ -67,7 +67,7 @@ _fix(id) := {"fix": _advice(input.schema_change[id].holds, suffix)} if {
 _advice(holds, suffix) := object.get(_index_fixes, suffix, _index_fixes.js) if {
 	contains(holds, "CONCURRENTLY")
 } else := concat(" ", [
-	"In an earlier migration, run `ALTER TABLE orders ADD CONSTRAINT c CHECK (note IS NOT NULL) NOT VALID` as SQL.",
+	"First, run `ALTER TABLE orders ADD CONSTRAINT c CHECK (note IS NOT NULL) NOT VALID` as SQL.",
 	"Then run `ALTER TABLE orders VALIDATE CONSTRAINT c` before you make the column mandatory.",
 ]) if {
 	contains(holds, "NULL")
@@ -76,7 +76,8 @@ _advice(holds, suffix) := object.get(_index_fixes, suffix, _index_fixes.js) if {
 _index_fixes := {
 	"cs": concat(" ", [
 		"Create the index with",
-		"`migrationBuilder.Sql(\"CREATE INDEX CONCURRENTLY orders_note ON orders (note)\", suppressTransaction: true);`.",
+		"`migrationBuilder.Sql(\"CREATE INDEX CONCURRENTLY orders_note ON orders (note)\",",
+		"suppressTransaction: true);`.",
 	]),
 	"exs": concat(" ", [
 		"Create the index with `create index(:orders, [:note], concurrently: true)`.",
@@ -89,6 +90,7 @@ _index_fixes := {
 	]),
 	"php": concat(" ", [
 		"Run `CREATE INDEX CONCURRENTLY orders_note ON orders (note)` as SQL, outside a transaction.",
-		"In Laravel, add `public $withinTransaction = false;`. In Doctrine, return `false` from `isTransactional()`.",
+		"In Laravel, add `public $withinTransaction = false;`.",
+		"In Doctrine, return `false` from `isTransactional()`.",
 	]),
 }

@@ -42,7 +42,7 @@ test_unknown_not_read if {
 }
 
 test_fail_with_a_fix_for_source_code if {
-	every holds, text in {"without CONCURRENTLY": "Kysely", "checks for NULL": "NOT VALID", "rewrites": "batches"} {
+	every holds, text in {"CONCURRENTLY": "Kysely", "checks for NULL": "NOT VALID", "rewrites": "batches"} {
 		some change in _document({"holds": holds}).schema_change
 		doc := {"scope": _document({}).scope, "schema_change": {"o/r/migrations/7_x.ts#lock orders": change}}
 		some failure in data.controls.migrations.lock_friendly.failures with input as doc
