@@ -154,7 +154,9 @@ def _changes(
             change for change in changes if reader.context.older or is_recent(change, since) or not change.loss.unsure
         ]
         evaluated = [change for change in changes if reader.context.older or is_recent(change, since)]
-        searched.look((change.before, change.loss) for change in evaluated if change.before and may_be_unused(change))
+        searched.look(
+            (change.before, change.loss, change.step) for change in evaluated if change.before and may_be_unused(change)
+        )
         counts |= {
             change.before.tag: searched.counts.get(change.before.tree, 0) for change in evaluated if change.before
         }
@@ -232,7 +234,7 @@ def _folder(
 
 def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[tuple[str, Fact] | Gap]:
     """Return the facts and gaps of a migration. If it is `known` from a release before the audit period, statements
-    that could not be read are not reported."""
+    that could not be read are not reported as missing schema changes."""
     at = step.document.at(line=step.line, column=1)
     if step.key is None:
         yield Gap(
@@ -259,6 +261,10 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
         Remark(message=f"`{name}` is disabled.", at=step.document.at(line=line, column=1))
         for name, line in step.timeouts[:50]
     ]
+    if is_unread := step.converted and step.troubles and not disabled:
+        reason, line = step.troubles[0]
+        kind = "migration.disabled_timeouts"
+        yield Gap(kind=kind, path=step.identity, reason=sentence(reason), source=at.source, line=line)
     yield (
         step.identity,
         Migration(
@@ -266,7 +272,7 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
             folder=folder,
             version=step.version,
             order=None if step.key is None else order,
-            disabled_timeouts=disabled,
+            disabled_timeouts=None if is_unread else disabled,
         ),
     )
 

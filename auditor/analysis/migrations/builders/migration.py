@@ -10,7 +10,7 @@ from auditor.analysis.migrations import reading
 from auditor.analysis.migrations.actions import Action, Opaque
 from auditor.analysis.migrations.builders.calls import Calls
 from auditor.analysis.migrations.builders.frameworks import find_framework
-from auditor.analysis.migrations.builders.operations import IF_EXISTS, Operation, convert
+from auditor.analysis.migrations.builders.operations import Operation, convert
 from auditor.analysis.migrations.builders.syntax import parse_file
 from auditor.analysis.migrations.splitting import cut
 from auditor.analysis.migrations.steps import StatementAction, Step
@@ -18,21 +18,26 @@ from auditor.analysis.migrations.syntax_trees import InvalidCode
 from auditor.readers.text.document import Document
 from auditor.readers.text.regex import compile_lazily
 
-_COMMENT = compile_lazily(r"[ \t]*(?://|#|/?\*|--)(.*contract-of:.*)")
+_COMMENT = compile_lazily(r"(?:\A|\s)(?://+|#|/?\*+|--)(.{0,200}contract-of:[^*]*)")
 _VERSION = compile_lazily(r"\d+(?:_\d+)*")
 _REVERTS = {
     "optional": {"required", "add column"},
     "default": {"no default", "add column", "required"},
     "type": {"type", "column"},
     "column": {"type", "column", "required"},
+    "create": {"rename"},
+    "drop column": {"create"},
     "rename": {"rename"},
     "rename column": {"rename column"},
 }
 """The earlier actions on an object whose effect an action can hide."""
 
 
-def read_migration(file: str, document: Document, text: str, identity: str, dialect: str) -> Step:
-    """Return a file as a migration. `dialect`: "" if it is unknown. Never raises; `troubles` contains the errors."""
+def read_migration(file: str, document: Document, text: str, identity: str, dialect: str, laravel: int = 0) -> Step:
+    """Return a file as a migration. Never raises; `troubles` contains the errors.
+
+    `dialect`: "" if it is unknown. `laravel`: the major version of Laravel, 0 if it is unknown.
+    """
     name = file.rpartition("/")[2]
     stem = name.rpartition(".")[0]
     version = match[0] if (match := _VERSION.search(stem)) else stem
@@ -43,6 +48,7 @@ def read_migration(file: str, document: Document, text: str, identity: str, dial
         step.troubles = calls.troubles
         try:
             calls.read(parse_file(file, text))
+            _resolve_changes(step, calls.operations, laravel)
             _add_operations(step, calls.operations, dialect)
         except InvalidCode as error:
             step.troubles = [("the code cannot be parsed", error.args[0])]
@@ -52,9 +58,21 @@ def read_migration(file: str, document: Document, text: str, identity: str, dial
         step.troubles.append(("the file uses no supported migration framework", 1))
     step.troubles = list(dict.fromkeys(step.troubles))
     step.unread_code = stem if step.troubles else ""
-    comments = enumerate(map(_COMMENT.match, text.split("\n")), 1)
+    comments = enumerate(map(_COMMENT.search, text.split("\n")), 1)
     step.comments = [(comment[1], document.at(line=line, column=1)) for line, comment in comments if comment]
     return step
+
+
+def _resolve_changes(step: Step, operations: list[Operation], laravel: int) -> None:
+    """Set the effect of Laravel's `change()`. Before version 11, a column keeps the modifiers that are not repeated."""
+    for operation in (item for item in operations if item.fields["verb"] == "change"):
+        fields = operation.fields
+        fields["verb"] = "redefine" if laravel >= 11 or (not laravel and fields.get("explicit")) else "alter"
+        if fields["verb"] == "alter" and not fields.get("explicit"):
+            fields.pop("nullable", None)
+            if not laravel:
+                reason = "the effect of `change` is unknown, because `composer.json` names no single version of Laravel"
+                step.troubles.append((reason, operation.line))
 
 
 def _add_operations(step: Step, operations: list[Operation], dialect: str) -> None:
@@ -75,10 +93,16 @@ def _add_operations(step: Step, operations: list[Operation], dialect: str) -> No
     _check_branches(step, branches)
     created = set()
     for index, doing in reversed(list(enumerate(step.doings))):
-        if doing.action.verb == "create":
+        if doing.action.verb.startswith("rename") and doing.action.to == (doing.action.column or doing.action.name):
+            if dialect not in {"sqlite", "tsql"}:
+                step.troubles.append((f"the effect of changing the case of `{doing.action.to}` is unknown", doing.line))
+        elif doing.action.verb == "create":
             created.add(doing.action.name)
-        elif doing.action.what == IF_EXISTS and doing.action.name in created:
-            step.doings[index] = replace(doing, action=replace(doing.action, lenient=True))
+        elif (
+            doing.action.verb == "drop" and doing.action.kind in {"table", "view"} and doing.action.name not in created
+        ):
+            # Despite IF EXISTS, the table counts as existing, because packages and schema dumps also create tables.
+            step.doings[index] = replace(doing, action=replace(doing.action, lenient=False))
 
 
 def _check_branches(step: Step, branches: list[int]) -> None:
@@ -87,14 +111,15 @@ def _check_branches(step: Step, branches: list[int]) -> None:
     for doing, branch in zip(step.doings, branches, strict=True):
         action = doing.action
         name = {"rename": action.to, "rename column": f"{action.name}.{action.to}"}.get(action.verb, action.object)
-        reverted = filter(None, (earlier.get((name, verb)) for verb in _REVERTS.get(action.verb, ())))
+        keys = [(action.name if verb == "create" else name, verb) for verb in _REVERTS.get(action.verb, ())]
+        reverted = filter(None, map(earlier.get, keys))
         if any(other != action and other_branch != branch for other, other_branch in reverted):
             step.troubles.append((f"the definition of `{name}` depends on a condition", doing.line))
         earlier[action.object, action.verb] = action, branch
 
 
 def _add_action(step: Step, action: Action, line: int, dialect: str) -> None:
-    action = action if dialect == "postgres" else replace(action, slow="")
+    action = action if dialect in {"postgres", ""} else replace(action, slow="")
     action = reading.simplify_types(action) if dialect == "sqlite" else action
     key = hash((action, step.version) if action.kind == "index" else action)
     step.doings.append(StatementAction(action, line, key))
