@@ -126,3 +126,12 @@ def test_production_pulls_an_image_that_is_no_release(tmp_path):
     write(tmp_path, {"web": job(LATEST)}, file="web")
     write(tmp_path, {"cli": job(step("docker build --push -t ghcr.io/acme/cli:v1.2.3 .", ""))}, "release", "cli")
     assert by_job(tmp_path, "attestations.sbom_attested") == {"cli": "fail", "web": "fail"}
+
+
+@pytest.mark.parametrize(("command", "expected"), [("[alembic, downgrade, base]", "fail"), ("[]", "unknown")])
+def test_a_kubernetes_job_migrates(tmp_path, command, expected):
+    pod = f"{{spec: {{containers: [{{image: acme/shop, command: {command}}}]}}}}"
+    (tmp_path / "job.yaml").write_text(f"kind: Job\nmetadata: {{name: db-migrate}}\nspec: {{template: {pod}}}\n")
+    write(tmp_path, {"deploy": job(CHECKOUT, step("kubectl apply -n prod -f job.yaml", "KUBECONFIG"))})
+    assert results(tmp_path, "migrations.forward_only") == {expected}
+    assert results(tmp_path, "migrations.before_deploy") == {"fail"}

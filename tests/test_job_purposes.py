@@ -118,3 +118,10 @@ def test_the_cloud_key_that_pushes_the_production_image_is_a_production_credenti
     write(tmp_path, {"build": build, "deploy": deploy})
     write(tmp_path, {"test": job(CHECKOUT, step("pytest", "PUSH_KEY"))}, on="pull_request", file="checks")
     assert by_job(tmp_path, "credentials.scoped")["test#PUSH_KEY"] == "fail"
+
+
+@pytest.mark.parametrize(("needs", "expected"), [({"needs": "ci"}, "unknown"), ({}, "fail")])
+def test_an_unread_workflow_may_test_the_commit_before_its_tag(tmp_path, needs, expected):
+    tag = job(CHECKOUT, step("git tag v1.2.3\ngit push origin v1.2.3", ""), **needs)
+    write(tmp_path, {"ci": {"uses": "acme/ci/.github/workflows/node.yml@v1"}, "tag": tag})
+    assert results(tmp_path, "pipelines.main_green_before_tag") == {expected}

@@ -104,7 +104,7 @@ def test_the_health_check_of_the_action_for_heroku(tmp_path, rolls_back, expecte
     ("files", "expected"),
     [
         ({"deploy.yml": "- service: {name: shop, state: restarted}"}, "fail"),
-        ({"deploy.yml": "- import_tasks: up.yml", "up.yml": "- uri: {url: 'http://localhost'}"}, "unknown"),
+        ({"deploy.yml": "- import_tasks: up.yml", "up.yml": "- wait_for: {port: 8080}"}, "unknown"),
         ({"deploy.yml": "- roles: [other.web]", "requirements.yml": "- other.web"}, "unknown"),
         ({"deploy.yml": "- roles: [web]"}, "unknown"),
         ({}, "unknown"),

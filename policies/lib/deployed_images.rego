@@ -57,7 +57,7 @@ _acquisition(touch) := "loads an image from an archive" if {
 } else := "builds an image"
 
 _builder(tool) := ["The server", "pull it on the server"] if {
-	tool in {"aws ssm", "ssh"}
+	tool in {"ansible", "aws ssm", "ssh"}
 } else := [sprintf("`%v`", [tool]), "deploy this image instead of the Dockerfile"] if {
 	tool in {"cdk", "dokku/github-action", "heroku", "railway", "sam", "serverless", "sls", "wrangler"}
 } else := [sprintf("`%v`", [tool]), sprintf("pass it to `%v` with `%v`", [tool, option])] if {

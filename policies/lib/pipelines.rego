@@ -207,12 +207,16 @@ _with_other_purposes contains job.pipeline if {
 	some field in ["builds", "publishes", "uploads", "tag_creations"]
 	is_array(job[field])
 	some action in job[field]
-	not action.at in {touch.at | is_array(job.touches); some touch in job.touches; _is_own_build(field, touch)}
+	not _is_own_image(field, action, job)
 }
 
-_is_own_build(field, touch) if {
+# The command that changes production builds the image, or moves the tag that production pulls.
+_is_own_image(field, action, job) if {
 	field in {"builds", "publishes"}
-	touch.verb in {"change", "deploy"}
+	is_array(job.touches)
+	some touch in job.touches
+	touch.at == action.at
+	true in {touch.verb == "deploy", object.get(action, "tag_kind", "") == "moving"}
 }
 
 # Tests before the first change of a job are not smoke tests.

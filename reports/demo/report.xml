@@ -337,7 +337,7 @@ my-org/shop/migrations/004_rename_customer.sql:3: This migration renames `carts.
 How to fix it: First, release a migration that adds the new table or column. Remove the old table or column in a later
 release, when no code uses it. If `auditor` cannot tell from the code that the removal is safe, add a
 comment to the migration, as in this example. The comment starts with `contract-of:`, and names the
-migration that added the replacement. In a Python or Ruby migration, use `#` instead of `--`. Do not
+migration that added the replacement. In source code, use `//` or `#` instead of `--`. Do not
 edit migrations that have already been applied. Instead, add a waiver with a reason, for example with
 `subjects: ["my-org/my-app/migrations/00*"]`.
 

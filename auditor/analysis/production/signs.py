@@ -243,7 +243,7 @@ class JobSigns(Struct, kw_only=True):
         has_branch = any("ref_name" in word.lower() for word in arguments)  # the branch selects the target
         keys = [stages_of_secret(name) for name in clues.credentials if is_for_infrastructure(name)]
         has_copied_title = _agree(keys) == {"other"} and self.named_stages == {"other"}
-        levels = [
+        levels: list[set[Stage]] = [
             stages_of_arguments(_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments) - doubtful,
             set() if has_copied_title else _unite(map(stages_of_title, clues.titles)),
             _unite(map(stages_of_name, [*choices, *(self.branches if has_branch else ())])) & {"production"},

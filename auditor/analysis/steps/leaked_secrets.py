@@ -168,11 +168,16 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
         ]
     for secret in secrets:
         before = words[index - 1 : index]
-        name, _, value = word.partition("=")
-        if is_browser_variable(name) and is_reference(value) and may_be_browser_value(secret):
+        if is_for_browser(word, secret):
             continue
         if not (may_be_identifier(secret) and is_only_identifier([*before, *_mark(word, secret, context).split()])):
             record_disclosure(secret, exposure_type(word, words, index, secret), " ".join(words), at, context)
+
+
+def is_for_browser(assignment: str, secret: str) -> bool:
+    """Return whether `NAME=VALUE` passes a secret as a value that the browser receives anyway."""
+    name, _, value = assignment.strip().partition("=")
+    return is_browser_variable(name) and is_reference(value) and may_be_browser_value(secret)
 
 
 def _is_used_as_key(secret: str, words: list[str], index: int) -> bool:

@@ -83,11 +83,7 @@ def applied_images(
     if any(setting.at not in files.edited_kustomizations for setting in context.actions.image_settings):
         return None
     for name in arguments.all("-f", "--filename"):
-        text = (
-            file_text.resolve_output(command.stdin, command, context)
-            if name == "-"
-            else _manifest_text(name, command, context)
-        )
+        text = _manifest_text(name, command, context)
         if text is None and _names_kind_without_pods(name):
             continue
         if text is None and name != "-" and files.may_be_downloaded(locate_file(name, context)):
@@ -150,7 +146,9 @@ def _create_setting(image: str, key: str, command: Command, context: JobContext)
 
 
 def _manifest_text(name: str, command: Command, context: JobContext) -> str | None:
-    """Return the text of a file, or of all manifests in a folder."""
+    """Return the text of a file, or of all manifests in a folder. `-` is the input of the command."""
+    if name == "-":
+        return file_text.resolve_output(command.stdin, command, context)
     folder = file_text.candidate_paths(name, context)[0]
     if context.workspace.folder(folder) is None:
         return file_text.read_file(name, command, context)
@@ -207,6 +205,16 @@ def runs_no_pods(name: str, command: Command, context: JobContext) -> bool:
     """Return whether a file can be read and none of its objects runs Pods."""
     text, applied = _manifest_text(name, command, context), AppliedManifests()
     return text is not None and _read_images(text, applied) and applied.has_no_pods
+
+
+def list_jobs(name: str, command: Command, context: JobContext) -> list[Node]:
+    """Return the Jobs in a file or folder. `applied_images` reports the files that cannot be read."""
+    try:
+        text = _manifest_text(name, command, context) or ""
+        documents = parse(_REFERENCE.sub("", text)) if "Job" in _KIND.findall(text) else []
+    except (TextError, Unreadable):
+        return []
+    return [document for document in documents if document.text_at("kind") == "Job"]
 
 
 def runs_only_jobs(names: list[str], command: Command, context: JobContext) -> bool:

@@ -29,7 +29,7 @@
 #   aspects: [design]
 #   subjects: [pipeline.starts, job.pipeline, job.tag_creations.tool, job.tag_creations.what, job.publishes]
 #   subjects_description: pipelines that create a tag or publish a release image
-#   reads: [job.pipeline, job.tag_creations, job.publishes, job.after, job.run_checks]
+#   reads: [job.pipeline, job.tag_creations, job.publishes, job.after, job.run_checks, absent job.checks]
 #   looks_up: [job.tag_creations, absent pipeline.starts, absent pipeline.name, absent job.builds]
 #   per: repository
 #   frameworks:
@@ -90,7 +90,7 @@ import future.keywords.not
 subjects contains cut.pipeline if some cut in _cuts
 
 failures contains {
-	"subject": cut.pipeline, "message": message, "at": cut.at, "absent": _absent,
+	"subject": cut.pipeline, "message": message, "at": cut.at, "absent": _absent_before(cut),
 	"fix": fix, "example": example,
 } if {
 	some cut in _cuts
@@ -308,6 +308,12 @@ _absent := [
 	"job.run_checks", "job.after", "job.builds", "job.tag_creations.what", "pipeline.name",
 	"pipeline.starts",
 ]
+
+# An earlier job calls a workflow that was not read, and may run the tests.
+_absent_before(cut) := array.concat(_absent, ["job.checks" |
+	some job in data.lib.jobs.before(cut.job)
+	job.checks == null
+])
 
 # The fix and its example.  When a push starts the release, no run for its commit has finished yet, so a check
 # of other runs would always fail.

@@ -72,7 +72,7 @@ TOOLS: dict[str, Handler] = {
     **dict.fromkeys(("kind", "k3d", "minikube", "k0s", "microk8s"), kube_contexts.create_cluster),
     "helmfile": _load_lazily("cluster", "helmfile"),
     **dict.fromkeys(("ssh", "scp", "rsync", "sftp"), _load_lazily("remote", "ssh")),
-    **dict.fromkeys(("ansible-playbook", "ansible"), _load_lazily("remote", "ansible")),
+    **dict.fromkeys(("ansible-playbook", "ansible"), _load_lazily("ansible", "ansible")),
     **dict.fromkeys(("terraform", "tofu", "terragrunt", "pulumi"), _load_lazily("remote", "terraform")),
     **dict.fromkeys(
         _LISTS.words("cloud_clients"),

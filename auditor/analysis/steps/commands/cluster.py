@@ -7,9 +7,10 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps import manifests, options
-from auditor.analysis.steps.commands import helm_images, kube_contexts, smoke_tests, waiting
+from auditor.analysis.steps.commands import helm_images, kube_contexts, migration_jobs, smoke_tests, waiting
 from auditor.analysis.steps.commands.cluster_options import ALIASES, CONNECTION, HELM
 from auditor.analysis.steps.commands.generated_manifests import find_generator
+from auditor.analysis.steps.commands.indirect_migrations import mark_awaited_migrations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import (
     assigned_images,
@@ -105,6 +106,8 @@ def kubectl(command: Command, context: JobContext) -> None:
     if verb in _KUBECTL_LOCAL or not verb:
         return
     if verb in _KUBECTL_READS or (arguments.last("--dry-run") not in {"none", "false"} and arguments.has("--dry-run")):
+        kinds = [word.partition("/")[0].partition(".")[0] for word in operands]
+        mark_awaited_migrations(["job"] if verb == "wait" else kinds, context)
         waits, name, why = waiting.parse_kubectl_wait(operands, arguments) if verb == "wait" else ("", "", "")
         if (
             command.is_polled
@@ -226,6 +229,7 @@ def _effect_and_images(
     if verb == "run" or (verb == "create" and {"deployment", "deploy", "job", "cronjob"} & set(operands[:1])):
         return "deploy", referenced_images(command, arguments.all("--image"), context)
     if verb in {"apply", "replace"} or (verb == "create" and arguments.has("-f", "--filename", "-k", "--kustomize")):
+        migration_jobs.record_jobs(arguments.all("-f", "--filename"), command, context)
         try:
             effect_and_images = manifests.applied_images(arguments, command, context, helm_images.template_images)
         except Unreadable as trouble:

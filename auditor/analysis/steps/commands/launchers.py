@@ -31,6 +31,8 @@ def started_program(command: Command) -> Command | None:
 def list_started_words(words: list[str]) -> list[str]:
     """Return the program that a launcher starts with its arguments, [] for other commands."""
     name = words[0].rpartition("/")[2] if words else ""
+    if (interpreter := name.removesuffix("-cli").rstrip("0123456789.")) in _INTERPRETERS:  # such as `php8.2`
+        name = interpreter
     if name not in _PROGRAMS:
         return []
     if name in _WRAPPERS:

@@ -1,4 +1,4 @@
-"""Record changes of machines and clouds: ssh, rsync, Ansible, Terraform and command lines of cloud providers."""
+"""Record changes of machines and clouds: ssh, rsync, Terraform and command lines of cloud providers."""
 
 from __future__ import annotations
 
@@ -8,7 +8,6 @@ from typing import Any
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options, terraform_images, terraform_variables
 from auditor.analysis.steps.commands import (
     cloud_registries,
@@ -42,7 +41,7 @@ _KAMAL = _LISTS.mapping("kamal_effects")
 _BUILDS = frozenset({"cdk synth", "netlify build", "sam build", "serverless package", "sls package"})
 _VERCEL_LOCAL = frozenset({"build", "dev", "link", "pull", "whoami"})
 
-_SSH = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
+SSH_KEY = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
 _CLOUD = compile_lazily(r"GCP|GCLOUD|GOOGLE|AWS|AZURE|ARM_|CLOUD|TF_|TERRAFORM|PULUMI|DEPLOY", re.IGNORECASE)
 _HOST = compile_lazily(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)|(?:scp|rsync)://")
 _OUTSIDE_JOB = compile_lazily(r"[$~]|/(?!tmp\b)")  # on a self-hosted runner, such a folder can be served
@@ -85,7 +84,7 @@ def ssh(command: Command, context: JobContext, logins: list[str] | None = None, 
     secrets = logins or context.secrets_in(key + command.files.get(key, ""))
 
     def record(verb: str = "", **details: Any) -> None:
-        verb, credentials = verb or ("deploy" if details else "change"), secrets or context.secrets_like(_SSH)
+        verb, credentials = verb or ("deploy" if details else "change"), secrets or context.secrets_like(SSH_KEY)
         record_touch(context, command.at, verb, command.name, cluster=cluster, credentials=credentials, **details)
 
     if command.name in {"scp", "rsync"}:
@@ -104,26 +103,7 @@ def _copies_to_host(paths: list[str], command: Command, context: JobContext) -> 
         return True
     target = "".join(paths[-1:])
     is_unknown = bool(is_reference(target) or _STORED.match(target)) and not _LOCAL_FOLDER.search(target.split("/")[0])
-    return is_unknown and (command.name == "scp" or bool(context.secrets_like(_SSH)))
-
-
-def ansible(command: Command, context: JobContext) -> None:
-    if command.name in {"ansible-playbook", "ansible"}:
-        verb = (
-            "observe"
-            if {"--check", "-C", "--syntax-check", "--list-hosts", "--list-tasks", "--version"} & set(command.words)
-            else "change"
-        )
-        credentials = context.secrets_like(_SSH)
-        playbooks = [word for word in command.words if word.endswith((".yml", ".yaml"))]
-        names = [path.rpartition("/")[2] for path in (*playbooks, context.identity)]
-        if verb == "change" and any(map(names_deployment, names)):
-            waits = "unknown" if servers.may_playbooks_wait(playbooks, context) else ""
-            record_touch(
-                context, command.at, "deploy", "ansible", credentials=credentials, platform="other", waits=waits
-            )
-        else:
-            record_touch(context, command.at, verb, "ansible", credentials=credentials)
+    return is_unknown and (command.name == "scp" or bool(context.secrets_like(SSH_KEY)))
 
 
 def terraform(command: Command, context: JobContext) -> None:

@@ -40,10 +40,6 @@ _WRITES_FILES = compile_lazily(
 )
 _RESTARTS = compile_lazily(r"(?:kill|killall|nginx|pkill|php\S* artisan \w+:(?:reload|restart|terminate))(?: |$)")
 _STATE = compile_lazily(r"(?i)\b(?:is-active|status|inspect|health\w*|nc|wait\w*)\b|--wait")
-_WAITING_TASK = compile_lazily(
-    r"\b(?:uri|wait\w*|until):|--wait|\b(?:is-active|rollout status)\b"
-    r"|(?m:^(?![ \t-]*name:).*\b(?:curl|wget) (?!.*\| *(?:sudo|(?:ba)?sh)\b))"
-)
 _RECIPES = {
     "cap": ("config/deploy.rb", ("config/deploy", "lib/capistrano")),
     **dict.fromkeys(("dep", "deployphp/action"), ("deploy.php", ("deploy",))),
@@ -134,8 +130,9 @@ def _has_copied(context: JobContext) -> bool:
     return any(touch.tool in {"rsync", "scp"} for touch in context.actions.touches)
 
 
-def find_waiting(commands: list[Command]) -> Literal["", "deployment", "unknown"]:
-    """Return what commands on a server wait for, as in `Touch.waits`. Files are served as soon as they are written."""
+def find_waiting(commands: list[Command], *, serves_files: bool = True) -> Literal["", "deployment", "unknown"]:
+    """Return what commands on a server wait for, as in `Touch.waits`. `serves_files`: files are assumed to be served
+    as soon as they are written."""
     starts = [index for index, each in enumerate(commands) if _starts_application(each)]
     updates = [index for index, each in enumerate(commands) if _updates_code(each)]
     commands = commands[max([*starts[-1:], *updates[:1]], default=0) :]  # earlier commands cannot wait for this version
@@ -146,7 +143,7 @@ def find_waiting(commands: list[Command]) -> Literal["", "deployment", "unknown"
     others = [
         text for each in commands if not _WRITES_FILES.match(text := " ".join(each.words)) or each.why == DETACHED
     ]
-    return "deployment" if not others else "" if all(map(_RESTARTS.match, others)) else "unknown"
+    return "deployment" if serves_files and not others else "" if all(map(_RESTARTS.match, others)) else "unknown"
 
 
 def _updates_code(command: Command) -> bool:
@@ -167,6 +164,8 @@ def _proves_health(commands: list[Command]) -> bool:
 
 
 def _may_start(command: Command) -> bool:
+    if command.name == "systemctl" and len(command.words) == 3 and _BACKING_SERVICE.fullmatch(command.words[2]):
+        return False
     return not server_checks.starts_nothing(command) and not server_checks.list_requests([command])
 
 
@@ -181,22 +180,6 @@ def _may_wait(command: Command) -> bool:
     return command.is_polled or (
         is_check and (has_effect or not all(map(server_checks.starts_nothing, command.on_failure)))
     )
-
-
-def may_playbooks_wait(playbooks: list[str], context: JobContext) -> bool:
-    """Return whether a task in the folders of the playbooks may wait for a service, or these tasks are unknown."""
-    paths = [context.resolve_path(path) for path in playbooks if "$" not in path]
-    try:
-        folders = {path.rpartition("/")[0] or "." for path in paths if context.workspace.text(path, {})}
-        files = [join_path(folder, name) for folder in folders for name in context.workspace.files(folder)]
-        files = [name for name in files if name.endswith((".yml", ".yaml", ".sh")) and not name.startswith(".github/")]
-        if not files or len(files) > _MAX_TASK_FILES or any("requirements.y" in name for name in files):
-            return True
-        texts = [context.workspace.text(name, {}) or "" for name in files]
-        has_roles = any("roles/" in name for name in files)
-        return any(_WAITING_TASK.search(text) or "../" in text or (not has_roles and "role" in text) for text in texts)
-    except Unreadable:
-        return True
 
 
 def note_recipe(program: str, at: At, context: JobContext) -> None:

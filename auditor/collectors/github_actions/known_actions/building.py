@@ -9,7 +9,7 @@ from auditor.analysis.steps import uploading
 from auditor.analysis.steps.commands import images
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.images import record_build, record_publication
-from auditor.analysis.steps.leaked_secrets import record_disclosure, secrets_in_word
+from auditor.analysis.steps.leaked_secrets import is_for_browser, record_disclosure, secrets_in_word
 from auditor.analysis.steps.origins import Origin
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
 from auditor.model.facts.actions import Trace
@@ -54,7 +54,7 @@ def build_and_push(step: ActionStep) -> None:
 def _record_build_arguments(step: ActionStep) -> None:
     """Record secrets in build arguments, which the history of the image contains. The input `secrets` is safe."""
     for line in step.value("build-args").splitlines():
-        for secret in secrets_in_word(line, step.context):
+        for secret in (name for name in secrets_in_word(line, step.context) if not is_for_browser(line, name)):
             text = f"docker build --build-arg {line.strip().removeprefix('--build-arg ')}"
             record_disclosure(secret, "image", text, step.input_location("build-args"), step.context)
 

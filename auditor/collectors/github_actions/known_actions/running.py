@@ -115,6 +115,13 @@ def run_gradle(step: ActionStep) -> None:
         run_program("gradle {arguments}")(step)
 
 
+def run_playbook(step: ActionStep) -> None:
+    """Record the action for Ansible, which runs in its own folder."""
+    step.context.actions.current["folder"] = step.value("directory")
+    check = "--check" if step.is_enabled("check_mode") else ""
+    run_program(f"ansible-playbook {{playbook}} {{options}} {check}")(step)
+
+
 ACTIONS = {
     "actions-rs/cargo": run_program("cargo {command} {args}"),
     "borales/actions-yarn": run_program("yarn {cmd}"),
@@ -128,6 +135,7 @@ ACTIONS = {
     "bcgov/action-test-and-analyse": run_commands("commands", errexit=False),
     "bcgov/action-test-and-analyse-java": run_commands("commands"),
     "clowdhaus/argo-cd-action": run_program("argocd {command} {options}"),
+    "dawidd6/action-ansible-playbook": run_playbook,
     "google-github-actions/upload-cloud-storage": run_program("gsutil cp {path:.} gs://{destination}"),
     **dict.fromkeys(("gradle/actions/setup-gradle", "gradle/gradle-build-action"), run_gradle),
     "helmfile/helmfile-action": run_program("helmfile {helmfile-args}", KUBECONFIG="helmfile-kubeconfig-context"),

@@ -1,0 +1,122 @@
+"""Translate an Ansible playbook into the shell commands that have the same effect on a server."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterable, Iterator
+
+from auditor.analysis.steps.workspace import Workspace, join_path
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+from auditor.readers.text.yaml import Node, TextError, parse
+
+MAX_TASKS = 1000
+MAX_LEVELS = 20
+UNREAD_TASKS = 'eval "$TASKS"'
+"""Stands for tasks that can do anything."""
+_LISTS = WordLists(__file__, "playbooks.yaml")
+_KEYWORDS = _LISTS.words("keywords")
+_COMMANDS = _LISTS.mapping("commands")
+_EXPRESSION = compile_lazily(r"\{\{\W{0,20}(\w{0,80}).{0,300}?\}\}")
+_SETTING = compile_lazily(r"(?<!\S)(\w+)=(\S+)")
+_SUCCEEDS = compile_lazily(r"\w+(?:\.rc ?== ?0|\.status ?== ?200| is succe\w+)")
+_TRUE = frozenset({"true", "yes"})
+_SERVICE_STATES = {"reloaded": "reload", "restarted": "restart", "started": "start", "stopped": "stop"}
+
+
+class Playbook:
+    """One playbook with its local roles and task files."""
+
+    def __init__(self, path: str, workspace: Workspace) -> None:
+        self._path, self._workspace, self._count = path, workspace, 0
+        self._handlers: list[Node] = []
+
+    def to_script(self) -> str:
+        """Return a script for a shell that stops at the first failure."""
+        return "\n".join(self._read_file(self._path, 0))
+
+    def _parse(self, path: str) -> list[Node] | None:
+        """Return the list in a file, None if it cannot be read. The suffix is optional."""
+        try:
+            text = next(filter(None, (self._workspace.text(path + end, {}) for end in ("", ".yml", ".yaml"))), "")
+            return next((list(tree.children()) for tree in parse(text) if tree.kind == "list"), None)
+        except (TextError, Unreadable):
+            return None
+
+    def _read_file(self, path: str, level: int) -> Iterator[str]:
+        tasks = self._parse(path)
+        yield from [UNREAD_TASKS] if tasks is None else self._read_tasks(tasks, path, level)
+
+    def _read_tasks(self, tasks: Iterable[Node], path: str, level: int, *, are_roles: bool = False) -> Iterator[str]:
+        for task in tasks:
+            self._count += 1
+            if self._count > MAX_TASKS or level > MAX_LEVELS:
+                yield UNREAD_TASKS
+                return
+            lines = self._read_role(task, level + 1) if are_roles else self._read_task(task, path, level + 1)
+            if script := "\n".join(lines):
+                yield _apply_keywords(script, task)
+
+    def _read_role(self, role: Node, level: int) -> Iterator[str]:
+        folder = join_path(self._path, f"../roles/{role.text_at('role') or role.text_at('name') or role.text}")
+        self._handlers += self._parse(f"{folder}/handlers/main") or ()
+        yield from self._read_file(f"{folder}/tasks/{role.text_at('tasks_from') or 'main'}", level)
+
+    def _read_task(self, task: Node, path: str, level: int) -> Iterator[str]:
+        """Yield the commands of a play, a block or a task."""
+        if task.get("hosts") is not None:
+            self._handlers = list(task.children("handlers"))
+            for part in ("pre_tasks", "roles", "tasks"):
+                yield from self._read_tasks(task.children(part), path, level, are_roles=part == "roles")
+            yield from self._read_tasks([*self._handlers, *task.children("post_tasks")], path, level)
+            return
+        for key, value in task.pairs():
+            module = key.rpartition(".")[2]
+            if module in {"always", "block"}:
+                yield from self._read_tasks(value.children(), path, level)
+            elif module in {"import_role", "include_role"}:
+                yield from self._read_role(value, level)
+            elif module in {"import_playbook", "import_tasks", "include", "include_tasks"}:
+                yield from self._read_file(join_path(path, f"../{value.text_at('file') or value.text}"), level)
+            elif key not in _KEYWORDS and not key.startswith(("become", "with_")):
+                yield _translate(module, value)
+
+
+def _apply_keywords(script: str, task: Node) -> str:
+    """Return the commands of a task with its condition and its handling of failures."""
+    condition = task.text_at("failed_when").lower()
+    has_own_result = task.get("rescue") or task.get("async") or (task.get("failed_when") and condition != "false")
+    if has_own_result or condition or task.text_at("ignore_errors").lower() not in {"", "false", "no"}:
+        script = f"{{\n{script}\n}} || true"
+    if has_own_result or (task.get("until") and not _SUCCEEDS.fullmatch(task.text_at("until"))):
+        is_test = task.get("rescue") or "curl" in script or "wget" in script
+        script += f"\n{UNREAD_TASKS if is_test else _COMMANDS['wait_for']}"
+    return f'if [ "$WHEN" ]; then\n{script}\nfi' if task.get("when") or "never" in task.texts_at("tags") else script
+
+
+def _translate(module: str, node: Node) -> str:
+    """Return the command for one module."""
+    text = _EXPRESSION.sub(r"${\1}", node.text_at("cmd") or node.text)
+    settings = dict(_SETTING.findall(text)) | {key: _EXPRESSION.sub(r"${\1}", each.text) for key, each in node.pairs()}
+    state = settings.get("state", "")
+
+    def quote(name: str) -> str:
+        return '"' + (settings.get(name) or "${value}").replace('"', "").replace("\\", "") + '"'
+
+    match module:
+        case "command" | "raw" | "shell" if text:
+            return f"sh -c {shlex.quote(text)}"
+        case "service" | "systemd" | "systemd_service":
+            return f"systemctl {_SERVICE_STATES.get(state, 'enable')} {quote('name')}"
+        case "docker_compose" | "docker_compose_v2" | "docker_container" if state in {"absent", "stopped"}:
+            return "docker stop"
+        case "docker_container" if state != "healthy":
+            return f"docker run -d {quote('image')}"
+        case "docker_compose" | "docker_compose_v2":
+            files = [f"-f {shlex.quote(name)}" for name in node.texts_at("files")]
+            flags = [f"--{name}" for name in ("build", "wait") if settings.get(name, "").lower() in {*_TRUE, "always"}]
+            return " ".join(["docker compose", *files, "up -d", *flags])
+        case "uri" if settings.get("method", "GET") == "GET" and settings.get("status_code", "200") == "200":
+            return f"curl --fail {quote('url')}"
+    return _COMMANDS.get(module, "touch file" if module in _LISTS.words("preparations") else UNREAD_TASKS)

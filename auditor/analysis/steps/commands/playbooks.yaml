@@ -1,0 +1,24 @@
+# The tasks of Ansible. A module that is neither listed here nor translated can do anything. Keep each list sorted.
+
+# Keys of a task that are not modules.
+keywords: [any_errors_fatal, args, async, changed_when, check_mode, connection, delay, delegate_to, diff, environment,
+  failed_when, ignore_errors, listen, loop, loop_control, name, no_log, notify, poll, register, rescue, retries,
+  run_once, tags, timeout, until, vars, when]
+
+# Module -> a command with the same effect.
+commands:
+  debug: echo
+  docker_prune: docker image prune
+  git: git pull
+  include_vars: echo
+  meta: echo
+  pause: sleep 1
+  set_fact: echo
+  slurp: cat file
+  stat: ls
+  wait_for: wait_for condition
+
+# Modules that change files, packages or accounts, and neither start nor test a service.
+preparations: [apt, apt_key, apt_repository, authorized_key, blockinfile, copy, cron, dnf, docker_image,
+  docker_image_pull, docker_login, docker_network, docker_volume, file, get_url, group, lineinfile, npm, package, pip,
+  replace, synchronize, template, ufw, unarchive, user, yum]

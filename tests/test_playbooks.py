@@ -1,0 +1,58 @@
+"""The tasks of an Ansible playbook are evaluated like a script on a server."""
+
+import json
+
+import pytest
+
+from tests.test_hosted_deployments import action
+from tests.test_production_jobs import job, step, write
+from tests.test_steps_around_deployments import CHECKOUT, results
+
+START = {"community.docker.docker_container": {"name": "web", "image": "ghcr.io/acme/shop:{{ version }}"}}
+CHECK = {"uri": {"url": "http://localhost:8080/health"}, "register": "page", "until": "page.status == 200"}
+PLAY = step("ansible-playbook -i hosts.yml ops/site.yml", "SSH_KEY")
+
+
+def play(root, *tasks, run=PLAY):
+    (root / "ops/roles/web/tasks").mkdir(parents=True)
+    (root / "ops/site.yml").write_text("- hosts: all\n  roles: [web]\n")
+    (root / "ops/roles/web/tasks/main.yml").write_text(json.dumps(tasks))
+    write(root, {"ship": job(CHECKOUT, run)})
+
+
+@pytest.mark.parametrize(
+    ("tasks", "expected"),
+    [
+        ([START, CHECK], "pass"),
+        ([{"docker_compose_v2": {"project_src": "/srv", "wait": True}}], "pass"),
+        ([{"systemd": "name=shop state=restarted"}, CHECK], "pass"),
+        ([START], "fail"),
+        ([CHECK, START], "fail"),
+        ([START, CHECK | {"ignore_errors": True}], "fail"),
+        ([START, CHECK | {"when": "verify"}], "unknown"),
+        ([START, {"block": [CHECK], "rescue": [START]}], "unknown"),
+        ([START, {"include_role": {"name": "acme.health"}}], "unknown"),
+        ([START, {"include_tasks": "main.yml"}], "unknown"),
+    ],
+)
+def test_a_task_waits_for_the_new_version(tmp_path, tasks, expected):
+    play(tmp_path, *tasks)
+    assert results(tmp_path, "rollouts.watched") == {expected}
+
+
+@pytest.mark.parametrize(
+    "run", [PLAY, action("dawidd6/action-ansible-playbook@v2", playbook="site.yml", directory="ops")]
+)
+def test_a_task_sets_the_image(tmp_path, run):
+    play(tmp_path, START, run=run | {"env": PLAY["env"]})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+def test_a_task_migrates(tmp_path):
+    play(tmp_path, {"shell": "php8.2 artisan migrate:fresh"}, START)
+    assert results(tmp_path, "migrations.forward_only") == {"fail"}
+
+
+def test_tags_can_skip_the_health_check(tmp_path):
+    play(tmp_path, START, CHECK, run=PLAY | {"run": f"{PLAY['run']} --tags start"})
+    assert results(tmp_path, "rollouts.watched") == {"unknown"}
