@@ -135,3 +135,21 @@ def test_a_kubernetes_job_migrates(tmp_path, command, expected):
     write(tmp_path, {"deploy": job(CHECKOUT, step("kubectl apply -n prod -f job.yaml", "KUBECONFIG"))})
     assert results(tmp_path, "migrations.forward_only") == {expected}
     assert results(tmp_path, "migrations.before_deploy") == {"fail"}
+
+
+def test_the_reload_of_a_proxy_does_not_replace_the_deployment(tmp_path):
+    script = f"git pull\nsystemctl restart shop\n{CHECK}\nsystemctl reload nginx"
+    write(tmp_path, {"deploy": job(over_ssh(script))})
+    assert results(tmp_path, "rollouts.watched") == {"pass"}
+
+
+@pytest.mark.parametrize(("target", "expected"), [("", "pass"), ("0", "fail"), ("AddUsers", "unknown")])
+def test_a_migration_bundle_reverts_only_with_a_target(tmp_path, target, expected):
+    write(tmp_path, {"deploy": job(step(f"./efbundle {target} --connection $DB_URL", "DB_URL"))})
+    assert results(tmp_path, "migrations.forward_only") == {expected}
+
+
+def test_powershell_passes_a_member_of_a_secret(tmp_path):
+    script = '$login = $Env:AZURE_KEY | ConvertFrom-Json\nzork --password "$($login.password)"'
+    write(tmp_path, {"deploy": job(step(script, "AZURE_KEY", shell="pwsh"))})
+    assert results(tmp_path, "credentials.not_on_argv") == {"fail"}

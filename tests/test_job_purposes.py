@@ -64,7 +64,8 @@ def test_the_mode_of_pm2_names_no_environment(tmp_path):
 @pytest.mark.parametrize("control", ["pipelines.production_manual_only", "duties.only_production_pipeline_deploys"])
 @pytest.mark.parametrize(("event", "is_unknown"), [("workflow_dispatch", False), ("push", True)])
 def test_a_manual_start_settles_the_trigger_of_a_possible_change(tmp_path, control, event, is_unknown):
-    write(tmp_path, {"go": job(step("transfer", KEY))}, on=event)
+    write(tmp_path, {"ship": PRODUCTION}, on="workflow_dispatch", file="ship")
+    write(tmp_path, {"go": job(step("transfer", "PROD_KEY"))}, on=event)
     assert ("unknown" in results(tmp_path, control)) is is_unknown
 
 
@@ -125,3 +126,15 @@ def test_an_unread_workflow_may_test_the_commit_before_its_tag(tmp_path, needs, 
     tag = job(CHECKOUT, step("git tag v1.2.3\ngit push origin v1.2.3", ""), **needs)
     write(tmp_path, {"ci": {"uses": "acme/ci/.github/workflows/node.yml@v1"}, "tag": tag})
     assert results(tmp_path, "pipelines.main_green_before_tag") == {expected}
+
+
+def test_a_preview_environment_may_lack_its_own_key(tmp_path):
+    write(tmp_path, {"ship": job(step("flyctl deploy", "FLY_API_TOKEN"))})
+    preview = job(CHECKOUT, step("flyctl deploy", "FLY_API_TOKEN"), environment="review")
+    write(tmp_path, {"preview": preview}, on="pull_request", file="review")
+    assert results(tmp_path, "pipelines.pr_never_publishes") == {"unknown"}
+
+
+def test_an_email_about_production_is_no_change(tmp_path):
+    write(tmp_path, {"notify": job(step("aws sns publish --topic-arn prod --subject Done --message ok", KEY))})
+    assert statuses(tmp_path) == {"notify": "no"}

@@ -56,3 +56,21 @@ def test_a_task_migrates(tmp_path):
 def test_tags_can_skip_the_health_check(tmp_path):
     play(tmp_path, START, CHECK, run=PLAY | {"run": f"{PLAY['run']} --tags start"})
     assert results(tmp_path, "rollouts.watched") == {"unknown"}
+
+
+def test_a_rescue_block_reverts_a_migration(tmp_path):
+    play(tmp_path, {"block": [{"command": "knex migrate:latest"}], "rescue": [{"command": "knex migrate:rollback"}]})
+    assert results(tmp_path, "migrations.forward_only") == {"fail"}
+
+
+def test_a_task_builds_the_image(tmp_path):
+    play(
+        tmp_path, {"docker_image": {"name": "ghcr.io/acme/shop", "tag": "{{ version }}", "build": {"path": "."}}}, START
+    )
+    assert results(tmp_path, "attestations.sbom_attested") == {"fail"}
+
+
+def test_an_invalid_playbook_can_deploy_any_image(tmp_path):
+    play(tmp_path, START)
+    (tmp_path / "ops/site.yml").write_text("- hosts: [")
+    assert results(tmp_path, "digests.deploy_by_digest") == {"unknown"}

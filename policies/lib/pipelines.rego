@@ -186,14 +186,17 @@ _reviewed(job, item) if {
 	data.lib.gates.approved(job)
 }
 
-# Jobs that may change production, except in workflows that only a person starts.
+# Jobs that may change production.  Beside a production job, a workflow that only people start does not count.
 possibly_automatic_changes contains id if {
 	some id in data.lib.jobs.undecided.change
 	not data.lib.jobs.production[id]
-	not _is_manual_workflow(input.job[id])
+	not _is_manual_beside_production(id, input.job[id])
 }
 
-_is_manual_workflow(job) if {
+_with_production contains data.lib.scope.repository_of(id) if some id, _ in data.lib.jobs.production
+
+_is_manual_beside_production(id, job) if {
+	data.lib.scope.repository_of(id) in _with_production
 	data.lib.ci.is_github(job)
 	starts_only_by(input.pipeline[job.pipeline], "manual")
 }

@@ -51,9 +51,9 @@ def test_without_github_the_only_reason_is_github(tmp_path):
 
 
 def test_the_most_likely_deployment_is_the_reason(tmp_path):
-    [reason] = reasons(collect(tmp_path, call("lint") | call("prod") | call("scan")), "service")
+    [reason] = reasons(collect(tmp_path, call("app") | call("prod-database") | call("scan")), "service")
 
-    assert "prod.yml" in reason
+    assert "prod-database.yml" in reason
 
 
 def test_the_reason_for_a_dispatch_is_its_receiver(tmp_path):

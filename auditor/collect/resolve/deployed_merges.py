@@ -54,7 +54,7 @@ def find_deployed_merges(
         if job.product == "gocdnext" and job.gates != []:  # an approval selects the commits that are deployed
             continue
         # With a filter for paths, the job must show that it deploys more than a part such as the documentation.
-        is_application = any(touch.images or touch.verb == "migrate" for touch in deployments)
+        is_application = any(touch.images or touch.builds_image or touch.verb == "migrate" for touch in deployments)
         for start in starts:
             if start.cause == "push" and (is_application or not start.paths):
                 merges.setdefault(repository, []).append(_select_merges(job, start, is_certain=True))

@@ -90,7 +90,7 @@ def _resolve_repository(
         if doubtful := [credential for credential in found if credential.same is None]:
             credential, user = doubtful[0], jobs[doubtful[0].used_by]
             reason, hint = _explain_doubt(
-                credential.name, user, uses[credential.kind, _normalize(credential.name, job)]
+                credential.name, user, job, uses[credential.kind, _normalize(credential.name, job)]
             )
             reason += " Other credentials of the job may also be those of production." if doubtful[1:] else ""
             yield build_gap("job.production_credentials.same", identity, credential.at, reason, hint)
@@ -107,7 +107,7 @@ def _has_no_caller(pipeline: Pipeline | None) -> bool:
     return pipeline is not None and {start.cause for start in pipeline.starts or ()} == {"call"}
 
 
-def _explain_doubt(name: str, user: Job, uses: list[_Use]) -> tuple[str, str]:
+def _explain_doubt(name: str, user: Job, job: Job, uses: list[_Use]) -> tuple[str, str]:
     """Return why it is unknown whether a job receives a credential of the production job `user`, and what to do."""
     if not uses[0].has_known_target:
         reason = f"The job receives `{name}`, with which job `{user.name}` may change production."
@@ -121,6 +121,11 @@ def _explain_doubt(name: str, user: Job, uses: list[_Use]) -> tuple[str, str]:
     if uses[0].kind == "role" and "$" in _STORED_VALUE.sub("", name):
         reason = f"The job computes its role `{name}` like production job `{user.name}`, so it may be the same role."
         return reason, "Write the name of each role into the workflow."
+    if job.environment and not user.environment:
+        reason = (
+            f"The job receives the production value of `{name}`, unless environment `{job.environment}` has its own."
+        )
+        return reason, f"Give the value in `{job.environment}` a name of its own."
     return (
         f"The job receives `{name}`, but environment `{user.environment}` may have another value with this name.",
         "Give the value in the production environment a name of its own, or remove it from this job.",
@@ -273,7 +278,9 @@ def _is_same(
     if use.kind == "secret" and matches_any(scope.production.secrets, use.name):
         return True
     if job.environment:  # a name that contains a stage is not reused for the values of other environments
-        return use.kind == "secret" and names_other_environment(use.name)
+        if use.kind == "secret" and names_other_environment(use.name):
+            return True
+        return None if job.runs_request_code and use.authenticates and not environment else False
     is_in_other_environment = any(
         other.environment.lower() not in {"", environment} and _find_received(other, use) for other in jobs.values()
     )

@@ -22,6 +22,8 @@ _HAS_VARIABLE = compile_lazily(r"\$| @\w")
 _PUSHES_IMAGE = compile_lazily(
     r"(?i)(?:& )?(?:dotnet .*[:=](?:Publish|Default)Container|(?:docker|podman) (?:push|.* --push))(?!\S)"
 )
+_READS_JSON = compile_lazily(r"(?i)\$(\w+) *= *(\$env:\w+) *\| *ConvertFrom-Json")
+_SECRET_MEMBER = compile_lazily(r"(?i)\$\(\$(\w+)\.\w{0,40}(?:password|secret|token)\)")
 _REQUEST = compile_lazily(r"(?i)(?:Invoke-(?:RestMethod|WebRequest)|irm|iwr) ")
 """Cmdlets that are known to start no process."""
 
@@ -55,10 +57,13 @@ def _may_have_registry(command: str, context: JobContext) -> bool:
 def _check_powershell_arguments(
     script: Script, commands: list[tuple[int, str]], lookup: Lookup, context: JobContext
 ) -> None:
-    """Record the secrets in the arguments of programs. The variables of the script are not evaluated."""
+    """Record the secrets in the arguments of programs. Of the variables of the script, only parsed JSON is followed."""
     variables = {name.upper(): " ".join(values) for name, values in context.variables.items()}
 
+    sources = dict(_READS_JSON.findall(script.text))
+
     def expand(text: str) -> str:
+        text = _SECRET_MEMBER.sub(lambda match: sources.get(match[1], match[0]), text)
         return powershell.replace_environment(lookup.fill(text), lambda name: variables.get(name.upper(), f"${name}"))
 
     commands = [(line, command) for line, command in commands if _HAS_VARIABLE.search(command)]

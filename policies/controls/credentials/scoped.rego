@@ -20,7 +20,7 @@
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not log in with this credential for another environment. Environments may share other secrets,
 #     such as the key of a map service. A secret with the same name in another GitHub environment is a
-#     different secret.
+#     different secret. For pull requests, this is unknown if the production job has no environment.
 #   - In a workflow for pushes with a name such as `test.yml`, jobs that change nothing count as tests. This
 #     does not apply if the workflow changes production.
 #   - Tests before a deployment, or of their own build, must not have the deployment key. This also applies

@@ -133,7 +133,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} 
 }
 
 failures contains {"subject": id, "message": message, "at": touch.at, "fix": fix} if {
-	fix := "Remove the part of the script that hides the error, so that a failed migration fails the job."
+	fix := "Make a failed migration fail the job: wait for its result, and remove whatever hides the error."
 	some id, job in data.lib.migrations.production
 	some touch in job.touches
 	touch.verb == "migrate"

@@ -239,7 +239,8 @@ test_unknown_start_only_for_pull_requests if {
 test_unknown_changes_count_unless_only_people_start_the_workflow if {
 	every cause, expected in {"manual": 0, "push": 1} {
 		started := data.lib.github_sample_test.started_by([data.lib.github_sample_test.start(cause, cause)])
-		doc := object.union(started, {"job": {"o/r#deploy.yml/deploy": {"touches": null}}})
+		other := object.union(started.job["o/r#deploy.yml/deploy"], {"touches": null})
+		doc := object.union(started, {"job": {"o/r#deploy.yml/other": other}})
 		count([text | some text in _said(doc); contains(text, "may change production")]) == expected
 	}
 }

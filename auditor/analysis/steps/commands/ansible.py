@@ -7,12 +7,13 @@ from typing import Any
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import nested, servers
-from auditor.analysis.steps.commands.playbooks import UNREAD_TASKS, Playbook
+from auditor.analysis.steps.commands.playbooks import IGNORES_FAILURE, UNREAD_TASKS, Playbook
 from auditor.analysis.steps.commands.remote import SSH_KEY
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
 
 _SELECTIONS = ("--skip-tags", "--start-at-task", "--tags", "-t")
 _OPTIONS = frozenset({*_SELECTIONS, "--extra-vars", "--inventory", "--inventory-file", "-e", "-i"})
@@ -28,9 +29,7 @@ def ansible(command: Command, context: JobContext) -> None:
     paths = [word for word in arguments.positional if word.endswith((".yml", ".yaml"))]
     names = [path.rpartition("/")[2] for path in (*paths, context.identity)]
     is_named = any(map(names_deployment, [*names, context.actions.current.get(STEP_NAME, "")]))
-    read = [] if arguments.has(*_SELECTIONS) else paths
-    script = "\n".join(Playbook(context.resolve_path(path), context.workspace).to_script() for path in read)
-    commands = nested.evaluate_script(command, script or UNREAD_TASKS, context, errexit=True)
+    commands = _list_commands([] if arguments.has(*_SELECTIONS) else paths, arguments, command, context)
 
     def record(verb: str = "", **details: Any) -> None:
         if is_named and not details:
@@ -39,3 +38,18 @@ def ansible(command: Command, context: JobContext) -> None:
         record_touch(context, command.at, verb, "ansible", credentials=credentials, **details)
 
     servers.record_commands(commands, command.at, context, record)
+
+
+def _list_commands(paths: list[str], arguments: options.Options, client: Command, context: JobContext) -> list[Command]:
+    """Return the commands that playbooks run on a server."""
+    variables, script = " ".join(arguments.all("--extra-vars", "-e")), ""
+    try:
+        playbooks = (Playbook(context.resolve_path(path), context.workspace, variables) for path in paths)
+        script = "\n".join(playbook.to_script() for playbook in playbooks)
+    except Unreadable as trouble:
+        context.mark_unknown(("touches",), trouble.reason, client.at, "Correct the file, or make it readable.")
+    commands = nested.evaluate_script(client, script or UNREAD_TASKS, context, errexit=True)
+    for command in commands:
+        if IGNORES_FAILURE in command.why:
+            command.why = "`ignore_errors`, `failed_when` or `rescue` in the playbook can hide the failure"
+    return commands

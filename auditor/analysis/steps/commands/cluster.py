@@ -10,7 +10,6 @@ from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import helm_images, kube_contexts, migration_jobs, smoke_tests, waiting
 from auditor.analysis.steps.commands.cluster_options import ALIASES, CONNECTION, HELM
 from auditor.analysis.steps.commands.generated_manifests import find_generator
-from auditor.analysis.steps.commands.indirect_migrations import mark_awaited_migrations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import (
     assigned_images,
@@ -106,8 +105,7 @@ def kubectl(command: Command, context: JobContext) -> None:
     if verb in _KUBECTL_LOCAL or not verb:
         return
     if verb in _KUBECTL_READS or (arguments.last("--dry-run") not in {"none", "false"} and arguments.has("--dry-run")):
-        kinds = [word.partition("/")[0].partition(".")[0] for word in operands]
-        mark_awaited_migrations(["job"] if verb == "wait" else kinds, context)
+        migration_jobs.note_waiting(arguments, command, context)
         waits, name, why = waiting.parse_kubectl_wait(operands, arguments) if verb == "wait" else ("", "", "")
         if (
             command.is_polled

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import helm_images, helm_settings, smoke_tests
 from auditor.analysis.steps.commands.cluster import record_deployment
-from auditor.analysis.steps.commands.cluster_options import ALIASES, HELM
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.steps.options import Options
@@ -25,7 +23,7 @@ _READS = frozenset({"list", "ls", "status", "get", "history", "hist", "diff", "t
 
 
 def helm(command: Command, context: JobContext) -> None:
-    arguments = options.parse(command.words[1:], HELM, aliases=ALIASES)
+    arguments = helm_images.parse_options(command.words[1:])
     verb, operands = arguments.verb, arguments.positional[1:]
     if verb == "secrets" and operands:  # the plugin `helm secrets` runs another Helm command
         verb, operands = operands[0], operands[1:]

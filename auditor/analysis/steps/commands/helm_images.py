@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import msgspec
+from msgspec.structs import replace
 
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands import helm_settings
@@ -16,8 +17,15 @@ from auditor.readers.text.files import Unreadable
 
 
 def parse_options(words: list[str]) -> Options:
-    """Parse the arguments of a Helm command."""
-    return options.parse(words, HELM, aliases=ALIASES)
+    """Parse the arguments of a Helm command. A variable beside a literal release and chart contains options."""
+    arguments = options.parse(words, HELM, aliases=ALIASES)
+    literal = [word for word in arguments.positional if not word.startswith("$")]
+    has_operands = arguments.verb in {"install", "upgrade"} and len(literal) == 3
+    return (
+        replace(arguments, positional=sorted(arguments.positional, key=lambda word: word not in literal))
+        if has_operands
+        else arguments
+    )
 
 
 def template_images(words: list[str], command: Command, context: JobContext) -> list[ImageSetting]:

@@ -28,9 +28,7 @@ _COMMAND_START = compile_lazily(
 )
 _SENT = "`aws ssm send-command` does not wait for the script"
 _STARTED_JOB = "`az containerapp job start` does not wait for the job"
-APPLIED_JOB = "`kubectl` does not wait for the Job"
 _RESULTS = {
-    **dict.fromkeys(("job", "jobs"), APPLIED_JOB),
     **dict.fromkeys(("command-executed", "get-command-invocation", "list-command-invocations", "list-commands"), _SENT),
     **dict.fromkeys(("task", "tasks"), nested.STARTED_CF_TASK),
     "describe-tasks": nested.STARTED_TASK,

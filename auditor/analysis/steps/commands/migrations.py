@@ -78,7 +78,7 @@ _FRAMEWORKS = frozenset({"artisan", "console", "django-admin", "flask", "manage.
 REPORTS_ONLY = _LISTS.words("reporting_options")
 _ALIASES = {"django": "django-admin", "typeorm-ts-node-commonjs": "typeorm", "typeorm-ts-node-esm": "typeorm"}
 CLIENTS = _LISTS.words("database_clients")
-TOOLS = frozenset(CHANGES) | CLIENTS | frozenset(_ALIASES) | {"prisma", "dotnet"}
+TOOLS = frozenset(CHANGES) | CLIENTS | frozenset(_ALIASES) | {"dotnet", "efbundle", "prisma"}
 _SUPABASE_OPTIONS = frozenset({"--db-url", "--password", "--profile", "--workdir", "-p"})
 _SUPABASE_HOSTED = frozenset({"db push", "migration repair"})
 _SUPABASE_LOCAL = frozenset({"db reset", "migration down", "migration up"})
@@ -128,6 +128,10 @@ def record_migration(command: Command, context: JobContext) -> bool:
         )
         if not is_change:
             return False
+    elif tool == "efbundle":  # with a target, it can also revert migrations
+        target = options.parse(words, frozenset({"--connection"})).verb
+        record_change(tool, command, context, " ".join(words), {"": "update", "0": "update down"}.get(target))
+        return True
     elif tool in CLIENTS:
         return _record_client(tool, command, context)
     elif tool in _BUILD_TOOLS:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 
 from auditor.analysis.steps.workspace import Workspace, join_path
 from auditor.readers.text.files import Unreadable
@@ -13,12 +13,16 @@ from auditor.readers.text.yaml import Node, TextError, parse
 
 MAX_TASKS = 1000
 MAX_LEVELS = 20
+MAX_VALUE = 500
 UNREAD_TASKS = 'eval "$TASKS"'
 """Stands for tasks that can do anything."""
+IGNORES_FAILURE = "echo ignore_errors"
+"""Follows `||` for a task whose failure does not stop the play."""
 _LISTS = WordLists(__file__, "playbooks.yaml")
 _KEYWORDS = _LISTS.words("keywords")
 _COMMANDS = _LISTS.mapping("commands")
 _EXPRESSION = compile_lazily(r"\{\{\W{0,20}(\w{0,80}).{0,300}?\}\}")
+_VARIABLE = compile_lazily(r"\{\{ ?(\w+) ?\}\}")
 _SETTING = compile_lazily(r"(?<!\S)(\w+)=(\S+)")
 _SUCCEEDS = compile_lazily(r"\w+(?:\.rc ?== ?0|\.status ?== ?200| is succe\w+)")
 _TRUE = frozenset({"true", "yes"})
@@ -28,21 +32,22 @@ _SERVICE_STATES = {"reloaded": "reload", "restarted": "restart", "started": "sta
 class Playbook:
     """One playbook with its local roles and task files."""
 
-    def __init__(self, path: str, workspace: Workspace) -> None:
+    def __init__(self, path: str, workspace: Workspace, extra_variables: str) -> None:
         self._path, self._workspace, self._count = path, workspace, 0
         self._handlers: list[Node] = []
+        self._extra_variables, self._variables = extra_variables, dict[str, str]()
 
     def to_script(self) -> str:
-        """Return a script for a shell that stops at the first failure."""
+        """Return a script for a shell that stops at the first failure. Raises Unreadable."""
         return "\n".join(self._read_file(self._path, 0))
 
     def _parse(self, path: str) -> list[Node] | None:
-        """Return the list in a file, None if it cannot be read. The suffix is optional."""
+        """Return the list in a file, None if there is none. The suffix is optional. Raises Unreadable."""
         try:
             text = next(filter(None, (self._workspace.text(path + end, {}) for end in ("", ".yml", ".yaml"))), "")
             return next((list(tree.children()) for tree in parse(text) if tree.kind == "list"), None)
-        except (TextError, Unreadable):
-            return None
+        except TextError as error:
+            raise Unreadable(f"{path} is not valid YAML in line {error.line}: {error.message}") from None
 
     def _read_file(self, path: str, level: int) -> Iterator[str]:
         tasks = self._parse(path)
@@ -67,6 +72,9 @@ class Playbook:
         """Yield the commands of a play, a block or a task."""
         if task.get("hosts") is not None:
             self._handlers = list(task.children("handlers"))
+            is_certain = "@" not in self._extra_variables and task.get("vars_files") is None
+            variables = task.pairs("vars") if is_certain else ()
+            self._variables = {name: node.text for name, node in variables if name not in self._extra_variables}
             for part in ("pre_tasks", "roles", "tasks"):
                 yield from self._read_tasks(task.children(part), path, level, are_roles=part == "roles")
             yield from self._read_tasks([*self._handlers, *task.children("post_tasks")], path, level)
@@ -75,30 +83,44 @@ class Playbook:
             module = key.rpartition(".")[2]
             if module in {"always", "block"}:
                 yield from self._read_tasks(value.children(), path, level)
+            elif module == "rescue":
+                yield _make_optional("\n".join([":", *self._read_tasks(value.children(), path, level)]))
             elif module in {"import_role", "include_role"}:
                 yield from self._read_role(value, level)
             elif module in {"import_playbook", "import_tasks", "include", "include_tasks"}:
                 yield from self._read_file(join_path(path, f"../{value.text_at('file') or value.text}"), level)
             elif key not in _KEYWORDS and not key.startswith(("become", "with_")):
-                yield _translate(module, value)
+                yield _translate(module, value, self._variables)
 
 
 def _apply_keywords(script: str, task: Node) -> str:
     """Return the commands of a task with its condition and its handling of failures."""
-    condition = task.text_at("failed_when").lower()
-    has_own_result = task.get("rescue") or task.get("async") or (task.get("failed_when") and condition != "false")
-    if has_own_result or condition or task.text_at("ignore_errors").lower() not in {"", "false", "no"}:
-        script = f"{{\n{script}\n}} || true"
+    condition, rescue = task.text_at("failed_when").lower(), list(task.children("rescue"))
+    raises = any(key.endswith("fail") and not each.get("when") for each in rescue for key, _ in each.pairs())
+    if (rescue and not raises) or condition or task.text_at("ignore_errors").lower() not in {"", "false", "no"}:
+        script = f"{{\n{script}\n}} || {IGNORES_FAILURE}"
+    has_own_result = rescue or task.get("async") or (task.get("failed_when") and condition != "false")
     if has_own_result or (task.get("until") and not _SUCCEEDS.fullmatch(task.text_at("until"))):
-        is_test = task.get("rescue") or "curl" in script or "wget" in script
+        is_test = rescue or "curl" in script or "wget" in script
         script += f"\n{UNREAD_TASKS if is_test else _COMMANDS['wait_for']}"
-    return f'if [ "$WHEN" ]; then\n{script}\nfi' if task.get("when") or "never" in task.texts_at("tags") else script
+    is_optional = task.get("when") or "never" in task.texts_at("tags") or task.text_at("poll") == "0"
+    return _make_optional(script) if is_optional else script
 
 
-def _translate(module: str, node: Node) -> str:
+def _make_optional(script: str) -> str:
+    return f'if [ "$WHEN" ]; then\n{script}\nfi'
+
+
+def _fill(text: str, variables: Mapping[str, str]) -> str:
+    """Replace the variables of a play by their values, and other expressions by variables of the shell."""
+    text = _VARIABLE.sub(lambda match: variables.get(match[1], "")[:MAX_VALUE] or match[0], text)
+    return _EXPRESSION.sub(r"${\1}", text)
+
+
+def _translate(module: str, node: Node, variables: Mapping[str, str]) -> str:
     """Return the command for one module."""
-    text = _EXPRESSION.sub(r"${\1}", node.text_at("cmd") or node.text)
-    settings = dict(_SETTING.findall(text)) | {key: _EXPRESSION.sub(r"${\1}", each.text) for key, each in node.pairs()}
+    text = _fill(node.text_at("cmd") or node.text, variables)
+    settings = dict(_SETTING.findall(text)) | {key: _fill(each.text, variables) for key, each in node.pairs()}
     state = settings.get("state", "")
 
     def quote(name: str) -> str:
@@ -111,6 +133,8 @@ def _translate(module: str, node: Node) -> str:
             return f"systemctl {_SERVICE_STATES.get(state, 'enable')} {quote('name')}"
         case "docker_compose" | "docker_compose_v2" | "docker_container" if state in {"absent", "stopped"}:
             return "docker stop"
+        case "docker_image" | "docker_image_build" if "build" in (module + " ".join(settings)):
+            return f"docker build -t {quote('name')}{':' + quote('tag') if 'tag' in settings else ''} ."
         case "docker_container" if state != "healthy":
             return f"docker run -d {quote('image')}"
         case "docker_compose" | "docker_compose_v2":

@@ -2,7 +2,7 @@
 
 # Keys of a task that are not modules.
 keywords: [any_errors_fatal, args, async, changed_when, check_mode, connection, delay, delegate_to, diff, environment,
-  failed_when, ignore_errors, listen, loop, loop_control, name, no_log, notify, poll, register, rescue, retries,
+  failed_when, ignore_errors, listen, loop, loop_control, name, no_log, notify, poll, register, retries,
   run_once, tags, timeout, until, vars, when]
 
 # Module -> a command with the same effect.

@@ -178,7 +178,7 @@ def cloud(command: Command, context: JobContext) -> None:
         )
     if _LOCAL & set(words) or words[:1] in (["auth"], ["config"], ["configure"], ["login"], ["sts"]):
         return
-    if arguments.has("--help"):
+    if arguments.has("--help") or (words[:2] == ["sns", "publish"] and arguments.has("--subject")):  # an email
         return
     indirect_migrations.mark_awaited_migrations(words, context)
     if (

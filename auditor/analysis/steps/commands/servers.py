@@ -58,7 +58,7 @@ _BACKING_SERVICE = compile_lazily(
 _PROXY = compile_lazily(r"(?:caddy|haproxy|nginx|traefik)(?:\.service)?")
 _LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1):(?!80\b|443\b)")
 _ENDS_SWITCH = compile_lazily(
-    r"(?:caddy|nginx|rm|sed|tee|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}(?: builder| container| image)?"
+    r"(?:caddy|chmod|chown|mkdir|nginx|rm|sed|tee|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}(?: builder| container| image)?"
     r" (?:down|port|prune|rm|rmi|stop))(?: |$)|.* (?:reload|restart) (?:caddy|haproxy|nginx)$|.* nginx (?:-t|(?:-s )?reload)$"
 )
 """Commands that route requests to a version that already runs, or remove the previous one."""
@@ -207,7 +207,8 @@ def _find_deployment(commands: list[Command], context: JobContext) -> tuple[dict
         if rollout := _describe_rollout(command):
             details, end = rollout, number
             continue
-        if command.name in _CONTAINER_TOOLS and not _starts_application(command):
+        may_be_other = command.name in _CONTAINER_TOOLS or (details and command.name in SERVICE_MANAGERS)
+        if may_be_other and not _starts_application(command):
             continue
         if command.name == "docker-compose" or (command.name in {"docker", "podman"} and words[:1] == ["compose"]):
             arguments = options.parse(words, compose.OPTIONS)
