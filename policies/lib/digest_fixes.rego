@@ -12,6 +12,11 @@ deploy(id, touch, setting) := {"fix": _kamal, "example": ""} if {
 	charts := _tagged(id)
 	count(charts) > 0
 	fix := sprintf("First, make the chart `%v` use the digest if one is set. %v", [charts[0], _keep])
+} else := {"fix": _separate, "example": ""} if {
+	data.lib.ci.is_github(input.job[id])
+	touch.at.pointer == ""
+	touch.at.source != input.job[id].at.source
+	touch.at.source in {pushed.build.at.source | some pushed in _builds(id, setting); pushed.job == id}
 } else := _set(id, touch, setting, digests[0]) if {
 	digests := array.concat(_verified(id), [_digest(id, build) | some build in _builds(id, setting)])
 	count(digests) > 0
@@ -23,6 +28,11 @@ deploy(id, touch, setting) := {"fix": _kamal, "example": ""} if {
 _keep := "Keep your own expressions for the repository and the tag."
 
 _next := "Then run the audit again to get the next fix, which deploys this digest."
+
+_separate := concat(" ", [
+	"This file both builds and deploys the image. Move the build and the push to a step of the workflow,",
+	"and pass the image to the deployment as an argument.", _next,
+])
 
 _kamal := "Kamal deploys tags, so make them immutable in the registry, and add a waiver."
 

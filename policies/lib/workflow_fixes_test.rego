@@ -213,3 +213,8 @@ test_a_login_keeps_the_permissions_of_its_job if {
 	contains(_login({"token_writes": ["default"], "publishes": [{"image": "ghcr.io/o/r"}]}), "packages: write")
 	contains(_login({"token_writes": ["default"], "publishes": null}), "contents: read\n      id-token: write\n")
 }
+
+test_a_script_that_builds_and_deploys_cannot_use_a_step if {
+	at := {"source": "script", "line": 1, "pointer": ""}
+	contains(_digest({"tool": "kubectl", "at": at}, {"at": at}, _setting).fix, "Move the build")
+}

@@ -143,12 +143,11 @@ class _Workflows:
         """Yield a pipeline with a trigger for each sender."""
         pipeline = self._pipelines[receiver.partition("#")[0]][receiver]
         starts, unknown = dict[tuple[object, ...], Start](), list[Gap]()
-        on_push = any(start.cause == "push" for start in pipeline.starts or ())
         for link in self._production_links(receiver):
             causes = self._find_causes(link, {receiver})
             gap = self._find_start_gap(receiver, link) if set(causes) - {"manual"} else None
-            # Beside a push, such a dispatch changes only who can start the pipeline.
-            is_known = gap is None or (on_push and set(causes) <= {"manual", "push", "schedule"})
+            # Unless a pull request sends it, such a dispatch changes only who can start the pipeline.
+            is_known = gap is None or set(causes) <= {"manual", "push", "schedule", "tag"}
             unknown += [replace(gap, kind="pipeline.starts.sender") if is_known else gap] if gap is not None else []
             for cause in causes:
                 start = Start(

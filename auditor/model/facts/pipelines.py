@@ -92,8 +92,8 @@ class Start(Record, frozen=True, kw_only=True):
     """For `repository_dispatch`: the event types, or `*` for all. Empty if they were not recorded."""
     sender: str = ""
     """ID of the job that starts the pipeline with a dispatch. `cause` is then `manual` if only people start that job,
-    `null` if this is unknown, and otherwise `dispatch`. If a push starts the pipeline too, an uncertain dispatch has a
-    gap for this field instead."""
+    `null` if this is unknown, and otherwise `dispatch`. An uncertain dispatch after a push, tag or schedule has a gap for
+    this field instead."""
     sender_cause: str = ""
     """The `cause` that starts the sender, such as `push`. Empty if there is no sender."""
     at: At

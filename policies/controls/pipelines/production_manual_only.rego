@@ -30,6 +30,7 @@
 #   reads:
 #     - pipeline.starts
 #     - absent job.touches.namespace
+#     - absent pipeline.starts.sender
 #     - absent job.gates
 #     - absent job.runs_request_code
 #     - server_pipeline.name
@@ -89,7 +90,8 @@ failures contains {
 	start.cause != "manual"
 	is_string(start.cause)
 	not _approved(id, pipeline)
-	absent := array.concat(_undecided(id, pipeline), _undecided_start(id, start))
+	sender := ["pipeline.starts.sender" | start.cause == "dispatch"]
+	absent := array.concat(array.concat(_undecided(id, pipeline), _undecided_start(id, start)), sender)
 	how := _how(id, pipeline, start)
 	message := sprintf("%v can start pipeline `%v`, which changes production%v.", [
 		_cause(start), data.lib.pipelines.name(id), _unasked(pipeline),
