@@ -13,7 +13,7 @@ from auditor.model.record import prefixes
 from auditor.readers.git.commits import FILE, SUBMODULE
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.git.trees import Tree, find_renames
-from auditor.readers.text.files import MissingObject, Opened, Unreadable, read
+from auditor.readers.text.files import MissingObject, Opened, Summary, Unreadable, read
 
 MAX_ROOTS = 3
 """Maximum number of repositories that may be the root of the work tree, if its name does not identify it."""
@@ -82,7 +82,8 @@ class Moves:
 
     def may_affect_evidence(self, opened: Opened, sources: Iterable[SourceLine], subfolder: Path) -> bool:
         """Return whether the newer side must be read again. This is not necessary if only files changed that are no
-        source, and that were not `opened` when the older side was read, nor contain a pattern in it."""
+        source, and that were not `opened` when the older side was read, nor contain a pattern in it, and
+        whose summaries are the same."""
         if self.old.files.keys() != self.new.files.keys():
             return True
         source_paths = {(subfolder / source.uri).as_posix() for source in sources if source.kind == "file"}
@@ -96,11 +97,24 @@ class Moves:
             )
             if not is_plain_edit or path in source_paths or file.stat().st_ino in opened:
                 return True
-            patterns = [item for item in opened if not isinstance(item, int)]
+            patterns = [item for item in opened if not isinstance(item, int) and not callable(item)]
             versions = (self.old.folder, self.new.folder)
             if patterns and any(_may_contain(root, path, patterns) for root in versions):
                 return True
+            summaries = [item for item in opened if callable(item)]
+            if summaries and self._changes_summary(path, summaries):
+                return True
         return False
+
+    def _changes_summary(self, path: str, summaries: Iterable[Summary]) -> bool:
+        """Return whether a summary differs between the versions of a file, or a version cannot be read."""
+        try:
+            old, new = (read(side.folder / path, root=side.folder, is_tracked=False) for side in (self.old, self.new))
+        except Unreadable as error:
+            mark_search(error, path, "reuse")
+            return True
+        file = self.old.folder / path
+        return any(summarize(file, old) != summarize(file, new) for summarize in summaries)
 
 
 def _may_contain(root: Path, path: str, patterns: Iterable[re.Pattern[bytes]]) -> bool:

@@ -57,8 +57,10 @@ def placeholder_id(data: bytes) -> str:
     return data.removeprefix(PLACEHOLDER).decode(errors="replace")
 
 
-Opened = set[int | re.Pattern[bytes]]
-"""The inodes of the files that were read, and the patterns that files were only searched for."""
+Summary = Callable[[Path, bytes], object]
+"""Returns everything that a search takes from a file with this path and content."""
+Opened = set[int | re.Pattern[bytes] | Summary]
+"""The inodes of the files that were read, and the patterns and summaries for which files were only searched."""
 _open_trackers: list[Opened] = []
 
 
@@ -147,9 +149,11 @@ def read(path: Path | str, *, root: Path | None = None, limit: int = MAX_BYTES, 
     return data
 
 
-def read_listed(path: Path | str, *, root: Path, limit: int = MAX_BYTES) -> bytes:
-    """Like `read`, for a file from a walk of `root`. A walk follows no links, so only the file itself can be one."""
-    return read(path, root=root if os.path.islink(path) else None, limit=limit)  # noqa: PTH114 - faster
+def read_listed(path: Path | str, *, root: Path, limit: int = MAX_BYTES, is_tracked: bool = True) -> bytes:
+    """Like `read`, for a file from a walk of `root`. A walk follows no links, so only the file itself can be one. The
+    target of a link is always tracked, because it is read under another path."""
+    is_link = os.path.islink(path)  # noqa: PTH114 - faster
+    return read(path, root=root if is_link else None, limit=limit, is_tracked=is_tracked or is_link)
 
 
 def _is_below_without_links(path: Path, root: Path) -> bool:

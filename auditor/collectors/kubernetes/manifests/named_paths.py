@@ -37,10 +37,11 @@ class NamedPaths:
         self._applied: set[str] = set()
         """Those in a command that applies manifests."""
         self._is_complete = True
+        files.add_opened({_summarize})
         for path in walk(repository):
             if isinstance(path, tuple):
                 self._is_complete = False
-            elif path.suffix.lower() not in _DOCUMENTS and path.name != "CODEOWNERS":
+            elif _is_searched(path):
                 self._add_file(path)
         self._globs: dict[str, list[str]] = {}
         """Last part of a glob, or `*` if this is a pattern -> the globs."""
@@ -51,28 +52,13 @@ class NamedPaths:
 
     def _add_file(self, path: Path) -> None:
         try:
-            data = files.read_listed(path, root=self._repository, limit=MAX_FILE)
+            data = files.read_listed(path, root=self._repository, limit=MAX_FILE, is_tracked=False)
         except files.Unreadable:
             self._is_complete = self._is_complete and _is_harmless(path)
             return
-        if (
-            path.suffix not in _SETTINGS
-            and not any(tool in data for tool in _TOOLS)
-            and not _OPENSHIFT_CLIENT.search(data)
-        ):
-            return
-        text = without_definitions(data).decode(errors="replace").replace("\\\n", " ")
-        lines = [
-            line
-            for line in set(text.splitlines())
-            if ("/" in line or "kubectl" in line or "oc " in line)
-            and len(line) <= _MAX_LINE
-            and not line.lstrip().startswith("#")
-        ]
-        commands = [line for line in lines if ("kubectl" in line or "oc " in line) and _APPLIES.search(line)]
-        applied = set(self._list_names(path, _find_words(commands)))
+        applied, named = (set(self._list_names(path, words)) for words in _find_paths(path, data))
         self._applied |= applied
-        self._named.update(applied, self._list_names(path, [word for word in _find_words(lines) if "/" in word]))
+        self._named.update(applied, named)
 
     def _list_names(self, file: Path, words: Iterable[str]) -> Iterator[str]:
         """Yield the paths and globs that the words of a file can stand for."""
@@ -93,6 +79,31 @@ class NamedPaths:
         """Return whether a command that applies manifests names a folder literally."""
         name = folder.relative_to(self._repository).as_posix()
         return name in self._applied or f"*/{name}" in self._applied
+
+
+def _is_searched(path: Path) -> bool:
+    return path.suffix.lower() not in _DOCUMENTS and path.name != "CODEOWNERS"
+
+
+def _summarize(path: Path, data: bytes) -> object:
+    """See `files.Summary`."""
+    return _is_searched(path) and len(data) <= MAX_FILE and _find_paths(path, data)
+
+
+def _find_paths(path: Path, data: bytes) -> tuple[set[str], set[str]]:
+    """Return the words of a file in commands that apply manifests, and all words with a slash."""
+    if path.suffix not in _SETTINGS and not any(tool in data for tool in _TOOLS) and not _OPENSHIFT_CLIENT.search(data):
+        return set(), set()
+    text = without_definitions(data).decode(errors="replace").replace("\\\n", " ")
+    lines = [
+        line
+        for line in set(text.splitlines())
+        if ("/" in line or "kubectl" in line or "oc " in line)
+        and len(line) <= _MAX_LINE
+        and not line.lstrip().startswith("#")
+    ]
+    commands = [line for line in lines if ("kubectl" in line or "oc " in line) and _APPLIES.search(line)]
+    return _find_words(commands), {word for word in _find_words(lines) if "/" in word}
 
 
 def _find_words(lines: list[str]) -> set[str]:
