@@ -57,6 +57,8 @@ def collect(
 
         access.add_facts(configuration, context, gathered, stored_runs())
     gathered.gaps = explain_missing_paths(gathered.gaps, plan.configuration, gathered.facts["repository"])
+    if reader.collector_cache is not None:
+        reader.collector_cache.add_unread_files(gathered.unread, context)
     evidence = document.build(plan.configuration, plan.selected, context, gathered, assumed, reader.workers)
     return plan.complete(evidence)
 

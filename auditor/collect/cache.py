@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable
+from functools import partial
 from typing import Any, TypeVar
 
 import msgspec
 from msgspec import Struct
 
+from auditor.collect.document import repository_folders
 from auditor.collect.runner import EvidenceBuilder, Task
-from auditor.discovery.base import WORKFLOW_MARKS
+from auditor.collect.unread_files import UnreadFiles, list_checkouts
+from auditor.discovery import unsupported_deployments
 from auditor.evidence import other_side
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
@@ -30,8 +33,6 @@ _INPUT = (
     "deployed_merges",
 )
 """Fields of the context that change what the collectors of files yield."""
-_SEARCH = b"search"
-"""The key of the sources that were found without auditor.yaml."""
 
 
 class _Entry(Struct, frozen=True):
@@ -56,18 +57,25 @@ class CollectorCache:
         self._entries.clear()
         self._comparison = object()
 
-    def search(self, search: Callable[[], T]) -> T:
+    def search(self, key: bytes, search: Callable[[], T]) -> T:
         """Return what `search` finds in the folder, or found in the first folder if the change cannot affect it. The
-        result must not contain absolute paths."""
-        entry = self._entries.get(_SEARCH)
+        result must not contain absolute paths. `key`: a name, and all input except the files."""
+        entry = self._entries.get(key)
         if entry is None or self.touched is None or self.touched(entry.opened, ()):
             with files.track_opened_files() as opened:
                 entry = _Entry(search(), SourceLedger(), opened)
-            opened.add(WORKFLOW_MARKS)
             if self.touched is None:
-                self._entries[_SEARCH] = entry
+                self._entries[key] = entry
         found: T = entry.output
         return found
+
+    def add_unread_files(self, unread: UnreadFiles, context: CollectContext) -> None:
+        """Add the files that no collector reads. The search for deployment tools opens most files, so it is reused."""
+        for root, prefix, is_outermost in list_checkouts(context, repository_folders(context)):
+            unread.add_checkout(root, prefix, False, context.products)
+            if is_outermost:
+                key = os.fsencode(f"deployments {root.name} {prefix}")
+                unread.add_files(self.search(key, partial(unsupported_deployments.find, root, prefix)))
 
     def read(self, tasks: list[Task], context: CollectContext) -> tuple[EvidenceBuilder, list[Task]]:
         """Run the collectors of files separately. Return the evidence and the remaining tasks."""

@@ -55,7 +55,7 @@ def assume(
         servers = _server_sources(discovered, answers) if answers is not None else {}
         return _summarize(discovered, servers), [*_server_assumptions(servers), *notes(discovered)]
 
-    found, assumed = search() if cache is None else deepcopy(cache.search(search))
+    found, assumed = search() if cache is None else deepcopy(cache.search(b"sources", search))
     known = Path(os.path.relpath(root / baseline.NAME))
     configuration = replace(_configuration(root, found, answers, cache), baseline=known, known=baseline.load(known))
     return configuration, [*_scope_assumptions(configuration.scope), *assumed]

@@ -45,7 +45,7 @@ class UnreadFiles(Struct):
 
     def merge(self, other: UnreadFiles) -> None:
         """Add the files of other repositories."""
-        self._add(other.by_product)
+        self.add_files(other.by_product)
         self.environments |= other.environments
         self.checkouts |= other.checkouts
 
@@ -53,14 +53,15 @@ class UnreadFiles(Struct):
         """Add the pipelines of a repository. `prefix`: text before their paths. `products`: CI systems that are
         read."""
         if found := unsupported_ci.find(root, prefix, read=products):
-            self._add(found)
+            self.add_files(found)
             self.environments |= unsupported_ci.environments(root, products)
 
     def add_deployments(self, root: Path, prefix: str) -> None:
         """Add the files of deployment tools in an audited folder."""
-        self._add(unsupported_deployments.find(root, prefix))
+        self.add_files(unsupported_deployments.find(root, prefix))
 
-    def _add(self, files_by_product: Mapping[str, Iterable[str]]) -> None:
+    def add_files(self, files_by_product: Mapping[str, Iterable[str]]) -> None:
+        """Add paths by product."""
         for product, names in files_by_product.items():
             self.by_product.setdefault(product, set()).update(names)
 

@@ -244,6 +244,7 @@ class File:
         """`data`, but empty for a workflow of the searched folder without WORKFLOW_MARKS. Such a file does not count as
         opened, so that `auditor check` need not search the folder again if it changes."""
         if self.owners and self.relative == f".github/workflows/{self.name}":
+            files.add_opened({WORKFLOW_MARKS})
             with suppress(files.Unreadable):
                 data = files.read(self.path, root=self._tree.root, limit=MAX_FILE, is_tracked=False)
                 if not WORKFLOW_MARKS.search(data):

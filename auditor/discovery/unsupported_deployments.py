@@ -124,6 +124,7 @@ def find(root: Path, prefix: str = "") -> dict[str, list[str]]:
     name production.
     """
     files_by_product: dict[str, list[str]] = {}
+    files.add_opened({_summarize})
     for file in walk_names(root):
         if isinstance(file, ListedFile) and (file.name.endswith(_ENDINGS) or "helmfile.d/" in file.name):
             for product in _products_of(file, root):
@@ -160,11 +161,20 @@ def _products_in(file: ListedFile, known: set[str]) -> Iterator[str]:
     """Yield the products that the content of a file identifies."""
     entry = file.entry
     try:
-        data = files.read(entry.path)
+        data = files.read(entry.path, is_tracked=False)
     except files.Unreadable as error:
         mark_search(error, file.name, "unsupported")
         return
-    suffix = entry.name[dot:] if (dot := entry.name.rfind(".")) > 0 else ""
+    yield from _match_content(entry.name, data, known)
+
+
+def _summarize(path: Path, data: bytes) -> object:
+    """See `files.Summary`."""
+    return list(_match_content(path.name, data, set()))
+
+
+def _match_content(name: str, data: bytes, known: set[str]) -> Iterator[str]:
+    suffix = name[dot:] if (dot := name.rfind(".")) > 0 else ""
     for product, suffixes, text, pattern in _PATTERNS:
         if product in known or suffix not in suffixes or text not in data or not pattern.search(data):
             continue
