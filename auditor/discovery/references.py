@@ -36,29 +36,42 @@ def find_unreferenced(
     `ignores_loops`: commands that read everything in their working folder do not count.
     """
     patterns = {folder: _reference_pattern(folder.relative_to(root).parts) for folder in folders if folder != root}
-    for path in walk(root) if patterns else ():
+    remaining = set(patterns)
+
+    def find_referenced(path: Path, data: bytes, among: Collection[Path]) -> set[Path]:
+        parts = path.parts[len(root.parts) :]
+        is_pipeline = parts[0].startswith(".")
+        data = _PATH_FILTER.sub(b"", data) if parts[:-1] == (".github", "workflows") else data
+        reads_own_folder = not ignores_loops and _OWN_FOLDER.search(data) is not None
+        return {
+            folder
+            for folder in among
+            if path != folder
+            and not is_below(path, folder)
+            and (patterns[folder].search(data) or (reads_own_folder and (is_pipeline or path.parent in folder.parents)))
+        }
+
+    def summarize(path: Path, data: bytes) -> object:
+        if not is_below(path, root):  # `root` can be another name for its folder
+            return data
+        return len(data) <= MAX_FILE and find_referenced(path, data, patterns)
+
+    if not remaining:
+        return remaining
+    files.add_opened({summarize})
+    for path in walk(root):
         if isinstance(path, tuple):
             return set()
         if path in listings or path.suffix.lower() in _WITHOUT_COMMANDS or _is_tool_setting(path):
             continue
         try:
-            data = files.read_listed(path, root=root, limit=MAX_FILE)
+            data = files.read_listed(path, root=root, limit=MAX_FILE, is_tracked=False)
         except files.Unreadable:
             return set()
-        parts = path.parts[len(root.parts) :]
-        is_pipeline = parts[0].startswith(".")
-        data = _PATH_FILTER.sub(b"", data) if parts[:-1] == (".github", "workflows") else data
-        reads_own_folder = not ignores_loops and _OWN_FOLDER.search(data) is not None
-        patterns = {
-            folder: pattern
-            for folder, pattern in patterns.items()
-            if path == folder
-            or is_below(path, folder)
-            or not (pattern.search(data) or (reads_own_folder and (is_pipeline or path.parent in folder.parents)))
-        }
-        if not patterns:
+        remaining -= find_referenced(path, data, remaining)
+        if not remaining:
             break
-    return set(patterns)
+    return remaining
 
 
 def _is_tool_setting(path: Path) -> bool:

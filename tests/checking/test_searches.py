@@ -6,6 +6,7 @@ from auditor.collectors.kubernetes.manifests.named_paths import NamedPaths
 from auditor.compare.check.renames import Moves
 from auditor.discovery import unsupported_deployments
 from auditor.discovery.base import MAX_FILE
+from auditor.discovery.references import find_unreferenced
 from auditor.readers.git.commits import FILE, Entry
 from auditor.readers.git.trees import Tree
 from auditor.readers.text import files
@@ -18,26 +19,28 @@ APPLY = "kubectl apply -k apps/web\n"
 FUNCTION = "Type: AWS::Lambda::Function\n"
 
 
+@pytest.mark.parametrize("search", [NamedPaths, lambda root: find_unreferenced([root / "apps/shop"], root)])
 @pytest.mark.parametrize(
     ("name", "text", "is_affected"),
     [
         ("run.sh", f"{APPLY}echo done\n", False),
         ("run.sh", "kubectl apply -k apps/shop\n", True),
-        ("run.sh", "kubectl diff -k apps/web\n", True),
+        ("run.sh", f"{APPLY}ls apps/*\n", True),
         pytest.param("run.sh", APPLY + "\n" * MAX_FILE, True, id="too large"),
         pytest.param("run.sh", f"{files.PLACEHOLDER.decode()}a", True, id="missing"),
-        ("notes.md", "kubectl apply -k apps/shop\n", False),
+        ("notes.md", "kubectl apply -k apps/mail\n", False),
         ("linked.md", "kubectl apply -k apps/shop\n", True),
     ],
 )
-def test_only_other_paths_affect_the_search_for_applied_folders(tmp_path, name, text, is_affected):
+def test_only_other_paths_affect_the_search_for_applied_folders(tmp_path, search, name, text, is_affected):
     old, new = (
         Tree(tree(tmp_path / side, **{name: content}), {name: Entry(FILE, side)})
         for side, content in (("old", APPLY), ("new", text))
     )
-    (old.folder / "link.sh").symlink_to("linked.md")
+    if name == "linked.md":
+        (old.folder / "link.sh").symlink_to(name)
     with files.track_opened_files() as opened:
-        NamedPaths(old.folder)
+        search(old.folder)
     assert Moves(old, new).may_affect_evidence(opened, (), tmp_path) == is_affected
 
 
