@@ -15,8 +15,8 @@ from auditor import collectors
 from auditor.collect.archives import Output, UnpackedRepositories, delete_except
 from auditor.collect.reuse import Reuse, file_access
 from auditor.collect.reuse.entries import Entry
-from auditor.collect.reuse.outcomes import Folder, Outcomes
-from auditor.collect.reuse.recording import PATH_QUERIES, Recording
+from auditor.collect.reuse.outcomes import PATH_QUERIES, Folder, Outcomes
+from auditor.collect.reuse.recording import Recording
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.evidence.collected import Archive
 from auditor.evidence.context import CollectContext, RepositoryRoot

@@ -9,7 +9,7 @@ import shutil
 import stat
 from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 
 import msgspec
 from msgspec.structs import replace
@@ -18,8 +18,10 @@ from auditor.analysis.production.names import ENVIRONMENT_PARENTS
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.commits import find_objects
 from auditor.readers.git.repository import parse_config
+from auditor.readers.inputs import FileQuery
 from auditor.readers.text.files import Unreadable, git_root
 
+PATH_QUERIES = frozenset({*get_args(FileQuery), "place"})
 MAX_HASHED = 64 * 1024 * 1024
 """Bytes of the largest file that is compared. Collectors do not read files of this size."""
 _GIT_CONFIG = "/.git/config"
@@ -78,39 +80,20 @@ class Folder:
 
 
 class Outcomes:
-    """The values of inputs for one context."""
+    """The values of inputs for one context. It has no reference cycle, which would keep all sources in memory."""
 
     def __init__(self, context: CollectContext, folder: Folder) -> None:
         self._context, self._folder = context, folder
         self._fields: dict[str, bytes] = {}
-        encode_place = functools.lru_cache(maxsize=4)(folder.encode)
-        self._of_files: dict[str, Callable[[str, str], object]] = {
-            "stat": lambda path, _: _status(os.stat(path), path),  # noqa: PTH116 - there are many
-            "lstat": lambda path, _: _status(os.lstat(path), path),
-            "link": lambda path, _: self._hash(os.readlink(os.fsencode(path))),  # noqa: PTH115
-            "list": lambda path, _: _list(path),
-            "content": lambda path, _: self._content(path),
-            "glob": lambda path, pattern: sorted(folder.relative(str(match)) for match in Path(path).glob(pattern)),
-            "objects": lambda path, prefix: find_objects(Path(path), prefix),
-            "place": lambda path, _: encode_place(context.place_at(path)),
-        }
-        self._of_context: dict[str, Callable[[str, str], object]] = {
-            "checkout": lambda name, _: folder.encode(context.find_checkout(name)),
-            "field": lambda name, _: self._field(name),
-            "deployed": lambda chart, _: folder.encode(context.deployed(chart)),
-            "merges": context.deploys_each_merge,
-            "tags": lambda name, _: context.list_tag_filters(name),
-            "time": self._compare_time,
-            "program": lambda name, _: _hash_program(shutil.which(name)),
-        }
+        self._encode_place = functools.lru_cache(maxsize=4)(folder.encode)
 
     def of(self, item: Input) -> object:
         """Return the value of an input. Raises TypeError if it cannot be compared."""
         query, subject, detail = item
         try:
-            if (function := self._of_files.get(query)) is not None:
-                return function(self._folder.absolute(subject), detail)
-            return self._of_context[query](subject, detail)
+            if query in PATH_QUERIES:
+                return self._of_path(query, self._folder.absolute(subject), detail)
+            return self._of_context(query, subject, detail)
         except OSError as error:
             if query == "glob":
                 raise TypeError(type(error).__name__) from None
@@ -120,14 +103,50 @@ class Outcomes:
 
     def cached(self) -> Callable[[Input], object]:
         """Return a function like `of` that keeps the latest values. Use it only to check earlier results."""
+        recent = functools.lru_cache(maxsize=4096)(self.of)
 
-        @functools.lru_cache(maxsize=4096)
         def outcome(item: Input) -> object:
-            if item[0] == "stat" and (status := outcome(("lstat", item[1], item[2]))) != _LINK:
+            if item[0] == "stat" and (status := recent(("lstat", item[1], item[2]))) != _LINK:
                 return status
-            return self.of(item)
+            return recent(item)
 
         return outcome
+
+    def _of_path(self, query: str, path: str, detail: str) -> object:
+        match query:
+            case "lstat" | "stat":
+                return _status((os.stat if query == "stat" else os.lstat)(path), path)
+            case "content":
+                return self._content(path)
+            case "list":
+                return _list(path)
+            case "place":
+                return self._encode_place(self._context.place_at(path))
+            case "link":
+                return self._hash(os.readlink(os.fsencode(path)))  # noqa: PTH115
+            case "glob":
+                return sorted(self._folder.relative(str(match)) for match in Path(path).glob(detail))
+            case "objects":
+                return find_objects(Path(path), detail)
+        raise KeyError(query)
+
+    def _of_context(self, query: str, subject: str, detail: str) -> object:
+        match query:
+            case "field":
+                return self._field(subject)
+            case "checkout":
+                return self._folder.encode(self._context.find_checkout(subject))
+            case "deployed":
+                return self._folder.encode(self._context.deployed(subject))
+            case "merges":
+                return self._context.deploys_each_merge(subject, detail)
+            case "tags":
+                return self._context.list_tag_filters(subject)
+            case "time":
+                return self._compare_time(subject, detail)
+            case "program":
+                return _hash_program(shutil.which(subject))
+        raise KeyError(query)
 
     def _content(self, path: str) -> object:
         descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_CLOEXEC)

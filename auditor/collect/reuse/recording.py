@@ -6,23 +6,22 @@ import hashlib
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, get_args
+from typing import Any
 
 import msgspec
 from msgspec import Struct
 from msgspec.structs import asdict, replace
 
 import auditor
-from auditor.collect.reuse.outcomes import Folder, Input, Outcomes, digest
+from auditor.collect.reuse.outcomes import PATH_QUERIES, Folder, Input, Outcomes, digest
 from auditor.evidence.context import ChartDeployment, CollectContext, HostedFile, RepositoryRoot
 from auditor.evidence.ledger import SourceLedger
 from auditor.model.place import At, Source
 from auditor.readers import inputs
-from auditor.readers.inputs import FileQuery, Query
+from auditor.readers.inputs import Query
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
-PATH_QUERIES = frozenset({*get_args(FileQuery), "place"})
 _GIT_OBJECTS = compile_lazily(r"/\.git/(?!(?:.*/)?refs/)(?:modules/.+/|worktrees/[^/]+/\.\./\.\./)?objects(?:/|$)")
 """Objects are named by their content, so the references that lead to them cover them. Packs differ in each clone."""
 _CODE = (
