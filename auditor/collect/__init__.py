@@ -60,6 +60,7 @@ def collect(
     if reader.collector_cache is not None:
         reader.collector_cache.add_unread_files(gathered.unread, context)
     evidence = document.build(plan.configuration, plan.selected, context, gathered, assumed, reader.workers)
+    context.ledger.clear()  # cycles refer to the context, so only the garbage collector would free it
     return plan.complete(evidence)
 
 

@@ -190,6 +190,10 @@ class SourceLedger(Struct):
             return encode(msgspec.structs.asdict(source) | {"lines": msgspec.Raw(quoting[0].lines)})
         return encode(next(self.excerpts([identity]))[1])
 
+    def clear(self) -> None:
+        """Remove all sources to free their memory."""
+        self.sources, self._texts, self._quoted_lines, self._excerpts = {}, {}, {}, {}
+
     def count_texts(self) -> int:
         """Return the number of sources whose text is available."""
         return len(self._texts)
