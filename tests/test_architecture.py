@@ -104,6 +104,7 @@ def test_a_small_audit_loads_little(tmp_path):
         "auditor.collectors.kubernetes.kyverno",
         "auditor.collectors.terraform.collecting",
         "auditor.policy.lint",
+        "auditor.readers.github_expressions",
         "auditor.readers.http.client",
         "auditor.readers.sarif",
         "auditor.reports.html",

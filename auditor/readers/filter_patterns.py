@@ -9,9 +9,12 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from functools import lru_cache
+from typing import TYPE_CHECKING
 
-from auditor.readers.github_expressions import Prefix, Values, known
 from auditor.readers.text.regex import compile_lazily
+
+if TYPE_CHECKING:
+    from auditor.readers.github_expressions import Prefix, Values
 
 _TOKEN = compile_lazily(r"(\\.|\*+|\[[^][]+\]|.)([?+]?)", re.DOTALL)
 """One character, a wildcard or a set, and the sign that says how often it occurs."""
@@ -20,6 +23,8 @@ _SPECIAL = frozenset("*?+[\\")
 
 def list_filter_values(patterns: Sequence[str], folder: str = "") -> Values:
     """Return the texts that a filter allows, each after `folder`. Of some, only the beginning is known."""
+    from auditor.readers.github_expressions import Prefix, known  # only workflows need it
+
     included = sorted({pattern for pattern in patterns if not pattern.startswith("!")}) or ["*"]
     values = known(*(_describe_matches(pattern, folder) for pattern in included))
     return values if all(isinstance(value, str | Prefix) for value in values.options) else known(Prefix(folder))
@@ -27,6 +32,8 @@ def list_filter_values(patterns: Sequence[str], folder: str = "") -> Values:
 
 def _describe_matches(pattern: str, folder: str) -> str | Prefix:
     """Return the only text that a pattern matches, or the beginning of all texts."""
+    from auditor.readers.github_expressions import Prefix
+
     text = folder
     for token, count in _TOKEN.findall(pattern):
         if count or token[0] == "*" or _is_set(token):
