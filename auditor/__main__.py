@@ -15,7 +15,7 @@ def main() -> None:
         sys.stdout.write(f"auditor {full_version()}\n")
         return
     # Nearly all objects are kept until the end, so frequent searches only cost time. A small audit needs none.
-    gc.set_threshold(500_000, 10)
+    gc.set_threshold(1_000_000, 10)
     importing.install()
     try:
         from auditor.cli import run

@@ -35,7 +35,7 @@ def pytest_configure(config: pytest.Config) -> None:
     # Many containers set this variable. Each of the processes that the tests start would then compile all its modules.
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     sys.dont_write_bytecode = False
-    gc.set_threshold(500_000, 10)  # as in the command
+    gc.set_threshold(1_000_000, 10)  # as in the command
     if (
         signal.getsignal(signal.SIGINT) is signal.SIG_IGN
     ):  # a shell has what runs behind `&` ignore it, and programs inherit that
