@@ -113,6 +113,13 @@ def test_other_files_of_a_changed_risk_path_are_required(clone, capfd, before, c
     assert check(capfd, *ARGUMENTS)[0] == expected
 
 
+@pytest.mark.parametrize("configuration", [{}, SOURCES])
+def test_error_suggests_sources_only_if_they_were_searched_for(clone, capfd, configuration):
+    clone(configuration, {"data/a.yaml": POLICY})
+    code, output = check(capfd, *ARGUMENTS)
+    assert (code, "`sources`" in output.err) == (2, not configuration)
+
+
 def test_search_applies_to_one_attempt_for_the_object_of_its_error(tmp_path):
     errors = []
     with placeholders.record_readings({"a", "b"}) as readings:

@@ -45,10 +45,10 @@ def _require(commits: Commits, revisions: Sequence[str], readings: list[Reading]
             reason = f"this clone lacks the content of `{first}`{and_more(len(others), ' ')}"
             raise Unreadable(reason, "Run `git fetch --refetch origin`, or clone the repository again.") from None
         command = " && ".join(_download_command(commit, names) for commit, names in paths.items())
-        raise Unreadable(
-            f"this partial clone lacks `{first}`{and_more(len(others), ' ')}",
-            f"To download the files that the check reads, run `{command}`.",
-        ) from None
+        hint = f"To download the files that the check reads, run `{command}`."
+        if any(reading.is_required and reading.search == "sources" for reading in readings):
+            hint += " Any YAML or JSON file can be a manifest. To need fewer files, list `sources` in auditor.yaml."
+        raise Unreadable(f"this partial clone lacks `{first}`{and_more(len(others), ' ')}", hint) from None
 
 
 def _download_command(commit: str, paths: list[str]) -> str:
