@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests import auditing
 from tests.test_hosted_deployments import action
 from tests.test_indirect_changes import KEY, PUSH, by_job
 from tests.test_production_jobs import SERVER, job, step, write
@@ -153,3 +154,17 @@ def test_powershell_passes_a_member_of_a_secret(tmp_path):
     script = '$login = $Env:AZURE_KEY | ConvertFrom-Json\nzork --password "$($login.password)"'
     write(tmp_path, {"deploy": job(step(script, "AZURE_KEY", shell="pwsh"))})
     assert results(tmp_path, "credentials.not_on_argv") == {"fail"}
+
+
+@pytest.mark.parametrize(
+    ("migration", "waited", "fails"),
+    [("goose up", "schema", True), ("goose up", "other", None), ("goose up || true", "schema", False)],
+)
+def test_waiting_for_its_job_lets_a_migration_fail_the_pipeline(tmp_path, migration, waited, fails):
+    pod = f"{{spec: {{containers: [{{image: acme/shop, command: [sh, -c, {migration}]}}]}}}}"
+    (tmp_path / "job.yaml").write_text(f"kind: Job\nmetadata: {{name: schema}}\nspec: {{template: {pod}}}\n")
+    script = f"kubectl apply -f job.yaml\nkubectl wait --for=condition=complete job/{waited}"
+    write(tmp_path, {"deploy": job(CHECKOUT, step(script, "KUBECONFIG"), environment="production")})
+    report = auditing.audit(tmp_path)
+    assert any(gap.kind == "job.touches.fails" for gap in report.gaps) is (fails is None)
+    assert ("fail" in results(tmp_path, "migrations.before_deploy")) is (fails is False)

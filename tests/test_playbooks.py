@@ -28,6 +28,7 @@ def play(root, *tasks, run=PLAY):
         ([{"systemd": "name=shop state=restarted"}, CHECK], "pass"),
         ([START], "fail"),
         ([CHECK, START], "fail"),
+        ([START, CHECK | {"check_mode": True}], "fail"),
         ([START, CHECK | {"ignore_errors": True}], "fail"),
         ([START, CHECK | {"when": "verify"}], "unknown"),
         ([START, {"block": [CHECK], "rescue": [START]}], "unknown"),
@@ -74,3 +75,11 @@ def test_an_invalid_playbook_can_deploy_any_image(tmp_path):
     play(tmp_path, START)
     (tmp_path / "ops/site.yml").write_text("- hosts: [")
     assert results(tmp_path, "digests.deploy_by_digest") == {"unknown"}
+
+
+@pytest.mark.parametrize(("name", "expected"), [("check", "pass"), ("other", "fail")])
+def test_only_a_notified_handler_runs(tmp_path, name, expected):
+    play(tmp_path)
+    settings = {"hosts": "all", "tasks": [START | {"notify": name}], "handlers": [CHECK | {"name": "check"}]}
+    (tmp_path / "ops/site.yml").write_text(json.dumps([settings]))
+    assert results(tmp_path, "rollouts.watched") == {expected}

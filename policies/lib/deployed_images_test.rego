@@ -201,3 +201,10 @@ test_the_server_loads_an_archive if {
 	found := data.lib.deployed_images.built_by_tools with input as doc
 	{image.text | some image in found} == {"The server loads an image from an archive and deploys it"}
 }
+
+test_production_pulls_the_literal_tag_of_another_pipeline if {
+	_names({
+		"o/r#build/job": _job("o/r#build", {"builds": [_build("r/web", "latest"), _build("r/cli", "latest")]}),
+		"o/r#ship/job": _job("o/r#ship", {"touches": [_deploy("prod", "image", "r/web:latest")]}),
+	}) == {"r/web"}
+}

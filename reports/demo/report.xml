@@ -331,7 +331,7 @@ How to fix it: Add `migrate-prod` to `needs` of job `deploy-prod`.
 
     deploy-prod:
       needs: [preflight, migrate-prod]
-How to fix it: Remove the part of the script that hides the error, so that a failed migration fails the job.</failure></testcase>
+How to fix it: Make a failed migration fail the job: wait for its result, and remove whatever hides the error.</failure></testcase>
     <testcase classname="migrations.expand_contract" name="my-org/shop/migrations/004_rename_customer.sql#rename carts.customer (design)"><failure message="A migration can break the release that is still running. This migration renames `carts.customer`, which exists in main at 2ba943c. No `contract-of:` comment confirms that this change is safe. `carts.customer` may still be in use: the code that queries the database seems to be in another repository." type="high">A migration can break the release that is still running
 my-org/shop/migrations/004_rename_customer.sql:3: This migration renames `carts.customer`, which exists in main at 2ba943c. No `contract-of:` comment confirms that this change is safe. `carts.customer` may still be in use: the code that queries the database seems to be in another repository.
 How to fix it: First, release a migration that adds the new table or column. Remove the old table or column in a later

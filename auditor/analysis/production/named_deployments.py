@@ -126,5 +126,6 @@ def _is_named(touch: Touch, job: JobSigns) -> bool:
 def mark_deploying_restarts(jobs: Sequence[JobSigns]) -> None:
     """Record restarts of Pods as deployments if any pipeline moves a tag. The repository has no other deployment."""
     if any(publish.tag_kind == "moving" for job in jobs for publish in job.context.actions.publishes):
-        for job in (job for job in jobs if any(map(names_deployment, [*job.names, *job.pipeline_names]))):
-            mark_restarts(job.context.actions, ())
+        for job in jobs:
+            if any(map(names_start_of_deployment, [*job.names, *job.pipeline_names])):
+                mark_restarts(job.context.actions, ())

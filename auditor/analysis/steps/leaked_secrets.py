@@ -42,7 +42,9 @@ _IDENTIFIER = compile_lazily(
     r"|^(?!.*SECRET).*ACCESS_KEY_ID_|(?:CAPTCHA|TURNSTILE)_(?:V\d_)?SITE_?KEY(?:_V\d)?$",
     re.IGNORECASE,
 )
-_STAGE_SUFFIX = compile_lazily(r"(?i)_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST)$")
+_STAGE_SUFFIX = compile_lazily(
+    r"(?i)(?:(?<=ID)|(?<=_REF)|(?<=_ARN)|(?<=KEY))_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST)$"
+)
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
 _RESOURCE = compile_lazily(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"

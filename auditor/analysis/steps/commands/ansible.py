@@ -44,7 +44,12 @@ def _list_commands(paths: list[str], arguments: options.Options, client: Command
     """Return the commands that playbooks run on a server."""
     variables, script = " ".join(arguments.all("--extra-vars", "-e")), ""
     try:
-        playbooks = (Playbook(context.resolve_path(path), context.workspace, variables) for path in paths)
+        playbooks = (
+            Playbook(
+                context.resolve_path(path), context.workspace, variables, is_limited=arguments.has("--limit", "-l")
+            )
+            for path in paths
+        )
         script = "\n".join(playbook.to_script() for playbook in playbooks)
     except Unreadable as trouble:
         context.mark_unknown(("touches",), trouble.reason, client.at, "Correct the file, or make it readable.")

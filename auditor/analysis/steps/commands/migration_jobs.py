@@ -10,15 +10,14 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import Options
 from auditor.readers.shell.state import Command
 
-_NOT_AWAITED = "no `kubectl wait --for=condition=complete` follows the Job"
-
 
 def record_jobs(names: list[str], command: Command, context: JobContext) -> None:
-    """Record each Job in these files whose command or name shows a migration."""
+    """Record each Job in these files whose command or name shows a migration. `kubectl` does not wait for it, so
+    only a later command can stop the pipeline."""
     if context.actions.has_own_cluster:
         return
     touches = context.actions.touches
-    client = replace(command, fails=False, why=_NOT_AWAITED)
+    client = replace(command, fails=True, why="")
     for job in (job for name in names for job in manifests.list_jobs(name, command, context)):
         count, title = len(touches), job.text_at("metadata", "name")
         for container in job.children("spec", "template", "spec", "containers"):
@@ -26,17 +25,19 @@ def record_jobs(names: list[str], command: Command, context: JobContext) -> None
             indirect_migrations.record_server_migrations(nested.unwrap_command(client, words, context), context)
         if len(touches) == count and migration_names.names_migration(title):
             migrations.record_change(command.name, client, context, "", None)
-        touches[count:] = [replace(touch, name=title) for touch in touches[count:]]
+        touches[count:] = [
+            replace(touch, name=title, fails=None if touch.fails else False) for touch in touches[count:]
+        ]
 
 
 def note_waiting(arguments: Options, command: Command, context: JobContext) -> None:
-    """Record whether a command that reads Jobs stops the pipeline after a failed migration, before it deploys."""
-    words = [part for word in arguments.positional[1:] for part in word.split("/")]
-    if {"job", "job.batch", "jobs", "pod", "pods"}.isdisjoint(words) and not arguments.has("-f", "--filename"):
+    """Record that `kubectl wait` stops the step of a failed migration, before anything is deployed."""
+    if arguments.last("--for").lower() != "condition=complete" or command.weakness:
         return
-    waits = arguments.last("--for").lower() == "condition=complete" and not command.weakness
-    touches = context.actions.touches
+    names, touches = {word.rpartition("/")[2] for word in arguments.positional[1:]}, context.actions.touches
     for index, touch in reversed(list(enumerate(touches))):
-        waits = waits and (touch.verb != "deploy" or touch.platform == "task")
-        if touch.why == _NOT_AWAITED or (touch.fails is None and touch.name in words):
-            touches[index] = replace(touch, fails=True if waits and touch.name in words else None, why="")
+        if touch.verb == "deploy" and touch.platform != "task":
+            return
+        is_same_step = (touch.at.source, touch.at.pointer) == (command.at.source, command.at.pointer)
+        if touch.fails is None and touch.name in names and is_same_step:
+            touches[index] = replace(touch, fails=True)

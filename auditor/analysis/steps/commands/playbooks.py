@@ -25,6 +25,7 @@ _EXPRESSION = compile_lazily(r"\{\{\W{0,20}(\w{0,80}).{0,300}?\}\}")
 _VARIABLE = compile_lazily(r"\{\{ ?(\w+) ?\}\}")
 _SETTING = compile_lazily(r"(?<!\S)(\w+)=(\S+)")
 _SUCCEEDS = compile_lazily(r"\w+(?:\.rc ?== ?0|\.status ?== ?200| is succe\w+)")
+_FAILS = compile_lazily(r"\w+(?:\.rc ?(?:!=|>) ?0|\.status ?!= ?200| is failed)(?: or .*)?")
 _TRUE = frozenset({"true", "yes"})
 _SERVICE_STATES = {"reloaded": "reload", "restarted": "restart", "started": "start", "stopped": "stop"}
 
@@ -32,14 +33,18 @@ _SERVICE_STATES = {"reloaded": "reload", "restarted": "restart", "started": "sta
 class Playbook:
     """One playbook with its local roles and task files."""
 
-    def __init__(self, path: str, workspace: Workspace, extra_variables: str) -> None:
+    def __init__(self, path: str, workspace: Workspace, extra_variables: str, *, is_limited: bool) -> None:
+        """`is_limited`: an option selects hosts, so that any of several plays can be skipped."""
+        self._is_limited, self._hosts = is_limited, set[str]()
         self._path, self._workspace, self._count = path, workspace, 0
         self._handlers: list[Node] = []
+        self._notified: set[str] = set()
         self._extra_variables, self._variables = extra_variables, dict[str, str]()
 
     def to_script(self) -> str:
         """Return a script for a shell that stops at the first failure. Raises Unreadable."""
-        return "\n".join(self._read_file(self._path, 0))
+        script = "\n".join(self._read_file(self._path, 0))
+        return UNREAD_TASKS if self._is_limited and len(self._hosts) > 1 else script
 
     def _parse(self, path: str) -> list[Node] | None:
         """Return the list in a file, None if there is none. The suffix is optional. Raises Unreadable."""
@@ -71,17 +76,24 @@ class Playbook:
     def _read_task(self, task: Node, path: str, level: int) -> Iterator[str]:
         """Yield the commands of a play, a block or a task."""
         if task.get("hosts") is not None:
+            self._hosts |= _list_names(task, "hosts")
             self._handlers = list(task.children("handlers"))
             is_certain = "@" not in self._extra_variables and task.get("vars_files") is None
             variables = task.pairs("vars") if is_certain else ()
             self._variables = {name: node.text for name, node in variables if name not in self._extra_variables}
-            for part in ("pre_tasks", "roles", "tasks"):
-                yield from self._read_tasks(task.children(part), path, level, are_roles=part == "roles")
-            yield from self._read_tasks([*self._handlers, *task.children("post_tasks")], path, level)
+            for parts in (["pre_tasks"], ["roles", "tasks"], ["post_tasks"]):
+                for part in parts:
+                    yield from self._read_tasks(task.children(part), path, level, are_roles=part == "roles")
+                yield from self._run_handlers(path, level)
             return
-        for key, value in task.pairs():
+        self._notified.update(_list_names(task, "notify"))
+        for key, value in task.pairs() if task.text_at("check_mode").lower() not in _TRUE else ():
             module = key.rpartition(".")[2]
-            if module in {"always", "block"}:
+            if module in {"include_vars", "set_fact", "vars"}:  # they can replace the variables of the play
+                self._variables = {}
+            elif (module, value.text) == ("meta", "flush_handlers"):
+                yield from self._run_handlers(path, level)
+            elif module in {"always", "block"}:
                 yield from self._read_tasks(value.children(), path, level)
             elif module == "rescue":
                 yield _make_optional("\n".join([":", *self._read_tasks(value.children(), path, level)]))
@@ -92,12 +104,27 @@ class Playbook:
             elif key not in _KEYWORDS and not key.startswith(("become", "with_")):
                 yield _translate(module, value, self._variables)
 
+    def _run_handlers(self, path: str, level: int) -> Iterator[str]:
+        """Yield the commands of the notified handlers, which can notify later ones."""
+        notified = (each for each in self._handlers[:MAX_TASKS] if self._notified & _list_names(each, "listen", "name"))
+        yield from self._read_tasks(notified, path, level)
+        self._notified.clear()
+
+
+def _list_names(task: Node, *keys: str) -> set[str]:
+    """Return the values of keys that have one name or a list of names."""
+    return {name for key in keys for name in (task.text_at(key), *task.texts_at(key)) if name}
+
 
 def _apply_keywords(script: str, task: Node) -> str:
     """Return the commands of a task with its condition and its handling of failures."""
     condition, rescue = task.text_at("failed_when").lower(), list(task.children("rescue"))
     raises = any(key.endswith("fail") and not each.get("when") for each in rescue for key, _ in each.pairs())
-    if (rescue and not raises) or condition or task.text_at("ignore_errors").lower() not in {"", "false", "no"}:
+    if (
+        (rescue and not raises)
+        or (condition and not _FAILS.fullmatch(condition))
+        or task.text_at("ignore_errors").lower() not in {"", "false", "no"}
+    ):
         script = f"{{\n{script}\n}} || {IGNORES_FAILURE}"
     has_own_result = rescue or task.get("async") or (task.get("failed_when") and condition != "false")
     if has_own_result or (task.get("until") and not _SUCCEEDS.fullmatch(task.text_at("until"))):

@@ -10,10 +10,8 @@ commands:
   debug: echo
   docker_prune: docker image prune
   git: git pull
-  include_vars: echo
   meta: echo
   pause: sleep 1
-  set_fact: echo
   slurp: cat file
   stat: ls
   wait_for: wait_for condition

@@ -8,7 +8,7 @@ from typing import Any
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.steps import options, terraform_images, terraform_variables
+from auditor.analysis.steps import messages, options, terraform_images, terraform_variables
 from auditor.analysis.steps.commands import (
     cloud_registries,
     dokku,
@@ -18,6 +18,7 @@ from auditor.analysis.steps.commands import (
     servers,
 )
 from auditor.analysis.steps.commands.nested import SSH_OPTIONS, ssh_commands, ssm_commands
+from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images, with_default_tag
 from auditor.analysis.steps.digest_origin import locate_file
@@ -178,7 +179,7 @@ def cloud(command: Command, context: JobContext) -> None:
         )
     if _LOCAL & set(words) or words[:1] in (["auth"], ["config"], ["configure"], ["login"], ["sts"]):
         return
-    if arguments.has("--help") or (words[:2] == ["sns", "publish"] and arguments.has("--subject")):  # an email
+    if arguments.has("--help") or _sends_notification(command, context):
         return
     indirect_migrations.mark_awaited_migrations(words, context)
     if (
@@ -235,6 +236,12 @@ def cloud(command: Command, context: JobContext) -> None:
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",
         )
+
+
+def _sends_notification(command: Command, context: JobContext) -> bool:
+    """Return whether a message is named like a notification. Other messages can start a deployment."""
+    names = f"{context.identity.rpartition('/')[2]} {context.actions.current.get(STEP_NAME, '')}"
+    return messages.is_message(command.words) and "notif" in names.lower()
 
 
 def _note_service(command: Command, words: list[str], context: JobContext) -> None:

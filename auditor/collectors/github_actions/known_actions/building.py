@@ -54,7 +54,11 @@ def build_and_push(step: ActionStep) -> None:
 def _record_build_arguments(step: ActionStep) -> None:
     """Record secrets in build arguments, which the history of the image contains. The input `secrets` is safe."""
     for line in step.value("build-args").splitlines():
-        for secret in (name for name in secrets_in_word(line, step.context) if not is_for_browser(line, name)):
+        for secret in (
+            name
+            for name in secrets_in_word(line, step.context)
+            if "KEY" in name.upper() or not is_for_browser(line, name)
+        ):
             text = f"docker build --build-arg {line.strip().removeprefix('--build-arg ')}"
             record_disclosure(secret, "image", text, step.input_location("build-args"), step.context)
 

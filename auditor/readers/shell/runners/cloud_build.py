@@ -17,7 +17,7 @@ _TOOL_IMAGE = compile_lazily(r"(?:gcr\.io/(?:cloud-builders|k8s-skaffold|kaniko-
 """An image whose entrypoint is the program of the same name."""
 _SDK_IMAGES = ("/cloud-sdk", "/google-cloud-cli")
 _SUBSTITUTION = compile_lazily(r"\$\$|\$\{(\w+)\}|\$(\w+)")
-_ERREXIT = compile_lazily(r"(?:#!|-|\S*sh )(?:.*-)?[a-z]*e[a-z]*(?:\s|$)")
+_ERREXIT = compile_lazily(r"(?:#!|-|\S{0,20}sh )(?:.{0,80}-)?[a-z]{0,9}e[a-z]{0,9}(?:\s|$)")
 _SPECIAL = compile_lazily(r'["\\`]')
 
 
