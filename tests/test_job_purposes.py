@@ -138,3 +138,9 @@ def test_a_preview_environment_may_lack_its_own_key(tmp_path):
 def test_an_email_about_production_is_no_change(tmp_path):
     write(tmp_path, {"notify": job(step("aws sns publish --topic-arn prod --subject Done --message ok", KEY))})
     assert statuses(tmp_path) == {"notify": "no"}
+
+
+@pytest.mark.parametrize(("secret", "expected"), [("PROJECT_REF_PROD", "pass"), ("TOKEN_PROJECT_PROD", "fail")])
+def test_only_an_identifier_stays_public_with_a_stage(tmp_path, secret, expected):
+    write(tmp_path, {"ship": job(step(f"zork --use ${secret}", secret))})
+    assert results(tmp_path, "credentials.not_on_argv") == {expected}

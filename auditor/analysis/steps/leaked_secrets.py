@@ -42,7 +42,7 @@ _IDENTIFIER = compile_lazily(
     r"|^(?!.*SECRET).*ACCESS_KEY_ID_|(?:CAPTCHA|TURNSTILE)_(?:V\d_)?SITE_?KEY(?:_V\d)?$",
     re.IGNORECASE,
 )
-_STAGE_SUFFIX = compile_lazily(
+_STAGE_OF_IDENTIFIER = compile_lazily(
     r"(?i)(?:(?<=ID)|(?<=_REF)|(?<=_ARN)|(?<=KEY))_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST)$"
 )
 # Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
@@ -98,7 +98,7 @@ _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 @partial(cache_short_texts, entries=4096, length=200)
 def is_public_name(name: str) -> bool:
     """Return whether the name of a secret suggests a public value, such as a user name, an address or an ID."""
-    return _PLAIN.search(name) is not None or _IDENTIFIER.search(_STAGE_SUFFIX.sub("", name)) is not None
+    return _PLAIN.search(name) is not None or _IDENTIFIER.search(_STAGE_OF_IDENTIFIER.sub("", name)) is not None
 
 
 @partial(cache_short_texts, entries=4096, length=200)
