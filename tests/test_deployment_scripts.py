@@ -168,3 +168,22 @@ def test_waiting_for_its_job_lets_a_migration_fail_the_pipeline(tmp_path, migrat
     report = auditing.audit(tmp_path)
     assert any(gap.kind == "job.touches.fails" for gap in report.gaps) is (fails is None)
     assert ("fail" in results(tmp_path, "migrations.before_deploy")) is (fails is False)
+
+
+def test_a_launcher_starts_a_script_on_the_server(tmp_path):
+    (tmp_path / "start.sh").write_text(START)
+    write(
+        tmp_path,
+        {"deploy": job(CHECKOUT, over_ssh("cd shop\ngit pull\ndoppler run -t ${{ secrets.TOKEN }} -- ./start.sh"))},
+    )
+    assert results(tmp_path, "credentials.not_on_argv") == {"fail"}
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}
+
+
+def test_a_manifest_for_cloud_run_sets_the_image(tmp_path):
+    (tmp_path / "run.yaml").write_text(
+        "kind: Service\nspec:\n  containers:\n  - image: gcr.io/acme/shop:${GITHUB_SHA}\n"
+    )
+    script = "envsubst < run.yaml > service.yaml\ngcloud run services replace service.yaml"
+    write(tmp_path, {"deploy": job(CHECKOUT, step(script, "GCP_KEY"))})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"fail"}

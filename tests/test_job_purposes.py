@@ -144,3 +144,33 @@ def test_an_email_about_production_is_no_change(tmp_path):
 def test_only_an_identifier_stays_public_with_a_stage(tmp_path, secret, expected):
     write(tmp_path, {"ship": job(step(f"zork --use ${secret}", secret))})
     assert results(tmp_path, "credentials.not_on_argv") == {expected}
+
+
+@pytest.mark.parametrize(("setting", "expected"), [("DATABASE=shop-test", "assumed"), ("APP_ENV=test", "no")])
+def test_only_the_stage_in_the_settings_of_a_service_names_its_target(tmp_path, setting, expected):
+    write(tmp_path, {"go": job(step(f"gcloud run deploy shop --set-env-vars {setting}", "GCP_KEY"))})
+    assert statuses(tmp_path) == {"go": expected}
+
+
+def test_a_syntax_check_runs_no_script(tmp_path):
+    (tmp_path / "run.sh").write_text("flyctl deploy\n")
+    write(tmp_path, {"go": job(CHECKOUT, step("bash -n run.sh"))})
+    assert statuses(tmp_path) == {"go": "no"}
+
+
+def test_a_deploy_hook_in_a_variable_is_not_silent(tmp_path):
+    write(tmp_path, {"deploy": job(step("curl -f ${{ vars.DEPLOY_HOOK }}", ""))})
+    assert statuses(tmp_path) == {"deploy": "assumed"}
+
+
+@pytest.mark.parametrize(
+    "commands",
+    [
+        ["aws ecs create-service --service-name shop"],
+        ['aws ssm send-command --parameters "$SCRIPT"'],
+        ["acme/upload-site@v1", "acme/invalidate-cdn@v1"],
+    ],
+)
+def test_a_deployment_job_needs_a_smoke_test(tmp_path, commands):
+    write(tmp_path, {"deploy": job(*(step(command, KEY) for command in commands))})
+    assert results(tmp_path, "rollouts.smoke_and_rollback") == {"fail"}

@@ -24,8 +24,10 @@ from auditor.readers.text.regex import compile_lazily
 _STORAGE = frozenset({"gsutil", "s3", "storage"})
 _FOLDER_COPIES = frozenset({"--recursive", "-r", "rsync", "sync", "upload-batch"})
 _KEEPS_FILES = compile_lazily(r"(?i)invalidat|purge|^put-(?:bucket|object)-")
-_PIPELINE = compile_lazily(r"\b(?:builds triggers run|pipelines (?:release create|run)|start-pipeline-execution)\b")
-"""Commands that start a pipeline in the CI system of a cloud."""
+_PIPELINE = compile_lazily(
+    r"\b(?:builds triggers run|pipelines (?:release create|run)|ssm send-command|start-pipeline-execution)\b"
+)
+"""Commands that start a pipeline or a script through the API of a cloud."""
 _BUCKET = compile_lazily(r"(?:gs|s3)://[^/]+")
 _PACKAGE = compile_lazily(r"\.(?:ear|jar|tar|tar\.gz|tgz|war|zip)$")
 

@@ -83,6 +83,9 @@ _FALLBACK = compile_lazily(r"\|\| *'[\w.-]*'(?= *\}\})|&& *'[\w.-]*'\)? *\|\|(?=
 _IGNORED_OPTION = compile_lazily(
     r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode|state$)[\w-]*"
 )
+_SETTINGS_OPTION = compile_lazily(r"--(?:set-|update-)?(?:env-vars|secrets)")
+"""Options with the settings of an application. Production can also use a database named `test`."""
+_SETS_STAGE = compile_lazily(r"(?:ENV|ENVIRONMENT|PROFILES_ACTIVE|STAGE)=")
 _ASSIGNED_NAME = compile_lazily(r"(?<![^,=\s])[\w.\[\]-]+=(?!=)")
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
 _SEPARATOR = compile_lazily(r"[\s:=,'\"]+")
@@ -260,7 +263,10 @@ def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
             if argument.startswith("--") and _STAGE_OPTION.fullmatch(argument) and argument != "--stage":
                 stages |= _stages_of_path(option)
             elif (named := _stages_of_argument(argument)) and not _IGNORED_OPTION.fullmatch(previous):
-                stages |= named
+                is_setting = any(map(_SETTINGS_OPTION.fullmatch, (option, previous))) and not _SETS_STAGE.search(
+                    argument
+                )
+                stages |= named - {"other"} if is_setting else named
         previous = argument
     return stages
 

@@ -153,12 +153,14 @@ def _is_typed(effect: UnknownCommand) -> bool:
 
 
 def _select_deployments(steps: list[UnreadStep], job: JobSigns) -> list[UnreadStep]:
-    """Return the commands that are named like deployments, or else the last one with each credential. No choice leaves
-    out production."""
+    """Return the commands that are named like deployments, or else the last change and the last deployment with each
+    credential. No choice leaves out production."""
     stages = {step.effect: job.find_stage(step.effect.at) for step in steps}
     named = [step for step in steps if names_deployment(step.effect.command)]
     named = named or [step for step in steps if _is_named_deployment(step.effect, job)]
-    selected = named or list({step.credentials[0]: step for step in steps}.values())
+    selected = named or list(
+        {(step.credentials[0], _is_maintenance(step.effect, job)): step for step in steps}.values()
+    )
     if all(stages[step.effect] != "production" for step in selected):
         unnamed = {find_program(step.effect.command) for step in selected if stages[step.effect] is None}
         others = [step for step in steps if find_program(step.effect.command) not in unnamed]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 
 import msgspec
 from msgspec import Struct
@@ -100,6 +101,16 @@ def applied_images(
 def unknown_setting(file: str, command: Command) -> ImageSetting:
     """Return the setting for the images in a file whose content is unknown."""
     return ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=str(file)[:300]), at=command.at)
+
+
+def find_images(name: str, command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the images in the manifest of another platform, such as Cloud Run. They are unknown if it cannot be read."""
+    applied = AppliedManifests()
+    with suppress(Unreadable):
+        is_edited = bool(context.actions.unknown_effects) and name not in command.files
+        if not is_edited and _read_images(_manifest_text(name, command, context) or "", applied) and applied.images:
+            return [_create_setting(image, "image", command, context) for image in applied.images]
+    return [unknown_setting(name, command)]
 
 
 def kustomize_folder(words: list[str]) -> list[str]:

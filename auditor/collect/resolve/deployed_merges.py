@@ -56,8 +56,9 @@ def find_deployed_merges(
         # With a filter for paths, the job must show that it deploys more than a part such as the documentation.
         is_application = any(touch.images or touch.builds_image or touch.verb == "migrate" for touch in deployments)
         for start in starts:
-            if start.cause == "push" and (is_application or not start.paths):
-                merges.setdefault(repository, []).append(_select_merges(job, start, is_certain=True))
+            if start.cause == "push":
+                is_certain = is_application or not start.paths
+                merges.setdefault(repository, []).append(_select_merges(job, start, is_certain=is_certain))
     return merges | {name: found if all(push.tags for push in found) else [] for name, found in by_tag.items()}
 
 

@@ -398,6 +398,8 @@ def _run_shell(words: list[str], stdin: str, at: At, context: Context, state: St
         flags += words[index][1:]
         index += 2 if words[index][-1:] == "o" and not words[index].startswith("--") else 1
     arguments = words[index + 1 :] if index < len(words) and words[index] in {"-", "--"} else words[index:]
+    if words[1:2] == ["-n"]:  # it only checks the syntax
+        return ""
     if "c" in flags:
         text = arguments[0] if arguments else ""
     elif arguments and (script := _find_script(state, arguments[0])) is not None:

@@ -9,10 +9,12 @@ from collections.abc import Callable, Iterator, Mapping
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
+from auditor.analysis.steps.commands.launchers import list_started_words
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.leaked_secrets import record_arguments
 from auditor.readers.shell.run import run
 from auditor.readers.shell.simple import SHELLS, unwrap
-from auditor.readers.shell.state import MAX_COMMANDS, Command, Script, State
+from auditor.readers.shell.state import MAX_COMMANDS, Command, Repository, Script, State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
@@ -169,7 +171,7 @@ def evaluate_script(
         return script
 
     state = State(lambda _: client.at, read_script, str, errexit=errexit, variables=dict(variables or {}))
-    state.steps = actions.evaluated_commands
+    state.steps, state.repository = actions.evaluated_commands, Repository(find_launched=list_started_words)
     try:
         run(text[:MAX_TEXT], state)
         is_complete = len(text) <= MAX_TEXT
@@ -179,6 +181,8 @@ def evaluate_script(
     if state.steps > MAX_COMMANDS:
         reason = f"the script has more than {MAX_COMMANDS} commands"
         context.mark_unknown(("touches", "smokes"), reason, client.at, "Divide the script into several steps.")
+    for words, at in state.started_programs if find_script is not None else ():
+        record_arguments(words, at, context)
     commands = state.commands
     unread = state.unread_code
     for position, texts in reversed(

@@ -338,7 +338,7 @@ def find_images(command: Command, words: list[str], target: Target, context: Job
         images = task_definitions.find_images(definition, command, context) if is_file else context.actions.task_images
         return images or [manifests.unknown_setting(definition, command)]
     if words[:3] == ["run", "services", "replace"] or words[:2] == ["container", "create"]:
-        return [manifests.unknown_setting("".join(words[3:4]) or "--file", command)]
+        return manifests.find_images("".join(words[3:4]) or "--file", command, context)
     parameters = _list_parameters(command) if target.platform == "other" else []
     settings = (terraform_variables.variable_setting(*parameter, command, context) for parameter in parameters)
     return [setting for setting in settings if setting is not None]

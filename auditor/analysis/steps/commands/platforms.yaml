@@ -22,6 +22,7 @@ aws cloudformation execute-change-set: {platform: other, waits: never, deploys: 
 aws cloudformation update-stack: {platform: other, waits: never, deploys: "true"}
 aws deploy create-deployment: {platform: other, waits: never}
 aws ecs: {platform: containers, waits: never}
+aws ecs create-service: {platform: containers, waits: never, deploys: "true"}
 aws ecs deploy: {platform: containers, waits: always}
 aws elasticbeanstalk update-environment: {platform: other, waits: never, deploys: "true"}
 aws lambda: {platform: source, waits: never}
@@ -39,6 +40,7 @@ az webapp: {platform: source, waits: unless --async}
 az webapp config: {platform: containers, waits: never}
 az webapp up: {platform: source, waits: always, deploys: "true"}
 azd: {platform: source, waits: always}
+azure/pipelines: {waits: never}
 beanstalk: {platform: other, waits: unless wait_for_deployment=false, action: "true"}
 caprover: {action: "true"}
 cdk: {platform: other, waits: always}
@@ -69,6 +71,7 @@ gcloud run jobs: {platform: task}
 gcloud run services replace: {platform: other, waits: unless --async, deploys: "true"}
 gh-pages: {platform: source, waits: always}
 git push: {platform: other, waits: never}
+gonuit/heroku-docker-deploy: {waits: never}
 hatchbox: {platform: source, waits: never}
 heroku: {platform: source, waits: always, action: "true"}
 "heroku container:release": {platform: containers, waits: never}

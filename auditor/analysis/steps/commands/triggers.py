@@ -23,6 +23,7 @@ _HOOK = compile_lazily(
     r"(?i)(?:DEPLOY|BUILD|RENDER|COOLIFY|PORTAINER|FORGE|DOKPLOY|EASYPANEL|CAPROVER)\w*(?:HOOK|TRIGGER)|HOOK\w*DEPLOY"
     r"|(?:^|_)(?:FORGE|ENVOYER|PLOI|WATCHTOWER)_\w*(?:URL|TOKEN)"
 )
+_STORED_VARIABLE = compile_lazily(r"\bvars\.(\w+)")
 _DEPLOY_URL = compile_lazily(r"(?i)(?:^|_)(?:DEPLOY|REDEPLOY|RENDER)_\w{0,60}UR[IL]$")
 _HOOK_URL = compile_lazily(
     r"/v1/webhooks/native$|(?:/api/stacks|(?i:portainer)[^/]{0,80}/api)/webhooks/|//api\.(?:render\.com/deploy|netlify\.com/build_hooks)/"
@@ -50,6 +51,8 @@ def record_hook(command: Command, context: JobContext) -> bool:
     secrets = context.secrets_in(" ".join(command.words))
     hooks = [name for name in secrets if _is_hook(name, command, context) and not _CHAT.search(name)]
     hooks = hooks or (secrets if any(map(_HOOK_URL.search, command.words)) else [])
+    variables = _STORED_VARIABLE.findall(" ".join(command.words))
+    hooks = hooks or [name for name in variables if _HOOK.search(name) and not _CHAT.search(name)]
     if hooks:
         record_touch(context, command.at, "deploy", command.name, credentials=hooks, unread=True, platform="other")
     return bool(hooks)

@@ -108,7 +108,7 @@ def deploy_to_cloud_run(step: ActionStep) -> None:
     images = find_images(step, "image")
     if file:
         command = step.command([], at=step.input_location("metadata"))
-        images = [manifests.unknown_setting(file, command)]
+        images = manifests.find_images(file, command, step.context)
     elif not (images or step.value("source")) and (step.value("revision_traffic") or step.value("tag_traffic")):
         verb = (
             "rollback"
