@@ -134,6 +134,8 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
 def _run_launched(words: list[str], launched: list[str], call: Invocation, context: Context, state: State) -> str:
     """Evaluate the script or task that a launcher starts, and keep the arguments with which it selects secrets."""
     first, own = len(state.commands), words[1 : -len(launched)]
+    if len(state.started_programs) < MAX_STARTED:
+        state.started_programs.append(([words[0], *own], state.locate(call.line)))
     printed = run_command(launched, call, context, state)
     for command in state.commands[first:] if own[-1:] == ["--"] and words[0] not in _DEVELOPMENT_TOOLS else ():
         command.launcher_arguments += tuple(own[:-1][:MAX_LAUNCHER_ARGUMENTS])
