@@ -26,6 +26,7 @@ def play(root, *tasks, run=PLAY):
         ([START, CHECK], "pass"),
         ([{"docker_compose_v2": {"project_src": "/srv", "wait": True}}], "pass"),
         ([{"systemd": "name=shop state=restarted"}, CHECK], "pass"),
+        ([{"docker_container": {"image": "acme/shop:1", "state": "healthy"}}], "unknown"),
         ([START], "fail"),
         ([CHECK, START], "fail"),
         ([START, CHECK | {"check_mode": True}], "fail"),
@@ -83,3 +84,14 @@ def test_only_a_notified_handler_runs(tmp_path, name, expected):
     settings = {"hosts": "all", "tasks": [START | {"notify": name}], "handlers": [CHECK | {"name": "check"}]}
     (tmp_path / "ops/site.yml").write_text(json.dumps([settings]))
     assert results(tmp_path, "rollouts.watched") == {expected}
+
+
+@pytest.mark.parametrize("image", ["{{ image }}", "ghcr.io/acme/shop@{{ digest }}"])
+def test_an_unread_variable_can_contain_a_digest(tmp_path, image):
+    play(tmp_path, {"docker_container": {"name": "web", "image": image}})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"unknown"}
+
+
+def test_an_unread_role_can_deploy_any_image(tmp_path):
+    play(tmp_path, {"include_role": {"name": "acme.web"}}, run=PLAY | {"name": "Deploy"})
+    assert results(tmp_path, "digests.deploy_by_digest") == {"unknown"}

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import nested, servers
@@ -12,6 +14,7 @@ from auditor.analysis.steps.commands.remote import SSH_KEY
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
+from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 
@@ -34,10 +37,20 @@ def ansible(command: Command, context: JobContext) -> None:
     def record(verb: str = "", **details: Any) -> None:
         if is_named and not details:
             details = {"platform": "other", "waits": servers.find_waiting(commands, serves_files=False)}
+            if any(each.name == nested.UNREAD for each in commands):
+                trace = Trace(kind="unknown", text="ansible")
+                details["images"] = [ImageSetting(key="image", form="reference", trace=trace, at=command.at)]
+        if details.get("images"):
+            details["images"] = [_mark_unread_variable(image) for image in details["images"]]
         verb = verb or ("deploy" if details else "change")
         record_touch(context, command.at, verb, "ansible", credentials=credentials, **details)
 
     servers.record_commands(commands, command.at, context, record)
+
+
+def _mark_unread_variable(image: ImageSetting) -> ImageSetting:
+    """Return an image with an unknown origin if it is a variable, which an inventory or a role can set to a digest."""
+    return replace(image, trace=replace(image.trace, kind="unknown")) if image.trace.kind == "input" else image
 
 
 def _list_commands(paths: list[str], arguments: options.Options, client: Command, context: JobContext) -> list[Command]:

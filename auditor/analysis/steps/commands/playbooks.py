@@ -79,7 +79,7 @@ class Playbook:
             self._hosts |= _list_names(task, "hosts")
             self._handlers = list(task.children("handlers"))
             is_certain = "@" not in self._extra_variables and task.get("vars_files") is None
-            variables = task.pairs("vars") if is_certain else ()
+            variables = [pair for pair in task.pairs("vars") if is_certain and len(pair[1].text) <= MAX_VALUE]
             self._variables = {name: node.text for name, node in variables if name not in self._extra_variables}
             for parts in (["pre_tasks"], ["roles", "tasks"], ["post_tasks"]):
                 for part in parts:
@@ -140,7 +140,7 @@ def _make_optional(script: str) -> str:
 
 def _fill(text: str, variables: Mapping[str, str]) -> str:
     """Replace the variables of a play by their values, and other expressions by variables of the shell."""
-    text = _VARIABLE.sub(lambda match: variables.get(match[1], "")[:MAX_VALUE] or match[0], text)
+    text = _VARIABLE.sub(lambda match: variables.get(match[1]) or match[0], text)
     return _EXPRESSION.sub(r"${\1}", text)
 
 
@@ -162,8 +162,8 @@ def _translate(module: str, node: Node, variables: Mapping[str, str]) -> str:
             return "docker stop"
         case "docker_image" | "docker_image_build" if "build" in (module + " ".join(settings)):
             return f"docker build -t {quote('name')}{':' + quote('tag') if 'tag' in settings else ''} ."
-        case "docker_container" if state != "healthy":
-            return f"docker run -d {quote('image')}"
+        case "docker_container":
+            return f"docker run -d {quote('image')}\n{_COMMANDS['wait_for'] if state == 'healthy' else ''}"
         case "docker_compose" | "docker_compose_v2":
             files = [f"-f {shlex.quote(name)}" for name in node.texts_at("files")]
             flags = [f"--{name}" for name in ("build", "wait") if settings.get(name, "").lower() in {*_TRUE, "always"}]
