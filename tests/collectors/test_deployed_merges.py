@@ -91,6 +91,7 @@ HANDOVER = "gh workflow run ship.yml -R my-org/infra"
     ("workflows", "expected"),
     [
         ([(MAIN, HANDOVER)], None),
+        ([("{push: {branches: [main], paths: [api/**, '!api/docs/**']}}", "vercel deploy --prod")], None),
         ([(MAIN, "zork deploy', env: {GH_TOKEN: '${{ secrets.ZORK_KEY }}'}, id: 'a")], None),
         ([(MAIN, HANDOVER), (MAIN, DEPLOY)], True),
         ([(MAIN, HANDOVER + " -f environment=staging")], False),

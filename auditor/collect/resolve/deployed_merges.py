@@ -56,8 +56,9 @@ def find_deployed_merges(
         # With a filter for paths, the job must show that it deploys more than a part such as the documentation.
         is_application = any(touch.images or touch.builds_image or touch.verb == "migrate" for touch in deployments)
         for start in starts:
-            if start.cause == "push":
-                is_certain = is_application or not start.paths
+            is_certain = is_application or not start.paths
+            paths = [path for path in start.paths or () if not path.startswith(("!", ".github/"))]
+            if start.cause == "push" and (is_certain or not all(map(names_documentation, paths))):
                 merges.setdefault(repository, []).append(_select_merges(job, start, is_certain=is_certain))
     return merges | {name: found if all(push.tags for push in found) else [] for name, found in by_tag.items()}
 
