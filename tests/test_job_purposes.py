@@ -2,6 +2,8 @@
 
 import pytest
 
+from auditor.analysis.steps.commands.helm_images import parse_options
+from tests import auditing
 from tests.test_hosted_deployments import action
 from tests.test_indirect_changes import KEY, PUSH, by_job
 from tests.test_production_jobs import SERVER, job, statuses, step, write
@@ -174,3 +176,15 @@ def test_a_deploy_hook_in_a_variable_is_not_silent(tmp_path):
 def test_a_deployment_job_needs_a_smoke_test(tmp_path, commands):
     write(tmp_path, {"deploy": job(*(step(command, KEY) for command in commands))})
     assert results(tmp_path, "rollouts.smoke_and_rollback") == {"fail"}
+
+
+@pytest.mark.parametrize("command", ["go install example.com/tool@v1.2.0", "npm run audit"])
+def test_a_tool_or_an_own_script_is_no_known_check(tmp_path, command):
+    write(tmp_path, {"check": job(CHECKOUT, step(command, ""))}, on="pull_request")
+    (check,) = auditing.collect(tmp_path).job.values()
+    assert not check.checks
+    assert not check.scans
+
+
+def test_a_variable_with_options_is_not_the_helm_release():
+    assert parse_options(["upgrade", "$EXTRA_ARGS", "shop", "./chart"]).positional[:3] == ["upgrade", "shop", "./chart"]

@@ -69,7 +69,8 @@ _PRODUCTS = compile_lazily(
 )
 """Products, settings and numbered steps that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
 _PREVIEW = compile_lazily(
-    r"(?i)(?<![a-z])(?<!code[ _-])(?:review[ _-]?apps?|^review[ _-]deploy(?:ment)?$|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
+    r"(?i)(?<![a-z])(?<!code[ _-])(?:review[ _-]?apps?|^review[ _-]deploy(?:ment)?$"
+    r"|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
 )
 _NO_TARGET = compile_lazily(
     r"/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
@@ -263,10 +264,8 @@ def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
             if argument.startswith("--") and _STAGE_OPTION.fullmatch(argument) and argument != "--stage":
                 stages |= _stages_of_path(option)
             elif (named := _stages_of_argument(argument)) and not _IGNORED_OPTION.fullmatch(previous):
-                is_setting = any(map(_SETTINGS_OPTION.fullmatch, (option, previous))) and not _SETS_STAGE.search(
-                    argument
-                )
-                stages |= named - {"other"} if is_setting else named
+                is_setting = any(map(_SETTINGS_OPTION.fullmatch, (option, previous)))
+                stages |= named - {"other"} if is_setting and not _SETS_STAGE.search(argument) else named
         previous = argument
     return stages
 

@@ -196,9 +196,8 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
             is_built = not clues.images and (
                 clues.has_dockerfile or builds_image(tool, clues.arguments, effect.at, context)
             )
-            manifests = ImageSetting(
-                key="image", form="reference", trace=Trace(kind="unknown", text=tool), at=effect.at
-            )
+            trace = Trace(kind="unknown", text=tool)
+            manifests = ImageSetting(key="image", form="reference", trace=trace, at=effect.at)
             images = clues.images or ([manifests] if _FOR_KUBERNETES.match(tool) else [])
             details |= {"images": images, "builds_image": is_built}
         count = len(context.actions.touches)

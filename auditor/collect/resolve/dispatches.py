@@ -146,7 +146,7 @@ class _Workflows:
         for link in self._production_links(receiver):
             causes = self._find_causes(link, {receiver})
             gap = self._find_start_gap(receiver, link) if set(causes) - {"manual"} else None
-            # Unless a pull request sends it, such a dispatch changes only who can start the pipeline.
+            # If trusted code sends it, such a dispatch changes only who can start the pipeline.
             is_known = gap is None or set(causes) <= {"manual", "push", "schedule", "tag"}
             unknown += [replace(gap, kind="pipeline.starts.sender") if is_known else gap] if gap is not None else []
             for cause in causes:

@@ -58,8 +58,9 @@ _BACKING_SERVICE = compile_lazily(
 _PROXY = compile_lazily(r"(?:caddy|haproxy|nginx|traefik)(?:\.service)?")
 _LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1):(?!80\b|443\b)")
 _ENDS_SWITCH = compile_lazily(
-    r"(?:caddy|chmod|chown|mkdir|nginx|rm|sed|tee|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}(?: builder| container| image)?"
-    r" (?:down|port|prune|rm|rmi|stop))(?: |$)|.* (?:reload|restart) (?:caddy|haproxy|nginx)$|.* nginx (?:-t|(?:-s )?reload)$"
+    r"(?:caddy|chmod|chown|mkdir|nginx|rm|sed|tee|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}"
+    r"(?: builder| container| image)? (?:down|port|prune|rm|rmi|stop))(?: |$)"
+    r"|.* (?:reload|restart) (?:caddy|haproxy|nginx)$|.* nginx (?:-t|(?:-s )?reload)$"
 )
 """Commands that route requests to a version that already runs, or remove the previous one."""
 
