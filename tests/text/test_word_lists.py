@@ -27,6 +27,7 @@ def test_each_data_file_belongs_to_a_module():
     }
     tables |= {PACKAGE / "analysis/steps" / name for name in ("commands/platforms.yaml", "secret_names.yaml")}
     tables.add(PACKAGE / "readers/shell/runners/script_tables.yaml")
+    tables.add(PACKAGE / "analysis/migrations/builders/frameworks.yaml")
     assert set(MODULES) == files - tables
 
 

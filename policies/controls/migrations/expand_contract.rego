@@ -49,9 +49,15 @@
 #     it. Otherwise, that release can fail during a rollout or after a rollback.
 #   severity: high
 #   aspects: [design]
-#   subjects: [schema_change.change]
+#   subjects: [schema_change.change, schema_change.recent]
 #   subjects_description: destructive statements in migrations
-#   reads: [schema_change.released, schema_change.doubts, schema_change.releases_apart]
+#   reads:
+#     - schema_change.released
+#     - schema_change.doubts
+#     - schema_change.releases_apart
+#     - schema_change.declared
+#     - schema_change.expand
+#     - schema_change.unused
 #   per: repository
 #   prerequisite: 3
 #   parameters:
