@@ -42,6 +42,7 @@ def gap_at(at: At, kind: str, path: str, reason: str, **fields: Any) -> Gap:
 
 _SEPARATE_FIELDS = frozenset(
     {
+        "job.builds.pushes",
         "job.touches.command",
         "job.touches.fails",
         "job.touches.production",

@@ -27,8 +27,9 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 	_may_be_for_production(image)
 }
 
-# Nothing connects the images of a repository with its deployments, which can still run them.
-images contains object.union(image, {"absent": ["unread origins"]}) if {
+# Nothing connects the images of a repository with its deployments, which can still run them.  An image is
+# assumed to be deployed if the event that builds it also starts the deployment.
+images contains object.union(image, {"absent": absent}) if {
 	count(_pushed) > 0
 	connected := {data.lib.scope.repository_of(other.job) | some other in (_deployed | _of_others)}
 	some deployment in _deployments
@@ -43,6 +44,15 @@ images contains object.union(image, {"absent": ["unread origins"]}) if {
 	not _has_own_deployment(image)
 	not _has_production_sibling(image)
 	not regex.match(`[/_-](qa|staging|uat)([_-][^/]*)?$`, image.image)
+	shared := _release_events(image.pipeline) & _release_events(input.job[deployment.job].pipeline)
+	absent := ["unread origins" | count(shared) == 0]
+}
+
+_release_events(pipeline) := {[start.cause, branch] |
+	is_array(input.pipeline[pipeline].starts)
+	some start in input.pipeline[pipeline].starts
+	start.cause in {"push", "tag"}
+	some branch in _preferred([""], object.get(start, "branches", []))
 }
 
 # The job is named after another stage, and another job of its pipeline pushes the same image.

@@ -33,7 +33,6 @@ from auditor.analysis.production.purposes import (
     names_image_cleanup,
     names_maintenance,
     names_other_work,
-    stages_of_arguments,
     stages_of_name,
     stages_of_title,
 )
@@ -133,8 +132,7 @@ def _classify(touch: Touch, job: JobSigns, scope: Scope) -> Status:
 
 
 def _classify_by_names(touch: Touch, job: JobSigns) -> Status:
-    stage, arguments = _find_target_stage(touch), job.clues(touch.at).arguments
-    stage = stage or (None if "production" in stages_of_arguments(arguments) else job.environment_stage)
+    stage, arguments = _find_target_stage(touch) or job.environment_stage, job.clues(touch.at).arguments
     if stage is None and touch.tool == "wrangler" and "pages" in arguments and job.is_for_requests:
         return "other"  # the default branch of the deployment is that of the pull request
     if stage is None and touch.commits:

@@ -67,6 +67,7 @@ from auditor.analysis.production.questions import (
     ask_about_named_jobs,
     ask_about_named_pipelines,
     ask_about_pulled_images,
+    dismiss_service_jobs,
     limit_unknown_pushes,
     limit_unread_steps,
     record_possible_change,
@@ -117,19 +118,22 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     changes = [change._replace(status=compare_with_production(change, others, scope)) for change in changes]
     reasons = _list_assumptions(changes, others, scope, jobs)
     is_answered = others.has_named or any(reasons)
+    pairs = zip(changes, reasons, strict=True)
+    used = {(each.job.identity, each.touch.tool) for each, why in pairs if why or each.status in {"declared", "named"}}
     for change, assumed in zip(changes, reasons, strict=True):
         job, touch, status = change.job, change.touch, change.status
         if status == "other" and (site := job.clues(touch.at).main_site) and not job.declaration(scope):
             status = classify_main_site(site, others)
         if status == "apart":
-            status, what = "other", f"other stage in {job.identity}"
-            value = "it is assumed not to change production, because other jobs deploy there"
-            assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("jobs")))
+            status, apart = "other", _assume_apart(job)
+            assumptions.setdefault(apart.what, apart)
         reason = "it is the only deployment, and its settings name production" if status == "assumed" else assumed
         if reason and not on_production(touch, scope):
             what = PRODUCTION_JOB + job.identity
             assumptions.setdefault(what, Assumed(what=what, value=reason, line=job.setting("excluded_jobs")))
         status = "assumed" if reason else status
+        if status in _DOUBTFUL and (job.identity, touch.tool) in used and touch.verb == "change" and not touch.commits:
+            status = "other"  # no control depends on the answer, because the tool already changes production
         is_open = is_complete and status in _DOUBTFUL
         if status == "unlikely" or (is_open and _is_one_question(change, scope, is_answered=is_answered)):
             status = "other"
@@ -141,8 +145,23 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
             value = value.strip(". ")
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("excluded_jobs")))
     if is_complete:
+        assumptions |= {item.what: item for item in map(_assume_apart, _find_service_jobs(jobs, changes, scope))}
         _complete_jobs(jobs, changes, scope)
     return list(assumptions.values())
+
+
+def _assume_apart(job: JobSigns) -> Assumed:
+    value = "it is assumed not to change production, because other jobs deploy there"
+    return Assumed(what=f"other stage in {job.identity}", value=value, line=job.setting("jobs"))
+
+
+def _find_service_jobs(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> list[JobSigns]:
+    """Return the jobs that need no question, because they only send data to a service and another job deploys."""
+    production = [change for change in changes if on_production(change.touch, scope)]
+    if not any(change.touch.verb == "deploy" for change in production):
+        return []
+    secrets = {name for change in production for name in change.job.context.secrets}
+    return dismiss_service_jobs([job for job in jobs if not job.context.production_secrets], secrets)
 
 
 def _list_assumptions(changes: list[Change], others: Repository, scope: Scope, jobs: Sequence[JobSigns]) -> list[str]:

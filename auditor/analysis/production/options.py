@@ -47,6 +47,10 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
         is_apart = bool(keys) and selection.is_environment and keys.isdisjoint(job.context.secrets)
         unnamed = [option for option in selection.offered if not names_other_environment(option)]
         is_apart = is_apart and len(unnamed) > 1 and not job.has_identity and not job.has_gate
+        is_copy = selection.is_environment and 2 * len(siblings.intersection(selection.offered)) > len(
+            selection.offered
+        )
+        selection.omits_production = is_copy and not any(map(is_production, selection.offered))
         own = {name.lower() for touch in job.context.actions.touches for name in _list_changed(touch)}
         is_production_job = job.named_stages == {"production"} or not own.isdisjoint(targets)
         is_settled = job.declaration(scope) or (is_production_job and not any(map(is_production, selection.offered)))
@@ -55,7 +59,7 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
             for option in selection.secrets
             if not (is_production(option) or is_settled)
             if names_other_environment(option)
-            or ((is_apart or option in siblings) and not MAY_BE_PRODUCTION.search(option))
+            or ((is_apart or selection.omits_production or option in siblings) and not MAY_BE_PRODUCTION.search(option))
         )
         assumed = sorted(option for option in selection.others if not names_other_environment(option))
         if assumed and not selection.is_elsewhere:
@@ -87,6 +91,7 @@ def apply_selection(change: Change) -> Change:
         return change
     if selection.is_elsewhere:
         is_certain = all(names_other_environment(name) or name in {"alpha", "beta"} for name in selection.secrets)
+        is_certain = is_certain or selection.omits_production
         return change._replace(status="apart" if is_certain else "unlikely") if change.status == "unnamed" else change
     is_other = not selection.others.isdisjoint(targets) and not any(map(names_production, targets))
     return change._replace(status="other") if is_other else change

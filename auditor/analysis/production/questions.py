@@ -6,7 +6,7 @@ the job. The other controls have no result for it if another job deploys.
 
 from __future__ import annotations
 
-from collections.abc import Container, Sequence
+from collections.abc import Collection, Container, Sequence
 
 from auditor.analysis.production.changes import has_declared_targets
 from auditor.analysis.production.declared import list_targets
@@ -19,6 +19,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.pushed_images import list_jobs_without_handover
+from auditor.analysis.production.service_actions import only_uses_service
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.production.unread_steps import is_production_deployment
 from auditor.analysis.steps.clues import list_settings
@@ -82,14 +83,24 @@ def limit_unread_steps(jobs: Sequence[JobSigns], scope: Scope, *, has_deployment
             unknown["touches.production"] = unknown.pop("touches")
 
 
+def dismiss_service_jobs(jobs: Sequence[JobSigns], production_credentials: Collection[str]) -> list[JobSigns]:
+    """Remove the question about each job that only sends data to a service, and return these jobs."""
+    dismissed = [job for job in jobs if _has_only_doubted_steps(job) and only_uses_service(job, production_credentials)]
+    for job in dismissed:
+        del job.context.actions.unknown_lists["touches"]
+        job.context.actions.possible_changes = []
+    return dismissed
+
+
 def ask_about_images(jobs: Sequence[JobSigns]) -> None:
-    """Mark the images of one job as unknown if it may push the only images, so that the controls for images apply."""
+    """Record that one job may build the only images, so that the controls for signatures and attestations apply. No name
+    shows that the job publishes a release, so the controls for releases do not."""
     releases = (job.context.actions for job in jobs if not job.is_for_requests)
     if any(actions.publishes or "publishes" in actions.unknown_lists for actions in releases):
         return
     for job in sorted(jobs, key=lambda job: not job.is_unread_deployment):
         if (push := job.possible_push or _find_building_deployment(job)) is not None:
-            job.context.mark_unknown(("publishes",), push.reason, push.at, push.hint)
+            job.context.mark_unknown(("builds.pushes",), push.reason, push.at, push.hint)
             return
 
 
@@ -121,7 +132,9 @@ def _find_building_deployment(job: JobSigns) -> Question | None:
     if not job.is_releasing or actions.builds or not (has_login or any(map(REGISTRY.search, job.context.secrets))):
         return None
     for touch in actions.touches:
-        is_unknown = touch.verb == "deploy" and touch.unread and not (touch.platform or touch.images)
+        is_unknown = (
+            touch.verb == "deploy" and touch.unread and not (touch.platform or touch.images or touch.builds_image)
+        )
         if is_unknown and not job.is_elsewhere(touch.at) and job.context.workspace.has_dockerfile():
             reason = f"`{touch.tool}` was not evaluated, and may build and push an image"
             return Question(reason, "Build and push the image in an earlier step.", touch.at)

@@ -61,6 +61,8 @@ class Selection(Struct):
     """Whether the name of the choice shows that its options are environments."""
     others: frozenset[str] = frozenset()
     """Set by `decide`: the options that are not production."""
+    omits_production: bool = False
+    """Set by `decide`: whether another job offers mostly the same options, and production in addition."""
 
     @property
     def is_elsewhere(self) -> bool:

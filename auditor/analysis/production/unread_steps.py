@@ -213,6 +213,9 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
             is_built = not clues.images and (
                 clues.has_dockerfile or builds_image(tool, clues.arguments, effect.at, context)
             )
+            if not clues.images and effect.at in context.actions.building_scripts:
+                is_built = True
+                context.actions.possible_pushes = [at for at in context.actions.possible_pushes if at != effect.at]
             trace = Trace(kind="unknown", text=tool)
             manifests = ImageSetting(key="image", form="reference", trace=trace, at=effect.at)
             images = clues.images or ([manifests] if _FOR_KUBERNETES.match(tool) else [])

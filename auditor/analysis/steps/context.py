@@ -66,7 +66,9 @@ _PRODUCTION_ACCESS = compile_lazily(
     r"KUBE|SSH|DEPLOY|CLUSTER|ARGO|HELM|AWS|GCP|GCLOUD|GOOGLE|AZURE|ARM_|TERRAFORM|TF_|PULUMI|VAULT|SERVICE_ACCOUNT",
     re.IGNORECASE,
 )
-REGISTRY = compile_lazily(r"GHCR|DOCKER|REGISTRY|QUAY|HARBOR|COSIGN", re.IGNORECASE)
+REGISTRY = compile_lazily(
+    r"GHCR|DOCKER|^(?!.*(?:CARGO|MAVEN|NPM|NUGET|PYPI)).*REGISTRY|QUAY|HARBOR|COSIGN", re.IGNORECASE
+)
 
 
 class UnknownValue(Unreadable):
@@ -338,6 +340,8 @@ class Actions(Struct):
     """Whether only a word such as `publish` suggests a push, and other jobs push the images of the repository."""
     possible_pushes: list[At] = []
     """Unknown actions that are named after building and pushing an image."""
+    building_scripts: set[At] = set()
+    """The programs of the repository that build and push an image, and cannot scan, sign or attest it."""
     local_changes: list[UnknownCommand] = []
     """Commands that deploy if the machine of the job is a server."""
     clues: dict[At, Clues] = {}

@@ -9,6 +9,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.steps.commands.script_summaries import read_program
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import REGISTRY, Actions, Clues, JobContext
 from auditor.analysis.steps.deployments import assigned_images, image_setting
@@ -43,6 +44,8 @@ _LITERAL_IMAGE = compile_lazily(r"[\w.-]+/[\w./-]+:[\w.-]+")
 _OWN_MODULE = compile_lazily(r"""(?:from |require\()["']?\.|require_relative""")
 _IMAGE_TOOL = compile_lazily(r"buildah|docker(?!file|ignore)|nerdctl|podman")
 _PUSH = compile_lazily(r"""(?<!git)[ "'-]push\b|images?\.push\(""")
+_BUILD = compile_lazily(r"""[ "'-]build\b|images?\.build\(""")
+_PARSED = compile_lazily(r"\.(?:[cm]?[jt]s|py)$")
 _SUPPLY_CHAIN = compile_lazily(
     r"(?i)attest|cosign|digest|grype|provenance|sbom|snyk|trivy|(?<![a-z])(?:scan|sign(?!al))"
 )
@@ -314,22 +317,27 @@ def note_script_images(command: Command, context: JobContext) -> None:
         actions.may_have_digest = True
         actions.possible_pushes += [command.at] if has_login else []
         return
-    if has_login and _IMAGE_TOOL.search(text) and _PUSH.search(text):
+    program = read_program(name, command, context) if has_login and _PARSED.search(name) else None
+    whole = "\n".join(program or [text])
+    if has_login and _IMAGE_TOOL.search(whole) and _PUSH.search(whole):
         actions.possible_pushes.append(command.at)
-        _record_script_push(command, text, context)
+        if not _SUPPLY_CHAIN.search(whole) and not any(map(_NO_PUSH.match, command.words)):
+            _record_script_push(command, context, builds=program is not None and _BUILD.search(whole) is not None)
     actions.may_have_digest |= bool((has_pushed or actions.possible_pushes) and names_digest([text]))
     actions.may_have_digest |= bool(actions.publishes and (not text or _OWN_MODULE.search(text)))
 
 
-def _record_script_push(command: Command, text: str, context: JobContext) -> None:
-    """Record the push of a script that can push and receives a tag and a destination. If the script can also
-    scan, sign or attest, the push stays unknown."""
+def _record_script_push(command: Command, context: JobContext, *, builds: bool) -> None:
+    """Record the push of a script that cannot scan, sign or attest, if it receives a tag and a destination. Otherwise, note
+    that it builds an image, in case it turns out to deploy."""
     options = {key: value for key, value in list_options(command.words) if not value.startswith("-")}
     has_target = "--push" in command.words or any(map(options.get, ("--registry", "--repo", "--repository")))
     tag = options.get("--tag")
-    if tag and has_target and not _SUPPLY_CHAIN.search(text) and not any(map(_NO_PUSH.match, command.words)):
+    if tag and has_target:
         record_builds(command, [tag if split(tag)[1] else f"{UNNAMED_IMAGE}:{tag}"], context, pushes=True)
         context.actions.current[UNNAMED_PUSH] = command.name
+    elif builds:
+        context.actions.building_scripts.add(command.at)
 
 
 def mark_restarts(actions: Actions, deployments: Collection[Touch]) -> None:

@@ -178,7 +178,7 @@ def _find_setting_gaps(identity: str, fields: Mapping[str, Any]) -> Iterator[Gap
 def _names_publication(command: str, *, is_deployment: bool) -> bool:
     """Return whether the program, a subcommand or a flag such as `--push` suggests a push. Longer options describe values.
     The words `docker` and `image` count only if the command has no other purpose."""
-    text = _LOCAL_TASK.sub("", _LONG_OPTION.sub("", mask_references(command)))
+    text = _LOCAL_TASK.sub("", _LONG_OPTION.sub("", mask_references(command.removeprefix("docker://"))))
     has_purpose = (is_deployment or _OTHER_VERB.search(text)) and not _CREATING_VERB.search(text)
     return bool(_PUBLISHES.search(text) or (_NAMES_IMAGE.search(text) and not has_purpose))
 

@@ -27,10 +27,11 @@
 #   step: 3
 #   prerequisite: 5
 #   aspects: [design]
-#   subjects: [job.pipeline, job.publishes, job.builds, job.tag_creations.what, pipeline.name]
+#   subjects:
+#     [job.pipeline, job.publishes, job.builds, job.builds.pushes, job.tag_creations.what, pipeline.name]
 #   subjects_description: >-
 #     pipelines that push an image for a release or for production, and in GitHub Actions the jobs that do so
-#   reads: [job.pipeline, job.publishes, job.builds, job.attests]
+#   reads: [job.pipeline, job.publishes, job.builds, job.builds.pushes, job.attests]
 #   looks_up:
 #     - required_attestation.rule
 #     - required_attestation.predicate

@@ -27,10 +27,11 @@
 #   step: 3
 #   prerequisite: 1
 #   aspects: [design]
-#   subjects: [job.pipeline, job.publishes, job.builds, job.tag_creations.what, pipeline.name]
+#   subjects:
+#     [job.pipeline, job.publishes, job.builds, job.builds.pushes, job.tag_creations.what, pipeline.name]
 #   subjects_description: >-
 #     pipelines that push an image for a release or for production, and in GitHub Actions the jobs that do so
-#   reads: [job.pipeline, job.publishes, job.builds, job.signs, job.scans, job.after]
+#   reads: [job.pipeline, job.publishes, job.builds, job.builds.pushes, job.signs, job.scans, job.after]
 #   looks_up:
 #     - absent job.builds
 #     - absent job.publishes

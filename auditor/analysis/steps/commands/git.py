@@ -114,7 +114,7 @@ def _push_branch(command: Command, operands: list[str], checkout: Checkout, cont
         branch=checkout.branch if ref in {"", "HEAD"} else repositories.branch_name(ref),
         credentials=tuple(credentials) or checkout.credentials,
     )
-    is_certain = bool(url or target.repository) or not context.actions.has_cloned
+    is_certain = bool(url or target.repository) or target.folder != "." or not context.actions.has_cloned
     has_edits = "".join(operands[1:2]).lstrip("+").rpartition(":")[0] not in _COMMIT_OF_RUN
     repositories.record_push(context, command.at, target, is_certain=is_certain, has_edits=has_edits)
 

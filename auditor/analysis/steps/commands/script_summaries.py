@@ -110,6 +110,26 @@ def read_script(
     return files
 
 
+def read_program(path: str, command: Command, context: JobContext) -> list[str] | None:
+    """Return the texts of a script and of the modules of the repository that it imports. Return None if one of them
+    cannot be read."""
+    paths, texts = [posixpath.normpath(path)], list[str]()
+    try:
+        for current in paths:
+            text = context.read_text(current, command.files)
+            if text is None or len(text) > _MAX_SIZE or len(paths) > _MAX_FILES:
+                return None
+            texts.append(text)
+            for module in sorted((_read_python if path.endswith(".py") else _read_javascript)(text).imports):
+                found = [each for each in _list_candidates(module, current, path) if context.read_text(each, {})]
+                if not found and module.startswith("."):
+                    return None
+                paths += [each for each in found if each not in paths and not each.endswith(".json")]
+    except (Unreadable, ValueError, SyntaxError, RecursionError, MemoryError):
+        return None
+    return texts
+
+
 def _list_candidates(module: str, importer: str, script: str) -> list[str]:
     """Return the files that an import can run."""
     folder = posixpath.dirname(importer) or "."
