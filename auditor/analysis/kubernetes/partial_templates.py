@@ -5,7 +5,6 @@ An unknown value becomes OPEN. If a condition is unknown, all of its branches ar
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -15,37 +14,14 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes import template_functions as functions
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.template_functions import MAX_DEPTH, MAX_TEXT, UNKNOWN, PartialMapping, Variables
+from auditor.analysis.kubernetes.template_syntax import Action, Text, parse_template, split_action
 from auditor.analysis.kubernetes.values import OPEN
 from auditor.readers.text.node_builder import with_lines
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse_for_editing
 
 MAX_STEPS = 100_000
-_ACTION = compile_lazily(
-    r'(?s)\{\{(-\s)?\s*+(/\*.*?\*/|(?>"(?>[^"\\\n]|\\.)*+"|`[^`]*+`|(?!\s-\}\}|\}\})[^"`])*+)\s*?(\s-)?\}\}'
-)
-_KEYWORD = compile_lazily(r"(?s)(?:(if|with|range|define|block|else|end)\b)?\s*(?:(\$[\w$, ]*+)(:?=))?(.*)")
-_BLOCKS = frozenset({"if", "with", "range", "define", "block"})
 _RELEASE = compile_lazily(r"(?<![\w)])\.Release\.")
-
-
-class _Text(Struct):
-    text: str
-    line: int
-
-
-class _Action(Struct):
-    """An expression, or a block with its branches."""
-
-    text: str
-    line: int
-    before: str
-    after: str
-    """The white space that `{{-` and `-}}` remove."""
-    is_alone: bool = False
-    """Whether its line contains only actions."""
-    body: list[_Text | _Action] = []
-    otherwise: list[_Text | _Action] = []
 
 
 class Rendered(Struct, frozen=True):
@@ -61,7 +37,7 @@ class Rendered(Struct, frozen=True):
 def render(text: str, data: Mapping[str, Any], first_line: int = 1) -> Rendered:
     """Return the YAML documents of a template. Raises TextError."""
     output = _Output(keeps_release="Release" not in data)
-    output.write_all(_build_tree(_split(text, first_line)), {"$": [data], ".": [data]}, 0)
+    output.write_all(parse_template(text, first_line), {"$": [data], ".": [data]}, 0)
     lines = [line for line, _ in output.origins]
     try:
         documents = parse_for_editing("".join(output.parts))
@@ -79,7 +55,7 @@ def render(text: str, data: Mapping[str, Any], first_line: int = 1) -> Rendered:
 def render_text(text: str, data: Mapping[str, Any]) -> str:
     """Return the output of a template for a single value."""
     output = _Output(keeps_release=False)
-    output.write_all(_build_tree(_split(text, 1)), {"$": [data], ".": [data]}, 0)
+    output.write_all(parse_template(text, 1), {"$": [data], ".": [data]}, 0)
     return "".join(output.parts) if output.is_certain else OPEN
 
 
@@ -100,69 +76,6 @@ def _open_conditional_values(document: Node, branches: list[int]) -> None:
             node.items = [open_if_conditional(item, node) for item in node.items]
 
 
-def _split(text: str, line: int) -> list[_Text | _Action]:
-    """Return the texts and actions of a template. An action without an end counts as text."""
-    items: list[_Text | _Action] = []
-    position, lines_with_text = 0, set[int]()
-    previous: _Action | None = None
-    trims_start = False
-    while True:
-        start = text.find("{{", position)
-        match = _ACTION.match(text, start) if start >= 0 else None
-        between = text[position : start if match else len(text)]
-        lines_with_text.update(line + number for number, part in enumerate(between.split("\n")) if part.strip())
-        rest = between.lstrip() if trims_start else between
-        kept = rest.rstrip() if match and match[1] else rest
-        skipped = between[: len(between) - len(rest)]
-        if previous is not None:
-            previous.after = skipped
-        items.append(_Text(kept, line + skipped.count("\n")))
-        line += between.count("\n")
-        if match is None:
-            break
-        previous = _Action(match[2].strip(), line, rest[len(kept) :], "")
-        items.append(previous)
-        line, position, trims_start = line + match[0].count("\n"), match.end(), bool(match[3])
-    for item in items:
-        if isinstance(item, _Action):
-            item.is_alone = item.line not in lines_with_text
-    return items
-
-
-def _parts(action: _Action) -> tuple[str, list[str], str, str]:
-    """Return keyword, variables, assignment operator and expression of an action."""
-    match = _KEYWORD.fullmatch(action.text)
-    assert match is not None
-    return match[1] or "", re.findall(r"\$\w*", match[2] or ""), match[3] or "", match[4]
-
-
-def _build_tree(items: list[_Text | _Action]) -> list[_Text | _Action]:
-    """Move the items of each block into its branches. Raises TextError."""
-    top: list[_Text | _Action] = []
-    blocks: list[tuple[_Action, list[_Text | _Action]]] = []  # each with the list that contains its beginning
-    current = top
-    for item in items:
-        keyword = _parts(item)[0] if isinstance(item, _Action) else ""
-        if isinstance(item, _Text) or not keyword:
-            current.append(item)
-        elif keyword in _BLOCKS:
-            current.append(item)
-            blocks.append((item, current))
-            current = item.body
-        elif not blocks:
-            continue
-        elif keyword == "end":
-            current = blocks.pop()[1]
-        else:
-            block, outer = blocks[-1]
-            current = block.otherwise
-            item.text = item.text.removeprefix("else").strip()
-            if item.text:  # `else if` shares its `end`
-                current.append(item)
-                blocks[-1], current = (item, outer), item.body
-    return top
-
-
 class _Output:
     """The text that a template has produced."""
 
@@ -177,13 +90,13 @@ class _Output:
         self._is_blank = True
         self._branch = self._steps = self._size = 0
 
-    def write_all(self, items: list[_Text | _Action], variables: Variables, depth: int) -> None:
+    def write_all(self, items: list[Text | Action], variables: Variables, depth: int) -> None:
         """Write texts and actions. Raises TextError beyond the limits."""
         for item in items:
             self._steps += 1
             if self._steps > MAX_STEPS or self._size > 4 * MAX_TEXT or depth > 3 * MAX_DEPTH:
                 raise TextError("the template is too large to evaluate", item.line)
-            if isinstance(item, _Text):
+            if isinstance(item, Text):
                 self._write(item.text, item.line, 1)
             elif not item.text.startswith("/*"):
                 self._write_action(item, variables, depth)
@@ -199,8 +112,8 @@ class _Output:
                 self.origins[-1] = (line + number * step, self._branch)
                 self._is_blank = not part.strip()
 
-    def _write_action(self, action: _Action, variables: Variables, depth: int) -> None:
-        keyword, names, operator, expression = _parts(action)
+    def _write_action(self, action: Action, variables: Variables, depth: int) -> None:
+        keyword, names, operator, expression = split_action(action)
         value = functions.evaluate(expression, variables)
         if keyword in {"define", "block"}:
             return
@@ -220,8 +133,8 @@ class _Output:
                 self.insertions.append(action.line)
             self._write(action.before + ("" if action.is_alone else text) + action.after, action.line)
 
-    def _write_block(self, action: _Action, value: Any, variables: Variables, depth: int) -> None:
-        keyword, names, _, _ = _parts(action)
+    def _write_block(self, action: Action, value: Any, variables: Variables, depth: int) -> None:
+        keyword, names, _, _ = split_action(action)
         is_met = functions.truth(value)
         if keyword == "range" and value and (isinstance(value, PartialMapping) or not isinstance(value, list | dict)):
             is_met = None

@@ -19,11 +19,16 @@ _CONSTANTS = {"true": True, "false": False, "nil": None}
 _ENVIRONMENT_VARIABLES = ("ENV", "ENVIRONMENT")
 """Variables that usually contain the name of the environment."""
 Variables = dict[str, list[Any]]
-"""Name -> a list with its value, which inner blocks share. `$` is the data of the template, `.` the current value."""
+"""Name -> a list with its value, which inner blocks share. `$` is the data of the template, `.` the current value.
+Other names without `$` are additional functions."""
 
 
 class PartialMapping(dict[str, Any]):
     """A mapping that can have more keys than are known."""
+
+
+class CompleteMapping(dict[str, Any]):
+    """A mapping in which a missing key is nil, as in the values of Helm."""
 
 
 def is_unknown(value: Any) -> bool:
@@ -49,6 +54,8 @@ def lookup(value: Any, keys: list[Any], default: Any = UNKNOWN) -> Any:
         if not isinstance(value, dict) or not isinstance(key, str) or is_unknown(key):
             return UNKNOWN
         if key not in value:
+            if isinstance(value, CompleteMapping) and default is UNKNOWN:
+                return None
             return UNKNOWN if isinstance(value, PartialMapping) else default
         value = value[key]
     return value
@@ -95,10 +102,11 @@ def _call(function: str, arguments: list[Any], variables: Variables) -> Any:
         return arguments[0] if len(arguments) == 1 else UNKNOWN
     if function in {"env", "requiredEnv"} and arguments[:1] and arguments[0] in _ENVIRONMENT_VARIABLES:
         return lookup(variables["$"][0], ["Environment", "Name"])
-    if function not in _PARTIAL and (function not in _EXACT or any(map(_has_unknown, arguments))):
+    partial = variables[function][0] if function in variables else _PARTIAL.get(function)
+    if partial is None and (function not in _EXACT or any(map(_has_unknown, arguments))):
         return UNKNOWN
     try:
-        result = (_PARTIAL.get(function) or _EXACT[function])(*arguments)
+        result = (partial or _EXACT[function])(*arguments)
     except (TypeError, ValueError, AttributeError, IndexError):  # arguments of the wrong type or number
         return UNKNOWN
     return UNKNOWN if isinstance(result, str) and len(result) > MAX_TEXT else result

@@ -200,7 +200,7 @@ def template_file(chart: ChartFiles, rendered: str) -> str:
     parts = rendered.split("/")[1:]
     base = ""
     while parts[:1] == ["charts"] and len(parts) > 2:
-        for directory, name in _list_subcharts(chart, base):
+        for directory, name in list_subchart_paths(chart, base):
             if parts[1] in list_aliases(chart, base, name):
                 base = directory
                 break
@@ -213,7 +213,7 @@ def template_file(chart: ChartFiles, rendered: str) -> str:
     return path if path in chart.files else ""
 
 
-def _list_subcharts(chart: ChartFiles, base: str) -> Iterator[tuple[str, str]]:
+def list_subchart_paths(chart: ChartFiles, base: str) -> Iterator[tuple[str, str]]:
     """Yield folder (with `/`) or archive, and name, of the direct subcharts of the chart at `base`."""
     charts_folder = f"{base}charts/"
     for path, data in chart.all_files():
@@ -245,7 +245,7 @@ def _find_dependency(declared: Node | None, name: str) -> Iterator[Node]:
 def find_subchart(chart: ChartFiles, path: str) -> tuple[str, ...]:
     """Return the beginnings of the names under which Helm renders the direct subchart that contains a file. Return () if
     the file belongs to the chart itself."""
-    for folder, name in _list_subcharts(chart, ""):
+    for folder, name in list_subchart_paths(chart, ""):
         if path.startswith(folder if folder.endswith("/") else folder + "!"):
             return tuple(f"{chart.name}/charts/{alias}/" for alias in list_aliases(chart, "", name))
     return ()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import msgspec
@@ -26,14 +26,13 @@ from auditor.collectors.helm.deployed_values import (
 )
 from auditor.collectors.helm.prepare import ChartError, PreparedChart, prepare, resolve_path
 from auditor.collectors.helm.render import RenderResult
-from auditor.collectors.helm.rendered_objects import find_rollout_objects
+from auditor.collectors.helm.rendered_objects import WORKLOADS, find_rollout_objects
 from auditor.collectors.helm.rendering import HINT_VALUES, check_doubts, find_missing_output, obtain_rendering
 from auditor.collectors.helm.rollout_switches import find_rollout_switches
-from auditor.collectors.helm.template_kinds import find_possible_kinds
 from auditor.collectors.helm.template_lines import find_image_line
 from auditor.collectors.helm.templates import KINDS_WITHOUT_PODS
 from auditor.collectors.helm.third_party import only_third_party, repository_owner
-from auditor.collectors.helm.workloads import find_containers
+from auditor.collectors.helm.workloads import Container, find_containers
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.facts.charts import Chart, ChartContainer, RenderedObject
@@ -132,10 +131,13 @@ def _chart_facts(
             result.digest, digest_value = prepared.requests[0][1], ", ".join(prepared.digest_values)
             result = _render_chart(spec, prepared, identity, document, context)
     except ChartError as error:
-        result = _without_rendering(chart, replace(result, error=error))
+        result = _without_rendering(
+            spec, folder, replace(result, error=error, may_have_rollouts=True), document, context
+        )
     error_reason = "" if result.error is None or result.objects is not None else result.error.reason
     if result.error is not None:
-        yield from _unread_gaps(result.error, result, chart, identity, document, context)
+        gaps = _unread_gaps(result.error, result, chart, identity, document, context)
+        yield from (gap for gap in gaps if spec.production or gap.kind != "rollout")
     if result.objects is not None and result.switches is None:
         for kind in ("chart.rollout_switches", "chart.rollout_needs"):
             yield Gap(
@@ -203,9 +205,13 @@ def _unread_gaps(
     of the chart itself are known. If these are charts of other publishers, its workloads are known too."""
     source = _find_source(*chart.locate(error.file), context) if error.file else document.source
     paths = {"chart.containers": identity if result.containers is None else f"{identity}/charts"}
-    others: tuple[str, ...] = ("chart.objects", "chart.rollout_switches", "chart.rollout_needs")
-    others += ROLLOUT_KINDS if result.may_have_rollouts else ()
-    for kind in ("chart.containers", *(others if result.objects is None else ())):
+    kinds = ["chart.containers"]
+    if result.objects is None:
+        kinds += ["chart.objects", "chart.rollout_switches", "chart.rollout_needs"]
+    elif result.may_have_deployments:
+        kinds.append("chart.objects")
+        paths["chart.objects"] = f"{identity}/templates"
+    for kind in (*kinds, *(ROLLOUT_KINDS if result.may_have_rollouts else ())):
         yield Gap(
             kind=kind,
             path=paths.get(kind, identity),
@@ -228,18 +234,59 @@ class _RenderedChart(Struct):
     rollout_items: list[rollouts.Item] = []
     error: ChartError | None = None
     """Why the result is empty or incomplete."""
-    may_have_rollouts: bool = True
+    may_have_rollouts: bool = False
     """Whether the objects that were not rendered may include rollouts and their analyses."""
+    may_have_deployments: bool = False
+    """Whether the chart may have more Deployments than those in `objects`."""
 
 
-def _without_rendering(chart: ChartFiles, failed: _RenderedChart) -> _RenderedChart:
-    """Return what the templates of a chart show although it cannot be rendered."""
-    kinds = find_possible_kinds(chart)
-    if not kinds:
+def _without_rendering(
+    spec: ChartSpec, folder: Path, failed: _RenderedChart, document: Document, context: CollectContext
+) -> _RenderedChart:
+    """Return what the templates of a chart decide although it cannot be rendered."""
+    from auditor.collectors.helm.outline import outline_chart
+
+    outline = outline_chart(spec, folder, context, lacks_values=failed.error is not None and failed.error.lacks_values)
+    if outline is None:
         return failed
-    if kinds <= KINDS_WITHOUT_PODS:
+    if outline.kinds and outline.kinds <= KINDS_WITHOUT_PODS and not outline.has_other_products:
         return _RenderedChart(containers=[], objects=[], switches=[], needs=[])
-    return replace(failed, may_have_rollouts=not kinds.isdisjoint(rollouts.OBJECTS))
+    containers, workloads = list[ChartContainer](), list[RenderedObject]()
+    for item in outline.workloads:
+        at = _locate(outline.chart, item.file, item.line, document, context)
+        is_evaluated = _has_deployment_values(spec) and not _is_third_party(item.images, outline.owner)
+        if item.kind in WORKLOADS:
+            mode = rollout_mode(item.kind, driven=False) if is_evaluated else ""
+            workloads.append(RenderedObject(kind=item.kind, name=item.name, rolled_out=mode, at=at))
+        containers += [
+            _build_container(container, _locate(outline.chart, item.file, container.line, document, context))
+            for container in item.without_digest
+        ]
+    result = replace(failed, digest="", containers=containers) if containers else failed
+    if outline.kinds is None:
+        return result
+    result = replace(result, may_have_rollouts=not outline.kinds.isdisjoint(rollouts.OBJECTS))
+    if not outline.kinds or not outline.kinds.isdisjoint({"Rollout", "Canary"}):
+        return result
+    return replace(result, objects=workloads, switches=[], needs=[], may_have_deployments=outline.may_have_deployments)
+
+
+def _has_deployment_values(spec: ChartSpec) -> bool:
+    """Return whether a chart is in production with a known namespace or with values files."""
+    return bool(spec.production and (spec.values or spec.namespace != DEFAULT_NAMESPACE))
+
+
+def _is_third_party(images: Iterable[str], owner: str) -> bool:
+    """Return whether a workload runs an image of another publisher, and no first-party image."""
+    origins = {is_first_party(image, owner) for image in images}
+    return False in origins and True not in origins
+
+
+def _build_container(item: Container, at: At) -> ChartContainer:
+    tag, digest = tag_and_digest(item.image)
+    return ChartContainer(
+        object=item.object, container=item.name, role=item.role, image=item.image, tag=tag, digest=digest, at=at
+    )
 
 
 def _render_chart(
@@ -257,7 +304,7 @@ def _render_chart(
     incomplete_image = next((item for item in containers if not item.image or item.image[0] in ":@/"), None)
     if incomplete_image is not None:
         problem = f"{incomplete_image.object} has the incomplete image `{incomplete_image.image}`"
-        raise ChartError(f"{problem}, because the chart is deployed with other values", HINT_VALUES)
+        raise ChartError(f"{problem}, because the chart is deployed with other values", HINT_VALUES, lacks_values=True)
     arguments = (
         "--set " + ",".join(f"{name}={digest}" for name in prepared.digest_values) if digest else ""
     )  # other values may be secrets
@@ -270,9 +317,11 @@ def _render_chart(
     workloads, items = find_rollout_objects(
         chart, out, identity, lambda file, line: _locate(chart, file, line, document, context)
     )
-    if spec.production and (spec.values or spec.namespace != DEFAULT_NAMESPACE):
-        third_party = {item.object for item in containers if is_first_party(item.image, owner) is False}
-        third_party -= {item.object for item in containers if is_first_party(item.image, owner)}
+    if _has_deployment_values(spec):
+        images: dict[str, list[str]] = {}
+        for container in containers:
+            images.setdefault(container.object, []).append(container.image)
+        third_party = {name for name in images if _is_third_party(images[name], owner)}
         rollout_sources = _rollout_templates(chart, context)
         workloads = [
             item
@@ -283,7 +332,7 @@ def _render_chart(
     missing_is_third_party = only_third_party(request, missing, owner)
     error = prepared.missing_error(missing) if missing and (containers or not missing_is_third_party) else None
     if missing and not missing_is_third_party:
-        return _RenderedChart(digest, containers, rollout_items=items, error=error)
+        return _RenderedChart(digest, containers, rollout_items=items, error=error, may_have_rollouts=True)
     if out.replayed:
         return _RenderedChart(
             digest,
@@ -337,11 +386,8 @@ def _find_containers(
         seen: dict[str, int] = {}
         for item in sorted(chart_containers, key=lambda container: container.line):
             occurrence = seen[item.image] = seen.get(item.image, -1) + 1
-            tag, digest = tag_and_digest(item.image)
             at = _locate(chart, file, find_image_line(template, item.image, occurrence), document, context)
-            yield ChartContainer(
-                object=item.object, container=item.name, role=item.role, image=item.image, tag=tag, digest=digest, at=at
-            )
+            yield _build_container(item, at)
 
 
 def _locate(chart: ChartFiles, file: str, line: int, document: Document, context: CollectContext) -> At:

@@ -21,7 +21,7 @@ from auditor.analysis.steps.options import Options
 from auditor.collectors.helm.action_charts import find_action_arguments
 from auditor.collectors.helm.defaults import NOT_VALUES, has_value, is_production_name
 from auditor.collectors.helm.gitops import Delivery
-from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST, UNREAD_VALUES
+from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST, POST_RENDERED, UNREAD_VALUES
 from auditor.discovery.base import File
 from auditor.readers.text import redact
 from auditor.readers.text.regex import compile_lazily
@@ -67,7 +67,7 @@ _IMAGE_NAME_KEY = compile_lazily(r"image[._]?(?:repository|repo|name)$", re.IGNO
 _PARENTS = compile_lazily(r"^(?:\.{0,2}(?:/|$))+")
 _ASSIGNMENT = compile_lazily(r"(?<![\w.-])([A-Z][A-Z0-9_]*+)(?:: +|\+?=)(?=[\"']?([^\s\"']{0,300}))")
 _VALUES_VARIABLE = compile_lazily(r"( (?:-f|--values)[ =]\"?)\$(?:\{(?:env\.)?(\w+)\}|(\w+))")
-_REUSED = ("--reuse-values", "--reset-then-reuse-values", "--post-renderer", "--set-file", "--set-json")
+_REUSED = ("--reuse-values", "--reset-then-reuse-values")
 
 
 class ChartCommand(Struct, frozen=True):
@@ -183,7 +183,9 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
     folder = _working_folder(chart, command, values, root)
     files = [path for name in values if (path := Path(normpath(folder / name))).is_relative_to(root)]
     settings: dict[str, str] = {}
-    is_unknown = is_edited or options.has(*_REUSED) or any(_REFERENCE.search(value) for value in values)
+    is_unknown = (
+        is_edited or options.has("--set-file", "--set-json") or any(_REFERENCE.search(value) for value in values)
+    )
     for part in (part for text in options.all("--set", "--set-string") for part in helm_settings.split_settings(text)):
         key, _, value = part.partition("=")
         if _REPOSITORY_KEY.search(key) and _REFERENCE.search(value):
@@ -194,8 +196,10 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
         is_unknown = is_unknown or (known is None and _IMAGE_KEY.search(key) is not None)
         if known is not None and not redact.is_secret_setting(key, known):
             settings[key.strip()] = known
-    if is_unknown:
-        values = [f"{UNREAD_VALUES}{file.name}, which sets them when it runs"]
+    if options.has("--post-renderer"):
+        values = [f"{UNREAD_VALUES}{file.name}{POST_RENDERED}"]
+    elif is_unknown or options.has(*_REUSED):  # values files override the values of the previous release
+        values = [f"{UNREAD_VALUES}{file.name}, which sets them when it runs", *(() if is_unknown else values)]
     return Delivery(
         chart,
         folder,

@@ -23,6 +23,7 @@ _VALUES_FOLDERS = frozenset({"values", "env", "envs", "environment", "environmen
 """Folders in or beside a chart that contain a values file for each environment."""
 _SUFFIXES = frozenset({".yaml", ".yml"})
 _PRODUCTION_FILES = frozenset({"prod", "production"})
+_EXAMPLE = compile_lazily(r"(?i)example|sample")
 NOT_VALUES = compile_lazily(r"(?i)(?<![a-z])(?:secrets?|examples?|samples?|templates?|schema|enc)(?![a-z])")
 """Words in file names that show that the file does not contain the values of a deployment."""
 
@@ -41,8 +42,8 @@ def default_entries(
 
     Without a known deployment, the entry uses the default values, production values files beside the chart, and the
     setting that enables its rollout, unless one of these files contains it. Whether real deployments enable it is
-    evaluated by a control. If the name of the chart or of a folder below `root` indicates testing or staging, the chart
-    counts as production only if a pipeline deploys it there.
+    evaluated by a control. If the name of the chart or of a folder below `root` indicates testing or staging, or if the
+    chart is for self-hosting, it counts as production only if a pipeline deploys it there.
 
     `unread`: files that may deploy the chart, but could not be read. They make its deployment unknown.
     `is_unused`: whether the repository lists what it deploys to production, without this chart.
@@ -89,7 +90,19 @@ def default_entries(
 
 def _default_production(chart: Path, unread: Sequence[Path], root: Path, *, is_unused: bool) -> str:
     """Return the `production` option for a chart without a known deployment, "" for production."""
-    return "unknown" if unread else "if_deployed" if is_unused or _is_named_for_testing(chart, root) else ""
+    if unread:
+        return "unknown"
+    return "if_deployed" if is_unused or _is_named_for_testing(chart, root) or _is_for_self_hosting(chart, root) else ""
+
+
+def _is_for_self_hosting(chart: Path, root: Path) -> bool:
+    """Return whether a chart is offered to others: it has no values for production, and is listed in Artifact Hub or
+    has values only as an example for its users."""
+    annotations = [key for document in _parse_file(chart / CHART_FILE) for key, _ in document.pairs("annotations")]
+    others = [file.name for file in _find_values_files(chart) if file != chart / "values.yaml"]
+    has_only_examples = bool(others) and all(map(_EXAMPLE.search, others)) and (chart / "README.md").is_file()
+    is_listed = any(key.startswith("artifacthub.io/") for key in annotations)
+    return (is_listed or has_only_examples) and not find_production_values(chart, root)
 
 
 def _is_named_for_testing(chart: Path, root: Path) -> bool:

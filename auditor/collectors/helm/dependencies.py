@@ -33,12 +33,12 @@ def find_missing(chart: ChartFiles) -> list[str]:
         parts = PurePosixPath(path.replace("!", "/")).parts
         if parts[0] == "charts" and parts[-1] == "Chart.yaml" and len(parts) == (4 if "!" in path else 3):
             present.add(charts.parse_mapping(path, data).raw_text_at("name"))
-    return sorted({dependency.raw_text_at("name") for dependency in _declared_dependencies(chart)} - present - {""})
+    return sorted({dependency.raw_text_at("name") for dependency in declared_dependencies(chart)} - present - {""})
 
 
 def list_declared(chart: ChartFiles) -> Iterator[tuple[str, str, str]]:
     """Yield name, version range and repository of each declared dependency."""
-    for dependency in _declared_dependencies(chart):
+    for dependency in declared_dependencies(chart):
         yield dependency.raw_text_at("name"), dependency.raw_text_at("version"), dependency.raw_text_at("repository")
 
 
@@ -52,7 +52,7 @@ def add_placeholders(chart: ChartFiles, names: Collection[str], used_values: Ite
     file = _declaring_file(chart)
     tree = charts.parse_mapping(file, chart.files[file]).plain()
     values: dict[str, object] = dict.fromkeys(used_values, "auditor")
-    for node, entry in zip(_declared_dependencies(chart), tree["dependencies"], strict=True):
+    for node, entry in zip(declared_dependencies(chart), tree["dependencies"], strict=True):
         if node.raw_text_at("name") in names:
             entry["version"] = "*"
             # default values of the placeholder enable it, with priority over `tags` and later conditions
@@ -90,7 +90,7 @@ def may_affect_chart(request: Request, rendering: RenderResult | None, names: Co
     chart = request.chart
     if any(
         dependency.raw_text_at("name") in names and dependency.get("import-values") is not None
-        for dependency in _declared_dependencies(chart)
+        for dependency in declared_dependencies(chart)
     ):
         return True
     value_keys = find_value_keys(chart, names)
@@ -159,7 +159,7 @@ def find_value_keys(chart: ChartFiles, names: Collection[str]) -> set[str]:
     """Return the names or aliases under which the values of these dependencies are set."""
     return {
         dependency.raw_text_at("alias") or dependency.raw_text_at("name")
-        for dependency in _declared_dependencies(chart)
+        for dependency in declared_dependencies(chart)
         if dependency.raw_text_at("name") in names
     }
 
@@ -170,6 +170,7 @@ def _declaring_file(chart: ChartFiles) -> str:
     return "Chart.yaml" if is_in_chart_file or "requirements.yaml" not in chart.files else "requirements.yaml"
 
 
-def _declared_dependencies(chart: ChartFiles) -> Iterator[Node]:
+def declared_dependencies(chart: ChartFiles) -> Iterator[Node]:
+    """Yield the entries of `dependencies`. Raises Unreadable."""
     file = _declaring_file(chart)
     yield from charts.parse_mapping(file, chart.files[file]).children("dependencies")

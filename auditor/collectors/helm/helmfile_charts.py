@@ -103,6 +103,7 @@ def build_delivery(release: Release, folder: Path, path: Path, root: Path) -> De
                 settings |= {} if is_open(value) else {name: value}
     if is_unknown:
         values = [f"{UNREAD_VALUES}{path.name}, which contains expressions"]
+        settings = {}  # the unknown values can override them
     names = [
         environment.name if environment is not None else "",
         release.namespace,

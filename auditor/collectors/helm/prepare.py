@@ -60,8 +60,12 @@ class PreparedChart(Struct, frozen=True):
 class ChartError(Exception):
     """Why the containers of a chart are unknown."""
 
-    def __init__(self, reason: str, hint: str = "", *, file: str = "", line: int = 0) -> None:
+    def __init__(
+        self, reason: str, hint: str = "", *, file: str = "", line: int = 0, lacks_values: bool = False
+    ) -> None:
+        """`lacks_values`: the error shows that the chart is deployed with other values than the known ones."""
         super().__init__(reason)
+        self.lacks_values = lacks_values
         self.reason, self.hint, self.file, self.line = reason, hint, file, line
 
 
@@ -81,26 +85,7 @@ def prepare(spec: ChartSpec, chart: ChartFiles, context: CollectContext) -> Prep
             Path(os.path.relpath(resolve_path(context.root, chart.folder, spec.rendered), chart.folder)).as_posix(),
             None,
         )
-    texts = []
-    for path in spec.values:
-        if path.startswith(ONE_OF):
-            raise ChartError(
-                f"it is unknown which values production uses: {path.removeprefix(ONE_OF).replace(', ', ' or ')}",
-                "Set `values` of this chart in `sources.helm.charts`.",
-            )
-        resolved = resolve_path(context.root, chart.folder, path)
-        try:
-            texts.append(
-                decode(
-                    context.document(
-                        resolved, within=allowed_root(context, resolved, chart), limit=MAX_VALUES_SIZE
-                    ).data
-                )
-            )
-        except (Unreadable, TextError) as error:
-            unread = path.removeprefix(UNREAD_VALUES)
-            reason = f"the values of {unread}, are unknown" if unread != path else f"{path} could not be read: {error}"
-            raise ChartError(reason) from None
+    texts = [read_values(path, chart, context) for path in spec.values]
     for key, value in spec.set.items():
         if not key or _has_separating_comma(value) or "\n" in key + value:
             raise ChartError(
@@ -118,6 +103,23 @@ def prepare(spec: ChartSpec, chart: ChartFiles, context: CollectContext) -> Prep
     if schema_error:
         raise ChartError(schema_error, "Use only definitions from the same file.")
     return replace(_build_requests(spec, chart, tuple(texts)), missing_dependencies=missing, dependency_errors=errors)
+
+
+def read_values(path: str, chart: ChartFiles, context: CollectContext) -> str:
+    """Return the text of an entry in `values`. Raises ChartError."""
+    if path.startswith(ONE_OF):
+        raise ChartError(
+            f"it is unknown which values production uses: {path.removeprefix(ONE_OF).replace(', ', ' or ')}",
+            "Set `values` of this chart in `sources.helm.charts`.",
+        )
+    resolved = resolve_path(context.root, chart.folder, path)
+    try:
+        within = allowed_root(context, resolved, chart)
+        return decode(context.document(resolved, within=within, limit=MAX_VALUES_SIZE).data)
+    except (Unreadable, TextError) as error:
+        unread = path.removeprefix(UNREAD_VALUES)
+        reason = f"the values of {unread}, are unknown" if unread != path else f"{path} could not be read: {error}"
+        raise ChartError(reason) from None
 
 
 def allowed_root(context: CollectContext, path: Path, chart: ChartFiles) -> Path:
@@ -141,13 +143,7 @@ def _build_requests(spec: ChartSpec, chart: ChartFiles, texts: tuple[str, ...]) 
     api_versions = (
         tuple(spec.api_versions) if known_versions and templates.find_doubts(sources, frozenset()) != doubts else ()
     )
-    digest_values = (
-        _find_digest_values([chart.files.get("values.yaml", b""), *texts])
-        if spec.digest_value is None
-        else [spec.digest_value]
-        if spec.digest_value
-        else []
-    )
+    digest_values = list_digest_values(spec, chart, texts)
     values_to_set = digest_values if digest_values or spec.digest_value is not None else [DEFAULT_DIGEST_VALUE]
     configured_digest = next((spec.set[name] for name in values_to_set if name in spec.set), None)
     assumed = spec.digest_value is None and configured_digest is None and not digest_values
@@ -165,6 +161,13 @@ def _build_requests(spec: ChartSpec, chart: ChartFiles, texts: tuple[str, ...]) 
             settings += [(name, digest) for name in values_to_set]
         requests.append((Request(chart, texts, tuple(settings), spec.release, spec.namespace, api_versions), digest))
     return PreparedChart(chart, requests, values_to_set, doubts, assumed)
+
+
+def list_digest_values(spec: ChartSpec, chart: ChartFiles, texts: Sequence[str]) -> list[str]:
+    """Return the values for image digests that the configuration or the values of the chart name."""
+    if spec.digest_value is None:
+        return _find_digest_values([chart.files.get("values.yaml", b""), *texts])
+    return [spec.digest_value] if spec.digest_value else []
 
 
 def _find_digest_values(values: list[str | bytes]) -> list[str]:

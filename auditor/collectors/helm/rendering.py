@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 
-from auditor.collectors.helm import HINT_INSTALL, ChartSpec, cluster_information, dependencies, recordings
+from auditor.collectors.helm import HINT_INSTALL, ChartSpec, cluster_information, dependencies, recordings, subcharts
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.prepare import ChartError, PreparedChart, allowed_root, resolve_path
 from auditor.collectors.helm.render import HINT_EXECUTABLE, RenderError, RenderResult, Request, render
@@ -140,9 +140,8 @@ def _explain_error(error: RenderError, prepared: PreparedChart) -> ChartError:
             file = charts.template_file(chart, error.template)
         except Unreadable:
             file = ""
-    return ChartError(
-        error.reason, HINT_VALUES, file=file, line=error.line if file and not file.endswith(".tgz") else 0
-    )
+    line = error.line if file and not file.endswith(".tgz") else 0
+    return ChartError(error.reason, HINT_VALUES, file=file, line=line, lacks_values=True)
 
 
 def find_missing_output(prepared: PreparedChart, request: Request, rendering: RenderResult) -> list[str]:
@@ -160,8 +159,9 @@ def check_doubts(prepared: PreparedChart, request: Request, rendering: RenderRes
     names = [path for path, _ in rendering.manifests]
     for doubt in prepared.doubts:
         subchart = charts.find_subchart(prepared.chart, doubt.template)
-        if subchart and rendering.complete and not any(path.startswith(subchart) for path in names):
-            continue  # the subchart is disabled
+        is_empty = bool(subchart) and not any(path.startswith(subchart) for path in names)
+        if is_empty and (rendering.complete or subcharts.are_disabled(request, subchart)):
+            continue
         if not rendering.replayed and not cluster_information.changes_output(request, rendering, doubt.template):
             continue
         if subchart and runs_only_third_party_images(rendering, subchart, owner):

@@ -8,7 +8,8 @@
 #   - An image with both a tag and a digest passes, because the digest has priority.
 #   - `auditor` passes the digest in the value that `digest_value` names, or in `image.digest`. If neither
 #     exists, it uses the chart's other digest values.
-#   - If the chart cannot be rendered, the result is unknown.
+#   - If the chart cannot be rendered, an image that ends with a known tag fails. Otherwise, the result is
+#     unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

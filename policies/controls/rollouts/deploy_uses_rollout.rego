@@ -4,8 +4,8 @@
 #   - The job must pass the settings and values files that the chart needs to render a Rollout or Canary. The
 #     job must not pass a value that disables the Rollout or Canary.
 #   - A Deployment in the chart is allowed if a Rollout or Canary manages it.
-#   - The result is unknown if the chart is not listed in `sources.helm`, or if the job uses values that are
-#     not in the repository.
+#   - The result is unknown if the chart is not listed in `sources.helm`, or if values that are not in the
+#     repository can decide whether it renders a Rollout, a Canary or a Deployment.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/features/helm/
 #     description: Argo Rollouts, Helm

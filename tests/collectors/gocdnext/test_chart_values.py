@@ -71,3 +71,21 @@ def test_a_template_that_cannot_be_read_is_a_gap(collect, tmp_path):
     found = collect({"p.yaml": text} | CHART)
     assert found.job().touches is None
     assert found.gap_kinds() == [("job.authentication", "my-org#p/j"), ("job.touches", "my-org#p/j")]
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ('image: "{{ .Values.name }}:{{ .Values.release }}"', [("release", "tag")]),
+        ("image: shop:{{ .Values.web.build | default .Values.release }}", [("release", "tag")]),
+        ('image: {{ printf "%s:%s" .Values.name .Values.release | quote }}', [("release", "tag")]),
+        ("image: shop@{{ .Values.release }}", [("release", "digest")]),
+        ("image: {{ .Values.release }}/shop:1", []),
+        ("version: {{ .Values.release }}", []),
+    ],
+)
+def test_the_template_shows_which_value_sets_the_image(does, line, expected):
+    """The name of the value does not matter."""
+    files = {"c__Chart.yaml": "name: c\n", "c__templates__a.yaml": f"{line}\n"}
+    job = does("uses: gocdnext/helm@v1\nwith: {command: 'upgrade a c --set release=1.2'}", **files)
+    assert [(image.key, image.form) for image in job.touches[0].images] == expected

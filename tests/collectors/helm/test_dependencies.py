@@ -71,7 +71,7 @@ def test_a_dependency_that_is_switched_off_is_not_missed(
     ("entry", "template"),
     [("import-values: [data]", "kind: ConfigMap\n"), ("alias: cache", '{{ include "redis.labels" . }}\n')],
 )
-def test_nothing_is_known_of_a_chart_that_takes_something_from_a_missing_dependency(
+def test_a_chart_that_takes_something_from_a_missing_dependency_is_not_rendered(
     gather: Collect, folder: Path, entry: str, template: str
 ) -> None:
     """This applies to imported values and included templates. The reason is the missing dependency, not Helm's
@@ -79,8 +79,8 @@ def test_nothing_is_known_of_a_chart_that_takes_something_from_a_missing_depende
     declare(folder, entry)
     write(folder / "charts/my-app", {"templates/more.yaml": template})
     facts, gaps, _ = gather()
-    assert facts[ID].containers is None
-    assert [(gap.kind, gap.path, gap.reason) for gap in gaps] == [("chart.containers", ID, REASON)]
+    assert {item.image for item in facts[ID].containers or ()} <= {"busybox:1.36"}
+    assert [(gap.kind, gap.reason) for gap in gaps] == [("chart.containers", REASON)]
 
 
 def test_a_chart_of_helm_2_declares_its_dependencies_in_a_file_of_their_own(gather: Collect, folder: Path) -> None:
@@ -140,12 +140,12 @@ JOB = "kind: Job\nmetadata: {name: %s}\nspec: {template: {spec: {containers: [{n
 def test_values_of_a_missing_dependency_leave_open_only_what_they_decide(
     gather: Collect, folder: Path, template: str, known: bool
 ) -> None:
-    """The containers are unknown only if these values change them."""
+    """The chart is rendered unless these values change its containers."""
     declare(folder, "condition: redis.enabled")
     values = FILES["values.yaml"] + "redis: {own: true}\n"
     write(folder / "charts/my-app", {"templates/more.yaml": template, "values.yaml": values})
     facts, gaps, _ = gather()
-    assert (facts[ID].containers is not None) is known
+    assert any(item.container == "app" for item in facts[ID].containers or ()) is known
     assert [gap.reason for gap in gaps] == [REASON]
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import functools
+
 import msgspec
 from msgspec.structs import replace
 
@@ -54,7 +56,7 @@ def _boolean_settings(arguments: Options) -> list[str]:
 def image_settings(command: Command, arguments: Options, context: JobContext, chart: str) -> list[ImageSetting]:
     """Return the images that a release sets. `why` is the reason if a setting has no effect."""
     try:
-        settings = _settings_from_options(command, arguments, context) or manifests.images_in_values(
+        settings = _settings_from_options(command, arguments, context, chart) or manifests.images_in_values(
             arguments.all("-f", "--values"), chart, command, context
         )
         return [
@@ -85,8 +87,11 @@ def _ineffective_reason(image: ImageSetting, arguments: Options, chart: str, con
     return ""
 
 
-def _settings_from_options(command: Command, arguments: Options, context: JobContext) -> list[ImageSetting]:
+def _settings_from_options(command: Command, arguments: Options, context: JobContext, chart: str) -> list[ImageSetting]:
+    from auditor.analysis.steps import chart_values
+
     settings: dict[str, ImageSetting] = {}
+    image_values = functools.cache(lambda: chart_values.find_image_values(chart, context))
     for name in (
         "--set-json",
         "--set",
@@ -99,6 +104,8 @@ def _settings_from_options(command: Command, arguments: Options, context: JobCon
                 key, equals, text = assignment.partition("=")
                 content = {"--set-json": text.strip('"'), "--set-file": f"$(cat {text})"}.get(name, text)
                 image = image_setting(command, value, key.strip(), content, context) if equals else None
+                if image is None and equals and (part := image_values().get(key.strip())):
+                    image = image_setting(command, value, part, content, context)
                 if image is not None:
-                    settings[key.strip()] = image
+                    settings[key.strip()] = replace(image, key=str(key.strip()))
     return list(settings.values())

@@ -37,8 +37,9 @@ _DECIDING = compile_lazily(
     "|".join([*(re.escape(f"{group}/") for group in sorted(CONTROLLER_GROUPS)), r"kind\W+\w+AdmissionPolicy"])
 )
 """Matches a text that contains an admission policy."""
-_DEPLOYING = compile_lazily(r"kind\W+(?:Application|HelmRelease|Kustomization)|^dependencies:\s*-", re.MULTILINE)
+_DEPLOYING = compile_lazily(r"kind\W+(?:Application|HelmRelease|Kustomization)")
 """Matches a file of a chart that installs further content."""
+_DEPENDENCIES = compile_lazily(r"^dependencies:\s*[-#\[]", re.MULTILINE)
 
 
 def configures_controller(name: str) -> bool:
@@ -64,8 +65,9 @@ def read_generators(node: Node, files: ListedFiles) -> Iterator[Change | Node]:
         if any(controller_of_chart(chart.text_at(key)) for key in ("name", "chartName")):
             yield chart
         else:
-            unrelated = _is_unrelated_chart(chart, node.text_at("helmGlobals", "chartHome"), files)
-            yield Change("the kustomization renders a chart", chart.line, adds_objects=True, unrelated=unrelated)
+            hides = _facts_hidden_by_chart(chart, node.text_at("helmGlobals", "chartHome"), files)
+            reason = "the kustomization renders a chart"
+            yield Change(reason, chart.line, adds_objects=True, hides=hides or None, unrelated=hides == frozenset())
     for entry in (*items(node, "configMapGenerator"), *items(node, "secretGenerator")):
         files.inputs.update(join(files.path, name.rpartition("=")[2]) for name in entry.texts_at("files"))
     for entry in items(node, "configMapGenerator"):
@@ -100,9 +102,9 @@ def _facts_hidden_by_encrypted_file(path: Path, files: ListedFiles) -> frozenset
     return frozenset() if kinds == {b"Secret"} else facts_hidden_by_text(data)
 
 
-def _is_unrelated_chart(chart: Node, home: str, files: ListedFiles) -> bool:
-    """Return whether a chart certainly belongs to another product, or is in the repository and has no policies. The
-    collector `helm` evaluates the workloads of charts in the repository."""
+def _facts_hidden_by_chart(chart: Node, home: str, files: ListedFiles) -> frozenset[str] | None:
+    """Return the kinds of fact that the objects of a chart can affect, None for any. The collector `helm` evaluates the
+    workloads and rollouts of charts in the repository, including their dependencies."""
     name, repository = (
         chart.text_at(key) or chart.text_at(old_key) for key, old_key in (("name", "chartName"), ("repo", "chartRepo"))
     )
@@ -111,17 +113,22 @@ def _is_unrelated_chart(chart: Node, home: str, files: ListedFiles) -> bool:
     files.inputs.update(values)
     texts = [*values.values(), *(node.text for node in nodes(chart))]
     if any(text is None or _DECIDING.search(text) for text in texts):
-        return False
+        return None
     if repository:
         is_first_party = owner_of(files.path, files.context) in repository.lower()
-        return not is_first_party and not SUGGESTS_POLICIES.search(f"{name} {repository}")
+        return None if is_first_party or SUGGESTS_POLICIES.search(f"{name} {repository}") else frozenset()
     folder = join(files.path, f"{chart.text_at('chartHome') or home or 'charts'}/{name}")
     if not exists(folder / CHART) or not folder.resolve().is_relative_to(files.context.root.resolve()):
-        return False
-    contents = (
-        _read_text(path, files) if isinstance(path, Path) and path.suffix != ".tgz" else None for path in walk(folder)
-    )
-    return all(text is not None and not _DECIDING.search(text) and not _DEPLOYING.search(text) for text in contents)
+        return None
+    hidden = frozenset[str]()
+    for path in walk(folder):
+        if isinstance(path, Path) and path.suffix == ".tgz":
+            hidden = _ADMISSION
+        elif not isinstance(path, Path) or (text := _read_text(path, files)) is None or _DEPLOYING.search(text):
+            return None
+        elif _DECIDING.search(text) or _DEPENDENCIES.search(text):
+            hidden = _ADMISSION
+    return hidden
 
 
 def _read_text(path: Path, files: ListedFiles) -> str | None:
