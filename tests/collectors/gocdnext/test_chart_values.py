@@ -1,5 +1,8 @@
 """Values that a job passes to a chart of the repository."""
 
+from collections.abc import Callable
+from typing import Any
+
 import pytest
 
 CHART = {
@@ -84,7 +87,9 @@ def test_a_template_that_cannot_be_read_is_a_gap(collect, tmp_path):
         ("version: {{ .Values.release }}", []),
     ],
 )
-def test_the_template_shows_which_value_sets_the_image(does, line, expected):
+def test_the_template_shows_which_value_sets_the_image(
+    does: Callable[..., Any], line: str, expected: list[tuple[str, str]]
+) -> None:
     """The name of the value does not matter."""
     files = {"c__Chart.yaml": "name: c\n", "c__templates__a.yaml": f"{line}\n"}
     job = does("uses: gocdnext/helm@v1\nwith: {command: 'upgrade a c --set release=1.2'}", **files)

@@ -157,6 +157,16 @@ HIDDEN = {
     "local chart with a policy": (
         "helmCharts: [{name: web}]",
         CHART | {"app/charts/web/templates/p.yaml": POLICY},
+        [ADMISSION],
+    ),
+    "local chart with a dependency": (
+        "helmCharts: [{name: web}]",
+        {"app/charts/web/Chart.yaml": "name: web\ndependencies:\n  - name: proxy\n"},
+        [ADMISSION],
+    ),
+    "local chart that deploys more": (
+        "helmCharts: [{name: web}]",
+        CHART | {"app/charts/web/templates/a.yaml": "kind: Application\n"},
         [None],
     ),
     "policy in values": (
