@@ -104,3 +104,20 @@ def test_a_possible_change_in_a_production_job_is_no_question(tmp_path):
     steps = [step(text, "AWS_SECRET_ACCESS_KEY") for text in ("aws s3 sync dist s3://shop", script)]
     write(tmp_path, {"deploy": job(*steps)}, "workflow_dispatch")
     assert "duties.only_production_pipeline_deploys" in controls(tmp_path, "pass", "deploy")
+
+
+@pytest.mark.parametrize(("other", "shared"), [("fly.staging.toml", False), ("worker/fly.toml", True)])
+def test_legs_with_the_configuration_of_another_stage_stay_apart(tmp_path, other, shared):
+    legs = [{"config": "fly.toml", "token": "FLY_A"}, {"config": other, "token": "FLY_B"}]
+    deploy = step("flyctl deploy -c ${{ matrix.config }}", "", env={"FLY_API_TOKEN": "${{ secrets[matrix.token] }}"})
+    write(tmp_path, {"deploy": job(deploy, strategy={"matrix": {"include": legs}})})
+    write(tmp_path, {"test": job(step("npm test", "FLY_B"))}, ["pull_request"], "test")
+    assert ("credentials.scoped" in controls(tmp_path, "fail", "test#FLY_B")) == shared
+
+
+@pytest.mark.parametrize(("image", "status"), [("ghcr.io/my-org/shop:latest", "assumed"), ("library/redis", "no")])
+def test_a_push_deploys_if_watchtower_runs_the_image(tmp_path, image, status):
+    services = f"services:\n  app:\n    image: {image}\n  updates:\n    image: containrrr/watchtower\n"
+    (tmp_path / "docker-compose.yml").write_text(services)
+    write(tmp_path, {"image": job(LOGIN, step("docker build -t ghcr.io/my-org/shop:latest --push .", ""))})
+    assert statuses(tmp_path) == {"image": status}

@@ -13,9 +13,11 @@ from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.passed_tags import find_requested_tag
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Touch, Trace
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 _SELECTED = compile_lazily(r"(?:&&|\|\|) *'(\w+)'")
+_COMPOSE_IMAGE = compile_lazily(r"(?m)^ {1,20}image: \S{0,200}/([\w.-]+)")
 PULLED_IMAGE = "an image that a platform pulls"
 
 
@@ -26,8 +28,8 @@ def list_jobs_without_handover(jobs: Sequence[JobSigns]) -> list[JobSigns]:
 
 
 def record_pushed_image(job: JobSigns, scope: Scope) -> range:
-    """Record the deployment of a job that has an environment or is named after production, in a repository without other
-    deployments. Return the positions of the new changes."""
+    """Record the deployment of a job that has an environment, is named after production or pushes for Watchtower, in a
+    repository without other deployments. Return the positions of the new changes."""
     context = job.context
     touches, first = context.actions.touches, len(context.actions.touches)
     named = [image for image in context.actions.publishes if _can_be_production(image.tag)]
@@ -37,7 +39,7 @@ def record_pushed_image(job: JobSigns, scope: Scope) -> range:
     is_for_registry = names_publication(context.environment) or "docker" in context.environment.lower()
     is_named = any(map(names_deployment, [*job.names, *job.pipeline_names]))
     is_production = job.named_stages == {"production"} or (is_named and job.find_stage(image.at) == "production")
-    if named or is_production or (job.has_gate and not is_for_registry):
+    if named or is_production or (job.has_gate and not is_for_registry) or _is_watched(image.image, job):
         trace = Trace(kind="tag", text=image.tag)
         images = [ImageSetting(key=image.image or "image", form="tag", trace=trace, at=image.at)]
         credentials = context.login_credentials() or [login.secret for login in context.actions.logins][-1:]
@@ -45,6 +47,19 @@ def record_pushed_image(job: JobSigns, scope: Scope) -> range:
             context, image.at, "deploy", PULLED_IMAGE, credentials=credentials, images=images, platform="containers"
         )
     return range(first, len(touches))
+
+
+def _is_watched(image: str, job: JobSigns) -> bool:
+    """Return whether a Compose file runs the image beside Watchtower, which deploys each new version of a tag."""
+    workspace, name = job.context.workspace, image.rpartition("/")[2].lower()
+    for path in workspace.list_compose_files():
+        try:
+            images = _COMPOSE_IMAGE.findall((workspace.text(path, {}) or "").lower())
+        except Unreadable:
+            continue
+        if "watchtower" in images and (name in images or "$" in name):
+            return True
+    return False
 
 
 def _can_be_production(tag: str) -> bool:

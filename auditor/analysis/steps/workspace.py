@@ -168,6 +168,11 @@ class Workspace(Struct):
             )
         return self._has_dockerfile
 
+    def list_compose_files(self) -> list[str]:
+        """Return the Compose files in the first two levels of the repository."""
+        paths = (path for level in range(2) for path in self.roots[0].glob(f"{'[!.]*/' * level}*compose*.y*ml"))
+        return sorted(path.relative_to(self.roots[0]).as_posix() for path in paths)
+
     def list_folders(self, name: str) -> list[str] | None:
         """Return the names of the subfolders of a folder, None if it does not exist or cannot be read."""
         if name not in self._subfolders:

@@ -23,6 +23,7 @@ from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 _NAME = compile_lazily(r"[\w-]+")
+_SEPARATOR = compile_lazily(r"[./_-]")
 _COMPLEX = (dict, list, Prefix, Anything)
 _INPUT = compile_lazily(r"\s*\$\{\{\s*(?:github\.event\.)?inputs\.([\w-]+)\s*\}\}\s*", re.IGNORECASE)
 
@@ -72,12 +73,24 @@ def find_stage_key(job: Job) -> str:
     return ""
 
 
+def _find_counterpart_key(job: Job) -> str:
+    """Return the key of a matrix that has a value again for another stage, as `fly.toml` and `fly.staging.toml`."""
+    legs = job.matrix.legs if job.matrix is not None and not job.uses else ()
+    for key in legs[0] if 0 < len(legs) <= MAX_LEGS else ():
+        values = [_SEPARATOR.split(leg[key].text) for leg in legs if key in leg and "$" not in leg[key].text]
+        plain = [[word for word in words if not stages_of_name(word)] for words in values]
+        if any(rest != words and rest in values for words, rest in zip(values, plain, strict=True)):
+            return key
+    return ""
+
+
 def divide_by_stage(variants: tuple[Lookup, ...]) -> list[EnvironmentLegs]:
     """Return the variants of a job without an environment, with a group for each stage other than production."""
     job, groups = variants[0].node.job, dict[str, list[Lookup]]()
-    key = "" if names_other_work(job.id) else find_stage_key(job)  # builds and plans would only repeat their findings
+    is_divided = not names_other_work(job.id)  # builds and plans would only repeat their findings
+    key = (find_stage_key(job) or _find_counterpart_key(job)) if is_divided else ""
     for variant in variants:
-        name = variant.leg[key].text if key in variant.leg else ""
+        name = variant.leg[key].text.replace("/", "-") if key in variant.leg else ""
         groups.setdefault(name if stages_of_name(name) == {"other"} else "", []).append(variant)
     return [EnvironmentLegs("", tuple(members), stage) for stage, members in groups.items()]
 
