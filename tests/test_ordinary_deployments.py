@@ -36,7 +36,7 @@ def over_ssh(script: str) -> dict:
         (over_ssh("cd /srv/shop\ngit pull\nnpm ci"), "pass"),
         (over_ssh("cd /srv/shop\ngit pull\nnpm run restart"), "unknown"),
         (over_ssh("sudo systemctl restart shop"), "fail"),
-        (over_ssh("git pull\nsudo systemctl restart shop\nsystemctl is-active shop"), "unknown"),
+        (over_ssh("git pull\nsudo systemctl restart shop\nsystemctl is-active shop"), "fail"),
         (step("azd deploy --no-prompt"), "pass"),
         (step("nix develop -c wrangler deploy"), "pass"),
         (step('curl -X POST "$DEPLOY_HOOK"', "DEPLOY_HOOK"), "fail"),

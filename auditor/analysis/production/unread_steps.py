@@ -246,7 +246,7 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     if _ACTION.fullmatch(effect.command):
         target = find_action_target(tool)
     else:
-        target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else [])
+        target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else effect.command.split()[1:])
     if clues.waits is None and not target.waits:
         return {}
     waits = target.waiting(words) if clues.waits is None else clues.waits

@@ -78,6 +78,7 @@ def mark_last_tests(actions: Actions) -> None:
     effects = changes | {effect.at for effect in actions.unknown_effects}
     for index, smoke in enumerate(actions.smokes):
         later = effects - actions.effects_before.get(smoke.at, set()) - {smoke.at}
+        later -= actions.skipped_effects.get(smoke.at, set()) - places
         deploys = any(at.source == smoke.at.source and at.pointer.startswith(smoke.at.pointer) for at in changes)
         if not (later or deploys) and smoke.at not in actions.handled_probes:
             actions.smokes[index] = msgspec.structs.replace(smoke, ends_run=True)

@@ -357,6 +357,8 @@ class Actions(Struct):
 
     probes: list[Smoke] = []
     """Requests and test scripts. They are smoke tests if they run after a deployment."""
+    skipped_effects: dict[At, set[At]] = {}
+    """Request or test -> the changes and unknown commands in the later steps that its failure skips."""
     handled_probes: set[At] = set()
     """The requests and tests whose failure starts another command of their script."""
     effects_before: dict[At, set[At]] = {}

@@ -69,6 +69,7 @@ class Workspace(Struct):
     depends_on_date: bool = False
     """Whether the effect of a step depends on the date of the audit."""
     _has_dockerfile: bool | None = None
+    _all_files: list[str] | None = None
     _documents: dict[str, Document | Unreadable | None] = {}
     _scripts: dict[str, Script | None] = {}
     _task_files: dict[str, Script] = {}
@@ -97,6 +98,13 @@ class Workspace(Struct):
                 raise Unreadable(f"{name}: {item[1]}")
             files.append(item.relative_to(start or item).as_posix())
         return files
+
+    def all_files(self) -> list[str]:
+        """Return the files of the repository that can be listed."""
+        if self._all_files is None:
+            root = self.roots[0]
+            self._all_files = [item.relative_to(root).as_posix() for item in walk(root) if not isinstance(item, tuple)]
+        return self._all_files
 
     def document(self, name: str) -> Document | None:
         """Return a file, None if it does not exist. Raises Unreadable."""

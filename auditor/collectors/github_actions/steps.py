@@ -216,6 +216,9 @@ class StepReader(Struct, kw_only=True):
             self._probes[step.id] = range(counts["probes"], len(actions.probes))
         places = [touch.at for touch in actions.touches[counts["touches"] :]]
         places += [effect.at for effect in actions.unknown_effects[unknown_count:]]
+        if not (level or self._continued or self._reacts_to_failure(step, lookup)):
+            for probe in actions.probes[: counts["probes"]]:
+                actions.skipped_effects.setdefault(probe.at, set()).update(places if probe.fails else ())
         note_step(step, lookup, self.context, places, self.credentials.list_stored(), handles_failure=handles_failure)
 
     def _run_code(self, step: Step, lookup: Lookup, level: int, later_steps: list[Step], why: str) -> None:
@@ -422,9 +425,8 @@ class StepReader(Struct, kw_only=True):
                 record_named_checks(step.name, action.command([action.tool]), self.context, since=check_count)
             if not is_declared:
                 since = len(self.context.actions.touches)
-                record_titled_migration(
-                    step.name, [action.command([action.tool], at=uses.at)], self.context, since=since
-                )
+                words = [action.tool, *(text for text in map(action.value, action.inputs) if text.endswith(".sql"))]
+                record_titled_migration(step.name, [action.command(words, at=uses.at)], self.context, since=since)
             note_recipe(action.name, uses.at, self.context)
             note_branch_action(action.name, action.inputs, uses.at, self.context)
             note_waiting_inputs(

@@ -7,9 +7,11 @@
 #     Gradle. The control also fails if `psql` runs a down migration.
 #   - `helm rollback` is allowed, because it reverts a deployment and not a migration.
 #   - Down sections of migration files are allowed if no job runs them. Comments are ignored.
-#   - The result is unknown for a migration script in a programming language, or on a server, unless
-#     a local script in Python, JavaScript or TypeScript only calls the forward function of a library. If a
-#     production job runs the same line, the jobs outside of production do not repeat this result.
+#   - A script or task on a server or in a container is assumed to be the one with that name in the repository.
+#     An image for migrations is assumed to run the command of the only Dockerfile or stage for migrations.
+#   - The result is unknown for a migration script in a programming language, unless a script in Python,
+#     JavaScript or TypeScript only calls the forward function of a library. If a production job runs the same
+#     line, the jobs outside of production do not repeat this result.
 #   - Migrations that run in Helm hooks, in init containers or in the application are not checked.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/

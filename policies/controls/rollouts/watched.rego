@@ -14,7 +14,8 @@
 #     The same applies to the phase of a Rollout in `kubectl get`.
 #   - After a restart on a server, a smoke test that can fail its job also counts. On other platforms
 #     except Kubernetes, it must require the new commit or version in the response.
-#   - `systemctl is-active` counts if it follows the restart of its unit and a pause in the same script.
+#   - `systemctl is-active` and `status` count only after the restart of their unit and a pause.
+#   - `sst deploy` waits for a container service only if the service sets `wait: true`.
 #   - Docker with a remote host or context counts like a script on a server. After a rollout with Swarm,
 #     Helm or kubectl on a server, a request gives an unknown result, because the previous version responds.
 #   - A job that only copies files to a bucket or server does not need to wait. This includes scripts in

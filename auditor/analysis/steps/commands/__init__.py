@@ -30,7 +30,7 @@ from auditor.analysis.steps.commands import (
     smoke_tests,
     triggers,
 )
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.digest_checks import record_comparison
 from auditor.analysis.steps.digest_origin import note_lookup
@@ -309,6 +309,11 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     ):
         checks.record_unknown_check(command, context)
         indirect_migrations.record_unknown_migration(command, context)
+    if name == "sst":
+        from auditor.analysis.steps.commands import sst
+
+        if (waits := sst.find_waiting(context)) != "deployment":
+            context.actions.clues.setdefault(command.at, Clues()).waits = waits
     if name in _INTERPRETERS or name not in HARMLESS:
         note_script_images(command, context)
         _note_script_waiting(command, context)
@@ -320,7 +325,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     if name in HTTP_CLIENTS:
         _record_request(command, context)
     elif _TESTS.search(name) or (name in _INTERPRETERS and any(map(_TEST_SCRIPT.search, command.words[1:2]))):
-        smoke_tests.record_probe(command, context, name)
+        smoke_tests.record_test_script(command, context)
         context.add_unknown_command(text, command.at)
     elif name in {"wait-for-it", "wait-on"}:
         smoke_tests.record_probe(

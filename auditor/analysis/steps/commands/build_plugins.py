@@ -11,6 +11,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 _JIB = compile_lazily(r"(?:[\w:-]*:)?jib|(?:[\w.]+:)?jib(?:-maven-plugin(?::[\d.]+)?)?:build")
+_LOCAL_BUILD = compile_lazily(r"(?:[\w:-]*:)?jibDockerBuild|(?:[\w.]+:)?jib(?:-maven-plugin(?::[\d.]+)?)?:dockerBuild")
 _PUSH = compile_lazily(
     r"(?:.*[ /:;])?(?:[Dd]ocker ?[/:] ?publish|docker(?:BuildAndPush|Push|PushImage|PushNative)|publishImage)(?:[ ;].*)?"
 )
@@ -34,6 +35,9 @@ def record_image(tasks: list[str], command: Command, context: JobContext) -> Non
         _record_push(jib.find_images(command, context), command, context)
         for folder in ("build", "target", "./build", "./target"):
             context.actions.digest_files[f"{folder}/jib-image.digest"] = "build"
+    elif any(map(_LOCAL_BUILD.fullmatch, tasks)) and not any(map(_PUSH.fullmatch, tasks)):
+        context.actions.current[UNNAMED_BUILD] = command.name
+        record_builds(command, jib.find_images(command, context), context, pushes=False)
     elif any(map(_SPRING.fullmatch, tasks)):
         _record_spring_image(given, command, context)
     elif any(map(_DOTNET.fullmatch, tasks)):

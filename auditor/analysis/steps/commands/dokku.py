@@ -12,12 +12,24 @@ from auditor.readers.shell.state import Command
 _OPTIONS = frozenset({"--archive-type", "--build-dir", "--parallel"})
 _WAITS = "dokku waits"
 """Key in `Actions.current`, set after the job has turned off the health checks."""
+_SETTINGS = ("apps:create", "cleanup", "config:", "domains:", "letsencrypt:", "logs", "ports:", "ps:report", "ps:scale")
 _FROM_SOURCE = frozenset({"git:from-archive", "ps:rebuild"})
 
 
 def is_login(arguments: options.Options) -> bool:
     """Return whether `ssh` logs in as the user whose commands Dokku runs."""
     return arguments.verb.removeprefix("ssh://").startswith("dokku@") or arguments.last("-l") == "dokku"
+
+
+def keeps_checks(command: Command) -> bool:
+    """Return whether a command changes the settings of an application. Dokku checks each restart that this causes."""
+    verb = options.parse(command.words[1:], _OPTIONS).verb
+    return command.name == "dokku" and verb.startswith(_SETTINGS)
+
+
+def builds_image(context: JobContext) -> bool:
+    """Return whether Dokku builds the pushed commit with a Dockerfile."""
+    return context.workspace.path("Dockerfile") is not None and context.workspace.path(".buildpacks") is None
 
 
 def describe_deployment(command: Command, context: JobContext) -> dict[str, Any]:
@@ -35,4 +47,4 @@ def describe_deployment(command: Command, context: JobContext) -> dict[str, Any]
     if verb == "git:load-image":  # the image is in the input
         return {"platform": "other", "waits": waits}
     is_built = verb in _FROM_SOURCE or (verb == "git:sync" and arguments.has("--build", "--build-if-changes"))
-    return {"platform": "source", "waits": waits} if is_built else {}
+    return {"platform": "source", "waits": waits, "builds_image": builds_image(context)} if is_built else {}

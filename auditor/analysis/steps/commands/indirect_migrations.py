@@ -25,6 +25,7 @@ _COMMAND_START = compile_lazily(
     r"$|\S*[=/]|(?:bunx?|bundle|docker|env|exec|np[mx]|php|pipenv|pnpm|poetry|python3?|sudo|uvx?|yarn)\b"
     r"|(?:nice|nohup|time|timeout|xargs)\b|[a-z].* -[\w-]"
 )
+_SQL_CLIENT = compile_lazily(r"(?i)^(?!.*\.(?:[cm]?[jt]s|py|rb|sh)$).*(?:postgres|sql)")
 _SENT = "`aws ssm send-command` does not wait for the script"
 _STARTED_JOB = "`az containerapp job start` does not wait for the job"
 _RESULTS = {
@@ -48,18 +49,26 @@ def record_named_migration(command: Command, context: JobContext, *, is_local: b
         if migration_names.names_only_migration(_find_script_name(command)):  # other words can name a deployment
             context.actions.migration_scripts.add(remove_marks(clip(" ".join(command.words))))
         first = len(context.actions.touches)
-        verbs = _read_direction(command, context) if is_local else None
+        verbs = _read_direction(command, context, is_local=is_local)
         migrations.record_change(command.name, command, context, " ".join(command.words), verbs)
         _mark_unknown_order(_find_script_name(command), first, context)
 
 
-def _read_direction(command: Command, context: JobContext) -> str | None:
-    """Return `up` for a script that only migrates forward, None if its effect is unknown."""
-    if not (path := tasks.find_script_path(command)):
-        return None
-    from auditor.analysis.steps.commands.migration_libraries import only_migrates_forward
+def _read_direction(command: Command, context: JobContext, *, is_local: bool) -> str | None:
+    """Return the subcommands that a script runs, such as `up`. Return None if its effect is unknown."""
+    from auditor.analysis.steps.commands import migration_libraries, migration_sources
 
-    return "up" if only_migrates_forward(path, command, context) else None
+    path = tasks.find_script_path(command)
+    if is_local and not migration_sources.is_compiled(path):
+        return "up" if path and migration_libraries.only_migrates_forward(path, command, context) else None
+    return migration_sources.find_direction(command, context)
+
+
+def read_image_direction(image: str, command: Command, context: JobContext) -> str | None:
+    """Return the subcommands that an image for migrations runs by default, None if they are unknown."""
+    from auditor.analysis.steps.commands import migration_sources
+
+    return migration_sources.find_image_direction(image, command, context)
 
 
 def record_unknown_migration(command: Command, context: JobContext) -> None:
@@ -99,7 +108,9 @@ def _record_possible_script(command: Command, context: JobContext) -> None:
     if context.actions.has_services and not (context.environment or context.secrets or context.identity_tokens):
         return
     if migrations.REPORTS_ONLY.isdisjoint(command.words) and not context.actions.is_migration_task:
-        migrations.record_change(command.name, command, context, " ".join(command.words), None)
+        files = [word for word in command.words[1:] if word.endswith(".sql") and "$" not in word.rpartition("/")[2]]
+        verbs = migrations.find_sql_direction(files, context) if files and _SQL_CLIENT.search(command.name) else None
+        migrations.record_change(command.name, command, context, " ".join(command.words), verbs)
 
 
 def _names_migration(command: Command) -> bool:
@@ -163,7 +174,12 @@ def _record_cloud_job(command: Command, context: JobContext) -> None:
     is_named = migration_names.mentions_migration(find_cloud_job(command)) or migration_names.is_migration_title(title)
     if any(map(_names_migration, inner)) or (is_named and all(each.name not in migrations.TOOLS for each in inner)):
         command = replace(command, fails=False, why=why) if why and command.fails else command
-        migrations.record_change(command.name, command, context, " ".join(command.words), None)
+        arguments = options.parse(command.words, _JOB_OPTIONS)
+        if inner or arguments.has("--args", "--command", "--overrides"):
+            verbs = _read_direction(inner[0], context, is_local=False) if len(inner) == 1 else None
+        else:
+            verbs = read_image_direction(arguments.last("--image"), command, context)
+        migrations.record_change(command.name, command, context, " ".join(command.words), verbs)
 
 
 def _record_function_call(command: Command, context: JobContext) -> None:

@@ -81,6 +81,12 @@ def requires_health(commands: list[Command]) -> bool:
     )
 
 
+def reads_unit(command: Command) -> bool:
+    """Return whether a command reads the state of a unit once."""
+    has_verb = not {"is-active", "status"}.isdisjoint(command.words)
+    return command.name in {"service", "systemctl"} and has_verb and not command.is_polled
+
+
 def requires_active_unit(commands: list[Command]) -> bool:
     """Return whether a script fails unless the unit that its first command starts is still active after a pause.
     Immediately after the start, a unit that is about to crash is also active."""
@@ -89,7 +95,7 @@ def requires_active_unit(commands: list[Command]) -> bool:
         return [word.removesuffix(".service") for word in command.words if not word.startswith("-")][2:]
 
     for command in dropwhile(lambda each: each.name != "sleep", commands):
-        if command.name == commands[0].name == "systemctl" and "is-active" in command.words and not command.is_polled:
+        if command.name == commands[0].name == "systemctl" and reads_unit(command):
             is_tested = _IS_ACTIVE.search(command.expected_output) and not command.is_test_conditional
             if (is_tested or not command.weakness) and list_units(command) == list_units(commands[0]) == list_units(
                 command

@@ -12,7 +12,10 @@ from auditor.readers.text.regex import compile_lazily
 
 _OPTION = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _OTHER_SETTINGS = ("--file", "--project", "-Djib.to.tags", "-b", "-f", "-p")
-_BUILD_FILES = {"jib": ("build.gradle", "build.gradle.kts"), "jib:build": ("pom.xml",)}
+_BUILD_FILES = {
+    **dict.fromkeys(("jib", "jibDockerBuild"), ("build.gradle", "build.gradle.kts")),
+    **dict.fromkeys(("jib:build", "jib:dockerBuild"), ("pom.xml",)),
+}
 """Task of the root project -> its configuration."""
 _TARGET = compile_lazily(r"\bto\s{0,9}\{((?:\{[^{}]{0,500}\}|[^{}]){1,2000})\}|<to>([\s\S]{1,2000}?)</to>")
 _IMAGE = compile_lazily(r"""(?m)\bimage ?= ?["']([^"'\s]+)["'][ \t\r]*$|<image>([^<\s]+)</image>""")

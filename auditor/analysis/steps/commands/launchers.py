@@ -87,7 +87,15 @@ def _launched_words(name: str, words: list[str]) -> list[str]:
         return []
     words = _skip_options(name, words[1:]) if words[:1] == ["run"] else words if name != "npm" else []
     # Without arguments, the name can be a script of package.json that has its own arguments.
-    return words if len(words) > 1 and words[0] in _PACKAGE_PROGRAMS else []
+    return words if len(words) > 1 and (words[0] in _PACKAGE_PROGRAMS or _is_deployment(words)) else []
+
+
+def _is_deployment(words: list[str]) -> bool:
+    """Return whether words are the deployment command of a tool in platforms.yaml."""
+    from auditor.analysis.steps.commands.platforms import find_target
+
+    target = find_target(words[0], words[1:])
+    return bool(target.waits) and (target.deploys or "deploy" in words[1:3])
 
 
 def _skip_options(name: str, words: list[str]) -> list[str]:
@@ -107,4 +115,5 @@ def _skip_options(name: str, words: list[str]) -> list[str]:
 def _program_name(word: str) -> str:
     """Return the program of a path, or of a package with an optional version."""
     package = word[:1] + word[1:].split("@", 1)[0]
-    return _PROGRAM_OF_PACKAGE.get(package) or package.rsplit("/", 1)[-1]
+    is_client = package.startswith("@") and package.endswith("/cli")  # as in `@railway/cli`
+    return _PROGRAM_OF_PACKAGE.get(package) or (package[1:-4] if is_client else package.rsplit("/", 1)[-1])

@@ -133,7 +133,9 @@ package_programs:
 
 # Packages whose program has another name.
 program_of_package:
+  "@azure/static-web-apps-cli": swa
   "@changesets/cli": changeset
   aws-cdk: cdk
+  eas-cli: eas
   firebase-tools: firebase
   netlify-cli: netlify

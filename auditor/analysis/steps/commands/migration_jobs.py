@@ -20,11 +20,14 @@ def record_jobs(names: list[str], command: Command, context: JobContext) -> None
     client = replace(command, fails=True, why="")
     for job in (job for name in names for job in manifests.list_jobs(name, command, context)):
         count, title = len(touches), job.text_at("metadata", "name")
-        for container in job.children("spec", "template", "spec", "containers"):
+        containers, words = list(job.children("spec", "template", "spec", "containers")), list[str]()
+        for container in containers:
             words = [*container.texts_at("command"), *container.texts_at("args")]
             indirect_migrations.record_server_migrations(nested.unwrap_command(client, words, context), context)
         if len(touches) == count and migration_names.names_migration(title):
-            migrations.record_change(command.name, client, context, "", None)
+            image = containers[0].text_at("image") if len(containers) == 1 and not words else ""
+            verbs = indirect_migrations.read_image_direction(image, client, context)
+            migrations.record_change(command.name, client, context, "", verbs)
         touches[count:] = [
             replace(touch, name=title, fails=None if touch.fails else False) for touch in touches[count:]
         ]

@@ -99,6 +99,12 @@ _BACK_FILE = compile_lazily(
     r"(?:.*[/._-])?(?:down|undo|rollback|revert)\.sql|(?:.*/)?U\d[\d._]*__.*\.sql|(?:.*/)?(?:down|rollback|revert|undo)/.*\.sql",
     re.IGNORECASE,
 )
+_EF_OPTIONS = frozenset(
+    {"--configuration", "--context", "--framework", "--output", "--project", "--runtime", "--startup-project"}
+    | {"-c", "-o", "-p", "-s"}
+)
+_GENERATED_SQL = "generated sql"
+"""Key in `Actions.current` after the job has generated SQL that reverts migrations (`down`) or may do so (`unknown`)."""
 _LOCAL_DATABASE = "local database"
 """Key in `Actions.current` after the job has created a database on its own machine."""
 _STAGE = compile_lazily(r"(?:^|_)(?:ENV|ENVIRONMENT|STAGE|CONFIG|SETTINGS)(?:_|$)")
@@ -128,6 +134,7 @@ def record_migration(command: Command, context: JobContext) -> bool:
             words[2:3] + (["down"] if words[3:4] == ["0"] else []),
         )
         if not is_change:
+            _note_generated_script(words, context)
             return False
     elif tool == "efbundle":  # with a target, it can also revert migrations
         target = options.parse(words, frozenset({"--connection"})).verb
@@ -162,6 +169,26 @@ def record_migration(command: Command, context: JobContext) -> bool:
     if is_change and REPORTS_ONLY.isdisjoint(words):
         record_change(tool, command, context, " ".join(words), " ".join(executed_verbs))
     return True
+
+
+def only_migrates(tool: str) -> bool:
+    """Return whether a program does no other work than that on migrations, so that its subcommand shows its effect."""
+    return tool not in _FRAMEWORKS
+
+
+def _note_generated_script(words: list[str], context: JobContext) -> None:
+    """Note `dotnet ef migrations script FROM TO`. If `TO` is the earlier migration, the SQL reverts migrations."""
+    operands = options.parse(words, _EF_OPTIONS).positional
+    if operands[:3] == ["ef", "migrations", "script"] and operands[4:] and operands[3] != "0":
+        context.actions.current[_GENERATED_SQL] = "down" if operands[4] == "0" else "unknown"
+
+
+def find_sql_direction(words: list[str], context: JobContext) -> str | None:
+    """Return `run` or `down` for a command that runs SQL files, None if the pipeline may generate SQL that reverts."""
+    if any(map(_BACK_FILE.fullmatch, words)):
+        return "down"
+    notes = {job.current.get(_GENERATED_SQL) for job in (context.actions, *context.earlier_jobs.values())}
+    return "down" if "down" in notes else None if "unknown" in notes else "run"
 
 
 def _has_variable_verb(tool: str, words: list[str]) -> bool:
@@ -225,9 +252,11 @@ def _record_client(tool: str, command: Command, context: JobContext) -> bool:
         return True
     files = [re.sub(r"\A(?:-f|--file=|-i|@)", "", word) for word in words if _FILE.fullmatch(word)]
     statements = " ".join([*[word for word in words if " " in word], command.stdin])
-    if any(_BACK_FILE.fullmatch(file) for file in files) or _BACK_FILE.search(statements):
+    if _BACK_FILE.search(statements):
         record_change(tool, command, context, " ".join(words), "down")
-    elif files or _DDL.search(statements) or re.search(r"\.sql\b", statements):
+    elif files or re.search(r"\.sql\b", statements):
+        record_change(tool, command, context, " ".join(words), find_sql_direction(files, context))
+    elif _DDL.search(statements):
         record_change(tool, command, context, " ".join(words), "run")
     return True
 

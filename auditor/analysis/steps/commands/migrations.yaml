@@ -56,3 +56,12 @@ neutral_calls: [Config, Number, Path, String, abspath, basicConfig, catch, close
   drizzle, end, error, exit, fileURLToPath, finally, forEach, getLogger, get_backend, getenv, info, initialize, join, knex,
   load_dotenv, lock, log, neon, now, parseInt, postgres, print, read_migrations, resolve, set_main_option, str, then,
   to_apply, warn]
+
+# Subcommands of migration tools that only apply the pending migrations.
+forward_verbs: [apply, "db:migrate", "db:prepare", deploy, "doctrine:migrations:migrate", ecto.migrate, migrate,
+  "migrate:latest", "migrate:up", "migration:run", "migration:up", run, up, update, upgrade]
+
+# Programs in a migration script that change no database and run no code of the project.
+neutral_programs: [":", "((", "[", "[[", basename, break, cat, cd, chmod, continue, cut, date, dirname, echo, exit, export,
+  "false", grep, head, ls, mkdir, mktemp, nc, pg_dump, pg_isready, printf, pwd, seq, set, sleep, sort, tail, tee, test, tr,
+  "true", tsc, wc, which]

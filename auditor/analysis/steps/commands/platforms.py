@@ -29,7 +29,7 @@ from auditor.words import clip
 _OPTIONS = frozenset({"--cli-input-json", "--task-definition", "--version", "--config-file"})
 _WAITERS = compile_lazily(
     r"services-stable|deployment-successful|environment-updated|function-(?:updated|active)(?:-v2)?"
-    r"|stack-(?:create|update)-complete"
+    r"|published-version-active|stack-(?:create|update)-complete"
 )
 _FINAL_STATES = {
     "amplify get-job": "SUCCEED",
@@ -61,6 +61,7 @@ _CHECK_PROJECT = compile_lazily(r"(?i:(?<![a-z])(?:check(?!out)|e2e|lint|migrat|
 _FLY_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
 _FLY_APP = compile_lazily(r"""(?m)^app[ \t]*=[ \t]*["']([\w-]+)""")
 _WRANGLER_BUILD = compile_lazily(r"""(?m)^[^#/\n]{0,200}\bimage"? *[=:] *["'][^"'\n]{0,200}[Dd]ockerfile""")
+_DOCKER_PLATFORM = compile_lazily(r"(?i)default_platform:.*docker")
 _SAM_TEMPLATE = frozenset({"--template", "--template-file", "-t"})
 _SAM_BUILD = compile_lazily(r"(?m)^ {1,40}Docker(?:Context|file):")
 _AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
@@ -333,6 +334,8 @@ def _has_build(program: str, words: list[str], context: JobContext) -> bool:
         return context.workspace.has_dockerfile()
     if program == "dokku/github-action" or (program, verb) == ("railway", "up"):
         return context.workspace.path("Dockerfile") is not None
+    if (program, verb) == ("eb", "deploy") or ("/" in program and "beanstalk" in program):
+        return _builds_on_beanstalk(context)
     if program == "cdk" or ("/" in program and find_action_tool(program) == "cdk"):
         return cdk_images.builds_image(context.workspace, context.resolve_path("."))
     if (program, verb) == ("sam", "deploy"):
@@ -350,6 +353,16 @@ def _has_build(program: str, words: list[str], context: JobContext) -> bool:
     if program == "azd" and verb in {"deploy", "up"} and not arguments.has("--from-package"):
         return _AZD_CONTAINERS.search(context.read_text("azure.yaml", {}) or "") is not None
     return program in {"az", "gcloud"} and arguments.has("--source") and bool({"containerapp", "run"} & set(words))
+
+
+def _builds_on_beanstalk(context: JobContext) -> bool:
+    """Return whether an application for the Docker platform has a Dockerfile and names no image. Raises Unreadable."""
+    names = ("Dockerfile", "Dockerrun.aws.json", "docker-compose.yml", ".elasticbeanstalk/config.yml")
+    dockerfile, definition, compose, settings = (context.read_text(name, {}) or "" for name in names)
+    is_docker = bool(definition) or _DOCKER_PLATFORM.search(settings) is not None
+    return (
+        bool(dockerfile) and is_docker and '"image"' not in definition.lower() and (not compose or "build:" in compose)
+    )
 
 
 def find_images(command: Command, words: list[str], target: Target, context: JobContext) -> list[ImageSetting]:

@@ -178,6 +178,8 @@ def _translate(module: str, node: Node, variables: Mapping[str, str]) -> str:
             return f"sh -c {shlex.quote(text)}"
         case "service" | "systemd" | "systemd_service":
             return f"systemctl {_SERVICE_STATES.get(state, 'enable')} {quote('name')}"
+        case "supervisorctl" if state in _SERVICE_STATES:
+            return f"supervisorctl {_SERVICE_STATES[state]} {quote('name')}"
         case "docker_compose" | "docker_compose_v2" | "docker_container" if state in {"absent", "stopped"}:
             return "docker stop"
         case "docker_image" | "docker_image_build" if "build" in (module + " ".join(settings)):

@@ -9,14 +9,17 @@ keywords: [any_errors_fatal, args, async, changed_when, check_mode, connection, 
 commands:
   debug: echo
   docker_prune: docker image prune
+  find: ls
   git: git pull
   meta: echo
   pause: sleep 1
+  setup: ls
   slurp: cat file
   stat: ls
   wait_for: wait_for condition
 
 # Modules that change files, packages or accounts, and neither start nor test a service.
-preparations: [apt, apt_key, apt_repository, authorized_key, blockinfile, copy, cron, dnf, docker_image,
-  docker_image_pull, docker_login, docker_network, docker_volume, file, get_url, group, lineinfile, npm, package, pip,
-  replace, synchronize, template, ufw, unarchive, user, yum]
+preparations: [acl, apk, apt, apt_key, apt_repository, archive, authorized_key, blockinfile, bundler, composer, copy, cron,
+  deb822_repository, dnf, docker_compose_v2_pull, docker_image, docker_image_pull, docker_login, docker_network,
+  docker_volume, file, firewalld, gem, get_url, group, hostname, htpasswd, ini_file, iptables, known_hosts, lineinfile,
+  mount, npm, package, pip, replace, synchronize, sysctl, tempfile, template, timezone, ufw, unarchive, user, yarn, yum]

@@ -15,7 +15,7 @@ CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
 WRITES_FILES = compile_lazily(
     r"(?:\[\[?|:|apt(?:-get)?|asdf|awk|cat|cd|chgrp|chmod|chown|cp|date|echo|export|false|find|git|grep|gzip|head|hugo|ln"
     r"|ls|mise|mkdir|mv|nvm|printf|pwd|rm|rsync|sed|set|sleep|tail|tar|tee|test|touch|true|unzip|whoami|xargs(?: -\S+)* rm"
-    r"|(?:bun|bundle|composer|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|dump-autoload|i|install|sync|update"
+    r"|(?:bun|bundle|composer|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|dump-autoload|i|install|prune|rebuild|sync|update"
     r"|(?:run )?(?:build\S*|generate|prod|production))|yarn$|(?:npx )?prisma|drush|wp"
     r"|php\S* (?:artisan|bin/console) (?:down|up|migrate|optimize|storage:link|\S+:(?:cache|clear|install|migrate|warmup))"
     r"|(?:php\S* )?\S*composer(?:2|\.phar)? (?:dump-autoload|install)|php\S* craft (?:up|(?:clear-caches|migrate)/all)"
@@ -33,7 +33,7 @@ _DOCKER = (
 )
 _STARTS_NOTHING = compile_lazily(
     r"(?:\[\[?|\(\(|:|awk|basename|break|cat|cd|continue|curl|cut|date|df|dirname|du|echo|expr|false|free|grep|head|hostname"
-    r"|journalctl|jq|let|logger|ls|lsof|netstat|pgrep|printf|ps|pwd|readlink|seq|sleep|sort|ss|tail|test|tr|true|uniq|wc|wget"
+    r"|journalctl|jq|let|logger|ls|lsof|netstat|pgrep|pidof|printf|ps|pwd|readlink|seq|sleep|sort|ss|tail|test|tr|true|uniq|wc|wget"
     r"|git (?:describe|diff|log|rev-parse|show|status)|(?:pm2|supervisorctl|systemctl)(?: --\S+){0,3}"
     r" (?:describe|is-active|list|logs|ls|save|show|status)"
     rf"|{_DOCKER} (?:df|images|inspect|logout|logs|ls|port|prune|ps|rmi|stats))(?: |$)"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable
-from itertools import islice
+from itertools import dropwhile, islice
 from typing import Any, Literal
 
 from msgspec.structs import replace
@@ -26,11 +26,12 @@ from auditor.analysis.steps.commands.server_rollouts import (
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.deployments import referenced_images, with_default_tag
 from auditor.analysis.steps.leaked_secrets import BUILTINS, record_arguments
+from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.progressive_delivery import may_have_rollouts
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.place import At
-from auditor.readers.shell.state import Command
+from auditor.readers.shell.state import BACKGROUND, Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
@@ -38,7 +39,13 @@ from auditor.readers.text.regex import compile_lazily
 _BUILDS = compile_lazily(r"docker[ -]compose(?: -\S+ \S+)* build(?: -\S+)*$")
 _GETS_IMAGE = compile_lazily(r"(?:docker|podman)(?: image|[ -]compose(?: -\S+ \S+)*)? (load|pull)(?: |$)")
 _LISTS_CONTAINERS = compile_lazily(r"(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4} ps(?: |$)")
-_RESTARTS = compile_lazily(r"(?:kill|killall|nginx|pkill|php\S* artisan \w+:(?:reload|restart|terminate))(?: |$)")
+_RESTARTS = compile_lazily(
+    r"(?:(?:xargs(?: -\S+)* )?kill|killall|nginx|pkill|fuser -k|php\S* artisan \w+:(?:reload|restart|terminate)"
+    r"|(?:apache2?ctl|caddy|forever|passenger-config|/etc/init\.d/\S+|rc-service \S+) (?:graceful|reload|restart\S*|start|stop\S*)"
+    r"|screen(?: -S \S+)? -(?:d\w*|X)|tmux (?:kill-\w+|new(?:-session)?|send-keys))(?: |$)"
+)
+"""Commands that stop or start a process, and return without testing it."""
+_NEVER_WAITS = frozenset({"chmod", "chown", "cp", "echo", "git", "ln", "mkdir", "mv", "printf", "rm", "sleep", "touch"})
 _STATE = compile_lazily(r"(?i)\b(?:is-active|status|(?<!network )(?<!volume )inspect|health\w*|nc|wait\w*)\b|--wait")
 _RECIPES = {
     "cap": ("config/deploy.rb", ("config/deploy", "lib/capistrano")),
@@ -79,7 +86,7 @@ def record_commands(
     elif details and _proves_health(commands[end - 1 :], handlers) and awaits_workloads(details, commands):
         is_unclear = details.get("command") == "rollout" and may_have_rollouts(context.workspace)
         details["waits"] = "unknown" if is_unclear else "deployment"
-    elif details and any(map(_may_wait, commands[end:])) and not (details["waits"] and commands[end - 1].fails):
+    elif details and _may_any_wait(commands[end - 1 :], 1) and not (details["waits"] and commands[end - 1].fails):
         details["waits"] = "unknown"
     elif details and details["waits"] == "deployment":
         details["why"] = commands[end - 1].why if not commands[end - 1].fails else ""
@@ -167,17 +174,34 @@ def find_waiting(commands: list[Command], *, serves_files: bool = True) -> Liter
     starts = [index for index, each in enumerate(commands) if starts_application(each)]
     updates = [index for index, each in enumerate(commands) if server_effects.updates_code(each)]
     commands = commands[max([*starts[-1:], *updates[:1]], default=0) :]  # earlier commands cannot wait for this version
-    if not commands or any(map(_may_wait, commands)):
+    if not commands or _may_any_wait(commands):
         return "deployment" if starts and _proves_health(commands, handlers) else "unknown"
     if commands[0].words[:3] == ["docker", "service", "update"]:
         is_detached = options.parse(commands[0].words, frozenset()).is_on("--detach", "-d")
         return "deployment" if commands[0].fails and not is_detached else ""
     if starts or any(command.name in server_effects.SERVICE_MANAGERS | CONTAINER_TOOLS for command in commands):
         return ""
-    others = [
-        " ".join(each.words) for each in commands if not server_effects.only_writes_files(each) or each.why == DETACHED
-    ]
-    return "deployment" if serves_files and not others else "" if all(map(_RESTARTS.match, others)) else "unknown"
+    others = [each for each in commands if not _keeps_processes(each) or each.why == DETACHED]
+    return "deployment" if serves_files and not others else "" if all(map(_only_restarts, others)) else "unknown"
+
+
+def _keeps_processes(command: Command) -> bool:
+    """Return whether a command only reads or writes files, or leaves the waiting to Dokku."""
+    is_reading = server_effects.starts_nothing(command) and command.name not in HTTP_CLIENTS
+    return is_reading or server_effects.only_writes_files(command) or dokku.keeps_checks(command)
+
+
+def _only_restarts(command: Command) -> bool:
+    return command.why == BACKGROUND or _RESTARTS.match(" ".join(command.words)) is not None
+
+
+def _may_any_wait(commands: list[Command], first: int = 0) -> bool:
+    """Return whether a command from the position `first` may wait for the start that the commands begin with. Directly
+    after `systemctl restart`, the state of a unit shows nothing new."""
+    if commands[0].name in {"service", "systemctl"} and starts_application(commands[0]):
+        rest = dropwhile(lambda each: inspections.reads_unit(each) or each.name in {"echo", "printf"}, commands[1:])
+        return any(map(_may_wait, rest))
+    return any(map(_may_wait, commands[first:]))
 
 
 def _proves_health(commands: list[Command], handlers: Container[Command]) -> bool:
@@ -200,7 +224,7 @@ def _may_wait(command: Command) -> bool:
     """Return whether a command tests the state of a service, or is a script that may do so."""
     if command.name == UNREAD or command.name.endswith(".sh") or command.words[0].startswith("$(cat "):
         return True
-    if command.name in {"echo", "git", "printf", "sleep"} or command.words[:2] == ["pm2", "status"]:
+    if command.name in _NEVER_WAITS or command.words[:2] == ["pm2", "status"]:
         return False
     if _LISTS_CONTAINERS.match(" ".join(command.words)) and not (command.output_use or command.is_output_tested):
         return False

@@ -47,6 +47,7 @@ _HEALTH_PATH = compile_lazily(
     r"|/_?(?:alive|info|live(?:ness|z)?|login|metrics|ping|readiness|readyz?|status|up|version)"
     r"(?:\.\w+)?/?(?:\?|$))"
 )
+_ADDRESS = compile_lazily(r"(?i)://|(?<![a-z])(?:domain|endpoint|host|ur[il])(?![a-z])")
 _TARGET = compile_lazily(r"^deploy(?: (?!and\b|then\b|with\b)\w+)*")
 STEP_NAME = "step name"
 """Key in `Actions.current` for the name of the running step."""
@@ -168,6 +169,13 @@ def record_request(request: Command, context: JobContext, host: str, *, can_wait
         record_probe(request, context, request.name, why, host, can_wait=can_wait, is_possible=is_possible)
 
 
+def record_test_script(command: Command, context: JobContext) -> None:
+    """Record a test script. Without an address or a name that shows a service, it may only test files."""
+    names = [*command.variables, *command.prefix, *command.words]
+    is_certain = _SERVICE_TEST.search(_list_names(command, context)) or any(map(_ADDRESS.search, names))
+    record_probe(command, context, command.name, is_possible=not is_certain)
+
+
 def record_unread_test(command: Command, context: JobContext, inputs: Iterable[str] = ()) -> None:
     """Record an unread program or action that is or may be a test, according to its names and the names of its
     `inputs`."""
@@ -187,7 +195,7 @@ def record_named_step(effects: list[UnknownCommand], context: JobContext) -> Non
     """Record a step without a recognized test as a possible one, if it has unknown `effects` and is named like a test."""
     name = _name_step(context)
     if effects and (_SERVICE_TEST.search(name) or "wait for deployment" in name) and not _AROUND_TESTS.search(name):
-        words, at = effects[-1].command.split()[:1], effects[-1].at
+        words, at = effects[-1].command.removeprefix("& ").removeprefix(". ").split()[:1], effects[-1].at
         command = Command(words, at, True, "", stops=False, conditional=False, variables={}, files={}, prefix={})
         record_probe(command, context, command.name, calls_service=True, is_possible=True)
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from auditor.analysis.production.purposes import names_deployment, names_other_work, names_start_of_deployment
 from auditor.analysis.steps import messages, smoke_targets
-from auditor.analysis.steps.commands import smoke_tests
+from auditor.analysis.steps.commands import dokku, smoke_tests
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.readers.shell.state import Command
@@ -47,6 +47,7 @@ def record_platform_push(command: Command, remote: str, context: JobContext) -> 
         )
         why = command.why if waits and not (command.fails or is_retried) else ""
         details: dict[str, Any] = {"platform": "other"} if tool == "heroku" else {"waits": waits, "why": why}
+        details |= {"builds_image": dokku.builds_image(context)} if tool == "dokku" else {}
         record_touch(context, command.at, "deploy", tool, credentials=credentials, unread=True, **details)
     return platform is not None
 

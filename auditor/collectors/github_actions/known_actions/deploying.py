@@ -116,6 +116,7 @@ def deploy_to_cloud_run(step: ActionStep) -> None:
     platform = "task" if job and not service else "source"
     if platform == "task":
         flags = [*step.items("flags"), *(["--wait"] if step.is_enabled("wait") else [])]
+        flags += ["--image", step.value("image")] if step.value("image") else []
         record_named_migration(step.command(["gcloud", "run", "jobs", "deploy", job, *flags]), step.context)
     details: dict[str, Any] = {"waits": waits, "platform": platform, "builds_image": bool(step.value("source"))}
     record_change(step, "gcloud", cluster=project, name=service or job, images=images, **details)

@@ -1,0 +1,59 @@
+"""Determine whether `sst deploy` waits. It waits for a container service only if the service sets `wait: true`."""
+
+from __future__ import annotations
+
+import posixpath
+from typing import Literal
+
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+
+_MAX_FILES = 300
+_CONFIGURATION = compile_lazily(r"(?:^|/)sst\.config\.[cm]?[jt]s$")
+_IMPORT = compile_lazily(r"""(?:from |import ?\(?|readdir\w*\()\s{0,20}["'`](\.{1,2}/[\w./-]*)""")
+_COMMENT = compile_lazily(r"(?m)^[ \t]*(?://|/?\*).*")
+_SERVICE = compile_lazily(r"(?:\baws\.Service(?:\.v1)?|\.addService)\(")
+_WAIT = compile_lazily(r"(?m)(?<![\w.])wait(?:ForSteadyState)?(?: ?: ?([^,}\n]+)|,)")
+
+
+def find_waiting(context: JobContext) -> Literal["", "deployment", "unknown"]:
+    """Return what the application in the current folder waits for, as in `Touch.waits`."""
+    try:
+        texts = [_COMMENT.sub("", text) for text in _read_application(context)]
+    except Unreadable:
+        return "unknown"
+    services = [part for text in texts for part in _SERVICE.split(text)[1:]]
+    values = [{value.strip() for value in _WAIT.findall(_cut_arguments(part))} for part in services]
+    if all(each == {"true"} for each in values):
+        return "deployment"
+    has_shared_setting = sum(len(_WAIT.findall(text)) for text in texts) > sum(map(len, values))
+    return "" if {"false"} in values or (set() in values and not has_shared_setting) else "unknown"
+
+
+def _cut_arguments(text: str) -> str:
+    """Return the text before the parenthesis that closes a call."""
+    depth = 0
+    for index, character in enumerate(text):
+        depth += (character == "(") - (character == ")")
+        if depth < 0:
+            return text[:index]
+    return text
+
+
+def _read_application(context: JobContext) -> list[str]:
+    """Return the configuration and the files that it imports. Without one in the current folder, return those of all
+    applications. Raises Unreadable."""
+    files = [name for name in context.workspace.all_files() if name.endswith((".js", ".mjs", ".mts", ".ts"))]
+    paths = list(filter(_CONFIGURATION.search, files))
+    paths = [path for path in paths if (posixpath.dirname(path) or ".") == context.folder] or paths
+    texts = list[str]()
+    for path in paths:
+        if len(paths) > _MAX_FILES:
+            raise Unreadable(f"the application has more than {_MAX_FILES} source files")
+        texts.append(context.workspace.text(path, {}) or "")
+        modules = (posixpath.join(posixpath.dirname(path), each) for each in _IMPORT.findall(texts[-1]))
+        stems = {posixpath.normpath(module).removesuffix(".js").removesuffix(".ts") for module in modules}
+        starts = tuple(stem + end for stem in stems for end in "./")
+        paths += [name for name in files if name.startswith(starts) and name not in paths]
+    return texts

@@ -1,0 +1,90 @@
+"""The direction of migrations that run on a server, in an image or from generated SQL."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.test_ordinary_deployments import over_ssh, results
+from tests.test_production_jobs import job, step, write
+from tests.test_requests_and_templates import write_file
+
+FORWARD = "migrations.forward_only"
+JOB = "gcloud run jobs deploy shop-migrate --image gcr.io/shop/migrations:1 --execute-now --wait"
+LIBRARY = 'import { migrate } from "drizzle-orm/node-postgres/migrator";\nawait migrate(db);\n'
+
+
+def package(**scripts: str) -> str:
+    return json.dumps({"scripts": scripts})
+
+
+def status(root, steps: list[dict], files: dict[str, str]) -> str:
+    write(root, {"deploy": job(*steps)})
+    for name, text in files.items():
+        write_file(root, name, text)
+    return results(root, FORWARD)["deploy"]
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        ({}, "unknown"),
+        ({"api/package.json": package(migrate="prisma migrate deploy")}, "pass"),
+        ({"package.json": package(migrate="npm run up", up="knex migrate:latest")}, "pass"),
+        ({"package.json": package(migrate="prisma migrate reset")}, "fail"),
+        ({"package.json": package(migrate="knex migrate:latest", premigrate="knex migrate:rollback")}, "fail"),
+        ({"package.json": package(migrate="knex migrate:latest && zork")}, "unknown"),
+        ({"package.json": package(migrate="npm run migrate")}, "unknown"),
+        ({"package.json": package(migrate="node dist/run.js"), "src/run.ts": LIBRARY}, "pass"),
+        ({"package.json": package(migrate="node dist/run.js"), "src/run.ts": LIBRARY + "db.execute(x);"}, "unknown"),
+        ({"a/package.json": package(migrate="goose up"), "b/package.json": package(migrate="goose down")}, "unknown"),
+    ],
+)
+def test_a_task_in_a_container_is_that_of_the_repository(tmp_path, files, expected):
+    assert status(tmp_path, [over_ssh("docker compose exec -T shop npm run migrate")], files) == expected
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("set -e\necho start\nalembic upgrade head", "pass"),
+        ("alembic downgrade -1", "fail"),
+        ('if [ -n "$BACK" ]; then alembic downgrade -1; else alembic upgrade head; fi', "unknown"),
+        ('psql -c "DROP SCHEMA public"\nalembic upgrade head', "unknown"),
+        ("./other.sh\nalembic upgrade head", "unknown"),
+        ("python manage.py wipe\npython manage.py migrate", "unknown"),
+    ],
+)
+def test_a_script_on_a_server_is_that_of_the_repository(tmp_path, script, expected):
+    steps = [over_ssh("bash /opt/app/scripts/migrate.sh")]
+    assert status(tmp_path, steps, {"scripts/migrate.sh": f"#!/bin/sh\n{script}\n"}) == expected
+
+
+@pytest.mark.parametrize(
+    ("flags", "files", "expected"),
+    [
+        ("", {"Dockerfile.migrate": 'FROM a\nENTRYPOINT ["goose"]\nCMD ["up"]'}, "pass"),
+        ("--args down", {"Dockerfile.migrate": 'FROM a\nENTRYPOINT ["goose"]\nCMD ["up"]'}, "unknown"),
+        ("", {"Dockerfile": 'FROM a AS migrator\nCMD goose down\nFROM b\nCMD ["shop"]'}, "fail"),
+        ("", {"Dockerfile": "FROM a\nCMD goose up"}, "unknown"),
+        ("", {"migrate/Dockerfile": 'FROM a\nCMD ["start"]', "migrate/bin/start": "#!/bin/sh\ngoose up"}, "pass"),
+        ("", {"migrate/Dockerfile": "FROM a\nCMD goose up", "Dockerfile.migrate": "FROM a"}, "unknown"),
+    ],
+)
+def test_an_image_for_migrations_runs_the_command_of_its_dockerfile(tmp_path, flags, files, expected):
+    assert status(tmp_path, [step(f"{JOB} {flags}")], files) == expected
+
+
+@pytest.mark.parametrize(
+    ("operands", "expected"), [("--idempotent", "pass"), ("Two One", "unknown"), ("Two 0", "fail")]
+)
+@pytest.mark.parametrize(
+    "client",
+    [
+        step("sqlcmd -S db.example -i out.sql", "DB_PASSWORD"),
+        step("azure/sql-action@v2", "DB_PASSWORD", name="Apply migrations", **{"with": {"path": "out.sql"}}),
+    ],
+)
+def test_generated_sql_has_the_direction_of_its_command(tmp_path, client, operands, expected):
+    assert status(tmp_path, [step(f"dotnet ef migrations script {operands} -o out.sql", ""), client], {}) == expected
