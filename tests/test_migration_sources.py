@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
+import yaml
 
 from tests.test_ordinary_deployments import over_ssh, results
 from tests.test_production_jobs import job, step, write
@@ -43,6 +44,20 @@ def status(root, steps: list[dict], files: dict[str, str]) -> str:
 )
 def test_a_task_in_a_container_is_that_of_the_repository(tmp_path, files, expected):
     assert status(tmp_path, [over_ssh("docker compose exec -T shop npm run migrate")], files) == expected
+
+
+@pytest.mark.parametrize(("script", "expected"), [("node dist/run.js", "pass"), ("node dist/other.js", "unknown")])
+def test_compiled_javascript_has_the_direction_of_its_source(tmp_path, script, expected):
+    files = {"package.json": package(migrate=script), "src/run.ts": LIBRARY}
+    assert status(tmp_path, [step("npm run migrate", "DATABASE_URL")], files) == expected
+
+
+@pytest.mark.parametrize(("arguments", "expected"), [([], "pass"), (["down"], "unknown")])
+def test_a_kubernetes_job_without_arguments_runs_the_command_of_its_image(tmp_path, arguments, expected):
+    pod = {"spec": {"containers": [{"name": "a", "image": "ghcr.io/my-org/migrate:1", "args": arguments}]}}
+    manifest = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "migrate"}, "spec": {"template": pod}}
+    files = {"job.yaml": yaml.safe_dump(manifest), "Dockerfile.migrate": 'FROM a\nENTRYPOINT ["goose"]\nCMD ["up"]'}
+    assert status(tmp_path, [step("kubectl apply -f job.yaml", "KUBECONFIG")], files) == expected
 
 
 @pytest.mark.parametrize(

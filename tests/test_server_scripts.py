@@ -123,12 +123,12 @@ def test_nested_scripts_share_the_limit_of_their_script(tmp_path, client):
     assert any(f"more than {MAX_COMMANDS} commands" in gap.reason for gap in auditing.audit(tmp_path).gaps)
 
 
-@pytest.mark.parametrize(("folder", "status"), [("shop", "pass"), ("other", "unknown")])
+@pytest.mark.parametrize(("folder", "status"), [("shop", "pass"), ("other", None)])
 def test_a_clone_remains_for_later_steps(tmp_path, folder, status):
-    (tmp_path / "Makefile").write_text("migrate:\n\tpython manage.py migrate\n")
-    steps = over_ssh(f"cd {folder}\ngit pull"), over_ssh(f"cd shop\nmake migrate\n{UP}")
+    (tmp_path / "Makefile").write_text("prepare:\n\tpython manage.py migrate\n")
+    steps = over_ssh(f"cd {folder}\ngit pull"), over_ssh(f"cd shop\nmake prepare\n{UP}")
     write(tmp_path, {"deploy": job(*steps, environment="production")})
-    assert results(tmp_path, "migrations.forward_only") == {"deploy": status}
+    assert results(tmp_path, "migrations.forward_only").get("deploy") == status
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,7 @@ RESTART = "git pull\nsudo systemctl restart shop\n"
 AWS = "AWS_SECRET_ACCESS_KEY"
 UPDATE = "aws lambda update-function-code --function-name shop --zip-file fileb://shop.zip"
 WAIT = "aws lambda wait function-updated --function-name shop"
+UPLOAD = step("rsync -a dist/ app@shop.example:/srv", "SSH_KEY")
 DOKKU = step("dokku/github-action@v1", "SSH_KEY")
 SERVICE = 'new sst.aws.Service("Shop", { cluster, image: { context: dir("api") }%s });\n'
 SIGNED = "signatures.release_signs_digest"
@@ -27,6 +28,8 @@ SIGNED = "signatures.release_signs_digest"
         ([step("aws s3 cp index.html s3://shop/", AWS)], "pass"),
         ([step("scp dist/* app@shop.example:/srv", "SSH_KEY")], "pass"),
         ([step("scp shop app@shop.example:/srv", "SSH_KEY")], "unknown"),
+        ([UPLOAD, {**over_ssh("pkill node"), "name": "Install dependencies"}], "fail"),
+        ([UPLOAD, {**over_ssh("./finish.sh"), "name": "Install dependencies"}], "unknown"),
         ([step(UPDATE, AWS), step(WAIT, AWS)], "pass"),
         ([over_ssh("git pull\nnpm prune\ndf -h")], "pass"),
         ([over_ssh("git pull\npidof node | xargs kill")], "fail"),
@@ -64,6 +67,12 @@ def test_sst_waits_only_for_services_that_enable_it(tmp_path, code, status):
     write_file(tmp_path, "sst.config.ts", 'await import("./infra/shop");')
     write_file(tmp_path, "infra/shop.ts", code)
     assert results(tmp_path, WATCHED) == {"deploy": status}
+
+
+def test_a_sourced_file_is_found_in_the_current_folder(tmp_path):
+    write(tmp_path, {"deploy": job(step("cd scripts\nsource ./functions.sh\nupdate", AWS))})
+    write_file(tmp_path, "scripts/functions.sh", f"update() {{\n{UPDATE}\n}}\n")
+    assert results(tmp_path, WATCHED) == {"deploy": "fail"}
 
 
 def test_the_call_operator_of_powershell_is_no_program(tmp_path):

@@ -154,6 +154,9 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
         return "deployment"
     unread = [effect.at for effect in actions.unknown_effects]
     is_followed = any(at.source != copy.at.source or at.line > copy.at.line for at in unread)
+    scripts = [command for touch in later for command in job.clues(touch.at).server_commands]
+    if scripts and copy.tool != "curl" and not is_followed and all(touch.tool == "ssh" for touch in later):
+        return servers.find_waiting(scripts, serves_files=is_served)
     is_started = copy.tool == "curl" or has_package  # other files may be served at once
     return "" if is_started and not (later or is_followed) else "unknown"
 

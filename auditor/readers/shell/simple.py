@@ -476,6 +476,8 @@ def _run_script_file(script: Script, words: list[str], at: At, context: Context,
 
 
 def _run_source(path: str, context: Context, state: State) -> None:
+    if state.folder and "$" not in (inner := posixpath.join(state.folder, path)) and state.find_script(inner):
+        path = path if path.endswith(".env") or state.has_left_folder else posixpath.normpath(inner)
     path = own_folder.resolve_current_folder(path, state)
     script = state.find_script(path) if "$" not in path else None
     if script is None or path.endswith(".env") or script.text in state.in_files or len(state.in_files) >= MAX_FILES:

@@ -10,7 +10,8 @@
 #     the test.
 #   - The control fails if the test calls `localhost` or a service in another namespace. If the address refers
 #     to staging, the result is unknown. All other addresses are accepted.
-#   - A possible test, such as an unread step, also needs a rollback. With one, the result is unknown.
+#   - A possible test, such as an unread step or a test suite without an address, also needs a rollback.
+#     With one, the result is unknown.
 #   - The result is also unknown if the script that deploys exists only on the server or in a secret.
 #   - On a server or its runner, a rollback restores a saved image, commit, link or file, and starts it.
 #     A restart is no rollback. In GitHub Actions, a rollback on another server gives an unknown result.

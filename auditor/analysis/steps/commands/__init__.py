@@ -325,7 +325,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     if name in HTTP_CLIENTS:
         _record_request(command, context)
     elif _TESTS.search(name) or (name in _INTERPRETERS and any(map(_TEST_SCRIPT.search, command.words[1:2]))):
-        smoke_tests.record_test_script(command, context)
+        smoke_tests.record_probe(command, context, name)
         context.add_unknown_command(text, command.at)
     elif name in {"wait-for-it", "wait-on"}:
         smoke_tests.record_probe(

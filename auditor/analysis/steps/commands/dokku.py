@@ -21,6 +21,11 @@ def is_login(arguments: options.Options) -> bool:
     return arguments.verb.removeprefix("ssh://").startswith("dokku@") or arguments.last("-l") == "dokku"
 
 
+def is_verb(word: str) -> bool:
+    """Return whether the first word of a remote command is a command of Dokku."""
+    return ":" in word or word in {"cleanup", "logs"}
+
+
 def keeps_checks(command: Command) -> bool:
     """Return whether a command changes the settings of an application. Dokku checks each restart that this causes."""
     verb = options.parse(command.words[1:], _OPTIONS).verb

@@ -59,7 +59,7 @@ def _read_direction(command: Command, context: JobContext, *, is_local: bool) ->
     from auditor.analysis.steps.commands import migration_libraries, migration_sources
 
     path = tasks.find_script_path(command)
-    if is_local and not migration_sources.is_compiled(path):
+    if is_local and not (command.started_count or migration_sources.is_compiled(path)):
         return "up" if path and migration_libraries.only_migrates_forward(path, command, context) else None
     return migration_sources.find_direction(command, context)
 

@@ -62,14 +62,15 @@ def _list_stages(path: str, text: str) -> list[str]:
     for base, name, body in zip(parts[1::3], parts[2::3], parts[3::3], strict=False):
         last = [stages.get(base, "") + body]
         stages[name or ""] = last[0]
-    if migration_names.mentions_migration(path):
+    folder, name = posixpath.split(path)
+    if migration_names.mentions_migration(posixpath.basename(folder) if name == "Dockerfile" else name):
         return last
     return [body for name, body in stages.items() if migration_names.mentions_migration(name)]
 
 
 def _read_start(stage: str) -> str:
     """Return the command with which a container starts. Raises ValueError."""
-    given = {name.upper(): value.strip() for name, value in _START.findall(stage)}
+    given: dict[str, str] = {name.upper(): value.strip() for name, value in _START.findall(stage)}
     values = [given[name] for name in ("ENTRYPOINT", "CMD") if name in given]
     if values and not values[0].startswith("["):
         return values[0]
@@ -132,7 +133,7 @@ class _Sources:
         if path := tasks.find_script_path(command):
             found_path = self._find_source(path, folder)
             return ["up" if found_path and only_migrates_forward(found_path, command, self._context) else None]
-        if command.name in _NEUTRAL:
+        if command.name in _NEUTRAL or command.words[:2] == ["command", "-v"]:
             return []
         if self._folder and "/" not in command.words[0] and self._find([command.name]).startswith(f"{self._folder}/"):
             return self._read_script(shlex.join(["sh", self._find([command.name]), *command.words[1:]]), "", level + 1)

@@ -104,7 +104,9 @@ def ssh(command: Command, context: JobContext, logins: list[str] | None = None, 
     commands = ssh_commands(command, context, files.find_script) if command.name == "ssh" else []
     server_files.record_clones(arguments.verb, commands, context)
     if dokku.is_login(arguments):
-        commands = [replace(each, words=["dokku", *each.words]) if ":" in each.name else each for each in commands]
+        commands = [
+            replace(each, words=["dokku", *each.words]) if dokku.is_verb(each.name) else each for each in commands
+        ]
     servers.record_commands(commands, command.at, context, record, arguments.verb)
 
 

@@ -47,7 +47,9 @@ _HEALTH_PATH = compile_lazily(
     r"|/_?(?:alive|info|live(?:ness|z)?|login|metrics|ping|readiness|readyz?|status|up|version)"
     r"(?:\.\w+)?/?(?:\?|$))"
 )
-_ADDRESS = compile_lazily(r"(?i)://|(?<![a-z])(?:domain|endpoint|host|ur[il])(?![a-z])")
+_ADDRESS = compile_lazily(
+    r"(?i)https?://|(?<![a-z])(?<!database_)(?<!db_)(?<!redis_)(?:domain|endpoint|host|ur[il])(?![a-z])"
+)
 _TARGET = compile_lazily(r"^deploy(?: (?!and\b|then\b|with\b)\w+)*")
 STEP_NAME = "step name"
 """Key in `Actions.current` for the name of the running step."""
@@ -74,6 +76,8 @@ def record_probe(
     names = _list_names(command, context)
     is_certain = calls_service or tool in _REQUESTS or _SERVICE_TEST.search(names) is not None
     may_wait = can_wait and (is_certain or "unit" not in names.split())
+    if not is_certain:  # without an address, it may only test files
+        is_possible |= not any(map(_ADDRESS.search, [*command.variables, *command.prefix, *command.words]))
     touches = context.actions.touches
     follows = [
         name
@@ -167,13 +171,6 @@ def record_request(request: Command, context: JobContext, host: str, *, can_wait
         why = NO_FAIL if is_lenient and not is_possible and not (request.nested and request.weakness) else ""
         is_possible |= _OTHER_REQUEST.search(_list_names(request, context)) is not None
         record_probe(request, context, request.name, why, host, can_wait=can_wait, is_possible=is_possible)
-
-
-def record_test_script(command: Command, context: JobContext) -> None:
-    """Record a test script. Without an address or a name that shows a service, it may only test files."""
-    names = [*command.variables, *command.prefix, *command.words]
-    is_certain = _SERVICE_TEST.search(_list_names(command, context)) or any(map(_ADDRESS.search, names))
-    record_probe(command, context, command.name, is_possible=not is_certain)
 
 
 def record_unread_test(command: Command, context: JobContext, inputs: Iterable[str] = ()) -> None:
