@@ -28,6 +28,7 @@ from auditor.readers.text.regex import compile_lazily
 
 _STORAGE = frozenset({"gsutil", "s3", "storage"})
 _FOLDER_COPIES = frozenset({"--recursive", "-r", "rsync", "sync", "upload-batch"})
+_SERVED_FILE = compile_lazily(r"\.(?:css|html?|m?js|pdf|php|png|svg|wasm)$|(?:dist|html|public|site|www)/\*$")
 _KEEPS_FILES = compile_lazily(r"(?i)invalidat|purge|^put-(?:bucket|object)-")
 _PIPELINE = compile_lazily(
     r"\b(?:builds triggers run|pipelines (?:release create|run)|ssm send-command|start-pipeline-execution)\b"
@@ -147,11 +148,15 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
     is_folder = (
         not _FOLDER_COPIES.isdisjoint(words) or (bool(copy.program) and not has_package)
     ) and copy.tool != "curl"
-    is_served = is_folder or (_is_within_bucket(words) and not has_package)
+    has_pages = copy.tool != "curl" and any(map(_SERVED_FILE.search, words))
+    is_served = is_folder or ((has_pages or _is_within_bucket(words)) and not has_package)
     if is_served and all(any(map(_KEEPS_FILES.search, job.clues(touch.at).arguments)) for touch in later):
         return "deployment"
     unread = [effect.at for effect in actions.unknown_effects]
     is_followed = any(at.source != copy.at.source or at.line > copy.at.line for at in unread)
+    scripts = [command for touch in later for command in job.clues(touch.at).server_commands]
+    if scripts and copy.tool != "curl" and not is_followed and all(touch.tool == "ssh" for touch in later):
+        return servers.find_waiting(scripts, serves_files=is_served)
     is_started = copy.tool == "curl" or has_package  # other files may be served at once
     return "" if is_started and not (later or is_followed) else "unknown"
 

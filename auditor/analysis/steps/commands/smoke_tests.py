@@ -47,6 +47,9 @@ _HEALTH_PATH = compile_lazily(
     r"|/_?(?:alive|info|live(?:ness|z)?|login|metrics|ping|readiness|readyz?|status|up|version)"
     r"(?:\.\w+)?/?(?:\?|$))"
 )
+_ADDRESS = compile_lazily(
+    r"(?i)https?://|(?<![a-z])(?<!database_)(?<!db_)(?<!redis_)(?:domain|endpoint|host|ur[il])(?![a-z])"
+)
 _TARGET = compile_lazily(r"^deploy(?: (?!and\b|then\b|with\b)\w+)*")
 STEP_NAME = "step name"
 """Key in `Actions.current` for the name of the running step."""
@@ -73,6 +76,8 @@ def record_probe(
     names = _list_names(command, context)
     is_certain = calls_service or tool in _REQUESTS or _SERVICE_TEST.search(names) is not None
     may_wait = can_wait and (is_certain or "unit" not in names.split())
+    if not is_certain:  # without an address, it may only test files
+        is_possible |= not any(map(_ADDRESS.search, [*command.variables, *command.prefix, *command.words]))
     touches = context.actions.touches
     follows = [
         name
@@ -187,7 +192,7 @@ def record_named_step(effects: list[UnknownCommand], context: JobContext) -> Non
     """Record a step without a recognized test as a possible one, if it has unknown `effects` and is named like a test."""
     name = _name_step(context)
     if effects and (_SERVICE_TEST.search(name) or "wait for deployment" in name) and not _AROUND_TESTS.search(name):
-        words, at = effects[-1].command.split()[:1], effects[-1].at
+        words, at = effects[-1].command.removeprefix("& ").removeprefix(". ").split()[:1], effects[-1].at
         command = Command(words, at, True, "", stops=False, conditional=False, variables={}, files={}, prefix={})
         record_probe(command, context, command.name, calls_service=True, is_possible=True)
 
