@@ -20,7 +20,7 @@ from auditor.readers.text.regex import compile_lazily
 _PULL = compile_lazily(r"git (?:pull|reset)(?: -\S+)* origin[ /](?!HEAD|refs/)([\w./-]+)(?: -\S+)*")
 # Mutable tags of images for tests.
 _TEMPORARY_TAG = compile_lazily(
-    r"(?i)(?<![a-z])(?:alpha|beta|build|cache|candidate|edge|next|nightly|pr|pre|rc|snapshot|temp|tmp|unsigned)(?![a-z])"
+    r"(?i)(?<![a-z])(?:alpha|beta|branch|build|cache|candidate|edge|next|nightly|pr|pre|rc|snapshot|temp|tmp|unsigned)(?![a-z])"
 )
 _TEST_TAG = compile_lazily(
     r"(?:.*[-_.])?(?:edge|nightly|snapshot|dev|develop|test|next|stage|staging|preview|main|master|trunk|\{\{branch\}\})"
@@ -109,6 +109,8 @@ def mark_released(jobs: Collection[Actions], causes: Collection[str], scope: Sco
     publishes = [publish for actions in jobs for publish in actions.publishes]
     if any(publish.tag_kind == "release" for publish in publishes):
         return
+    if {"tag", "release"}.isdisjoint(causes):
+        publishes = [each for each in publishes if not _is_preview_tag(each.tag) or _may_deploy(jobs, each)]
     released = [publish for publish in publishes if _is_release_tag(publish, scope)]
     is_unsigned_version = "tag" in causes and not any(actions.signs for actions in jobs)
     others = {"other"} if any(actions.touches for actions in jobs) else {"commit", "other"}
@@ -120,6 +122,20 @@ def mark_released(jobs: Collection[Actions], causes: Collection[str], scope: Sco
             msgspec.structs.replace(publish, released=True) if publish in released else publish
             for publish in actions.publishes
         ]
+
+
+def _is_preview_tag(tag: str) -> bool:
+    """Return whether a tag names a selected branch, or a channel such as `edge`. Production may follow `main`."""
+    return "branch" in tag.lower() or (_TEST_TAG.fullmatch(tag) is not None and tag not in {"main", "master", "trunk"})
+
+
+def _may_deploy(jobs: Collection[Actions], publish: Publish) -> bool:
+    """Return whether a deployment of a pipeline uses a tag, or does not show its images."""
+    deployments = (touch for actions in jobs for touch in actions.touches if touch.verb == "deploy")
+    return any(
+        any(publish.tag in image.trace.text for image in touch.images) if touch.images else touch.platform != "source"
+        for touch in deployments
+    )
 
 
 def _is_release_tag(publish: Publish, scope: Scope) -> bool:
