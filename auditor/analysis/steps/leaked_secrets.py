@@ -109,6 +109,8 @@ _ALL_SECRETS = compile_lazily(r"(?i)\$\{\{ ?toJSON\( ?secrets ?\)")
 _CHAT_HOOK = compile_lazily(r"(?i)(?:SLACK|TEAMS|DISCORD|MATTERMOST|CHAT)\w*HOOK(?!\w*(?:KEY|SECRET|TOKEN))")
 _URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://")
 _NEXT_ASSIGNMENT = compile_lazily(r",(?=[A-Z_]{1,80}=)")
+_VALUE = compile_lazily(r"""(?:\$\{\{[^{}]*\}\}|\$\([^()]*\)|[^\s"'])+""")
+"""One value in a text with several, such as the body of a request."""
 _HOOK = compile_lazily(r"SLACK|TEAMS|DISCORD|HOOK|MATTERMOST|GOOGLE_CHAT|NOTIF|ALERT", re.IGNORECASE)
 _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
@@ -339,7 +341,8 @@ def exposure_type(word: str, words: list[str], index: int, secret: str) -> str:
     )
     if addressed or _CHAT_HOOK.search(secret):
         return "webhook" if _HOOK.search(secret) else "url"
-    values = [value for value in _NEXT_ASSIGNMENT.split(word) if secret in value] or [word]
+    parts = [part for value in _NEXT_ASSIGNMENT.split(word[:MAX_WORD]) for part in _VALUE.findall(value)]
+    values = [part for part in parts if secret in part] or [part for part in parts if "$" in part]
     return "url" if any(map(_URL.search, values)) else "argument"
 
 
