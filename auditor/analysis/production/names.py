@@ -36,7 +36,7 @@ _AMBIGUOUS_WORDS = frozenset(
 )
 """Words of _OTHER_ENVIRONMENTS that are also used in the names of services."""
 _SHARED = frozenset({"all", "base", "bases", "common", "components", "default", "global", "lib", "shared", "templates"})
-_STAGE = frozenset({"stage", "staging", "stg"})
+_STAGE = compile_lazily(r"\b(?:stage|staging|stg|pre ?(?:prd|prod|production))\b")
 _REGION = compile_lazily(
     r"(?i)\d+[a-z]?|(?:eu|us|uk|ap|emea|apac|latam|europe|asia|america|(?:north|south|east|west|central)+)\d*"
 )
@@ -133,7 +133,7 @@ def is_platform_namespace(name: str) -> bool:
 
 def names_stage(name: str) -> bool:
     """Return whether the name indicates staging, and not production."""
-    return not _STAGE.isdisjoint(word.lower() for word in _WORD.findall(name)) and names_other_environment(name)
+    return _STAGE.search(" ".join(_WORD.findall(name)).lower()) is not None and names_other_environment(name)
 
 
 def resembles_production(name: str) -> bool:
