@@ -41,6 +41,10 @@ def list_publishers(use: Use) -> Iterator[Write]:
     else:
         text = f"Accept only a digest for `{name_of(use)}`, and first run `gh attestation verify` with `--source-ref`."
     is_tag = use.input.type == "image" and not use.input.fixed and use.job is not None
+    if use.input.type == "image" and use.job is not None and any(t.tool == "kamal" for t in use.job.touches or ()):
+        is_tag = False  # Kamal cannot deploy a digest, and a waiver does not change the number of people
+        text = f"Let only jobs in the production environment publish `{name_of(use)}`."
+        text += " Store the password of the registry only there, and remove the write access of other workflows."
     fix = use.fix(text, "digests.deploy_by_digest" if is_tag else "")
     action = f"publish{{es}} `{name_of(use)}` from a new branch"
     if use.input.origin != "registry":
