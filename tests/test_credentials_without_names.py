@@ -19,7 +19,7 @@ from tests.test_steps_around_deployments import results
         ({"group": "live", "labels": "self-hosted"}, "self-hosted", "", "pass"),
         ("self-hosted", "ubuntu-24.04", "", "pass"),
         ("ubuntu-latest-8-cores", "ubuntu-latest-8-cores", "", "pass"),
-        ("self-hosted", "self-hosted", "KUBECONFIG", "pass"),
+        ("self-hosted", "self-hosted", "KUBECONFIG", "unknown"),
     ],
 )
 def test_pull_requests_get_the_access_of_a_runner(tmp_path, production, tests, secret, expected):

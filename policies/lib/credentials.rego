@@ -8,6 +8,17 @@ of(job) := credentials if {
 	is_array(credentials)
 } else := []
 
+# The passwords with which a job publishes an image for production.  Undefined if there are none.
+image_keys(id) := keys if {
+	keys := [key |
+		some key in of(input.job[id])
+		[key.indirect, key.used_by] == ["image", id]
+		some image in input.job[id].publishes
+		image.credential == key.name
+	]
+	count(keys) > 0
+}
+
 # A secret that `scope.production.secrets` matches, unless its name shows an ID or another setting.
 is_production_secret(name) if {
 	data.lib.scope.production_secret(name)

@@ -157,10 +157,12 @@ open_to_outsiders contains id if {
 	some id, pipeline in judged
 	is_array(pipeline.starts)
 	some start in pipeline.starts
-	start.event in {
-		"discussion", "discussion_comment", "fork", "issue_comment", "issues", "pull_request_target",
-		"workflow_run",
-	}
+	start.event in outsider_events
+}
+
+outsider_events := {
+	"discussion", "discussion_comment", "fork", "issue_comment", "issues", "pull_request_target",
+	"workflow_run",
 }
 
 # The inputs of a job that people without write access choose and that no reviewer sees: one for each line.

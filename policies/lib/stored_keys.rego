@@ -103,6 +103,10 @@ _limits := {
 	]),
 	"heroku": "Use a token that expires: `heroku authorizations:create --expires-in 2592000`.",
 	"netlify": "Use a Netlify token with an expiration date, of a user who can access only this site.",
+	"registry": concat(" ", [
+		"Log in to the registry with an OIDC role, or with `GITHUB_TOKEN` for `ghcr.io`. Otherwise, use a token",
+		"that expires and can push only this image.",
+	]),
 	"ssh": concat(" ", [
 		"Use short-lived SSH certificates, or a tunnel that accepts OIDC tokens. Otherwise, use a key only for",
 		"this deployment, and limit it with `restrict` in `authorized_keys`.",

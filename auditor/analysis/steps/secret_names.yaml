@@ -58,12 +58,13 @@ platforms:
     words: [AWS]
     logins: ['\.aws/(?:config|credentials)', aws configure]
   azure:
-    tools: [az, azd, func]
+    tools: [az, azd, func, swa]
     variables:
       - 'ARM_(?:ACCESS_KEY|CLIENT_CERTIFICATE|CLIENT_SECRET|SAS_TOKEN)'
       - AZURE_CLIENT_SECRET
       - AZURE_STATIC_WEB_APPS_API_TOKEN
       - PUBLISH_PROFILE
+      - SWA_CLI_DEPLOYMENT_TOKEN
     words: [ARM, 'AZURE\w*']
     logins: ['azd? (?:auth )?login']
   cloudflare:

@@ -15,7 +15,7 @@ from auditor.readers.text.images import split
 
 def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, str]]:
     """Yield each job of a repository that publishes a release, or an image before a production deployment, with the
-    password of the registry. Yield nothing if no production deployment can run an image."""
+    password of the registry. The latter are first. Yield nothing if no production deployment can run an image."""
     before_production = {
         earlier
         for identity, job in jobs.items()
@@ -24,7 +24,8 @@ def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str
     }
     deployed = _list_deployed_names(jobs, scope)
     own = {image.credential for name in before_production & jobs.keys() for image in jobs[name].publishes or ()}
-    for identity, job in jobs.items() if before_production else ():
+    ordered = sorted(jobs.items(), key=lambda item: item[0] not in before_production)
+    for identity, job in ordered if before_production else ():
         is_preview = job.runs_request_code is not False and identity not in before_production
         if is_preview or names_other_environment(job.environment):
             continue

@@ -29,10 +29,13 @@ from auditor.model.facts.settings import StoredNames, StoreLevel, names_id
 from auditor.model.gap import Gap
 from auditor.model.record import group_by
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import join_words
 
 _GITHUB = "GitHub Actions"
 _ADDRESS = compile_lazily(r"(?:(?<=MONGO)|(?<=MONGODB)|(?<=POSTGRES)|(?<=REDIS)|(?<=SQL))_UR[IL](?![A-Z])")
 _STORED_VALUE = compile_lazily(r"\$\{\{\s*(?:secrets|vars)\.[\w-]+\s*\}\}")
+_OF_ONE_RESOURCE = compile_lazily(r"(?i)_(?=[A-F]*\d)(?=\d*[A-F])[0-9A-F]{8,}\b|STATIC_WEB_APPS_API_TOKEN_\w+_\d{8,}\b")
+"""A name that ends with the ID of a resource, as the setup of a platform generates it."""
 
 
 class _Use(Struct, frozen=True):
@@ -69,10 +72,11 @@ def _resolve_repository(
         for use in _list_uses(identity, job, scope):
             uses.setdefault((use.kind, _normalize(use.name, job)), []).append(use)
     direct = {key for key, found in uses.items() if any(use.is_certain and use.authenticates for use in found)}
+    also_for_images: dict[tuple[str, str], list[_Use]] = {}
     for identity, name in list_image_keys(jobs, scope):
-        if (key := ("secret", _normalize(name, jobs[identity]))) not in direct:
-            use = _Use("secret", name, identity, jobs[identity], authenticates=False, indirect="image")
-            uses.setdefault(key, []).append(use)
+        key = ("secret", _normalize(name, jobs[identity]))
+        use = _Use("secret", name, identity, jobs[identity], authenticates=False, indirect="image")
+        (also_for_images if key in direct else uses).setdefault(key, []).append(use)
     for identity, job in jobs.items():
         for use in _list_possible_uses(identity, job, scope):
             uses.setdefault((use.kind, _normalize(use.name, job)), [use])
@@ -83,6 +87,10 @@ def _resolve_repository(
             if candidates[0].has_known_target or _tests_requests(job, pipelines.get(job.pipeline))
             if (credential := _find_credential(identity, job, candidates, jobs, scope, stored)) is not None
         ]
+        for index, item in enumerate(found):  # the value outside of the environment may publish the production image
+            if item.same is None and (pushes := also_for_images.get((item.kind, _normalize(item.name, job)))):
+                other = _find_credential(identity, job, pushes, jobs, scope, stored)
+                found[index] = other if other is not None and other.same and other.used_by != identity else item
         if any(item.same is None for item in found) and _has_no_caller(pipelines.get(job.pipeline)):
             # A caller in another repository has its own secrets and environments.
             found = [item for item in found if item.same or jobs[item.used_by].pipeline == job.pipeline]
@@ -93,7 +101,8 @@ def _resolve_repository(
             reason, hint = _explain_doubt(
                 credential.name, user, job, uses[credential.kind, _normalize(credential.name, job)]
             )
-            reason += " Other credentials of the job may also be those of production." if doubtful[1:] else ""
+            if others := [f"`{item.name}`" for item in doubtful[1:]]:
+                reason += f" Production may also use {join_words(others)}."
             yield build_gap("job.production_credentials.same", identity, credential.at, reason, hint)
 
 
@@ -209,10 +218,24 @@ def _find_credential(
     received = replace(received, authenticates=logins[0].authenticates, indirect=indirect)
     if any(use.identity == identity for use in uses):
         return replace(received, used_by=identity)
-    compared = ((use, _is_same(job, use, received, jobs, scope, stored)) for use in uses)
+    is_per_stage = _has_value_per_stage(uses, jobs)
+    compared = ((use, _is_same(job, use, received, scope, stored, is_per_stage=is_per_stage)) for use in uses)
     results = [(use, same if use.is_certain else None) for use, same in compared if same is not False]
-    use, same = min(results, key=lambda result: (not result[1], bool(result[0].job.environment)), default=(None, False))
-    return None if use is None else replace(received, used_by=use.identity, same=same)
+    if not results:
+        return None
+    use, same = min(
+        results, key=lambda item: (not item[1], item[0].indirect != indirect, bool(item[0].job.environment))
+    )
+    return replace(received, used_by=use.identity, same=same, indirect=use.indirect and indirect)
+
+
+def _has_value_per_stage(uses: list[_Use], jobs: Mapping[str, Job]) -> bool:
+    """Return whether a credential can have a value for each stage: an environment other than those of production uses
+    it too, and its name does not contain the only resource for which it is valid."""
+    production = {"", *(use.job.environment.lower() for use in uses)}
+    return not _OF_ONE_RESOURCE.search(uses[0].name) and any(
+        job.environment.lower() not in production and _find_received(job, uses[0]) for job in jobs.values()
+    )
 
 
 def _find_received(job: Job, use: _Use) -> ProductionCredential | None:
@@ -267,9 +290,10 @@ def _is_same(
     job: Job,
     use: _Use,
     received: ProductionCredential,
-    jobs: Mapping[str, Job],
     scope: Scope,
     stored: Mapping[str, StoredNames],
+    *,
+    is_per_stage: bool,
 ) -> bool | None:
     """Return whether a job receives the same value as the production job. Each environment of GitHub can have its own
     secrets and variables, which replace those of the repository."""
@@ -292,7 +316,4 @@ def _is_same(
         if use.kind == "secret" and names_other_environment(use.name):
             return True
         return None if job.runs_request_code and use.authenticates and not environment else False
-    is_in_other_environment = any(
-        other.environment.lower() not in {"", environment} and _find_received(other, use) for other in jobs.values()
-    )
-    return None if _may_have_other_secrets(job) or is_in_other_environment else True
+    return None if _may_have_other_secrets(job) or is_per_stage else True

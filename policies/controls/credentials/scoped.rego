@@ -23,6 +23,10 @@
 #     must not log in with this credential for another environment. Environments may share other secrets,
 #     such as the key of a map service. A secret with the same name in another GitHub environment is a
 #     different secret. For pull requests, this is unknown if the production job has no environment.
+#   - A job without an environment gets the secret of the repository. The result is unknown if production and
+#     another stage use this name in their environments. It is a failure if the name ends with the ID of a
+#     resource, or if this value publishes the production image.
+#   - All credentials that a job may share with production have one unknown result, for all events of the job.
 #   - In a workflow for pushes with a name such as `test.yml`, jobs that change nothing count as tests. This
 #     does not apply if the workflow changes production.
 #   - Tests before a deployment, or of their own build, must not have the deployment key. This also applies
@@ -83,7 +87,7 @@ import future.keywords.not
 
 subjects contains id if some id, _ in _held
 
-subjects contains id if some id, _ in _shared
+subjects contains _subject(id) if some id, _ in _shared
 
 subjects contains id if some id, _ in _with_all_secrets
 
@@ -100,7 +104,7 @@ failures contains {
 }
 
 failures contains {
-	"subject": id, "message": message, "at": held.credential.at, "absent": absent,
+	"subject": _subject(id), "message": message, "at": held.credential.at, "absent": absent,
 	"fix": data.lib.credentials.withhold(held.job_id, held.job, held.credential),
 } if {
 	some id, held in _shared
@@ -172,6 +176,20 @@ _shared[id] := {"job": job, "job_id": job_id, "credential": credential} if {
 	not _is_own_role(job_id, credential)
 	not _repeats_doubt(job_id, credential)
 	id := concat("#", [job_id, _key(credential)])
+}
+
+# The credentials that a job may share with production have one result, for all events of the job.
+_subject(id) := min(_doubts[_doubt_group[id]]) if {
+	_doubt_group[id]
+} else := id
+
+_doubts[group] contains id if some id, group in _doubt_group
+
+_doubt_group[id] := concat("/", [split(held.job.pipeline, " (")[0], held.job.name]) if {
+	some id, held in _shared
+	held.credential.same == null
+	not _held[id]
+	count(_misuses(held)) > 0
 }
 
 _repeats_doubt(job_id, credential) if {
@@ -260,6 +278,15 @@ _only_holds_key(held) if {
 	held.credential.through != "inherit"
 	[held.job.publishes, held.job.uploads] == [[], []]
 	not data.lib.scope.production_environment(held.job.environment)
+	not _creates_release(held)
+}
+
+# A token for GitHub that pushes to a production branch also creates tags and releases.
+_creates_release(held) if {
+	count(held.job.tag_creations) > 0
+	some touch in input.job[held.credential.used_by].touches
+	some key in touch.access
+	[key.name, key.platform] == [held.credential.name, "github"]
 }
 
 # A registry also stores other files, such as charts. Kamal only logs in for images.
@@ -366,6 +393,19 @@ _does_not_need(held) if {
 	held.job.pipeline in _other_deployments
 	held.job.pipeline != input.job[held.credential.used_by].pipeline
 	count(held.job.publishes) > 0
+}
+
+# The same applies to the other jobs of a pipeline that publishes its own image with this password.
+_does_not_need(held) if {
+	held.credential.indirect == "image"
+	held.job.pipeline in _other_deployments
+	publishers := {id |
+		some id, job in data.lib.pipelines.jobs(held.job.pipeline)
+		some image in job.publishes
+		image.credential == held.credential.name
+	}
+	count(publishers) > 0
+	every id in publishers { not data.lib.credentials.image_keys(id) }
 }
 
 # The job only publishes images for other environments.

@@ -343,3 +343,20 @@ test_an_open_question_leaves_the_need_unknown if {
 	some failure in data.controls.credentials.scoped.failures with input as doc
 	failure.absent == ["job.touches.production"]
 }
+
+test_a_release_needs_only_the_token_for_github if {
+	doc := _with("prod/deploy-prod", {"touches": [{"access": [{"name": "KEY", "platform": "github"}]}]})
+	held := {"job": {"tag_creations": [{}]}, "credential": {"name": "KEY", "used_by": "o/r#prod/deploy-prod"}}
+	data.controls.credentials.scoped._creates_release(held) with input as doc
+	other := object.union(held, {"credential": {"name": "CLOUD_KEY"}})
+	not data.controls.credentials.scoped._creates_release(other) with input as doc
+}
+
+test_a_deployment_of_another_image_does_not_need_the_key_of_the_registry if {
+	touch := {"verb": "deploy", "namespace": "qa", "environment": "", "cluster": ""}
+	deploy := {"pipeline": "o/r#qa", "environment": "", "publishes": [], "touches": [touch]}
+	build := {"pipeline": "o/r#qa", "publishes": [{"credential": "KEY"}]}
+	doc := object.union(data.lib.sample_test.sound, {"job": {"o/r#qa/build": build, "o/r#qa/deploy": deploy}})
+	held := {"job": deploy, "credential": {"name": "KEY", "indirect": "image"}}
+	data.controls.credentials.scoped._does_not_need(held) with input as doc
+}

@@ -17,6 +17,7 @@
 #     cluster uses a kubeconfig.
 #   - The database password of a migration and the token or App key of a push are stored keys too. Jobs that
 #     open a pull request without merging it are not evaluated.
+#   - The control fails if a job only publishes the production image, and uses a stored password for this.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/id-tokens/
 #     description: Identity tokens
@@ -100,11 +101,23 @@ subjects contains id if {
 	touch.verb != "observe"
 }
 
+subjects contains id if some id, _ in _image_keys
+
+failures contains {"subject": id, "message": message, "at": key.at, "fix": fix} if {
+	some id, keys in _image_keys
+	some key in keys
+	fix := data.lib.stored_keys.fix({"name": key.name, "platform": "registry"})
+	message := sprintf("Job `%v` publishes an image for production with the long-lived secret `%v`.", [
+		data.lib.fixes.name(id), key.name,
+	])
+}
+
 failures contains {
 	"subject": id, "message": message, "at": key.at,
 	"fix": advice.fix, "example": advice.example,
 } if {
 	some id in subjects
+	not _image_keys[id]
 	some keys in _keys(input.job[id])
 	key := keys[0]
 	advice := data.lib.stored_keys.advice(id, input.job[id], key)
@@ -133,6 +146,28 @@ failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} 
 		"Register cluster `%v` in gocdnext again, with its own token instead of a kubeconfig.",
 		[job.cluster],
 	)
+}
+
+# If a deployment waits for the job that publishes its image, the releases of other jobs are no such images.
+_image_keys[id] := keys if {
+	some id, keys in _publishers
+	repository := data.lib.scope.repository_of(id)
+	awaited := {other | some other in _awaited; data.lib.scope.repository_of(other) == repository}
+	true in {id in awaited, count(awaited) == 0}
+}
+
+_awaited contains id if {
+	some job in data.lib.jobs.production
+	some id in job.after
+	count(input.job[id].publishes) > 0
+}
+
+_publishers[id] := keys if {
+	some id, job in data.lib.jobs.with_publishes
+	job.production_credentials
+	data.lib.scope.production_repository(id)
+	not data.lib.jobs.production[id]
+	keys := data.lib.credentials.image_keys(id)
 }
 
 _access(touch) := access if {

@@ -85,3 +85,12 @@ test_a_call_gets_no_steps if {
 	key := {"name": "KEY", "platform": "aws"}
 	endswith(data.lib.stored_keys.advice("o/r#a/b", {"unknown_environment": true}, key).fix, "called workflow.")
 }
+
+test_fail_password_that_publishes_the_production_image if {
+	id := "o/r#main/build"
+	key := {"name": "HUB", "indirect": "image", "used_by": id, "at": data.lib.sample_test.at}
+	job := {"publishes": [{"credential": "HUB"}], "production_credentials": [key]}
+	doc := object.union(_deploying({"after": [id], "touches": [_touch("")]}), {"job": {id: job}})
+	messages := _said(doc)
+	"Job `build` publishes an image for production with the long-lived secret `HUB`." in messages
+}

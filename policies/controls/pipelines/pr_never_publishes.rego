@@ -4,7 +4,7 @@
 #   - Packages, Helm charts and releases are artifacts too.
 #   - A secret is a production secret if a step uses it to change production, or if it matches
 #     `scope.production.secrets`. The cloud role of such a step is treated the same way. A pull request must
-#     not use this role, even for `terraform plan`.
+#     not use this role, even for `terraform plan`. `secrets: inherit` passes a production secret too.
 #   - In gocdnext, the plugins `buildx`, `docker` and `kaniko` push images unless `push: "false"` is set.
 #     The control fails for `cache: registry`, because this setting writes to a shared build cache even with
 #     `push: "false"`.
@@ -16,7 +16,8 @@
 #   - The control fails if a job uses any secret in a production environment. Environments whose names
 #     indicate read access, such as `production-plan`, are allowed.
 #   - The control fails if a job has the labels of a self-hosted runner whose access a production job uses.
-#     The result is unknown if one of the two jobs has additional labels.
+#     The result is unknown if one of the two jobs has additional labels. It is also unknown if the production
+#     job uses a key or role on a runner with the label `self-hosted`, because a process can stay there.
 #   - People without write access can trigger `pull_request_target` and `workflow_run`, as well as events for
 #     issues, discussions and comments. The control fails if a privileged job runs code, text or an artifact
 #     from these people. A job is privileged if it has a secret or a token with write access. A job is also
@@ -45,7 +46,7 @@
 #   severity: critical
 #   step: 1
 #   aspects: [design]
-#   subjects: [pipeline.starts, pipeline.product, job.pipeline]
+#   subjects: [pipeline.starts, pipeline.product, job.pipeline, job.inputs.outsiders]
 #   subjects_description: pipelines that run for pull requests, and GitHub Actions jobs that outsiders start
 #   reads:
 #     - job.pipeline
@@ -113,6 +114,15 @@ subjects contains id if {
 subjects contains id if {
 	some id, job in input.job
 	data.lib.pipelines.open_to_outsiders[job.pipeline]
+	not _only_follows_members(job.pipeline)
+}
+
+# No pull request starts the workflows that a pipeline follows.  A fork can add one with such a name, which
+# matters only for the jobs in `_entries`, and for those with a gap in their inputs.
+_only_follows_members(pipeline) if {
+	not data.lib.pipelines.requests[pipeline]
+	events := {start.event | some start in input.pipeline[pipeline].starts}
+	events & data.lib.pipelines.outsider_events == {"workflow_run"}
 }
 
 subjects contains id if some id, _ in _entries
@@ -220,11 +230,11 @@ failures contains {
 	some id, job in data.lib.pipelines.unreviewed
 	some credential in data.lib.credentials.of(job)
 	credential.used_by != id # its change of production is a failure already
-	credential.through != "inherit" # it is unknown which code the called workflow runs
 	not _declared(job, credential.name)
 	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), data.lib.credentials.undecided(credential))
-	message := sprintf("%v has access to %v.%v", [
-		_title(id, job), data.lib.credentials.title(credential), data.lib.credentials.origin(id, credential),
+	message := sprintf("%v %v %v.%v", [
+		_title(id, job), _receives[credential.through == "inherit"], data.lib.credentials.title(credential),
+		data.lib.credentials.origin(id, credential),
 	])
 }
 
@@ -252,7 +262,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	some id, job in data.lib.pipelines.unreviewed
 	data.lib.scope.repository_of(id) == repository
 	not id in users # its change of production is a failure already
-	doubts := _runner_doubts(_labels(job), labels)
+	doubts := array.concat(_runner_doubts(_labels(job), labels), _machine_doubts(users))
 	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), doubts)
 	message := sprintf("%v can run unreviewed code on runner `%v`. Job `%v` changes production from there.", [
 		_title(id, job), concat(", ", input.job[min(users)].runner), regex.replace(min(users), `^[^#]*#`, ""),
@@ -265,9 +275,20 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 
 _production_runners[key] contains id if {
 	some id, job in data.lib.jobs.production
-	job.runner_access == true
+	_exposes_access(job)
 	key := [data.lib.scope.repository_of(id), _labels(job)]
 }
+
+_exposes_access(job) if job.runner_access == true
+
+# A process of an earlier job can read the key or token, unless the machine is new for each job.
+_exposes_access(job) if {
+	"self-hosted" in _labels(job)
+	not "ephemeral" in _labels(job)
+}
+
+# The files do not show whether a machine is new for each job.
+_machine_doubts(users) := ["unread runners" | not true in {input.job[id].runner_access | some id in users}]
 
 _labels(job) := {lower(label) | some label in job.runner}
 
@@ -440,6 +461,8 @@ _without_secret(id, job, name) := sprintf("Remove `%v` from job `%v` and from `e
 ]) if {
 	data.lib.ci.is_github(job)
 } else := sprintf("Remove `%v` from the secrets of job `%v`.", [name, data.lib.fixes.name(id)])
+
+_receives := {true: "passes all secrets to another workflow, including", false: "has access to"}
 
 _uploads := {
 	"package": "publishes a package",

@@ -122,6 +122,7 @@ package_programs:
   - sls
   - sst
   - stylelint
+  - swa
   - tsc
   - turbo
   - typeorm
