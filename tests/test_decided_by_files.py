@@ -121,3 +121,26 @@ def test_a_push_deploys_if_watchtower_runs_the_image(tmp_path, image, status):
     (tmp_path / "docker-compose.yml").write_text(services)
     write(tmp_path, {"image": job(LOGIN, step("docker build -t ghcr.io/my-org/shop:latest --push .", ""))})
     assert statuses(tmp_path) == {"image": status}
+
+
+@pytest.mark.parametrize(
+    ("action", "status"), [("acme/actions/cicd-deploy@v1", "assumed"), ("acme/deployer@v1", "unknown")]
+)
+def test_a_deploy_action_can_deploy_with_a_token_for_github(tmp_path, action, status):
+    write(tmp_path, {"deploy": job(step(action, "GH_AUTH_TOKEN"))})
+    assert statuses(tmp_path) == {"deploy": status}
+
+
+def test_a_test_job_with_a_production_secret_is_a_finding_and_no_question(tmp_path):
+    write(tmp_path, {"deploy": PRODUCTION})
+    write(tmp_path, {"live-tests": job(step("python scripts/prepare.py", "PROD_API_TOKEN"))}, MAIN, "other")
+    assert "duties.production_gated" not in controls(tmp_path, "unknown", "live-tests")
+    assert "credentials.scoped" in controls(tmp_path, "fail", "live-tests#PROD_API_TOKEN")
+
+
+def test_the_payload_of_a_pull_request_has_no_ref(tmp_path):
+    deploy = PRODUCTION | {"if": "github.event.ref == 'refs/heads/main'"}
+    write(tmp_path, {"test": job(step("npm test", "")), "deploy": deploy}, MAIN | {"pull_request": None})
+    results = auditing.audit(tmp_path).results
+    assert {result.status for result in results if result.control == "pipelines.pr_never_publishes"} == {"pass"}
+    assert statuses(tmp_path)["deploy"] != "no"

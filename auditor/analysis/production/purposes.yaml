@@ -14,8 +14,8 @@ other_work: [
   analysis, analyze, announce, approval, assemble, assign, audit, bench, benchmark, brakeman, build, bump, cache,
   changelog, check, checks, codegen, codeql, comment, compile, configure, coverage, cypress, dast, decrypt, dependabot,
   dependencies, deps, describe, description, diff, doctor, download, dry, e2e, envfile, eslint, fetch, fmt, format,
-  generate, get, govulncheck, health, healthcheck, heartbeat, i18n, init, install, issue, issues, jest, label, labeler,
-  lighthouse, lint, list, login, logout, logs, metadata, mirroring, mutation, notification, notifications, notify,
+  generate, get, govulncheck, health, healthcheck, heartbeat, i18n, init, install, issue, issues, jest, jira, label,
+  labeler, lighthouse, lint, list, login, logout, logs, metadata, mirroring, mutation, notification, notifications, notify,
   pack, ping, plan, playwright, pytest, read, readme, renovate, report, rspec, sast, sbom, sca, scan, scanning, semgrep, sentry,
   setup, sign, slack, smoke, snyk, sourcemap, sourcemaps, stale, status, stryker, summary, synth, test, tests,
   translate, translations, triage, trivy, tweet, typecheck, validate, verify, version, vitest, wait, welcome, whoami,
@@ -24,7 +24,7 @@ other_work: [
 
 # Words that name a change without a new version. Controls about deployments do not apply to it.
 maintenance: [
-  backfill, backup, bootstrap, cleaner, cleanup, dbt, destroy, invalidate, migrate, migration,
+  backfill, backup, bootstrap, cleaner, cleanup, dbt, destroy, housekeeping, invalidate, migrate, migration,
   migrations, prune, purge, reindex, restart, restore, rotate, seed, teardown,
 ]
 

@@ -93,15 +93,16 @@ def dismiss_service_jobs(jobs: Sequence[JobSigns], production_credentials: Colle
 
 
 def ask_about_images(jobs: Sequence[JobSigns]) -> None:
-    """Record that one job may push the only images, so that the controls for images apply. A deployment gets only those
-    for signatures and attestations, like a known tool that builds its own image."""
+    """Record that one job may push the only images, so that the controls for images apply. A deployment command gets only
+    those for signatures and attestations, like a known tool that builds its own image."""
     releases = (job.context.actions for job in jobs if not job.is_for_requests)
     if any(actions.publishes or "publishes" in actions.unknown_lists for actions in releases):
         return
     for job in sorted(jobs, key=lambda job: not job.is_unread_deployment):
         if (push := job.possible_push or _find_building_deployment(job)) is not None:
-            is_deployment = job.is_unread_deployment or job.possible_push is None
-            job.context.mark_unknown(("builds.pushes" if is_deployment else "publishes",), push.reason, push.at, push.hint)
+            job.context.mark_unknown(
+                ("publishes" if job.possible_push else "builds.pushes",), push.reason, push.at, push.hint
+            )
             return
 
 

@@ -51,6 +51,8 @@ from auditor.readers.text.regex import compile_lazily
 _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
 _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
 _ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
+_DEPLOY_ACTION = compile_lazily(r"\./\S+/deploy|[\w.-]+/[\w./-]*(?<![a-z])deploy@\S+")
+"""An action whose name ends with the verb. Others only record a deployment on GitHub."""
 _SERVES = compile_lazily(
     r"(?i)inetpub|^iisreset|^(?:Stop|Start|Restart)-(?:WebAppPool|Website|IISSite)"
     rf"|^(?:{'|'.join(sorted(SERVICE_MANAGERS))})(?!.* (?:containerd|docker|mysql|postgres|redis)).* (?:re)?(?:start|load)"
@@ -372,7 +374,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if not is_other_work and (is_named or is_in_deployment or names_production or is_change):
         is_check = _may_check_request(job) and not (is_named or names_production or is_change)
         return UnreadStep(effect, credentials, not (clues.is_possible or is_check))
-    if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
+    is_test = names_other_work(effect.command) or any(map(names_test, job.telling_names))
+    if declared and "other" not in stages_of_name(context.environment) and not is_test:
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):
         return None
@@ -423,7 +426,11 @@ def _rate_without_key(
     )
     if not (secrets or context.actions.touches or job.hands_over) and (is_suggested or is_production_deployment(job)):
         secrets = [_RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
-    is_release = is_named and bool(clues.images) and is_production_deployment(job) and not clues.is_possible
+    is_release = is_named and bool(clues.images) and is_production_deployment(job)
+    is_release = is_release or (
+        job.is_releasing and is_in_deployment and bool(_DEPLOY_ACTION.fullmatch(effect.command))
+    )
+    is_release = is_release and not clues.is_possible
     return UnreadStep(effect, secrets, is_release and context.secrets.issuperset(secrets)) if secrets else None
 
 

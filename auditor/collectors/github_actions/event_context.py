@@ -75,6 +75,10 @@ def _event_value(event: Event, path: tuple[str, ...], repository: str, default_b
     match path:
         case ("action",):
             return event.actions
+        case ("ref",) if event.name == "push":
+            return event.refs
+        case ("ref",) if event.name.startswith("pull_request"):
+            return known(None)
         case ("ref_type",) if event.name == "create":
             return _ref_types(event.refs)
         case ("repository", "owner", "login") if repository:
