@@ -131,13 +131,6 @@ def test_a_deploy_action_can_deploy_with_a_token_for_github(tmp_path, action, st
     assert statuses(tmp_path) == {"deploy": status}
 
 
-def test_a_test_job_with_a_production_secret_is_a_finding_and_no_question(tmp_path):
-    write(tmp_path, {"deploy": PRODUCTION})
-    write(tmp_path, {"live-tests": job(step("python scripts/prepare.py", "PROD_API_TOKEN"))}, MAIN, "other")
-    assert "duties.production_gated" not in controls(tmp_path, "unknown", "live-tests")
-    assert "credentials.scoped" in controls(tmp_path, "fail", "live-tests#PROD_API_TOKEN")
-
-
 def test_the_payload_of_a_pull_request_has_no_ref(tmp_path):
     deploy = PRODUCTION | {"if": "github.event.ref == 'refs/heads/main'"}
     write(tmp_path, {"test": job(step("npm test", "")), "deploy": deploy}, MAIN | {"pull_request": None})

@@ -374,8 +374,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if not is_other_work and (is_named or is_in_deployment or names_production or is_change):
         is_check = _may_check_request(job) and not (is_named or names_production or is_change)
         return UnreadStep(effect, credentials, not (clues.is_possible or is_check))
-    is_test = names_other_work(effect.command) or any(map(names_test, job.telling_names))
-    if declared and "other" not in stages_of_name(context.environment) and not is_test:
+    if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):
         return None

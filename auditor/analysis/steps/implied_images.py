@@ -9,7 +9,6 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment
-from auditor.analysis.steps.commands.script_summaries import read_program
 from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import REGISTRY, Actions, Clues, JobContext
 from auditor.analysis.steps.deployments import assigned_images, image_setting
@@ -317,7 +316,11 @@ def note_script_images(command: Command, context: JobContext) -> None:
         actions.may_have_digest = True
         actions.possible_pushes += [command.at] if has_login else []
         return
-    program = read_program(name, command, context) if has_login and _PARSED.search(name) else None
+    program = None
+    if has_login and _PARSED.search(name):
+        from auditor.analysis.steps.commands.script_summaries import read_program
+
+        program = read_program(name, command, context)
     whole = "\n".join(program or [text])
     if has_login and _IMAGE_TOOL.search(whole) and _PUSH.search(whole):
         actions.possible_pushes.append(command.at)
