@@ -37,6 +37,8 @@ def status(root, steps: list[dict], files: dict[str, str]) -> str:
         ({"package.json": package(migrate="knex migrate:latest", premigrate="knex migrate:rollback")}, "fail"),
         ({"package.json": package(migrate="knex migrate:latest && zork")}, "unknown"),
         ({"package.json": package(migrate="npm run migrate")}, "unknown"),
+        ({"package.json": package(migrate="goose ${DIRECTION:-up}")}, "unknown"),
+        ({"package.json": package(migrate="goose up && psql -c 'DELETE FROM orders'")}, "unknown"),
         ({"package.json": package(migrate="node dist/run.js"), "src/run.ts": LIBRARY}, "pass"),
         ({"package.json": package(migrate="node dist/run.js"), "src/run.ts": LIBRARY + "db.execute(x);"}, "unknown"),
         ({"a/package.json": package(migrate="goose up"), "b/package.json": package(migrate="goose down")}, "unknown"),

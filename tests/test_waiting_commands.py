@@ -54,6 +54,8 @@ def test_the_commands_of_a_deployment_decide_whether_it_waits(tmp_path, steps, s
     ("code", "status"),
     [
         ('new sst.aws.Function("Shop", {});', "pass"),
+        ('await import("@acme/infra/api");', "unknown"),
+        ('const { Service } = sst.aws; new Service("Shop", {});', "unknown"),
         (SERVICE % "", "fail"),
         ("// " + SERVICE % "", "pass"),
         (SERVICE % ", wait: true", "pass"),

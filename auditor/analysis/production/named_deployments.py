@@ -28,7 +28,7 @@ from auditor.readers.text.regex import compile_lazily
 
 _STORAGE = frozenset({"gsutil", "s3", "storage"})
 _FOLDER_COPIES = frozenset({"--recursive", "-r", "rsync", "sync", "upload-batch"})
-_SERVED_FILE = compile_lazily(r"\.(?:css|html?|m?js|pdf|php|png|svg|wasm)$|(?:dist|html|public|site|www)/\*$")
+_SERVED_FILE = compile_lazily(r"\.(?:css|html?|pdf|php|png|svg|wasm)$|(?:dist|html|public|site|www)/\*$")
 _KEEPS_FILES = compile_lazily(r"(?i)invalidat|purge|^put-(?:bucket|object)-")
 _PIPELINE = compile_lazily(
     r"\b(?:builds triggers run|pipelines (?:release create|run)|ssm send-command|start-pipeline-execution)\b"
@@ -148,7 +148,10 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
     is_folder = (
         not _FOLDER_COPIES.isdisjoint(words) or (bool(copy.program) and not has_package)
     ) and copy.tool != "curl"
-    has_pages = copy.tool != "curl" and any(map(_SERVED_FILE.search, words))
+    paths = [
+        word for word in words[1:-1] if "/" in word and not word.startswith(("-", "~/.ssh/")) and "://" not in word
+    ]
+    has_pages = copy.tool != "curl" and any(map(_SERVED_FILE.search, words)) and all(map(_SERVED_FILE.search, paths))
     is_served = is_folder or ((has_pages or _is_within_bucket(words)) and not has_package)
     if is_served and all(any(map(_KEEPS_FILES.search, job.clues(touch.at).arguments)) for touch in later):
         return "deployment"

@@ -1,29 +1,16 @@
-"""Find the unknown actions that only send data to a service with its own key, such as an upload of an API description.
-
-The name of an action describes its work. That of a deployment names a deployment, a publication, or only the platform.
-"""
+"""Find the unknown actions that only send data to a service with its own key, such as an upload of an API description."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection
 
 from auditor.analysis.production.access import is_for_infrastructure
-from auditor.analysis.production.purposes import (
-    find_action_tool,
-    names_database,
-    names_deployment,
-    names_maintenance,
-    names_publication,
-)
+from auditor.analysis.production.purposes import names_database, names_deployment, names_documentation_site
 from auditor.analysis.production.signs import JobSigns
 from auditor.readers.text.regex import compile_lazily
 
 _ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
-_HOSTING = compile_lazily(
-    r"(?i)(?<![a-z])(?:app|apply|bucket|cdn|cloud|exec|functions?|host\w*|pages|push|s3|servers?|site|static|sync|up|web\w*)"
-    r"(?![a-z])"
-)
+_DATA = compile_lazily(r"(?i)(?<![a-z])(?:(?:code)?refs|locales|metrics|openapi|spec|stats)(?![a-z])")
 
 
 def only_uses_service(job: JobSigns, production_credentials: Collection[str]) -> bool:
@@ -46,11 +33,8 @@ def _is_for_systems(secret: str) -> bool:
 
 
 def _describes_other_work(command: str, job: JobSigns) -> bool:
-    """Return whether a command is an action whose name has more than the name of its service, and suggests no change."""
-    if not _ACTION.fullmatch(command) or "/.github/workflows/" in command:
+    """Return whether a command is an action, and its name or that of its job shows that it only sends data."""
+    name = command.partition("@")[0].partition("/")[2]
+    if not _ACTION.fullmatch(command) or "/.github/workflows/" in command or names_deployment(name):
         return False
-    owner, _, name = command.lower().partition("@")[0].partition("/")
-    if _HOSTING.search(name) or any(names(name) for names in (names_deployment, names_maintenance, names_publication)):
-        return False
-    service = " ".join([owner, *job.context.secrets]).lower()
-    return any(word not in service for word in re.split(r"[-_]", find_action_tool(command)))
+    return _DATA.search(name) is not None or any(map(names_documentation_site, [*job.names, *job.pipeline_names]))

@@ -343,7 +343,7 @@ def exposure_type(word: str, words: list[str], index: int, secret: str) -> str:
         return "webhook" if _HOOK.search(secret) else "url"
     parts = [part for value in _NEXT_ASSIGNMENT.split(word[:MAX_WORD]) for part in _VALUE.findall(value)]
     values = [part for part in parts if secret in part] or [part for part in parts if "$" in part]
-    return "url" if any(map(_URL.search, values)) else "argument"
+    return "url" if word.startswith(("http://", "https://")) or any(map(_URL.search, values)) else "argument"
 
 
 def _shorten(command: str, secret: str, exposure: str) -> str:

@@ -96,13 +96,10 @@ def _default_production(chart: Path, unread: Sequence[Path], root: Path, *, is_u
 
 
 def _is_for_self_hosting(chart: Path, root: Path) -> bool:
-    """Return whether a chart is offered to others: it has no values for production, and is listed in Artifact Hub or
-    has values only as an example for its users."""
-    annotations = [key for document in _parse_file(chart / CHART_FILE) for key, _ in document.pairs("annotations")]
+    """Return whether a chart is offered to others: it has a README, and values only as an example for its users."""
     others = [file.name for file in _find_values_files(chart) if file != chart / "values.yaml"]
     has_only_examples = bool(others) and all(map(_EXAMPLE.search, others)) and (chart / "README.md").is_file()
-    is_listed = any(key.startswith("artifacthub.io/") for key in annotations)
-    return (is_listed or has_only_examples) and not find_production_values(chart, root)
+    return has_only_examples and not find_production_values(chart, root)
 
 
 def _is_named_for_testing(chart: Path, root: Path) -> bool:

@@ -139,6 +139,7 @@ class Renderer:
         self.changes_mappings |= _CHANGES_MAPPING.search(expression) is not None
         is_opaque = keyword == "block" or _CHECKSUM.search(expression)
         value = UNKNOWN if is_opaque else functions.evaluate(expression, variables)
+        self._steps += len(value) // 100 if isinstance(value, str) else 0
         if keyword in {"if", "with", "range"}:
             self._write_block(action, value, variables, output)
         elif operator == ":=":

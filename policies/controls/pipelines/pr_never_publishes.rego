@@ -17,7 +17,8 @@
 #     indicate read access, such as `production-plan`, are allowed.
 #   - The control fails if a job has the labels of a self-hosted runner whose access a production job uses.
 #     The result is unknown if one of the two jobs has additional labels. It is also unknown if the production
-#     job uses a key or role on a runner with the label `self-hosted`, because a process can stay there.
+#     job uses a key or role on a runner with the label `self-hosted`, because a pull request can leave a
+#     process there that reads the key.
 #   - People without write access can trigger `pull_request_target` and `workflow_run`, as well as events for
 #     issues, discussions and comments. The control fails if a privileged job runs code, text or an artifact
 #     from these people. A job is privileged if it has a secret or a token with write access. A job is also

@@ -197,7 +197,7 @@ def test_values_files_override_reused_values(tmp_path: Path) -> None:
     ("files", "expected"),
     [
         ({"README.md": "", "values.example.yaml": ""}, "if_deployed"),
-        ({"Chart.yaml": CHART + "annotations: {artifacthub.io/license: MIT}\n"}, "if_deployed"),
+        ({"Chart.yaml": CHART + "annotations: {artifacthub.io/license: MIT}\n"}, None),
         ({"README.md": "", "values.example.yaml": "", "values-prod.yaml": ""}, None),
         ({"README.md": ""}, None),
     ],

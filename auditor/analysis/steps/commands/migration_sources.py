@@ -26,6 +26,7 @@ _FORWARD, _NEUTRAL = _LISTS.words("forward_verbs"), _LISTS.words("neutral_progra
 _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
 _COMPILED = compile_lazily(r"(?:.*/)?(?:build|dist|out)/(.+)\.([cm]?)js")
 _REVERTS = compile_lazily(r"(?i)(?<![a-z])(?:down|drop|reset|revert|rollback|truncate|undo)(?![a-z])")
+_DEFAULT = compile_lazily(r"""\$\{[A-Za-z_]\w*:?[-=]["']?([\w:-]+)""")
 _DOCKERFILE = compile_lazily(r"(?i)(?:^|/)[^/]*(?:docker|container)file(?![^/]*\.(?:dockerignore|md)$)[^/]*$")
 _STAGE = compile_lazily(r"(?im)^FROM[ \t]+(?:--\S+[ \t]+)*(\S+)(?:[ \t]+AS[ \t]+(\S+))?")
 _START = compile_lazily(r"(?im)^(CMD|ENTRYPOINT)[ \t]+(.+)")
@@ -77,6 +78,12 @@ def _read_start(stage: str) -> str:
     return shlex.join(word for each in values for word in (json.loads(each) if each[:1] == "[" else ["sh", "-c", each]))
 
 
+def _check_defaults(text: str) -> None:
+    """Raise ValueError if the direction is the default of a variable, which the server or container can set."""
+    if not _FORWARD.isdisjoint(_DEFAULT.findall(text)):
+        raise ValueError(text)
+
+
 class _Sources:
     """Follows the scripts and tasks of one migration. It records nothing in the job."""
 
@@ -84,6 +91,7 @@ class _Sources:
         """`folder`: its scripts can be called by their names alone, as in an image."""
         self._client = replace(client, conditional=False, on_failure=set(), files={})
         self._job, self._context, self._folder = context.actions, replace(context, actions=Actions()), folder
+        self._texts = list[str]()
 
     def read(self, text: str) -> str | None:
         """Return the subcommands that a shell command runs. A branch that reverts makes them unknown."""
@@ -91,6 +99,7 @@ class _Sources:
         actions.evaluated_commands = self._job.evaluated_commands
         try:
             verbs = self._read_script(text, "", 0)
+            _check_defaults("\n".join(self._texts))
         except (Unreadable, ValueError, RecursionError):
             verbs = [None]
         self._job.evaluated_commands = actions.evaluated_commands
@@ -106,12 +115,15 @@ class _Sources:
 
     def _find_script(self, path: str, *_: object) -> Script | None:
         found = self._find([path])
-        return self._context.workspace.script(found) if found else None
+        script = self._context.workspace.script(found) if found else None
+        self._texts += [script.text] if script is not None else []
+        return script
 
     def _read_script(self, text: str, folder: str, level: int) -> list[str | None]:
         if level > _MAX_LEVELS:
             return [None]
         verbs = list[str | None]()
+        self._texts.append(text)
         for command in nested.evaluate_script(self._client, text, self._context, self._find_script):
             found = self._read_command(command, folder, level)
             is_forward = all(_FORWARD.issuperset((each or "").split()) for each in found)
@@ -129,6 +141,8 @@ class _Sources:
         if command.name in migrations.CLIENTS and _REVERTS.search(" ".join([*command.words, command.stdin])):
             return [None]
         if migrations.record_migration(command, self._context) and (touches or migrations.only_migrates(command.name)):
+            if not touches and command.name in migrations.CLIENTS:  # its SQL was not understood
+                return [None]
             return [touch.command for touch in touches]
         if path := tasks.find_script_path(command):
             found_path = self._find_source(path, folder)

@@ -188,6 +188,8 @@ def find_waiting(commands: list[Command], *, serves_files: bool = True) -> Liter
 def _keeps_processes(command: Command) -> bool:
     """Return whether a command only reads or writes files, or leaves the waiting to Dokku."""
     is_reading = server_effects.starts_nothing(command) and command.name not in HTTP_CLIENTS
+    if command.name == "awk" and "system" in " ".join(command.words):
+        return False
     return is_reading or server_effects.only_writes_files(command) or dokku.keeps_checks(command)
 
 

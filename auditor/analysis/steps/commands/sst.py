@@ -14,6 +14,8 @@ _CONFIGURATION = compile_lazily(r"(?:^|/)sst\.config\.[cm]?[jt]s$")
 _IMPORT = compile_lazily(r"""(?:from |import ?\(?|readdir\w*\()\s{0,20}["'`](\.{1,2}/[\w./-]*)""")
 _COMMENT = compile_lazily(r"(?m)^[ \t]*(?://|/?\*).*")
 _SERVICE = compile_lazily(r"(?:\baws\.Service(?:\.v1)?|\.addService)\(")
+_HIDDEN_SERVICE = compile_lazily(r"""\bService\(|(?:from |import ?\(?)["'`][@~#](?!aws-|pulumi/|types/)""")
+"""A service under another name, or an import from another package of the repository, which can contain one."""
 _WAIT = compile_lazily(r"(?m)(?<![\w.])wait(?:ForSteadyState)?(?: ?: ?([^,}\n]+)|,)")
 
 
@@ -26,7 +28,7 @@ def find_waiting(context: JobContext) -> Literal["", "deployment", "unknown"]:
     services = [part for text in texts for part in _SERVICE.split(text)[1:]]
     values = [{value.strip() for value in _WAIT.findall(_cut_arguments(part))} for part in services]
     if all(each == {"true"} for each in values):
-        return "deployment"
+        return "unknown" if any(_HIDDEN_SERVICE.search(_SERVICE.sub("", text)) for text in texts) else "deployment"
     has_shared_setting = sum(len(_WAIT.findall(text)) for text in texts) > sum(map(len, values))
     return "" if {"false"} in values or (set() in values and not has_shared_setting) else "unknown"
 
