@@ -246,8 +246,7 @@ def _without_rendering(
     """Return what the templates of a chart decide although it cannot be rendered."""
     from auditor.collectors.helm.outline import outline_chart
 
-    lacks_values = failed.error is not None and failed.error.lacks_values
-    outline = outline_chart(spec, folder, context, lacks_values=lacks_values)
+    outline = outline_chart(spec, folder, context, lacks_values=failed.error is not None and failed.error.lacks_values)
     if outline is None:
         return failed
     if outline.kinds and outline.kinds <= KINDS_WITHOUT_PODS and not outline.has_other_products:
@@ -269,8 +268,12 @@ def _without_rendering(
     result = replace(result, may_have_rollouts=not outline.kinds.isdisjoint(rollouts.OBJECTS))
     if not outline.kinds or not outline.kinds.isdisjoint({"Rollout", "Canary"}):
         return result
-    if lacks_values and all(_is_third_party(item.images, outline.owner) for item in outline.workloads):
-        return result  # the missing values can replace the default images
+    if (
+        spec.values
+        and outline.workloads
+        and all(_is_third_party(item.images, outline.owner) for item in outline.workloads)
+    ):
+        return result  # unknown values can replace the default images
     return replace(result, objects=workloads, switches=[], needs=[], may_have_deployments=outline.may_have_deployments)
 
 
