@@ -147,3 +147,20 @@ def test_the_model_of_the_table_is_the_best_evidence(collect, field, expected):
     code = {"app/a.ts": "sendMail(user)", "app/user.entity.ts": f"class User {{ {field}: string }}"}
     facts, _ = collect({**FILES, **code, "releases.yaml": f"v1: [migrations/1_a.sql, {', '.join(code)}]\n"})
     assert facts["o/r/migrations/2_b.sql#drop users.mail"].used_by == expected
+
+
+@pytest.mark.parametrize(
+    ("column", "code", "is_unused"),
+    [
+        ("bio_fr", "class UserOptions(TranslationOptions):\n    fields = ('name', 'bio')", False),
+        ("bio_pt_br", "class UserOptions(TranslationOptions):\n    fields = [\n'bio',\n]", False),
+        ("bio_fr", "class UserOptions(TranslationOptions):\n    fields = ('name',)", True),
+        ("bio_fr", "class UserForm(Form):\n    fields = ('bio',)", True),
+        ("fee_currency", "class User(Base):\n    fee = MoneyField()", False),
+        ("fee_currency", "class User(Base):\n    fee = DecimalField()", True),
+    ],
+)
+def test_a_generated_column_is_used_with_its_field(collect, column, code, is_unused):
+    files = {path: text.replace("mail", column) for path, text in FILES.items()}
+    facts, _ = collect({**files, "app/a.py": code})
+    assert facts[f"o/r/migrations/2_b.sql#drop users.{column}"].unused == is_unused

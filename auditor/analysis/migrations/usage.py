@@ -12,6 +12,7 @@ from auditor.analysis.migrations.code_files import EXCLUDED_FOLDERS, code_in, is
 from auditor.analysis.migrations.comparing import Loss
 from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.finding import was_migration
+from auditor.analysis.migrations.generated_columns import GeneratedColumn
 from auditor.analysis.migrations.keywords import without_keyword
 from auditor.analysis.migrations.model_declarations import (
     DECLARE,
@@ -249,6 +250,7 @@ class _SearchTarget:
         self.name = _Name(_separate_words(self.column, step)) if self.column else self.table
         self.whole = _all_columns_pattern(table) if self.column else None
         self.model = table if self.column and loss.done.step.file.endswith(".rb") else ""
+        self.generated = GeneratedColumn(self.column)
         self.owner = owner
         self.others: list[_Name] = []
         self.relations: set[str] = set()
@@ -303,6 +305,8 @@ class _SearchTarget:
             if self.name.occurs_in(ignored, _flat(ignored)):
                 return self.name.occurs_in(text, flat)
         if not self.column and self._has_model(text, flat):
+            return True
+        if self.generated.is_declared_in(text):
             return True
         if self.name.occurs_in(text, flat) or (self.model and _is_model(self.model, text)):
             return True
