@@ -133,3 +133,17 @@ def test_only_the_pulled_branch_of_a_trigger_is_deployed(tmp_path):
     workflow = ("{push: {branches: [main, develop]}}", 'ssh a@b "git pull origin develop; docker compose up -d"')
     context = read_context(tmp_path, [workflow], WORKFLOW.replace("steps:", "environment: production, steps:"))
     assert [context.deploys_each_merge("my-org/shop", name) for name in ("main", "develop")] == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("vercel deploy --prod", None),
+        ("docker build -t r/a:${{ github.sha }} . && docker push r/a:${{ github.sha }} && " + DEPLOY, None),
+        ("vercel deploy --prod && git tag v1.2.3 && git push origin v1.2.3", False),
+        ("ls'}, {uses: actions/checkout@v4, with: {ref: '${{ inputs.tag }}'}}, {run: 'vercel deploy --prod", False),
+    ],
+)
+def test_a_manual_run_possibly_deploys_the_branch(tmp_path, script, expected):
+    context = read_context(tmp_path, [("{workflow_dispatch: {inputs: {tag: {type: string}}}}", script)])
+    assert context.deploys_each_merge("my-org/shop", "main") is expected

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.production.purposes import names_documentation
-from auditor.evidence.compressed import candidates
+from auditor.evidence.compressed import candidates, with_entries
 from auditor.evidence.context import DeployedMerges
 from auditor.model.configuration import Scope
 from auditor.model.facts.pipelines import Job, Pipeline, Start
@@ -35,6 +35,7 @@ def find_deployed_merges(
             senders.setdefault(job.pipeline.partition("#")[0], []).append(job)
     merges = _find_possible_merges(pipelines, jobs, senders, by_repository, read or by_repository)
     by_tag: dict[str, list[DeployedMerges]] = {}
+    builders, versioned = _find_commit_builders(jobs), _find_versioned_pipelines(jobs)
     for _, job in candidates(jobs, "verb", *_VERBS):
         deployments = [
             touch
@@ -43,6 +44,9 @@ def find_deployed_merges(
         ]
         if not deployments or job.pipeline not in pipelines:
             continue
+        has_own_code = job.pipeline in builders or any(
+            each.builds_image or each.platform == "source" for each in deployments
+        )
         repository = job.pipeline.partition("#")[0]
         starts = _list_starts(job, by_repository[repository], pipelines)
         for sender in senders.get(repository, ()):
@@ -60,7 +64,27 @@ def find_deployed_merges(
             paths = [path for path in start.paths or () if not path.startswith(("!", ".github/"))]
             if start.cause == "push" and (is_certain or not all(map(names_documentation, paths))):
                 merges.setdefault(repository, []).append(_select_merges(job, start, is_certain=is_certain))
+            elif start.cause in {"manual", "schedule"} and has_own_code and job.pipeline not in versioned:
+                merges.setdefault(repository, []).append(_select_merges(job, start, is_certain=False))
     return merges | {name: found if all(push.tags for push in found) else [] for name, found in by_tag.items()}
+
+
+def _find_commit_builders(jobs: Mapping[str, Job]) -> set[str]:
+    """Return the pipelines that build an image and name it after the commit."""
+    return {
+        job.pipeline
+        for _, job in candidates(jobs, "tag_kind", "commit")
+        if any(image.by == "build" and image.tag_kind == "commit" for image in job.publishes or ())
+    }
+
+
+def _find_versioned_pipelines(jobs: Mapping[str, Job]) -> set[str]:
+    """Return the pipelines that create a Git tag, or check out a version that a person selects."""
+    return {job.pipeline for _, job in with_entries(jobs, "tag_creations") if job.tag_creations} | {
+        job.pipeline
+        for _, job in candidates(jobs, "origin", "starter")
+        if any(item.type == "code" and item.origin == "starter" for item in job.inputs or ())
+    }
 
 
 def _select_merges(job: Job, start: Start, *, is_certain: bool) -> DeployedMerges:

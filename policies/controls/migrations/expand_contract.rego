@@ -5,6 +5,7 @@
 #     search covers all files of the repository except migrations.
 #   - A query such as `SELECT *` counts as a use of every column. The same applies to an `INSERT` that lists
 #     no columns, and to a Rails model without `ignored_columns`.
+#   - A field also uses the columns that a known library generates from it, such as `title_fr` from `title`.
 #   - The search is not conclusive if other repositories use the database or contain the code. A comment must
 #     then name the migration that added the replacement: `-- contract-of: 003_add_email.sql`.
 #   - In a Liquibase changelog, the comment or label names the ID of the changeset that added the replacement.
@@ -31,6 +32,7 @@
 #   - If no tag contains a version, tags that name a commit, a build or a deployment count as releases.
 #     Without such tags, a change counts as released if it reached the default branch before the audit period.
 #     The same applies if the branch was then two years ahead of the last version, and no tag is deployed.
+#     Three months are enough if a manual or scheduled run deploys its own commit.
 #   - The control skips changes that were released before the audit period, and the report shows their number.
 #     To evaluate them, set the parameter `older` to true.
 #   - The result is unknown in a shallow clone, and for SQL that is dynamic or cannot be parsed. It is also
