@@ -23,7 +23,7 @@ from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import ProductionCredential
+from auditor.model.facts.actions import Credential, ProductionCredential
 from auditor.model.facts.pipelines import Job, Pipeline
 from auditor.model.facts.settings import StoredNames, StoreLevel, names_id
 from auditor.model.gap import Gap
@@ -155,7 +155,8 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
             if touch.commits[0].way == "push" and touch.credential.upper() not in {"", "GITHUB_TOKEN"}:
                 yield _Use("secret", touch.credential, identity, job, authenticates=False)
         elif isinstance(touch.access, list):
-            for credential in (item for item in touch.access if item.name not in ignored):
+            skipped = ignored | _list_other_stage_roles(touch.access)
+            for credential in (item for item in touch.access if item.name not in skipped):
                 if credential.kind == "secret" and credential.name in unused:
                     continue
                 if credential.platform == POSSIBLE_KEY:
@@ -193,6 +194,13 @@ def _list_other_stage_twins(secrets: list[str]) -> set[str]:
     others = list(filter(names_other_environment, secrets))
     production = {stem(name) for name in secrets if others and names_production(name)}
     return {name for name in others if stem(name) in production}
+
+
+def _list_other_stage_roles(access: list[Credential]) -> set[str]:
+    """Return the roles for other stages that a login selects instead of the production role, such as by an input."""
+    roles = [item for item in access if item.kind == "role"]
+    logins = {role.at for role in roles if not names_other_environment(role.name)}
+    return {role.name for role in roles if role.at in logins and names_other_environment(role.name)}
 
 
 def _list_database_names(secrets: list[str]) -> set[str]:

@@ -10,7 +10,8 @@ from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions
-from auditor.analysis.steps.leaked_secrets import is_chat_webhook
+from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
+from auditor.analysis.steps.leaked_secrets import is_chat_webhook, may_be_identifier
 from auditor.analysis.steps.secret_names import (
     HOSTS,
     names_database_login,
@@ -29,7 +30,7 @@ from auditor.collectors.github_actions.lookup import MAX_LEVELS as MAX_LOOKUP_LE
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.workflow import Action, Job, Step, local_path
-from auditor.model.facts.actions import Secret
+from auditor.model.facts.actions import Secret, Touch
 from auditor.readers.github_expressions import (
     Anything,
     ExpressionError,
@@ -56,6 +57,9 @@ _STEP_OUTPUT = compile_lazily(r"steps\.([\w-]+)\.outputs\.([\w-]+)")
 _PLAIN_VALUE = compile_lazily(r"\$\{\{\s*needs\.[\w.-]+\s*\}\}|[^$]+")
 """The output of a job, or a literal."""
 _ENCODES = compile_lazily(r"\|\s*base64\b(?!\s+--?[dD])")
+_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}", re.DOTALL)
+_FOR_MANY_PLATFORMS = frozenset({"alchemy", "docker", "nx", "pulumi", "serverless", "sst", "terraform", "turbo"})
+"""Tools with a key of their own, which also read the keys of the platforms that they change."""
 _WHOLE_CONTEXT = compile_lazily(r"\$\{\{[^}]*toJSON\(\s*secrets\s*\)", re.IGNORECASE)
 
 
@@ -63,11 +67,14 @@ def list_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Action 
     """Return the secrets in the texts of a job, its workflow's `env` and its composite actions. `lookups`: the variants
     of the job. Steps that never run for its events receive nothing."""
     secrets: dict[str, Secret] = {}
+    values: set[str] = set()
     for text, lookup in _texts_with_secrets(lookups, find_action):
         for name in find_secrets(text.text, lookup):
             if _NAME.fullmatch(name):
                 secrets.setdefault(name, Secret(name=name, renamed=_is_renamed(name, lookup) or UNSET, at=text.at))
-    if settings := set(filter(has_setting_noun, secrets)):
+                if name not in values and not _is_part_of_name(name, text.text, lookup):
+                    values.add(name)
+    if settings := {name for name in secrets if name not in values or has_setting_noun(name)}:
         settings.difference_update(*map(_list_keys, lookups))
     settings.update(filter(is_chat_webhook, secrets))
     if any("IDENTITY_PROVIDER" in name for name in secrets):
@@ -75,6 +82,14 @@ def list_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Action 
     if secrets and any(is_browser_variable(key) for table in _list_tables(lookups[0]) for key in table):
         settings.update(filter(may_be_browser_value, _list_only_in(lookups, is_browser_variable)))
     return [replace(secret, setting=True) if name in settings else secret for name, secret in secrets.items()]
+
+
+def _is_part_of_name(secret: str, text: str, lookup: Lookup) -> bool:
+    """Return whether a text uses a secret only in names and addresses, such as for the account in an ARN."""
+    if not may_be_identifier(secret):
+        return False
+    marked = _EXPRESSION.sub(lambda found: VALUE if secret in find_secrets(found[0], lookup) else OTHER_VALUE, text)
+    return is_only_identifier(marked.split())
 
 
 def _list_accounts(lookup: Lookup) -> Iterator[str]:
@@ -236,7 +251,8 @@ def mark_unused_secrets(
     may_read = any(touch.tool != "curl" or actions.unknown_effects for touch in actions.touches)
     if not secrets or not inherited or actions.tag_creations or actions.dispatches:
         return secrets
-    platforms = {platform_of_tool(touch.tool) for touch in actions.touches}
+    others = [touch for touch in actions.touches if not _has_own_key(touch, lookup)]
+    platforms = {platform_of_tool(touch.tool) for touch in others}
     if may_read and not platforms <= HOSTS:
         return secrets
     texts = [text.text for text in _own_texts(lookup.node.job, find_action)]
@@ -244,7 +260,7 @@ def mark_unused_secrets(
     words = {word.upper() for text in texts for word in re.findall(r"\w+", text)}
     if may_read:
         unused = {host for host in HOSTS - platforms if not any(host.upper() in word for word in words)}
-        words.update(name.upper() for name in inherited if platform_of_variable(name) not in unused)
+        words.update(name.upper() for name, text in inherited.items() if _find_platform(name, text) not in unused)
     elif actions.publishes or actions.uploads or any(build.pushes for build in actions.builds):
         steps = (step for job in lookup.node.workflow.jobs.values() for step in job.steps)
         inputs = " ".join(text.text for step in steps for text in step.inputs.values()).upper()
@@ -253,6 +269,19 @@ def mark_unused_secrets(
     texts += [text.text for variable, text in inherited.items() if variable.upper() in words or variable == "*"]
     used = {name for text in texts for name in find_secrets(text, lookup)}
     return [replace(secret, named=secret.name in used) for secret in secrets]
+
+
+def _has_own_key(touch: Touch, lookup: Lookup) -> bool:
+    """Return whether the client of another hosting platform uploads code with a key that is named after it."""
+    if touch.platform != "source" or platform_of_tool(touch.tool) or touch.tool in _FOR_MANY_PLATFORMS:
+        return False
+    prefix = re.split(r"\W", touch.tool.upper())[0] + "_"
+    return any(key.startswith(prefix) and names_key(key) for table in _list_tables(lookup) for key in table)
+
+
+def _find_platform(variable: str, value: Text) -> str:
+    """Return the platform whose key a variable contains, by its name or that of its secret. "" if neither shows one."""
+    return next(filter(None, map(platform_of_variable, (variable, *secret_names(value.text)))), "")
 
 
 def secret_names(text: str) -> Iterator[str]:

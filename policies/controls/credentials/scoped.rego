@@ -15,6 +15,7 @@
 #   - The token of a secret manager counts as a key if its values can reach such a step. The password that
 #     publishes an image for production is a production credential too.
 #   - Pipelines for other environments must not push their images or manifests with a production credential.
+#     The same applies to jobs that only deployments to other environments wait for.
 #   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
 #     secret are unknown, unless its name shows production, a deployment or a platform. If jobs for pull
 #     requests receive it, only the first of them has such a result.
@@ -265,10 +266,19 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	not held.job.pipeline in _changing_production
 } else := {"text": "changes production with another credential, but also inherits", "absent": []} if {
 	data.lib.jobs.production[held.job_id]
-	held.job.unread == []
+	is_array(held.job.unread)
+	every step in held.job.unread { _ignores_inherited_keys(held.job, step) }
 	held.credential.through == "workflow"
 	held.credential.authenticates == true
 	held.credential.used_by != held.job_id
+}
+
+# The command that deploys. The collector has checked which keys its tool reads.
+_ignores_inherited_keys(job, step) if step.at in {touch.at | some touch in job.touches}
+
+# The job mentions neither the key nor its platform, so it installs packages and runs actions for another purpose.
+_ignores_inherited_keys(_, step) if {
+	regex.match(`^((bun|npm|pnpm|yarn) (ci|install)( -[a-z=-]+)*|[A-Za-z0-9-]+/[A-Za-z0-9_./-]+@[!-~]+)$`, step.command)
 }
 
 _changing_production contains job.pipeline if some job in data.lib.jobs.production
@@ -380,6 +390,20 @@ _does_not_need(held) if {
 	held.credential.authenticates == true
 	not data.lib.scope.production_environment(held.job.environment)
 	held.job.pipeline in _other_deployments
+}
+
+# In a pipeline for several environments, the job publishes an image that only other environments wait for.
+_does_not_need(held) if {
+	held.credential.authenticates == true
+	not data.lib.scope.production_environment(held.job.environment)
+	count(held.job.publishes) > 0
+	later := {id | some id, job in data.lib.pipelines.jobs(held.job.pipeline); held.job_id in _earlier(job)}
+	every id in later { not _may_change_production(id) }
+	not data.lib.credentials.image_keys(held.job_id)
+	some id in later
+	some touch in input.job[id].touches
+	touch.verb == "deploy"
+	not _concerns(touch)
 }
 
 # The password of a registry can also replace the production image.

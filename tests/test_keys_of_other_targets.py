@@ -1,0 +1,66 @@
+"""Credentials of jobs that work for another platform or environment."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.test_ordinary_deployments import messages
+from tests.test_production_jobs import MAIN, job, step, write
+
+CONTROL = "credentials.scoped"
+
+
+@pytest.mark.parametrize(
+    ("command", "key", "fails"),
+    [
+        ("railway up", "RAILWAY_TOKEN", True),
+        ("npm ci\nrailway up", "RAILWAY_TOKEN", True),
+        ("railway up\nturbo run build --token $TURBO_TOKEN", "RAILWAY_TOKEN", False),
+        ("pulumi up --stack prod", "PULUMI_ACCESS_TOKEN", False),
+    ],
+)
+def test_a_client_with_its_own_key_does_not_need_an_inherited_one(tmp_path, command, key, fails):
+    site = step("vercel deploy --prod --token ${{ secrets.VERCEL_TOKEN }}", "")
+    jobs = {"site": job(site), "api": job(step(command, key))}
+    write(tmp_path, jobs, file="production")
+    workflow = {"on": MAIN, "env": {"TURBO_TOKEN": "${{ secrets.VERCEL_TOKEN }}"}, "jobs": jobs}
+    (tmp_path / ".github/workflows/production.yml").write_text(json.dumps(workflow, indent=1))
+    assert ("also inherits the secret `VERCEL_TOKEN`" in messages(tmp_path, CONTROL)) == fails
+
+
+@pytest.mark.parametrize(("needs", "fails"), [([], True), (["image"], False)])
+def test_an_image_only_for_staging_needs_its_own_key(tmp_path, needs, fails):
+    key = "AWS_SECRET_ACCESS_KEY"
+    push = "aws ecr get-login-password | docker login --password-stdin r.example\ndocker build -t r.example/a:1 .\n"
+    deploy = "aws ecs update-service --cluster %s --service web --force-new-deployment"
+    jobs = {
+        "image": job(step(push + "docker push r.example/a:1", key)),
+        "staging": job(step(deploy % "staging", key), needs=["image"]),
+        "production": job(step(deploy % "production", key), needs=needs),
+    }
+    write(tmp_path, jobs)
+    assert ("Job `image`" in messages(tmp_path, CONTROL)) == fails
+
+
+def login(role: str) -> dict:
+    inputs = {"role-to-assume": f"arn:aws:iam::${{{{ secrets.PROD_ACCOUNT }}}}:role/{role}"}
+    return {"uses": "aws-actions/configure-aws-credentials@v4", "with": inputs}
+
+
+@pytest.mark.parametrize(("role", "fails"), [("shop-sandbox", False), ("shop-prod", True)])
+def test_only_the_role_that_an_input_selects_for_production_counts(tmp_path, role, fails):
+    oidc = {"permissions": {"id-token": "write"}}
+    selected = login("shop-${{ inputs.env == 'prod' && 'prod' || 'sandbox' }}")
+    deploy = job(selected, step("aws s3 sync dist s3://shop-${{ inputs.env }}", ""), **oidc)
+    inputs = {"env": {"type": "choice", "options": ["stage", "prod"]}}
+    write(tmp_path, {"deploy": deploy}, {"workflow_dispatch": {"inputs": inputs}})
+    write(tmp_path, {"test": job(login(role), step("npm test", ""), **oidc)}, "pull_request", "ci")
+    assert ("Job `test`" in messages(tmp_path, CONTROL)) == fails
+
+
+@pytest.mark.parametrize(("command", "fails"), [("npm test", False), ("./check ${{ secrets.PROD_ACCOUNT }}", True)])
+def test_the_account_in_an_arn_is_a_setting(tmp_path, command, fails):
+    write(tmp_path, {"test": job(login("reader"), step(command, ""))}, "pull_request")
+    assert ("PROD_ACCOUNT" in messages(tmp_path, CONTROL)) == fails
