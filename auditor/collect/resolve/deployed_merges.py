@@ -79,11 +79,11 @@ def _find_commit_builders(jobs: Mapping[str, Job]) -> set[str]:
 
 
 def _find_versioned_pipelines(jobs: Mapping[str, Job]) -> set[str]:
-    """Return the pipelines that create a Git tag, or check out a version that a person selects."""
+    """Return the pipelines that create a Git tag, or may check out a version that a person selects."""
     return {job.pipeline for _, job in with_entries(jobs, "tag_creations") if job.tag_creations} | {
         job.pipeline
-        for _, job in candidates(jobs, "origin", "starter")
-        if any(item.type == "code" and item.origin == "starter" for item in job.inputs or ())
+        for _, job in candidates(jobs, "type", "code")
+        if any(item.type == "code" and item.origin in {"starter", "unknown"} for item in job.inputs or ())
     }
 
 

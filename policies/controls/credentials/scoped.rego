@@ -419,7 +419,7 @@ _does_not_need(held) if {
 	count(held.job.publishes) > 0
 }
 
-# The same applies to the other jobs of a pipeline that publishes its own image with this password.
+# The same applies to the other jobs of a pipeline that publishes a separate image with this password.
 _does_not_need(held) if {
 	held.credential.indirect == "image"
 	held.job.pipeline in _other_deployments
