@@ -390,6 +390,18 @@ def find_images(command: Command, words: list[str], target: Target, context: Job
     return [setting for setting in settings if setting is not None]
 
 
+def deploys_schedule(command: Command, context: JobContext) -> bool:
+    """Return whether a command deploys a stack of CloudFormation whose code runs only on a schedule."""
+    if command.name != "sam" and not (command.name == "aws" and "cloudformation" in command.words):
+        return False
+    from auditor.analysis.steps.cloudformation import runs_only_on_schedule
+
+    names = _SAM_TEMPLATE | {"--template-body"}
+    path = options.parse(command.words, names).last(*sorted(names)).removeprefix("file://")
+    paths = [path] if path or command.name != "sam" else ["template.yaml", "template.yml"]
+    return any(runs_only_on_schedule(each, command, context) for each in paths)
+
+
 def _list_parameters(command: Command) -> list[tuple[str, str, str]]:
     """Return the name, value and argument of each parameter of a template, also from a file that `jq` writes."""
     parameters = []

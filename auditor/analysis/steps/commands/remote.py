@@ -231,6 +231,8 @@ def cloud(command: Command, context: JobContext) -> None:
     if verb:
         _note_service(command, verb, words, context)
         cluster = arguments.last("--cluster", "--project", "--resource-group", "-g")
+        images = images or platforms.find_images(command, words, known, context) if verb == "deploy" else []
+        platform = "task" if images and platforms.deploys_schedule(command, context) else known.platform
         record_touch(
             context,
             command.at,
@@ -239,9 +241,9 @@ def cloud(command: Command, context: JobContext) -> None:
             environment=environment,
             cluster=cluster or context.actions.current.get("cluster", ""),
             credentials=cloud_credentials(command, context),
-            images=images or platforms.find_images(command, words, known, context) if verb == "deploy" else [],
+            images=images,
             name=indirect_migrations.find_cloud_job(command) if verb == "deploy" else "",
-            platform=known.platform if verb == "deploy" else UNSET,
+            platform=platform if verb == "deploy" else UNSET,
             builds_image=verb == "deploy" and platforms.builds_image(command.name, command.words, command.at, context),
             waits=known.waiting(command.words) if verb == "deploy" else "deployment" if is_waiter else "",
             why=command.weakness if is_waiter else command.why if verb == "deploy" and not command.fails else "",

@@ -24,13 +24,15 @@ from auditor.analysis.steps.deployments import (
 from auditor.analysis.steps.leaked_secrets import record_arguments
 from auditor.analysis.steps.manifests import templates_run_no_pods
 from auditor.collectors.github_actions.known_actions.running import build_arguments, record_script, run_commands
-from auditor.collectors.github_actions.known_actions.step import ActionStep
+from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
 from auditor.model.facts.actions import Check, ImageSetting
 from auditor.model.place import At
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
 _VARIABLE = compile_lazily(r"\$(?:(\w+)|\{(\w+)\})")
+_OVERRIDE = compile_lazily(r"(?m)^(\w+): +")
+_PARAMETER = compile_lazily(r"(?<![^\s,])[\w.-]+=[^\s,]+")
 
 
 def record_change(
@@ -249,11 +251,25 @@ def deploy_stack(step: ActionStep) -> None:
     """Record `aws-cloudformation-github-deploy`."""
     is_plan = step.value("no-execute-changeset").lower() in {"1", "true"} or step.value("mode") == "create-only"
     command, name = step.command([], at=step.input_location("parameter-overrides")), step.value("name")
-    images = assigned_images(command, step.items("parameter-overrides"), step.context)
+    from auditor.analysis.steps import cloudformation, terraform_variables
+
+    images = []
+    for word in _list_overrides(step):
+        key, _, value = word.partition("=")
+        image = terraform_variables.variable_setting(key, value, word, command, step.context) if value else None
+        images += [image] if image is not None else assigned_images(command, [word], step.context)
+    is_task = cloudformation.runs_only_on_schedule(step.value("template"), command, step.context)
     if is_plan:
         record_change(step, "aws", verb="observe", cluster=name, name=name)
     else:
-        record_change(step, "aws", cluster=name, name=name, images=images, platform="other", waits="deployment")
+        platform = "task" if is_task and images else "other"
+        record_change(step, "aws", cluster=name, name=name, images=images, platform=platform, waits="deployment")
+
+
+def _list_overrides(step: ActionStep) -> list[str]:
+    """Return the parameters of a stack as `NAME=VALUE`. The input can also be a YAML mapping, and quote its values."""
+    text = _OVERRIDE.sub(r"\1=", step.value("parameter-overrides"))
+    return [text[each.start() : each.end()] for each in _PARAMETER.finditer(mask_expressions(text))]
 
 
 def plan_terraform(step: ActionStep) -> None:

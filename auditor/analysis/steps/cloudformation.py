@@ -1,0 +1,59 @@
+"""Determine whether a CloudFormation or SAM template runs its code only on a schedule."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.yaml import Node, TextError, parse
+
+_CODE = frozenset({"AWS::ECS::TaskDefinition", "AWS::Lambda::Function", "AWS::Serverless::Function"})
+_SUPPORTING = compile_lazily(
+    r"AWS::(?:CloudWatch|IAM|KMS|SSM|SecretsManager)::\w+|AWS::(?:EC2::SecurityGroup|ECS::Cluster|Logs::LogGroup)"
+    r"|AWS::Lambda::(?:EventInvokeConfig|LayerVersion)|AWS::Scheduler::ScheduleGroup"
+)
+"""Resources that neither run code nor start it."""
+_SCHEDULERS = frozenset({"events.amazonaws.com", "scheduler.amazonaws.com"})
+_NAME = compile_lazily(r"\w+")
+
+
+def runs_only_on_schedule(path: str, command: Command, context: JobContext) -> bool:
+    """Return whether a schedule starts each function and task of a template, and nothing else in it does."""
+    try:
+        documents = parse(context.read_text(path, command.files) or "") if path else []
+    except (TextError, Unreadable):
+        return False
+    resources = {name: node for document in documents for name, node in document.pairs("Resources")}
+    code = {name for name, node in resources.items() if node.text_at("Type") in _CODE}
+    scheduled = {name for name in code if any(resources[name].pairs("Properties", "Events"))}
+    for resource in resources.values():
+        if (targets := _list_scheduled(resource)) is None:
+            return False
+        scheduled |= targets
+    return bool(code) and code <= scheduled
+
+
+def _list_scheduled(resource: Node) -> set[str] | None:
+    """Return the names in the targets of a schedule. Return None if the resource can run code in another way."""
+    kind, properties = resource.text_at("Type"), resource.get("Properties") or resource
+    if kind in {"AWS::Events::Rule", "AWS::Scheduler::Schedule"}:
+        if properties.get("ScheduleExpression") is None or properties.get("EventPattern") is not None:
+            return None
+        targets = [*properties.children("Targets"), *filter(None, [properties.get("Target")])]
+        paths = (("Arn",), ("EcsParameters", "TaskDefinitionArn"))
+        return {name for target in targets for path in paths for name in _list_names(target.get(*path))}
+    if kind == "AWS::Lambda::Permission":
+        return set() if properties.text_at("Principal") in _SCHEDULERS else None
+    if kind in _CODE:
+        events = {event.text_at("Type") for _, event in properties.pairs("Events")}
+        return set() if events <= {"Schedule", "ScheduleV2"} and properties.get("FunctionUrlConfig") is None else None
+    return set() if _SUPPORTING.fullmatch(kind) else None
+
+
+def _list_names(reference: Node | None) -> list[str]:
+    """Return the words of `Ref`, `GetAtt` or `Sub`, in their short or long form."""
+    if reference is None:
+        return []
+    values = [value for _, value in reference.pairs()] or [reference]
+    return [name for value in values for name in _NAME.findall(value.text or value.text_at(0))]
