@@ -413,3 +413,14 @@ def test_an_unread_action_with_an_input_for_a_scanner_may_scan(tmp_path, value, 
 def test_clever_cloud_waits_by_default(tmp_path, options, expected):
     write(tmp_path, {"deploy": job(step(f"clever deploy {options}", "CLEVER_TOKEN"), environment="production")})
     assert results(tmp_path, "rollouts.watched") == {"deploy": expected}
+
+
+@pytest.mark.parametrize(("enable", "has_latest"), [("${{ inputs.absent }}", False), ("${{ vars.LATEST }}", True)])
+def test_an_empty_condition_enables_no_tag(tmp_path, enable, has_latest):
+    rules = {"images": IMAGE, "tags": f"type=sha\ntype=raw,value=latest,enable={enable}"}
+    names = step("docker/metadata-action@v5", "", id="meta", **{"with": rules})
+    build = step(
+        "docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ steps.meta.outputs.tags }}"}}
+    )
+    write(tmp_path, {"build": job(names, build)})
+    assert ("latest" in messages(tmp_path, "pipelines.main_never_releases")) == has_latest

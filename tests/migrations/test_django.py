@@ -183,3 +183,23 @@ def test_a_model_of_another_app_does_not_use_the_table(collect, app, code, used_
     facts, _ = collect(files | {"blog/migrations/0002_less.py": MIGRATION % 'migrations.DeleteModel("Label")'})
     [change] = [fact for fact in facts.values() if isinstance(fact, SchemaChange)]
     assert (change.object, change.used_by, change.unused) == ("blog_label", used_by, not used_by)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "is_restricted"),
+    [
+        ("IntegerField()", "FloatField()", False),
+        ("BigIntegerField()", "FloatField()", True),
+        ("FloatField()", "IntegerField()", True),
+        ("IntegerField()", "DecimalField(max_digits=12, decimal_places=0)", False),
+        ("IntegerField()", "DecimalField(max_digits=10, decimal_places=2)", True),
+        ("ArrayField(FloatField(), size=9)", "ArrayField(base_field=FloatField(), max_length=9)", False),
+        ("ArrayField(CharField(max_length=9))", "ArrayField(CharField(max_length=5))", True),
+    ],
+)
+def test_a_type_that_holds_all_previous_values_is_no_restriction(old, new, is_restricted):
+    steps = [step(f'migrations.CreateModel("Parcel", [("size", {old})])')]
+    before, after = Schema(), Schema()
+    before.run(steps)
+    after.run([*steps, step(f'migrations.AlterField("parcel", "size", {new})')])
+    assert [loss.change for loss in losses(before, after)] == ["type"] * is_restricted

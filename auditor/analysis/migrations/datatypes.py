@@ -13,6 +13,9 @@ _LISTS = WordLists(__file__, "datatypes.yaml")
 _WHOLE = {"tinyint": 1, "smallint": 2, "mediumint": 3, "int": 4, "bigint": 8}
 _UNSIGNED = " unsigned"
 _REAL = {"real": 4, "double": 8}
+_EXACT = {"real": _WHOLE["mediumint"], "double": _WHOLE["int"]}
+"""The largest type of whole numbers whose values a floating-point type stores exactly."""
+_DIGITS = {"tinyint": 3, "smallint": 5, "mediumint": 7, "int": 10, "bigint": 19}
 _ENDLESS = 2**32 - 1
 _TEXTS = {
     "tinytext": 255,
@@ -74,6 +77,10 @@ def fits(old: Type, new: Type) -> bool | None:
         if old.name.endswith(_UNSIGNED) == new.name.endswith(_UNSIGNED):
             return larger >= 0
         return larger > 0 and old.name.endswith(_UNSIGNED)
+    if before in _WHOLE and new.name in _REAL:
+        return _WHOLE[before] <= _EXACT[new.name]
+    if before in _WHOLE and new.name == "numeric" and not any(new.sizes[1:]):  # a scale would add decimals
+        return _numbers((_DIGITS[before] + old.name.endswith(_UNSIGNED),), new.sizes)
     if old.name == new.name == "numeric":
         return _numbers(old.sizes, new.sizes)
     if new.name == "enum":

@@ -174,6 +174,9 @@ def _type(node: ast.Call) -> Type:
     kind = method_name(node)
     if _is_link(node):
         return Type()
+    if kind.endswith("ArrayField") and isinstance(base := argument(node, 0, "base_field"), ast.Call):
+        element = _type(base)  # PostgreSQL does not enforce the size of an array
+        return Type(f"{element.name}[]", element.sizes) if element.name else Type()
     settings = {keyword.arg: literal(keyword.value) for keyword in node.keywords}
     name, sizes = _TYPES.get(kind, (kind, ()))
     if isinstance(length := settings.get("max_length"), int) and name != "text":

@@ -276,7 +276,7 @@ def _is_enabled(condition: str, start: Start) -> bool:
         return is_default
     if condition == "{{is_not_default_branch}}":
         return not is_default or not start.ref.removeprefix("refs/heads/")
-    return condition.lower() != "false"
+    return condition.lower() not in {"", "false"}  # the action rejects an empty value
 
 
 def _fill_version(pattern: str, value: str) -> tuple[str, bool]:
