@@ -424,3 +424,15 @@ def test_an_empty_condition_enables_no_tag(tmp_path, enable, has_latest):
     )
     write(tmp_path, {"build": job(names, build)})
     assert ("latest" in messages(tmp_path, "pipelines.main_never_releases")) == has_latest
+
+
+def test_all_tags_of_a_loaded_image_are_pushed(tmp_path):
+    def build(name: str) -> dict:
+        inputs = {"tags": f"{IMAGE}-{name}:latest", "outputs": "type=docker,dest=/tmp/image.tar"}
+        upload = step("actions/upload-artifact@v4", "", **{"with": {"name": name, "path": "/tmp/image.tar"}})
+        return job(step("docker/build-push-action@v6", "", **{"with": inputs}), upload)
+
+    script = f"docker load -i api/image.tar\ndocker load --input web/image.tar\ndocker push -a {IMAGE}-api"
+    publish = job(step("actions/download-artifact@v4", ""), step(script), needs=["api", "web"])
+    write(tmp_path, {"api": build("api"), "web": build("web"), "publish": publish})
+    assert f"publishes `{IMAGE}-api:latest`" in messages(tmp_path, "pipelines.main_never_releases")

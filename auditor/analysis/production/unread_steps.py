@@ -35,6 +35,7 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
 from auditor.analysis.steps.commands.containers import RESTART_POLICY
 from auditor.analysis.steps.commands.inspections import reads_state
+from auditor.analysis.steps.commands.migration_names import requests_migration
 from auditor.analysis.steps.commands.platforms import builds_image, find_action_target, find_target
 from auditor.analysis.steps.commands.server_effects import SERVICE_MANAGERS
 from auditor.analysis.steps.commands.servers import find_waiting
@@ -267,7 +268,9 @@ def _list_names(effect: UnknownCommand, job: JobSigns) -> list[str]:
 
 def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether a command makes a change that is no deployment."""
-    return names_maintenance(_find_purpose(effect, job))
+    purpose = _find_purpose(effect, job)
+    is_migration = effect.command == "curl" and requests_migration(job.clues(effect.at).arguments)
+    return names_maintenance(purpose) or (is_migration and not _is_named_deployment(effect, job))
 
 
 def _is_task(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:

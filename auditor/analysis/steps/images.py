@@ -61,6 +61,15 @@ def record_builds(
     context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
 
 
+def note_exported_archive(output: str, names: list[str], context: JobContext) -> None:
+    """Record the images that a build writes to a file for `docker load`. `output`: the value of `--output`."""
+    if "dest=" in output and ("type=docker" in output or "type=oci" in output):
+        for name in names:
+            context.actions.storage.saved_builds[name] = Trace(
+                kind="build", job=context.identity, text=remove_marks(name)
+            )
+
+
 def record_unnamed_push(command: Command, context: JobContext) -> None:
     """Record a command that certainly pushes, although the number, names and tags of its images are unknown."""
     record_builds(command, [], context, pushes=True)

@@ -98,7 +98,7 @@ class Storage(Struct):
     archives: dict[str, dict[str, Trace]] = {}
     """Full path of a download from this run -> the `saved_builds` of the job that uploaded it."""
     loaded_builds: dict[str, Trace] = {}
-    """The images in the one of `archives` that the job loaded last."""
+    """The images in the `archives` that the job has loaded since the last unknown archive."""
     ran_unknown_program: bool = False
     """Whether the last script ran a program with an unknown effect."""
 

@@ -56,7 +56,8 @@ def _note_archives(operands: list[str], context: JobContext) -> None:
     actions, files = context.actions, context.actions.storage
     if "load" in operands[:2]:
         files.has_loaded_images = True
-        files.loaded_builds = files.archives.get(locate_file(operands[-1], context), {})
+        loaded = files.archives.get(locate_file(operands[-1], context), {})
+        files.loaded_builds = files.loaded_builds | loaded if loaded else {}  # an unknown archive can replace them
     elif "save" in operands[:2]:
         for name in operands:
             is_unnamed = UNNAMED_BUILD in actions.current and "/" not in name and not files.has_loaded_images

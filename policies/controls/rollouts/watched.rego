@@ -20,7 +20,8 @@
 #     Helm or kubectl on a server, a request gives an unknown result, because the previous version responds.
 #   - A job that only copies files to a bucket or server does not need to wait. This includes scripts in
 #     Python, JavaScript and TypeScript. Such a script fails if it only sends requests and cannot wait.
-#   - Containers that run once or on a schedule are not evaluated.
+#   - Containers that run once or on a schedule are not evaluated. This includes a stack of CloudFormation
+#     whose template starts all of its containers only on a schedule.
 #   - The job must wait for each Rollout of the chart, in the cluster and namespace that the chart was
 #     deployed to.
 #   - `get rollout --watch` does not count, because it does not stop when a rollout degrades. `--watch=false`

@@ -21,6 +21,7 @@ from auditor.analysis.steps.commands import (
     indirect_migrations,
     kube_contexts,
     launchers,
+    local_commands,
     local_databases,
     migrations,
     nested,
@@ -298,7 +299,7 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
 def _run_other_program(command: Command, context: JobContext) -> None:
     """Record a request, a smoke test, or a program whose effect is unknown."""
     name, text = command.name, clip(" ".join(command.words))
-    if messages.is_deployment_marker(command.words):
+    if messages.is_deployment_marker(command.words) or local_commands.is_local(command, context):
         return
     if command.is_expanded or (name == "docker-compose" and _run_compose(command, context)):
         return

@@ -177,8 +177,9 @@ tests_commands: [
 # The same for builds. Add a command that builds an application, not its documentation, or that plans
 # infrastructure.
 build_commands: [
-  cdk diff, cdk synth, cmake --build, docker buildx bake, docker compose --build, docker-compose --build,
+  atmos terraform plan, cdk diff, cdk synth, cdktf diff, cdktf plan, cdktf synth, cmake --build, docker buildx bake,
+  docker compose --build, docker-compose --build,
   docker-compose build, eleventy, goreleaser --snapshot, goreleaser build, hugo, nix build, nix-build, nuxi generate,
   nuxt generate, pulumi preview, rails assets:precompile, rake assets:precompile, rollup, terraform plan,
-  terragrunt plan, tofu plan, tsup, vercel build, webpack, wrangler deploy --dry-run,
+  terragrunt plan, terramate plan, terraspace plan, tofu plan, tsup, vercel build, webpack, wrangler deploy --dry-run,
 ]

@@ -12,6 +12,7 @@ from auditor.analysis.steps.images import (
     TAG_SOURCE,
     UNNAMED_BUILD,
     UNNAMED_IMAGE,
+    note_exported_archive,
     record_builds,
     record_copy,
     record_push,
@@ -117,6 +118,7 @@ def _build(command: Command, words: list[str], context: JobContext) -> None:
     for option in ("--metadata-file", "--iidfile", "--digestfile"):
         for file in arguments.all(option):
             context.actions.digest_files[file] = "build"
+    note_exported_archive(output, names, context)
     context.actions.inputs += list_layer_caches(arguments.all("--cache-from"), command.at)
     for target in arguments.all("--cache-to"):
         record_cache_export(context, target, command.name, command.at)
@@ -136,6 +138,8 @@ def _push(command: Command, words: list[str], context: JobContext) -> None:
         context.actions.digest_files[file] = "build"
     image = arguments.positional[-1] if arguments.positional else ""
     local_names = [local for local in context.actions.local_images if split(local)[0] == split(image)[0]]
+    loaded = [name for name in context.actions.storage.loaded_builds if split(name)[0] == split(image)[0]]
+    local_names = list(dict.fromkeys([*loaded, *local_names]))
     all_tags = arguments.is_on("--all-tags", "-a")
     if all_tags and not local_names:
         record_unnamed_push(command, context)

@@ -15,6 +15,8 @@ _FORWARD = _LISTS.words("forward_words")
 _DATABASE = _LISTS.words("database_words")
 _OTHER_WORK = _LISTS.words("other_work")
 _MIGRATE = frozenset({"migrate", "migrating", "migration", "migrations", "migrator"})
+_TOOLS = frozenset({"alembic", "flyway", "liquibase"})
+_ENDPOINT = compile_lazily(r"(?:https?://|\$).*[^/]/([\w-]+)/?(?:\?.*)?")
 _WORD = compile_lazily(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:and|then)(?![a-z])|[,&+]")
 _CONTEXT = compile_lazily(r"(?i)(?<![a-z])(?:after|before|for|post|pre)[ _-](?:the |db |database )*migrat.*")
@@ -47,6 +49,13 @@ def names_migration(name: str) -> bool:
     `migrate-images` changes no schema."""
     is_about_database = mentions_migration(name) and not _DATABASE.isdisjoint(_split(name))
     return names_only_migration(name) or (is_about_database and not names_other_work(name))
+
+
+def requests_migration(arguments: list[str]) -> bool:
+    """Return whether the path of a URL ends with a name for migrations or their tool, and none names a deployment."""
+    names = [match[1] for word in arguments if (match := _ENDPOINT.fullmatch(word[: 5 * MAX_NAME]))]
+    is_named = any(names_migration(name) or not _TOOLS.isdisjoint(_split(name)) for name in names)
+    return is_named and not any(map(names_deployment, names))
 
 
 def is_migration_title(title: str) -> bool:

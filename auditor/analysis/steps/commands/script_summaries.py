@@ -16,7 +16,7 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
-_MAX_FILES = 30
+_MAX_FILES = 100
 _MAX_SIZE = 65536
 _LISTS = WordLists(__file__, "script_summaries.yaml")
 _NEUTRAL, _TRANSFERS, _CLIENTS = _LISTS.words("neutral"), _LISTS.words("transfers"), _LISTS.words("clients")
