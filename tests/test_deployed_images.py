@@ -413,3 +413,26 @@ def test_an_unread_action_with_an_input_for_a_scanner_may_scan(tmp_path, value, 
 def test_clever_cloud_waits_by_default(tmp_path, options, expected):
     write(tmp_path, {"deploy": job(step(f"clever deploy {options}", "CLEVER_TOKEN"), environment="production")})
     assert results(tmp_path, "rollouts.watched") == {"deploy": expected}
+
+
+@pytest.mark.parametrize(("enable", "has_latest"), [("${{ inputs.absent }}", False), ("${{ vars.LATEST }}", True)])
+def test_an_empty_condition_enables_no_tag(tmp_path, enable, has_latest):
+    rules = {"images": IMAGE, "tags": f"type=sha\ntype=raw,value=latest,enable={enable}"}
+    names = step("docker/metadata-action@v5", "", id="meta", **{"with": rules})
+    build = step(
+        "docker/build-push-action@v6", "", **{"with": {"push": True, "tags": "${{ steps.meta.outputs.tags }}"}}
+    )
+    write(tmp_path, {"build": job(names, build)})
+    assert ("latest" in messages(tmp_path, "pipelines.main_never_releases")) == has_latest
+
+
+def test_all_tags_of_a_loaded_image_are_pushed(tmp_path):
+    def build(name: str) -> dict:
+        inputs = {"tags": f"{IMAGE}-{name}:latest", "outputs": "type=docker,dest=/tmp/image.tar"}
+        upload = step("actions/upload-artifact@v4", "", **{"with": {"name": name, "path": "/tmp/image.tar"}})
+        return job(step("docker/build-push-action@v6", "", **{"with": inputs}), upload)
+
+    script = f"docker load -i api/image.tar\ndocker load --input web/image.tar\ndocker push -a {IMAGE}-api"
+    publish = job(step("actions/download-artifact@v4", ""), step(script), needs=["api", "web"])
+    write(tmp_path, {"api": build("api"), "web": build("web"), "publish": publish})
+    assert f"publishes `{IMAGE}-api:latest`" in messages(tmp_path, "pipelines.main_never_releases")
