@@ -207,3 +207,8 @@ def test_a_chart_for_self_hosting_needs_a_deployment(
 ) -> None:
     chart = write(tmp_path / "shop", FILES | files)
     assert default_entries(chart, [], [], tmp_path, tmp_path)[0].get("production") == expected
+
+
+def test_unknown_values_can_replace_the_image_of_another_publisher(tmp_path: Path) -> None:
+    chart, _ = outline(tmp_path, {"values.yaml": "image: {repository: docker.io/library/nginx}\n"})
+    assert chart.objects is None
