@@ -137,3 +137,27 @@ def test_the_payload_of_a_pull_request_has_no_ref(tmp_path):
     results = auditing.audit(tmp_path).results
     assert {result.status for result in results if result.control == "pipelines.pr_never_publishes"} == {"pass"}
     assert statuses(tmp_path)["deploy"] != "no"
+
+
+@pytest.mark.parametrize(("branches", "status"), [(["main", "develop"], "fail"), (["develop"], "pass")])
+@pytest.mark.parametrize(
+    "script",
+    [
+        'if [ "$GITHUB_REF_NAME" = main ]; then T=latest; else T=next; fi\necho "tag=$T" >> $GITHUB_OUTPUT',
+        'case "$GITHUB_REF_NAME" in\nmain) echo tag=latest >> $GITHUB_OUTPUT;;\n*) echo tag=next >> $GITHUB_OUTPUT;;\nesac',
+    ],
+)
+def test_each_tag_that_a_branch_selects_is_published(tmp_path, script, branches, status):
+    build = {"uses": "docker/build-push-action@v6", "with": {"push": True, "tags": "a/b:${{ steps.t.outputs.tag }}"}}
+    write(tmp_path, {"image": job(LOGIN, {"id": "t", "run": script}, build)}, {"push": {"branches": branches}})
+    results = auditing.audit(tmp_path).results
+    assert {result.status for result in results if result.control == "pipelines.main_never_releases"} == {status}
+
+
+@pytest.mark.parametrize(("other", "is_production"), [("kiwi", False), ("eu", True)])
+def test_the_alternative_to_the_production_environment_is_another_stage(tmp_path, other, is_production):
+    environment = f"${{{{ github.ref == 'refs/heads/main' && 'production' || '{other}' }}}}"
+    write(
+        tmp_path, {"deploy": job(step("flyctl deploy", "FLY_API_TOKEN"), environment=environment)}, "workflow_dispatch"
+    )
+    assert (statuses(tmp_path)[f"deploy ({other})"] != "no") == is_production

@@ -6,6 +6,8 @@ from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.names import PRODUCTION_WORDS, names_production
+from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.purposes import Stage, stages_of_title
 from auditor.analysis.production.signs import JobSigns
 from auditor.collectors.github_actions.conditions import can_be_skipped, is_possible, may_run
@@ -15,6 +17,8 @@ from auditor.collectors.github_actions.targets import names_environment_input
 from auditor.readers.github_expressions import ANY_STATUS, known
 from auditor.readers.text.regex import compile_lazily
 
+_LITERAL = compile_lazily(r"""['"]([\w-]+)['"]""")
+_COMPARISON = compile_lazily(r"[!=]= *'[^']*'")
 _SETS_VALUES = compile_lazily(r"GITHUB_(?:ENV|OUTPUT)\b")
 _COMPARED_OUTPUT = compile_lazily(r"\bneeds\.([\w-]+)\.outputs\.([\w-]+)\s*==")
 
@@ -25,9 +29,18 @@ def note_selected_stage(signs: JobSigns, variants: Sequence[Lookup]) -> None:
     stage = stages.pop() if len(stages) == 1 else None
     if stage is not None and environment is not None and "${{" in environment.name.text:
         signs.environment_stage = stage
+    elif environment is not None and _is_alternative(signs.context.environment, environment.name.text):
+        signs.environment_stage = "other"
     elif not (signs.choices or signs.named_stages):
         names = {"production": ["production"], "other": ["staging"]}
         signs.choices = names[stage] if stage is not None else list(_list_required_targets(variants[0]))
+
+
+def _is_alternative(name: str, expression: str) -> bool:
+    """Return whether an expression selects an environment instead of `production`. A region can also be production."""
+    names = _LITERAL.findall(_COMPARISON.sub("", expression)) if "${{" in expression else []
+    is_offered = name in names and not names_production(name) and not MAY_BE_PRODUCTION.search(name)
+    return is_offered and not PRODUCTION_WORDS.isdisjoint(map(str.lower, names))
 
 
 def _find_configured_stage(lookup: Lookup) -> Stage | None:

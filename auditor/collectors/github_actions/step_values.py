@@ -34,6 +34,8 @@ _LOWER_CASE = compile_lazily(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?
 # Commands that may run only under a condition.
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
+_OUTPUT_AS_TAG = compile_lazily(r"(?m)(?:^|(?<=,))([^,\n]{1,300}:)(\$\{\{ steps\.[^{}]+ \}\})(?= *(?:,|$))")
+_WORD = compile_lazily(r"[A-Za-z0-9][A-Za-z0-9_.-]*")
 _VARIABLE = compile_lazily(r"\$\{\{\s*env\.([\w-]+)\s*\}\}")
 _FILE_CONTENT = compile_lazily(r"\$\(cat ((?:[\w.-]+/)*([\w.-]+))\)")
 _FILE_WRITERS = frozenset({"aws", "az", "cp", "gcloud", "git", "gsutil", "mv", "rsync", "scp", "tar", "unzip"})
@@ -98,6 +100,16 @@ class StepValues(Struct):
         values = [_name_commit_in_tag(value) for value in self.written.get(match[1], ())] if match else []
         return values if all(self._has_images(value) or not _SHELL_VALUE.search(value) for value in values) else []
 
+    def expand_tags(self, tags: str, lookup: Lookup) -> str:
+        """Return a list of images with one item for each literal tag that a script can have written to an output."""
+
+        def expand(match: re.Match[str]) -> str:
+            values = lookup.list_output_texts(match[2])
+            is_literal = bool(values) and all(map(_WORD.fullmatch, values))
+            return ",".join(match[1] + value for value in values) if is_literal else match[0]
+
+        return _OUTPUT_AS_TAG.sub(expand, tags) if ":${{ steps." in tags else tags
+
     def record_tags(self, step: Actions) -> None:
         """Add the tags and images in the outputs of the last script to the record of its step."""
         is_complete = not has_unnamed_values(self.context, OUTPUTS)
@@ -120,14 +132,16 @@ class StepValues(Struct):
         self.context.variables = variables
 
     def record_outputs(
-        self, step: str, script: str, origins: Mapping[str, Trace], lookup: Lookup, *, is_optional: bool
+        self, step: str, script: str, state: State, origins: Mapping[str, Trace], lookup: Lookup, *, is_optional: bool
     ) -> None:
         """Keep the texts that the last script wrote to the outputs of the step with the ID `step`, if they are all known.
         `is_optional`: whether the step can be skipped."""
         if self.context.actions.storage.ran_unknown_program or has_unnamed_values(self.context, OUTPUTS):
             return
         for name, written in read_variables(self.context, OUTPUTS).items():
-            values = tuple(map(_name_commit_in_tag, written))
+            values, options = tuple(map(_name_commit_in_tag, written)), state.certain.get(constants.PRINTED + name, ())
+            if set(values) < set(options) and all(map(_WORD.fullmatch, options)):
+                values = options  # the text of a variable has only the value of the last branch
             if origins[name].kind not in DIGEST_ORIGINS and not any(map(_SHELL_VALUE.search, values)):
                 lookup.script_outputs[f"{lookup.step_prefix}{step}.{name}"] = values
                 if is_optional or _BRANCH.search(script):

@@ -324,7 +324,7 @@ class StepReader(Struct, kw_only=True):
         )
         self.values.record_tags(kept)
         if step.id and len(actions.unknown_effects) == unknown_count:
-            self.values.record_outputs(step.id, script.text, origins, lookup, is_optional=is_optional)
+            self.values.record_outputs(step.id, script.text, state, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
         self.values.record_variables(script.text, is_optional=is_optional)
 
@@ -363,6 +363,8 @@ class StepReader(Struct, kw_only=True):
         if "format(" in tags:
             tags = lookup.fill(expand_format_calls(tags))
             inputs["tags"] = replace(inputs["tags"], text=tags)
+        if (expanded := self.values.expand_tags(tags, lookup)) != tags:
+            tags, inputs["tags"] = expanded, replace(inputs["tags"], text=expanded)
         if tags and (alternatives := lookup.list_output_texts(tags) or self.values.list_written(tags)):
             inputs["tags"] = replace(inputs["tags"], text=",".join(alternatives))  # each of them can be published
         elif passed := find_passed_tags(tags, self.context):

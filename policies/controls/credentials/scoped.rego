@@ -276,9 +276,10 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 # The command that deploys. The collector has checked which keys its tool reads.
 _ignores_inherited_keys(job, step) if step.at in {touch.at | some touch in job.touches}
 
-# The job mentions neither the key nor its platform, so it installs packages and runs actions for another purpose.
+# The job mentions neither the key nor its platform, so its packages and actions have another purpose.
 _ignores_inherited_keys(_, step) if {
-	regex.match(`^((bun|npm|pnpm|yarn) (ci|install)( -[a-z=-]+)*|[A-Za-z0-9-]+/[A-Za-z0-9_./-]+@[!-~]+)$`, step.command)
+	text := step.command
+	regex.match(`^((bun|npm|pnpm|yarn) (ci|install)( -[a-z=-]+)*|[A-Za-z0-9-]+/[A-Za-z0-9_./-]+@[!-~]+)$`, text)
 }
 
 _changing_production contains job.pipeline if some job in data.lib.jobs.production
@@ -397,8 +398,8 @@ _does_not_need(held) if {
 	held.credential.authenticates == true
 	not data.lib.scope.production_environment(held.job.environment)
 	count(held.job.publishes) > 0
-	later := {id | some id, job in data.lib.pipelines.jobs(held.job.pipeline); held.job_id in _earlier(job)}
-	every id in later { not _may_change_production(id) }
+	later := {one | some one, job in data.lib.pipelines.jobs(held.job.pipeline); held.job_id in _earlier(job)}
+	every other in later { not _may_change_production(other) }
 	not data.lib.credentials.image_keys(held.job_id)
 	some id in later
 	some touch in input.job[id].touches

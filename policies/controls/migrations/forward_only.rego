@@ -7,7 +7,7 @@
 #     Gradle. The control also fails if `psql` runs a down migration.
 #   - `helm rollback` is allowed, because it reverts a deployment and not a migration.
 #   - Down sections of migration files are allowed if no job runs them. Comments are ignored.
-#   - A script or task on a server or in a container is assumed to be the one with that name in the repository.
+#   - A script or task on a server or in a container is assumed to be that of the repository.
 #     An image for migrations is assumed to run the command of the only Dockerfile or stage for migrations.
 #   - The result is unknown for a migration script in a programming language, unless a script in Python,
 #     JavaScript or TypeScript only calls the forward function of a library. If a production job runs the same

@@ -92,7 +92,7 @@ def test_a_recording_says_which_settings_decide(tmp_path, monkeypatch):
 
 def test_what_is_not_rendered_loses_its_rollouts_too(tmp_path):
     """There is a gap for each type of fact that the chart could contain."""
-    write(tmp_path / "charts/my-app", FILES | {"templates/bad.yaml": '{{ fail "no way" }}'})
+    write(tmp_path / "charts/my-app", FILES | {"templates/bad.yaml": '{{ fail "no way" }}\nkind: Rollout\n'})
     kinds = {item.kind for item in read(tmp_path) if isinstance(item, Gap)}
     assert {
         "rollout",

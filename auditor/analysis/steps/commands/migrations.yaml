@@ -62,6 +62,6 @@ forward_verbs: [apply, "db:migrate", "db:prepare", deploy, "doctrine:migrations:
   "migrate:latest", "migrate:up", "migration:run", "migration:up", run, up, update, upgrade]
 
 # Programs in a migration script that change no database and run no code of the project.
-neutral_programs: [":", "((", "[", "[[", basename, break, cat, cd, chmod, continue, cut, date, dirname, echo, exit, export,
+neutral_programs: ["((", ":", "[", "[[", basename, break, cat, cd, chmod, continue, cut, date, dirname, echo, exit, export,
   "false", grep, head, ls, mkdir, mktemp, nc, pg_dump, pg_isready, printf, pwd, rm, sed, seq, set, sleep,
   sort, tail, tee, test, tr, "true", tsc, wc, which]
