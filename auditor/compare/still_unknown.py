@@ -14,10 +14,13 @@ UNEVALUATED = "its files changed, but cannot be evaluated"
 
 
 def is_unevaluated(result: Result | None, report: Report, gaps: Collection[int]) -> bool:
-    """Return whether a result is unknown because of one of these gaps, and `allow_unknown` does not accept it."""
-    if result is None or result.status != "unknown" or matches_any(result.control, report.allow_unknown):
+    """Return whether a result is unknown because of one of these gaps, and `allow_unknown` does not accept it. The
+    findings of a chart that was not rendered can hide further ones, so they count too."""
+    if result is None or matches_any(result.control, report.allow_unknown):
         return False
-    return any(reason.gap in gaps for reason in result.reasons)
+    if result.status == "fail":
+        return any(report.gaps[number].path == f"{result.subject}/templates" for number in gaps)
+    return result.status == "unknown" and any(reason.gap in gaps for reason in result.reasons)
 
 
 def may_have_changed(result: Result | None, report: Report, changes: Changes | None) -> bool:

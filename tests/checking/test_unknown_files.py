@@ -42,7 +42,7 @@ def test_changed_files_that_were_unknown_before(shop, capfd, path, code):
 def test_accepted_unknown_results_are_only_named(shop, capfd):
     (shop / "auditor.yaml").write_text("allow_unknown: ['digests.*', 'rollouts.*']\n")
     commit(shop, "accept")
-    (shop / "eu.yaml").write_text("tag: latest\n")
+    (shop / "eu.yaml").write_text("tag: eu\nreplicas: 2\n")
     code, output = check(capfd)
     assert (code, output.out.startswith("Cannot evaluate eu.yaml")) == (0, True)
 

@@ -204,7 +204,8 @@ def _unread_gaps(
     """Yield the gaps of a chart that could not be rendered completely. If only dependencies are missing, the containers
     of the chart itself are known. If these are charts of other publishers, its workloads are known too."""
     source = _find_source(*chart.locate(error.file), context) if error.file else document.source
-    paths = {"chart.containers": identity if result.containers is None else f"{identity}/charts"}
+    unread_part = "templates" if result.is_outline else "charts"
+    paths = {"chart.containers": identity if result.containers is None else f"{identity}/{unread_part}"}
     kinds = ["chart.containers"]
     if result.objects is None:
         kinds += ["chart.objects", "chart.rollout_switches", "chart.rollout_needs"]
@@ -236,6 +237,8 @@ class _RenderedChart(Struct):
     """Why the result is empty or incomplete."""
     may_have_rollouts: bool = False
     """Whether the objects that were not rendered may include rollouts and their analyses."""
+    is_outline: bool = False
+    """Whether the chart was not rendered, so that `containers` has only those that certainly lack a digest."""
     may_have_deployments: bool = False
     """Whether the chart may have more Deployments than those in `objects`."""
 
@@ -262,7 +265,7 @@ def _without_rendering(
             _build_container(container, _locate(outline.chart, item.file, container.line, document, context))
             for container in item.without_digest
         ]
-    result = replace(failed, digest="", containers=containers) if containers else failed
+    result = replace(failed, digest="", containers=containers, is_outline=True) if containers else failed
     if outline.kinds is None:
         return result
     result = replace(result, may_have_rollouts=not outline.kinds.isdisjoint(rollouts.OBJECTS))

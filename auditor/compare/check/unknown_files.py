@@ -35,7 +35,7 @@ def find(evidence: Evidence, report: Report, moves: Moves, subfolder: Path) -> U
     found = UnknownFiles({path for paths in by_chart.values() for path in paths})
     for number, gap in enumerate(report.gaps):
         source = report.sources.get(gap.source)
-        if gap.path in by_chart:
+        if gap.path in by_chart or gap.path.removesuffix("/templates") in by_chart:
             found.unevaluated.add(number)
         elif number in in_results and not _needs_server(gap) and source is not None and source.kind == "file":
             path = _join(subfolder, source.uri)
@@ -56,8 +56,10 @@ def _changes_of_unrendered_charts(
     evidence: Evidence, changed: set[str], subfolder: Path
 ) -> Iterator[tuple[str, set[str]]]:
     """Yield each chart of production that could not be rendered, with its changed files and values files."""
+    partial = {gap.path for gap in evidence.gaps if gap.kind == "chart.containers"}
     for identity, chart in evidence.chart.items():
-        if chart.containers is None and chart.production is not False:
+        is_outline = f"{identity}/templates" in partial  # only some containers are known
+        if (chart.containers is None or is_outline) and chart.production is not False:
             folder = posixpath.dirname(_join(subfolder, evidence.sources[chart.at.source].uri))
             values = {_join(subfolder, name) for name in chart.values}
             if paths := {path for path in changed if path in values or _is_rendered(path, folder)}:

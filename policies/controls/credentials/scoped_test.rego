@@ -360,3 +360,19 @@ test_a_deployment_of_another_image_does_not_need_the_key_of_the_registry if {
 	held := {"job": deploy, "credential": {"name": "KEY", "indirect": "image"}}
 	data.controls.credentials.scoped._does_not_need(held) with input as doc
 }
+
+test_only_known_steps_ignore_an_inherited_key if {
+	job := {"touches": [{"at": 1}]}
+	data.controls.credentials.scoped._ignores_inherited_keys(job, {"at": 1, "command": "zork"})
+	data.controls.credentials.scoped._ignores_inherited_keys(job, {"at": 2, "command": "npm ci"})
+	not data.controls.credentials.scoped._ignores_inherited_keys(job, {"at": 2, "command": "zork"})
+}
+
+test_a_build_for_another_environment_does_not_need_the_key if {
+	touch := {"verb": "deploy", "namespace": "qa", "environment": "", "cluster": "", "credential": ""}
+	deploy := {"pipeline": "o/r#qa", "after": ["o/r#qa/build"], "touches": [touch]}
+	build := {"pipeline": "o/r#qa", "environment": "", "after": [], "publishes": [{"credential": ""}]}
+	doc := object.union(data.lib.sample_test.sound, {"job": {"o/r#qa/build": build, "o/r#qa/deploy": deploy}})
+	held := {"job": build, "job_id": "o/r#qa/build", "credential": {"name": "KEY", "authenticates": true}}
+	data.controls.credentials.scoped._does_not_need(held) with input as doc
+}

@@ -215,8 +215,9 @@ def test_what_cannot_be_rendered_is_a_gap(
     """The gap has the reason and the line of the template, but no path of this machine."""
     write(folder / "charts/my-app", files)
     facts, gaps, _ = gather(**options)
-    assert facts[ID].containers is None
-    assert [(gap.kind, gap.path, gap.line) for gap in gaps] == [("chart.containers", ID, line)]
+    assert not any(container.digest for container in facts[ID].containers or ())
+    path = ID if facts[ID].containers is None else f"{ID}/templates"
+    assert [(gap.kind, gap.path, gap.line) for gap in gaps] == [("chart.containers", path, line)]
     assert words in gaps[0].reason
     assert "/tmp" not in gaps[0].reason
     assert len(gaps[0].reason) < 400
@@ -282,7 +283,8 @@ def test_information_about_the_cluster_that_changes_no_image(
     template = f"kind: Pod\nmetadata:\n  name: p\n  {{{{ if {condition} }}}}annotations: {{a: b}}{{{{ end }}}}\n"
     write(folder / "charts/my-app", {"templates/p.yaml": template + "spec: {containers: [{image: 'a/b:v1'}]}\n"})
     facts, gaps, _ = gather(set={"api": "x/v1"})
-    assert (facts[ID].containers is not None, gaps == []) == (known, known)
+    assert facts[ID].containers is not None
+    assert (gaps == []) == known
 
 
 def test_subcharts(gather: Collect, folder: Path) -> None:
@@ -334,7 +336,7 @@ def test_without_helm(gather: Collect, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(render, "find_sdk", lambda: None)
     monkeypatch.setattr(render, "find_executable", lambda: None)
     facts, gaps, _ = gather()
-    assert facts[ID].containers is None
+    assert [container.image for container in facts[ID].containers] == ["busybox:1.36"]
     assert (gaps[0].reason, gaps[0].hint) == (f"{render.NOT_INSTALLED}.", HINT_INSTALL)
 
 
