@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import zlib
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from itertools import groupby
@@ -12,6 +11,7 @@ from typing import Any, TypeVar
 import msgspec
 
 from auditor.model.place import Source
+from auditor.readers import deflate
 from auditor.readers.text.files import escape_undecodable
 
 R = TypeVar("R", bound=msgspec.Struct)
@@ -128,7 +128,7 @@ class PackedRecords(Mapping[str, R]):
             data = encode(self._filling)
             has_room = len(data) <= self._room
             self._room -= len(data) if has_room else 0
-            self._blocks.append(data if has_room or len(data) < SMALL_BLOCK else zlib.compress(data, zlib.Z_BEST_SPEED))
+            self._blocks.append(data if has_room or len(data) < SMALL_BLOCK else deflate.compress(data))
             self._filling, self._size = {}, 0
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -186,7 +186,7 @@ class PackedRecords(Mapping[str, R]):
 
     def _read_block(self, number: int) -> bytes:
         block = self._blocks[number]
-        return block if block.startswith(b"{") else zlib.decompress(block)
+        return block if block.startswith(b"{") else deflate.decompress(block)
 
     def _open(self, number: int, data: bytes) -> dict[str, msgspec.Raw]:
         """Return the records in the JSON of a block, and keep them for further lookups."""

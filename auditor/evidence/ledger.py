@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import zlib
 from array import array
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
@@ -16,6 +15,7 @@ from msgspec import Struct
 from auditor.evidence.compressed import encode
 from auditor.evidence.placeholders import find_placeholders
 from auditor.model.place import At, Source
+from auditor.readers import deflate
 from auditor.readers.text import files, memo, redact
 from auditor.readers.text.yaml import TextError, decode, split_lines
 
@@ -79,7 +79,7 @@ class SourceLedger(Struct):
             return
         is_plain = len(self._texts) < _PLAIN_FILES and len(text) <= _PLAIN_BYTES
         packed, _, secrets = (
-            _Content(zlib.compress(text, 1), [], set()) if source.kind == "live" else _prepare(text, is_plain=is_plain)
+            _Content(deflate.compress(text), [], set()) if source.kind == "live" else _prepare(text, is_plain=is_plain)
         )
         if source.kind != "live" and self._texts.get(identity) != packed:
             self._secrets[identity] = secrets
@@ -259,7 +259,7 @@ def _prepare(data: bytes, *, is_plain: bool = False) -> _Content:
     def search() -> _Content:
         text = _decode(data)
         spans = redact.find_secrets(text)
-        return _Content(_PLAIN + data if is_plain else zlib.compress(data, 1), spans, _lines_of(text, spans))
+        return _Content(_PLAIN + data if is_plain else deflate.compress(data), spans, _lines_of(text, spans))
 
     def measure(content: _Content) -> int:
         return len(content.packed) + _SPAN_BYTES * len(content.spans) + sum(map(len, content.secrets))
@@ -268,7 +268,7 @@ def _prepare(data: bytes, *, is_plain: bool = False) -> _Content:
 
 
 def _unpack(packed: bytes) -> bytes:
-    return packed[1:] if packed.startswith(_PLAIN) else zlib.decompress(packed)
+    return packed[1:] if packed.startswith(_PLAIN) else deflate.decompress(packed)
 
 
 def _lines_of(text: str, secrets: Iterable[tuple[int, int]]) -> set[str]:

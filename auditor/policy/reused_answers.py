@@ -8,7 +8,6 @@ answers are kept separately. Errors are not kept.
 from __future__ import annotations
 
 import hashlib
-import zlib
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
@@ -20,6 +19,7 @@ from auditor.evidence.reuse import RunCache
 from auditor.policy.engine import Answers, Outcome, Policies, Value
 from auditor.policy.library import Library
 from auditor.policy.time_dependence import TIME_FIELDS, controls_reading_time
+from auditor.readers import deflate
 
 CACHE_NAME = "answers"
 
@@ -83,7 +83,7 @@ class ReusingPolicies(Policies):
                     yield name, data
                 elif timed and document.keys[1] not in self._earlier:
                     document.is_waiting = True
-                    outdated.append((document, zlib.compress(data, 1)))
+                    outdated.append((document, deflate.compress(data)))
 
         def finished() -> Iterator[tuple[str, Answers]]:
             while pending and not pending[0].is_waiting:
@@ -94,7 +94,7 @@ class ReusingPolicies(Policies):
             self._keep(asked.popleft(), answers, (timeless, timed))
             yield from finished()
         if outdated:
-            again = ((document.name, zlib.decompress(data)) for document, data in outdated)
+            again = ((document.name, deflate.decompress(data)) for document, data in outdated)
             for number, (_, answers) in enumerate(self._policies.ask_many(timed, again, timeout=timeout, jobs=jobs)):
                 self._keep(outdated[number][0], answers, ((), timed))
                 yield from finished()
@@ -115,7 +115,7 @@ class ReusingPolicies(Policies):
             values = {control: answers[control] for control in controls}
             if values and all(isinstance(value, Value) for value in values.values()):
                 with suppress(UnicodeEncodeError):
-                    self._used[key] = zlib.compress(msgspec.json.encode(values), 1)
+                    self._used[key] = deflate.compress(msgspec.json.encode(values))
 
     def _answers(self, document: _Document, parts: Iterable[Sequence[str]]) -> Answers:
         """Return the new answers for a document, and the earlier ones for all other controls."""
@@ -124,7 +124,7 @@ class ReusingPolicies(Policies):
         for key, controls in zip(document.keys, parts, strict=True):
             if controls and controls[0] not in answers:
                 self._used[key] = self._earlier[key]
-                answers.update(_decode_values(zlib.decompress(self._earlier[key])))
+                answers.update(_decode_values(deflate.decompress(self._earlier[key])))
         return answers
 
 

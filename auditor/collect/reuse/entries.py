@@ -24,6 +24,7 @@ from auditor.evidence.ledger import Excerpt
 from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import KINDS, Assumed
 from auditor.model.gap import Gap
+from auditor.readers import deflate
 
 NAME = "files"
 
@@ -88,7 +89,7 @@ def _pack(entry: Entry) -> bytes:
     """Compress an entry. The blocks of its facts follow as they are, because the large ones are already compressed."""
     rest = replace(entry, facts={kind: (numbers, []) for kind, (numbers, _) in entry.facts.items()})
     blocks = {kind: own for kind, (_, own) in entry.facts.items()}
-    return zlib.compress(msgspec.msgpack.encode(rest), 1) + msgspec.msgpack.encode(blocks)
+    return deflate.compress(msgspec.msgpack.encode(rest)) + msgspec.msgpack.encode(blocks)
 
 
 def _unpack(data: bytes) -> Entry:

@@ -6,6 +6,7 @@ import zlib
 from collections.abc import Iterable, Iterator, Mapping
 
 from auditor.evidence.chunks import hash_content
+from auditor.readers import deflate
 from auditor.runs.store.objects import Objects
 
 MISSING = "is missing"
@@ -40,7 +41,7 @@ class ContentWriter:
         """Add a content and return its hash. It is written by `flush` at the latest."""
         name = hash_content(data)
         if content_path(self.month, name) not in self._existing:
-            self._append(name, zlib.compress(data))
+            self._append(name, deflate.compress(data))
         return name
 
     def add_compressed(self, contents: Mapping[str, bytes | None]) -> bool:

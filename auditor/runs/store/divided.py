@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import zlib
 from collections.abc import Collection, Iterable, Iterator
 from functools import cached_property, partial
 from typing import Any, NamedTuple
@@ -13,6 +12,7 @@ from auditor.evidence.chunks import Read, divide, hash_content
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.model.run import Tree
+from auditor.readers import deflate
 from auditor.workers import Workers
 
 
@@ -48,7 +48,7 @@ class Divided:
         wanted = [(name, self.parts.contents.get(name)) for name in names]
         stored = iter(read_stored([name for name, data in wanted if data is None]))
         for _, data in wanted:
-            yield next(stored) if data is None else zlib.decompress(data)
+            yield next(stored) if data is None else deflate.decompress(data)
 
 
 def _divide(document: Evidence | Report, stored: Collection[str]) -> Parts:
@@ -58,7 +58,7 @@ def _divide(document: Evidence | Report, stored: Collection[str]) -> Parts:
     def keep(data: bytes) -> str:
         nonlocal last
         last, name = data, hash_content(data)
-        contents[name] = None if name in stored else zlib.compress(data)
+        contents[name] = None if name in stored else deflate.compress(data)
         return name
 
     tree_name, head = divide(document, keep)
