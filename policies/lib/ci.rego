@@ -7,7 +7,7 @@ import future.keywords.not
 # For other CI systems, these are empty, so that reports show the remediation of the control.
 
 # A job, pipeline, pipeline file or gate of GitHub Actions.
-is_github(fact) if system(fact) == "GitHub Actions"
+is_github(fact) if fact.product == "GitHub Actions"
 
 # The same of gocdnext.  Use it for everything that is specific to gocdnext, and `not is_github` only for
 # rules that also apply to any other CI system.

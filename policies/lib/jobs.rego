@@ -179,7 +179,7 @@ quorum(job) := max([input.gate[id].required | some id in job.gates]) if {
 } else := 0 if job.gates == []
 
 # The jobs that must have succeeded before this one starts: id -> job.  Undefined if that was not read.
-before(job) := {id: input.job[id] | some id in job.after} if is_array(job.after)
+before(job) := object.filter(input.job, job.after) if is_array(job.after)
 
 # The IDs of a job and of the jobs that are known to have succeeded before it.
 up_to(id) := {id} | {earlier | is_array(input.job[id].after); some earlier in input.job[id].after}

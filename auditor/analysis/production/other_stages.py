@@ -93,6 +93,7 @@ def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -
     """Remove what suggests production from the changes of jobs that are named after another purpose. A setting such as
     `PROD_CLIENT_ID` gives no access, and each project of a host has a main site, also the one for staging. Return
     the job and location of each deployment to such a site."""
+    jobs = [job for job in jobs if job.context.actions.touches]
     side_jobs = [job for job in jobs if job.named_stages == {"other"} or publishes_documentation(job)]
     side_ids = {job.identity for job in side_jobs}
     sites = {

@@ -168,7 +168,7 @@ def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope, production: 
 def ask_about_named_jobs(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:
     """Record a question for each job that is named like a production deployment and runs an unknown command, if its
     pipeline has no known or possible change of production."""
-    for job in (job for job in jobs if job.pipeline not in production):
+    for job in (job for job in jobs if job.context.actions.unknown_effects and job.pipeline not in production):
         actions = job.context.actions
         is_explained = (
             actions.touches or actions.dispatches or actions.tag_creations or actions.uploads or job.declaration(scope)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from typing import Literal, NamedTuple
 
 from msgspec import Struct
@@ -252,6 +252,15 @@ class JobSigns(Struct, kw_only=True):
         The nearest name decides. If names indicate both kinds and no other name decides, production counts.
         `has_unknown_value`: the target can have another value than those in the arguments.
         """
+        is_mixed = False
+        for stages in self._list_stages(at, has_unknown_value=has_unknown_value):
+            if len(stages) == 1:
+                return min(stages)
+            is_mixed |= bool(stages)
+        return "production" if is_mixed else None
+
+    def _list_stages(self, at: At, *, has_unknown_value: bool) -> Iterator[set[Stage]]:
+        """Yield the kinds of environments that each name around a command indicates, the nearest first."""
         clues = self.clues(at)
         comparison = _COMPARISON if self.is_for_requests else _EXCLUSION
         arguments = [comparison.sub("", word) if "=" in word else word for word in clues.arguments]
@@ -259,31 +268,25 @@ class JobSigns(Struct, kw_only=True):
             arguments = [word for word in arguments if not _REQUEST_VALUE.fullmatch(word)]
         if "pm2" in arguments[:2] and self.named_stages == {"other"}:  # staging also runs Node.js in this mode
             arguments = [word for word in arguments if word != "production"]
-        credentials = [stages_of_secret(name) for name in clues.credentials]
         doubtful: set[Stage] = {"other"} if has_unknown_value or _has_counterpart(clues.variants) else set()
-        choices = (
-            () if self.context.environment in self.choices else self.choices
-        )  # its environment is the selected option
-        has_branch = any("ref_name" in word.lower() for word in arguments)  # the branch selects the target
+        yield stages_of_arguments(_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments) - doubtful
         keys = [stages_of_secret(name) for name in clues.credentials if is_for_infrastructure(name)]
         has_copied_title = _agree(keys) == {"other"} and self.named_stages == {"other"}
-        levels: list[set[Stage]] = [
-            stages_of_arguments(_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments) - doubtful,
-            set() if has_copied_title else _unite(map(stages_of_title, clues.titles)),
-            _unite(map(stages_of_name, [*choices, *(self.branches if has_branch else ())])) & {"production"},
-            _unite(map(stages_of_title, self.names)),
-            stages_of_arguments(clues.settings) - doubtful,
-            _unite(map(stages_of_title, self.pipeline_names)),
-            stages_of_arguments(arguments) - doubtful,
-            _agree(list(map(stages_of_name, choices))),
-            _agree(list(map(stages_of_name, self.branches))),
-            set() if len(_unite(credentials)) > 1 else _agree(credentials),
-            _agree(list(map(stages_of_name, self.tags))),
-            self._find_runner_stages(at),
-            {"other"} if self.removes_previews and self._may_remove(at) else set(),
-        ]
-        decided = next((stages for stages in levels if len(stages) == 1), None)
-        return min(decided) if decided else "production" if any(levels) else None
+        yield set() if has_copied_title else _unite(map(stages_of_title, clues.titles))
+        choices = () if self.context.environment in self.choices else self.choices  # it is the selected option
+        has_branch = any("ref_name" in word.lower() for word in arguments)  # the branch selects the target
+        yield _unite(map(stages_of_name, [*choices, *(self.branches if has_branch else ())])) & {"production"}
+        yield _unite(map(stages_of_title, self.names))
+        yield stages_of_arguments(clues.settings) - doubtful
+        yield _unite(map(stages_of_title, self.pipeline_names))
+        yield stages_of_arguments(arguments) - doubtful
+        yield _agree(list(map(stages_of_name, choices)))
+        yield _agree(list(map(stages_of_name, self.branches)))
+        credentials = [stages_of_secret(name) for name in clues.credentials]
+        yield set() if len(_unite(credentials)) > 1 else _agree(credentials)
+        yield _agree(list(map(stages_of_name, self.tags)))
+        yield self._find_runner_stages(at)
+        yield {"other"} if self.removes_previews and self._may_remove(at) else set()
 
 
 def _has_counterpart(variants: list[list[str]]) -> bool:

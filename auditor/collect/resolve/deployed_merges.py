@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Container, Mapping
+from functools import cache
 
 from msgspec.structs import replace
 
@@ -35,7 +36,7 @@ def find_deployed_merges(
             senders.setdefault(job.pipeline.partition("#")[0], []).append(job)
     merges = _find_possible_merges(pipelines, jobs, senders, by_repository, read or by_repository)
     by_tag: dict[str, list[DeployedMerges]] = {}
-    builders, versioned = _find_commit_builders(jobs), _find_versioned_pipelines(jobs)
+    builders, versioned = cache(lambda: _find_commit_builders(jobs)), cache(lambda: _find_versioned_pipelines(jobs))
     for _, job in candidates(jobs, "verb", *_VERBS):
         deployments = [
             touch
@@ -44,9 +45,6 @@ def find_deployed_merges(
         ]
         if not deployments or job.pipeline not in pipelines:
             continue
-        has_own_code = job.pipeline in builders or any(
-            each.builds_image or each.platform == "source" for each in deployments
-        )
         repository = job.pipeline.partition("#")[0]
         starts = _list_starts(job, by_repository[repository], pipelines)
         for sender in senders.get(repository, ()):
@@ -59,12 +57,17 @@ def find_deployed_merges(
             continue
         # With a filter for paths, the job must show that it deploys more than a part such as the documentation.
         is_application = any(touch.images or touch.builds_image or touch.verb == "migrate" for touch in deployments)
+        has_source = any(each.builds_image or each.platform == "source" for each in deployments)
         for start in starts:
             is_certain = is_application or not start.paths
             paths = [path for path in start.paths or () if not path.startswith(("!", ".github/"))]
             if start.cause == "push" and (is_certain or not all(map(names_documentation, paths))):
                 merges.setdefault(repository, []).append(_select_merges(job, start, is_certain=is_certain))
-            elif start.cause in {"manual", "schedule"} and has_own_code and job.pipeline not in versioned:
+            elif (
+                start.cause in {"manual", "schedule"}
+                and (has_source or job.pipeline in builders())
+                and job.pipeline not in versioned()
+            ):
                 merges.setdefault(repository, []).append(_select_merges(job, start, is_certain=False))
     return merges | {name: found if all(push.tags for push in found) else [] for name, found in by_tag.items()}
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from functools import cached_property
 
 from msgspec import Struct
 
@@ -10,6 +11,7 @@ from auditor.analysis.production.declared import matches_any
 from auditor.analysis.steps.context import Actions, Artifacts, Checkout, JobContext, Reference, TagKind
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.gocdnext import Version, expressions
+from auditor.collectors.gocdnext.graph import JobOrder
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline
 from auditor.model.configuration import Scope
 from auditor.model.place import At
@@ -22,7 +24,7 @@ _RUN_VARIABLES = dict.fromkeys(("CI_BRANCH", "CI_CAUSE", "CI_PULL_REQUEST_BASE",
 """Built-in variables that differ between the runs of a pipeline."""
 
 
-class PipelineContext(Struct):
+class PipelineContext(Struct, dict=True):
     """A pipeline, its file, and access to other files of the repository."""
 
     pipeline: Pipeline
@@ -47,6 +49,11 @@ class PipelineContext(Struct):
     """Returns the settings of a Helm values file of the repository by its path."""
     others: Mapping[str, Pipeline] = {}
     """The pipelines of the repository, by name."""
+
+    @cached_property
+    def order(self) -> JobOrder:
+        """The order of the jobs."""
+        return JobOrder(self.pipeline)
 
     def job_id(self, name: str) -> str:
         """Return the ID of a job."""

@@ -20,7 +20,7 @@ from auditor.analysis.steps.unknown_effects import may_deploy
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.context import PipelineContext, job_context, script_constants
 from auditor.collectors.gocdnext.credentials import find_authentication, is_secret_used, record_leaked_inputs
-from auditor.collectors.gocdnext.graph import JobOrder, sort_by_needs
+from auditor.collectors.gocdnext.graph import sort_by_needs
 from auditor.collectors.gocdnext.job_inputs import list_job_inputs
 from auditor.collectors.gocdnext.markers import TOOL, record_markers
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
@@ -41,7 +41,7 @@ MAX_MATRIX_CELLS = 32
 
 def analyze_jobs(pipeline_context: PipelineContext) -> dict[str, JobSigns]:
     """Return the jobs of a pipeline with their effects, by name. Approval gates and notifications are jobs too."""
-    pipeline, order = pipeline_context.pipeline, JobOrder(pipeline_context.pipeline)
+    pipeline, order = pipeline_context.pipeline, pipeline_context.order
     gates = [name for name, job in pipeline.jobs.items() if job.is_gate]
     analyzed: dict[str, JobSigns] = {}
     done: dict[str, Actions] = {}  # by job ID
@@ -58,7 +58,7 @@ def analyze_jobs(pipeline_context: PipelineContext) -> dict[str, JobSigns]:
 
 def job_facts(pipeline_context: PipelineContext, analyzed: Mapping[str, JobSigns]) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of the jobs that `analyze_jobs` returned, with the gaps of unknown values."""
-    pipeline, order = pipeline_context.pipeline, JobOrder(pipeline_context.pipeline)
+    pipeline, order = pipeline_context.pipeline, pipeline_context.order
     by_name = {name: analyzed[name].context.actions for name in pipeline.jobs}
     across_jobs.mark_released(by_name.values(), [start.cause for start in pipeline.starts], pipeline_context.scope)
     first_executable = next((name for name, job in pipeline.jobs.items() if job.is_executable), "")
