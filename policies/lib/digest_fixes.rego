@@ -154,7 +154,11 @@ _digest(id, pushed) := object.union(digest, {"job": id, "image": image}) if {
 	data.lib.ci.is_github(input.job[id])
 	digest := data.lib.workflow_images.digest_of(input.job[id], pushed.build)
 	image := data.lib.workflow_images.name(pushed.build)
-} else := _output(id, pushed.job, pushed.build.digest_output, data.lib.workflow_images.name(pushed.build))
+} else := digest if {
+	output := pushed.build.digest_output
+	output != ""
+	digest := _output(id, pushed.job, output, data.lib.workflow_images.name(pushed.build))
+}
 
 _verified(id) := [_output(id, other, check.output, "FILL_IN_IMAGE") |
 	some other in _verifying[input.job[id].pipeline]

@@ -97,6 +97,16 @@ jobs(pipeline) := {id: input.job[id] | some id in _job_ids[pipeline]}
 
 _job_ids[job.pipeline] contains id if some id, job in input.job
 
+# Those of them whose `attests`, `publishes`, `scans` or `signs` has entries or is unknown.
+jobs_with(pipeline, field) := {id: input.job[id] | some id in _job_ids_with[[pipeline, field]]}
+
+_job_ids_with[key] contains id if {
+	some field in ["attests", "publishes", "scans", "signs"]
+	some id, job in input.job
+	job[field] != []
+	key := [job.pipeline, field]
+}
+
 # The production jobs of a pipeline: id -> job.
 production_jobs(pipeline) := {id: data.lib.jobs.production[id] | some id in _job_ids[pipeline]}
 

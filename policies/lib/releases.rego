@@ -74,8 +74,7 @@ is_signed(jobs, build, name) if {
 
 # A job of the pipeline attests an SBOM or provenance for an image of `images`.
 attested(image, predicate) if {
-	some job in data.lib.pipelines.jobs(image.pipeline)
-	job.attests != []
+	some job in data.lib.pipelines.jobs_with(image.pipeline, "attests")
 	attests(job, image.origin, image.image, predicate)
 }
 
@@ -249,7 +248,7 @@ _concerns(image, target, name) if {
 unread(image, proof) := ["unread jobs"] if {
 	image.resource != image.pipeline
 	field := object.get({"signature": "signs"}, proof, "attests")
-	some job in data.lib.pipelines.jobs(image.pipeline)
+	some job in data.lib.pipelines.jobs_with(image.pipeline, field)
 	not is_array(job[field])
 } else := ["unread origins"] if {
 	some publication in publications

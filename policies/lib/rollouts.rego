@@ -31,8 +31,14 @@ deployments contains {"job": id, "touch": touch, "number": number} if {
 
 # Commands that wait for the rollout, in a later job or later in the same job: the id of the job, the touch.
 watches(deployment) := {{"job": id, "touch": touch} |
-	some id in waiting_from[deployment.job]
+	some id in (waiting_from[deployment.job] & _watching_jobs)
 	some touch in later(deployment, id)
+	touch.waits in {"rollout", "application"}
+}
+
+_watching_jobs contains id if {
+	some id in waiting_jobs
+	some touch in input.job[id].touches
 	touch.waits in {"rollout", "application"}
 }
 
@@ -85,10 +91,20 @@ _are_known(value, other) if {
 }
 
 # Smoke tests after a deployment by this job.
-smokes(deployment) := {found | some found in _tests(deployment); not found.smoke.possible}
+smokes(deployment) := known.certain if {
+	known := _tests_of[deployment]
+} else := _divide(_tests(deployment)).certain
 
 # Steps after a deployment whose names only suggest a smoke test.
-possible_smokes(deployment) := {found | some found in _tests(deployment); found.smoke.possible}
+possible_smokes(deployment) := known.possible if {
+	known := _tests_of[deployment]
+} else := _divide(_tests(deployment)).possible
+
+_tests_of[deployment] := _divide(_tests(deployment)) if some deployment in deployments
+
+_divide(tests) := {"certain": tests - possible, "possible": possible} if {
+	possible := {found | some found in tests; found.smoke.possible}
+}
 
 _tests(deployment) := {{"job": id, "smoke": smoke} |
 	some id in _smoke_testing_from[deployment.job]

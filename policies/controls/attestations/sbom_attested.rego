@@ -121,7 +121,7 @@ failures contains {
 
 failures contains {"subject": image.resource, "message": message, "at": attest.at, "absent": _absent} if {
 	some image in _missing
-	some job in data.lib.pipelines.jobs(image.pipeline)
+	some job in data.lib.pipelines.jobs_with(image.pipeline, "attests")
 	is_array(job.attests)
 	some attest in job.attests
 	attest.body in {"cyclonedx", "spdx"}

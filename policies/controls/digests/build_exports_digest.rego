@@ -83,7 +83,7 @@ failures contains {
 # Another job combines the images of several platforms.  Only the digest of the result matters.
 _is_combined(job, build) if {
 	build.tags == []
-	some other in data.lib.pipelines.jobs(job.pipeline)
+	some other in data.lib.pipelines.jobs_with(job.pipeline, "publishes")
 	is_array(other.publishes)
 	some publish in other.publishes
 	_is_result(publish, build)

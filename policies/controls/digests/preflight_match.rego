@@ -186,8 +186,8 @@ _is_in_run(id, job) if startswith(id, concat("", [job.pipeline, "/"]))
 
 # A value of unknown origin can be the digest that the run built.
 _absent(id, job) := ["job.digest_checks", "unread origins"] if {
-	count([image | some image in data.lib.deployed_images.pushed_before(id); _has_digest(image.job, id)]) > 0
 	{setting.trace.kind | some touch in _deployments(job); some setting in touch.images} == {"unknown"}
+	count([image | some image in data.lib.deployed_images.pushed_before(id); _has_digest(image.job, id)]) > 0
 } else := ["job.digest_checks", "unread origins"] if {
 	{setting.trace.kind | some touch in _deployments(job); some setting in touch.images} == {"unknown"}
 	some other in data.lib.jobs.up_to(id)

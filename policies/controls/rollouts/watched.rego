@@ -136,10 +136,10 @@ _follows_another(found, deployment) if {
 
 # Smoke tests that wait for the deployment or may do so.
 _waiting_tests(deployment) := [found |
+	deployment.touch.fails == true
 	some found in (data.lib.rollouts.smokes(deployment) | data.lib.rollouts.possible_smokes(deployment))
 	is_string(found.smoke.waits)
 	found.smoke.fails == true
-	deployment.touch.fails == true
 	not data.lib.rollouts.calls_another(found.smoke)
 	not deployment.touch.at in object.get(found.smoke, "precedes", [])
 	_can_reach_new_version(found.smoke, deployment.touch)

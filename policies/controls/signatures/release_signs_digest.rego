@@ -199,14 +199,12 @@ _promote(job) := sprintf("Push a temporary tag, and copy its digest to the relea
 } else := ""
 
 _signers(pipeline, build, name) := {id |
-	some id, job in data.lib.pipelines.jobs(pipeline)
-	job.signs != []
+	some id, job in data.lib.pipelines.jobs_with(pipeline, "signs")
 	data.lib.releases.signs(job, build, name)
 }
 
 _scanners(pipeline, build) := {id |
-	some id, job in data.lib.pipelines.jobs(pipeline)
-	job.scans != []
+	some id, job in data.lib.pipelines.jobs_with(pipeline, "scans")
 	data.lib.releases.scans(job, build, "")
 }
 
