@@ -32,6 +32,7 @@ from auditor.analysis.production.comparison import (
     describe_repository,
     find_assumption,
 )
+from auditor.analysis.production.conflicts import ask_about_conflicts
 from auditor.analysis.production.declared import list_targets, matches_any, on_production
 from auditor.analysis.production.named_deployments import mark_deploying_restarts
 from auditor.analysis.production.names import (
@@ -208,6 +209,7 @@ def _complete_jobs(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope
     if not has_declared_targets(scope):
         ask_about_named_pipelines(jobs, scope, production)
         limit_unknown_pushes(jobs, scope)
+        ask_about_conflicts(jobs, scope)
     add_swapped_images(jobs)
     mark_stage_images(jobs, production)
     add_requested_images(jobs)

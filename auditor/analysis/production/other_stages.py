@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from msgspec.structs import replace
 
@@ -82,6 +82,11 @@ def has_early_branches(job: JobSigns) -> bool:
 def has_only_side_branches(job: JobSigns) -> bool:
     """Return whether only pushes start a job, and only to branches whose names suggest no release."""
     return set(job.causes) == {"push"} and bool(job.branches) and not any(map(_LASTING_BRANCH.search, job.branches))
+
+
+def are_side_branches(branches: Collection[str]) -> bool:
+    """Return whether there are branches, and none of their names suggests a release or production."""
+    return bool(branches) and not any(_LASTING_BRANCH.search(name) or names_production(name) for name in branches)
 
 
 def publishes_documentation(job: JobSigns) -> bool:

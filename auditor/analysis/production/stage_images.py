@@ -6,7 +6,8 @@ from collections.abc import Collection, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_stage
+from auditor.analysis.production.names import PRODUCTION_WORDS, names_stage
+from auditor.analysis.production.other_stages import are_side_branches
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.tags import tag_kind
@@ -38,13 +39,29 @@ def _mark_repeated_pushes(jobs: Sequence[JobSigns], own: Sequence[JobSigns], pro
             _mark_unknown_push(job)
 
 
+def _is_named_elsewhere(job: JobSigns) -> bool:
+    return (stages_of_name(job.context.environment) or job.named_stages) == {"other"}
+
+
+def _mark_side_branches(job: JobSigns) -> None:
+    """Mark the images of a job that runs only for side branches, except those with the tag of a release."""
+    actions = job.context.actions
+    if {"manual", "pull_request", "push"} >= set(job.causes) and are_side_branches(job.branches):
+        actions.publishes = [
+            each
+            if each.tag_kind == "release" or each.unresolved or each.tag in {"", "latest", *PRODUCTION_WORDS}
+            else replace(each, for_stage=True)
+            for each in actions.publishes
+        ]
+
+
 def _mark_own_builds(jobs: Sequence[JobSigns]) -> None:
     """Mark the images of the other stages in production pipelines, if each deployment job builds its own image, and
     production deploys it by its commit."""
     deploying = [job for job in jobs if any(touch.images for touch in job.context.actions.touches)]
     if not all(job.context.actions.builds for job in deploying):
         return
-    others = {job.identity: job for job in deploying if stages_of_name(job.context.environment) == {"other"}}
+    others = {job.identity: job for job in deploying if _is_named_elsewhere(job)}
     kinds = {
         tag_kind(image.trace.text.rpartition(":")[2], job.context)
         for job in deploying
@@ -87,7 +104,9 @@ def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> 
     }
     for job in jobs:
         actions, environment = job.context.actions, job.context.environment
-        is_elsewhere = (stages_of_name(environment) or job.named_stages) == {"other"}
+        is_elsewhere = _is_named_elsewhere(job)
+        if not is_promoted and job.pipeline not in production:
+            _mark_side_branches(job)
         is_source = is_promoted and any(map(names_stage, [environment, *job.names, *job.pipeline_names]))
         if (is_elsewhere or job.pipeline in deploy_elsewhere) and not is_source and job.pipeline not in production:
             _mark_unknown_push(job)

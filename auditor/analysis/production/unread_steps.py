@@ -33,6 +33,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
+from auditor.analysis.steps.commands import dokku
 from auditor.analysis.steps.commands.containers import RESTART_POLICY
 from auditor.analysis.steps.commands.inspections import reads_state
 from auditor.analysis.steps.commands.migration_names import requests_migration
@@ -256,6 +257,8 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     if clues.waits is None and not target.waits:
         return {}
     waits = target.waiting(words) if clues.waits is None else clues.waits
+    if waits == "deployment" and "dokku" in tool:
+        waits = dokku.find_waiting(job.context)
     scripts = [touch.at for touch in job.context.actions.touches if touch.verb == "change" and touch.tool == "ssh"]
     later = [at for at in scripts if at.source != effect.at.source or at.line >= effect.at.line]
     if waits == "deployment" and later:  # a script on a server may start the uploaded version

@@ -43,6 +43,7 @@ from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.inputs import Input
 from auditor.model.facts.machines import AccountAction
 from auditor.model.place import At
+from auditor.model.record import Remark
 from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import is_reference, split_words
@@ -263,6 +264,8 @@ class Actions(Struct):
     """Outputs that contain the version to release."""
     tag_kinds: dict[str, TagKind] = {}
     """Output -> the type of tag that its value shows."""
+    tag_values: dict[str, tuple[str, ...]] = {}
+    """Output -> the texts that it can have."""
     current: dict[str, str] = {}
     """The namespace, cluster, credential and folder that later commands use by default."""
 
@@ -331,7 +334,7 @@ class Actions(Struct):
     pushed_images: list[str] = []
     """The images of `publishes` in the summary of an earlier job."""
     file_secrets: dict[str, list[str]] = {}
-    """File that a script wrote -> the secrets in it."""
+    """File that a script wrote, or `=NAME` for a variable in such a file -> the secrets in it."""
     package_deployments: dict[At, Literal["", "deployment", "unknown"]] = {}
     """Change of infrastructure that also updates code -> what it waits for."""
     module_images: dict[At, tuple[list[tuple[str, str]], Literal["", "deployment", "unknown"]]] = {}
@@ -340,6 +343,8 @@ class Actions(Struct):
     """Whether only a word such as `publish` suggests a push, and other jobs push the images of the repository."""
     possible_pushes: list[At] = []
     """Unknown actions that are named after building and pushing an image."""
+    possible_release: Remark | None = None
+    """As in `Job.possible_release`."""
     building_scripts: set[At] = set()
     """The programs of the repository that build and push an image, and cannot scan, sign or attest it."""
     local_changes: list[UnknownCommand] = []
@@ -432,6 +437,8 @@ class JobContext(Struct, kw_only=True):
     """Variable of the CI product -> type of the image tag that it contains."""
     references: Callable[[str], list[Reference]] = find_variables
     """Returns all references in a text, in order."""
+    list_results: Callable[[str], tuple[str, ...]] = lambda _: ()
+    """Returns the texts between which an expression of the current step selects, () if they are unknown."""
     resolves_in_scripts: bool = True
     """Whether the CI product replaces expressions in scripts."""
     find_script: Callable[[str], Script | None] = lambda _: None

@@ -7,6 +7,7 @@ import msgspec
 from auditor.analysis.steps import tags
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.digest_origin import NOTHING, UNNAMED_PUSH, find_built_image, image_origin
+from auditor.analysis.steps.tag_values import is_unresolved, list_tag_values
 from auditor.model.facts.actions import Build, Check, Publish, Trace
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
@@ -146,8 +147,18 @@ def record_publication(
         follows=list(dict.fromkeys(earlier)),
         at=at,
     )
-    if publication not in context.actions.publishes:
-        context.actions.publishes.append(publication)
+    for each in _resolve_tag(publication, tag, context) if "$" in tag else [publication]:
+        if each not in actions.publishes:
+            actions.publishes.append(each)
+
+
+def _resolve_tag(publication: Publish, tag: str, context: JobContext) -> list[Publish]:
+    """Add the tag `latest` if a reference can have this value. The reference remains, because deployments use it."""
+    values = list_tag_values(tag, context)
+    if "latest" in values:
+        return [publication, msgspec.structs.replace(publication, tag="latest", tag_kind="moving")]
+    is_open = publication.tag_kind != "release" and any(is_unresolved(value, context) for value in values)
+    return [msgspec.structs.replace(publication, unresolved=True) if is_open else publication]
 
 
 def record_push(command: Command, reference: str, context: JobContext) -> None:

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from functools import partial
 from itertools import pairwise
 
+from auditor.analysis.steps import loaded_secrets
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.options import HTTP_CLIENTS
@@ -155,7 +156,8 @@ def record_disclosures(state: State, context: JobContext) -> None:
             context.actions.used_tokens.add(name)
     _record_fetched_passwords(state, context)
     all_words = (word for command in state.commands for word in command.words)
-    if not context.secrets and not any("(secrets)" in word or "secrets[" in word for word in all_words):
+    has_secrets = context.secrets or loaded_secrets.may_have_loaded(context)
+    if not has_secrets and not any("(secrets)" in word or "secrets[" in word for word in all_words):
         return
     files: Mapping[str, str] = context.actions.files
     for command in state.commands:
@@ -204,6 +206,9 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
         secrets += [
             name for name in context.secrets_in(text) if name not in secrets and _is_used_as_key(name, words, index)
         ]
+    fetched = loaded_secrets.find_fetched_key(text[:MAX_WORD], context) if "$" in text and not secrets else ""
+    if fetched and not is_public_name(fetched):
+        record_disclosure("", "argument", _shorten(" ".join(words), fetched, "argument"), at, context)
     for secret in secrets:
         before = words[max(index - 4, 0) : index]
         if is_for_browser(word, secret) or _is_address(secret, words, index, context):
@@ -284,15 +289,16 @@ def secrets_in_word(word: str, context: JobContext) -> list[str]:
         if names and all(name in _TEXT_FILTERS for name in names) and not is_setting:
             secrets += context.secrets_in(inner) + _find_file_secrets(inner, context)
         text = text[:start] + " " + text[end + 1 :]
+    secrets += loaded_secrets.find_variable_secrets(text, context)
     secrets += context.secrets_in(text) + ([ALL_SECRETS] if _ALL_SECRETS.search(text) else [])
     computed = [name for name in _COMPUTED.findall(text) if is_confidential(_shown_name(name))]
     return list(dict.fromkeys([*filter(is_confidential, secrets), *computed]))
 
 
 def _find_file_secrets(pipe: str, context: JobContext) -> list[str]:
-    """Return the secrets that the job wrote to the files whose whole content a pipe prints."""
+    """Return the secrets that the job wrote to the files whose content a pipe prints."""
     if not all(map(_KEEPS_CONTENT.match, pipe.split(" | "))):
-        return []
+        return loaded_secrets.find_selected_secrets(pipe, context)
     return [name for word in pipe.split() for name in context.actions.file_secrets.get(word.removeprefix("./"), ())]
 
 
@@ -304,6 +310,9 @@ def _note_file_secrets(noted: Mapping[str, str], files: Mapping[str, str], conte
             name, is_appended = path.removeprefix("./"), bool(before) and text.startswith(before)
             earlier = actions.file_secrets.get(name, []) if is_appended else []
             actions.file_secrets[name] = earlier + secrets_in_word(text.removeprefix(before), context)
+            loaded_secrets.note_file(name, text, context)
+            for key, value in loaded_secrets.ASSIGNMENT.findall(text.removeprefix(before)):
+                actions.file_secrets[loaded_secrets.line_key(key)] = secrets_in_word(value, context)
     return files
 
 

@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.steps.leaked_secrets import is_public_name, names_switch
+from auditor.analysis.steps.login_names import names_database_login
 from auditor.analysis.steps.setting_names import has_setting_noun, names_public_value, normalize
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import load_table
@@ -25,14 +26,6 @@ HOSTS = frozenset({"cloudflare", "fly", "heroku", "netlify", "vercel"})
 """Platforms whose tools log in only with their own token, and not with the role of a cloud."""
 _CACHED_NAMES = 4096
 """Each change of a job looks up the names of all secrets that reach it."""
-_DATABASE_LOGIN = compile_lazily(
-    r"(?:^|_)(?:DB|DATABASE|MARIADB|MONGO(?:DB)?|MSSQL|MYSQL|PG|POSTGRES(?:QL)?|SQL|TURSO)_?(?:[A-Z]+_){0,3}"
-    r"(?:CONNECTION|DSN|STRING|PASS(?:WORD)?|PWD|TOKEN|UR[IL])(?:_|$)"
-)
-_MANAGER = compile_lazily(
-    r"(?:^|_)(?:1PASSWORD|AKEYLESS|BITWARDEN|BWS|CONJUR|DOPPLER|INFISICAL|KSM|ONEPASSWORD|OP_CONNECT|OP_SERVICE_ACCOUNT"
-    r"|VAULT_(?:ACTION|SECRET_ID|TOKEN))(?:_|$)"
-)
 
 
 class _Platform(Struct, frozen=True):
@@ -76,16 +69,6 @@ for _name, _platform in _TABLE.platforms.items():  # the startup cache does not 
 def names_key(name: str) -> bool:
     """Return whether a name indicates a token, password or key."""
     return _KEY.search(normalize(name)) is not None and not _names_setting(name)
-
-
-def names_database_login(name: str) -> bool:
-    """Return whether a name indicates the password of a database, or a URL that contains it."""
-    return _DATABASE_LOGIN.search(normalize(name)) is not None
-
-
-def names_secret_manager(text: str) -> bool:
-    """Return whether the name of a secret, variable or action mentions a secret manager."""
-    return _MANAGER.search(normalize(text)) is not None
 
 
 def _names_setting(name: str) -> bool:

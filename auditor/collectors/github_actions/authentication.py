@@ -12,7 +12,7 @@ from auditor.analysis.production.access import is_harmless, may_be_deploy_hook
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_secret_reading
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
-from auditor.analysis.steps import secret_names
+from auditor.analysis.steps import login_names, secret_names
 from auditor.analysis.steps.context import Actions, Login
 from auditor.analysis.steps.setting_names import (
     has_setting_noun,
@@ -89,7 +89,7 @@ def _names_deployment_key(name: str) -> bool:
     """Return whether a name shows production or a platform. SSH does not count, because it also downloads code."""
     name = re.sub(r"(?i)ssh", "", name)
     platform = secret_names.platform_of_variable(name) or secret_names.platform_of_name(name)
-    is_login = secret_names.names_database_login(name) or secret_names.names_secret_manager(name)
+    is_login = login_names.names_database_login(name) or login_names.names_secret_manager(name)
     return bool(platform) or is_login or names_production(name) or _PLATFORM.search(name) is not None
 
 
@@ -232,7 +232,7 @@ def _find_manager(secret: Received) -> str:
     """Return `SECRET_MANAGER` if a secret is the token with which a step reads other secrets, otherwise ""."""
     names = (secret.name, secret.variable)
     action = secret.usage if _ACTION_NAME.fullmatch(secret.usage) else ""
-    is_manager = any(map(secret_names.names_secret_manager, (*names, action))) or names_secret_reading(action)
+    is_manager = any(map(login_names.names_secret_manager, (*names, action))) or names_secret_reading(action)
     return secret_names.SECRET_MANAGER if is_manager and any(map(secret_names.names_key, names)) else ""
 
 
@@ -252,7 +252,7 @@ def _is_stored_key(secret: Received) -> bool:
 
 def _list_database_keys(secrets: list[Received], touch: Touch) -> list[Credential]:
     """Return the passwords with which a migration logs in, and the URLs that contain them."""
-    named = [item for item in secrets if any(map(secret_names.names_database_login, (item.variable, item.name)))]
+    named = [item for item in secrets if any(map(login_names.names_database_login, (item.variable, item.name)))]
     named = named or [item for item in secrets if item.name == touch.credential and item.origin == "step"]
     return [
         Credential(kind="key", name=secret.name, platform=secret_names.DATABASE, at=secret.at)

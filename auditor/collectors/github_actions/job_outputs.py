@@ -14,6 +14,7 @@ from auditor.analysis.steps.implied_images import note_digests
 from auditor.analysis.steps.origins import Origin
 from auditor.analysis.steps.scripts import name_output
 from auditor.analysis.steps.storage import Storage
+from auditor.analysis.steps.tag_values import list_tag_values
 from auditor.analysis.steps.tags import list_tag_kinds
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions.events import Event
@@ -38,6 +39,7 @@ class Variant(Struct, frozen=True):
     files: Storage
     tag_kinds: dict[str, TagKind]
     tag_lists: dict[str, str]
+    tag_values: dict[str, tuple[str, ...]]
 
 
 def finish_variant(lookup: Lookup, context: JobContext) -> Variant:
@@ -61,6 +63,7 @@ def finish_variant(lookup: Lookup, context: JobContext) -> Variant:
         actions.storage,
         list_tag_kinds(values, context),
         list_passed_tags(values, context),
+        {name: list_tag_values(text, context) for name, text in values.items()},
     )
     actions.files, actions.storage, actions.image_settings, actions.edited_texts = {}, Storage(), [], {}
     return variant
@@ -117,6 +120,7 @@ def combine_variants(node: JobNode, identity: str, jobs: Sequence[tuple[Actions,
             for actions, _ in jobs:
                 _drop_output(actions, name)
         combined.outputs[name] = origin
+        combined.tag_values[name] = tuple(dict.fromkeys(text for each in variants for text in each.tag_values[name]))
         if len(lists := {variant.tag_lists.get(name, "") for variant in variants}) == 1 and "" not in lists:
             combined.tag_lists[name] = lists.pop()
         if len(kinds := {variant.tag_kinds.get(name, "other") for variant in variants}) == 1:
@@ -182,5 +186,8 @@ def call_outputs(
     values = {name: text.text for name, text in outputs.items()}
     passed = {name: output_origin(value, context) for name, value in values.items()}
     return Actions(
-        outputs=passed, tag_kinds=list_tag_kinds(values, context), tag_lists=list_passed_tags(values, context)
+        outputs=passed,
+        tag_kinds=list_tag_kinds(values, context),
+        tag_lists=list_passed_tags(values, context),
+        tag_values={name: list_tag_values(text, context) for name, text in values.items()},
     )

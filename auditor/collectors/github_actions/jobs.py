@@ -60,6 +60,7 @@ from auditor.collectors.github_actions.outsider_context import Outsider
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.permissions import list_token_writes, permissions_of
 from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_branches
+from auditor.collectors.github_actions.possible_releases import note_unexplained_login
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.registry_keys import add_push_key
 from auditor.collectors.github_actions.runners import has_own_runner, list_runners
@@ -227,6 +228,8 @@ def _complete_changes(job: AnalyzedJob, repository: Repository) -> None:
     if (question := record_unread_steps(steps, job.signs)) is not None:
         context.mark_unknown(("touches",), question.reason, question.at, question.hint)
     note_possible_tags(job.signs, job.node)
+    if job.reader.credentials.registries or any(login.target == "registry" for login in actions.logins):
+        note_unexplained_login(job.signs, job.node)
     actions.touches = [name_target(touch, job.environment or "", job.lookup) for touch in actions.touches]
     job.secrets = mark_unused_secrets(job.secrets, job.lookup, actions, repository.find_action)
 
@@ -432,6 +435,7 @@ def _build_job(
             cloud_logins=list_cloud_logins(actions, job.lookup),
             authentication=authentication,
             unread=actions.unknown_effects,
+            possible_release=actions.possible_release or msgspec.UNSET,
             **lists,
         ),
     )

@@ -12,9 +12,9 @@ from msgspec.structs import replace
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.leaked_secrets import is_chat_webhook, may_be_identifier
+from auditor.analysis.steps.login_names import names_database_login
 from auditor.analysis.steps.secret_names import (
     HOSTS,
-    names_database_login,
     names_key,
     platform_of_tool,
     platform_of_variable,

@@ -13,7 +13,8 @@ from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.steps.context import Actions, Login
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.leaked_secrets import may_be_identifier
-from auditor.analysis.steps.secret_names import gives_no_access, names_key, names_secret_manager
+from auditor.analysis.steps.login_names import names_secret_manager
+from auditor.analysis.steps.secret_names import gives_no_access, names_key
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.passed_roles import list_passed_roles, list_provider_roles
 from auditor.collectors.github_actions.registry_keys import MAX_LOGINS, RegistryLogin, list_registry_logins

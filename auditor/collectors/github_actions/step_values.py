@@ -21,6 +21,7 @@ from auditor.readers.shell import constants
 from auditor.readers.shell.state import Command, State
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
+from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 DIGEST_ORIGINS = frozenset({"build", "check", "promotion", "artifact"})
@@ -34,8 +35,11 @@ _LOWER_CASE = compile_lazily(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?
 # Commands that may run only under a condition.
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
-_OUTPUT_AS_TAG = compile_lazily(r"(?m)(?:^|(?<=,))([^,\n]{1,300}:)(\$\{\{ steps\.[^{}]+ \}\})(?= *(?:,|$))")
 _WORD = compile_lazily(r"[A-Za-z0-9][A-Za-z0-9_.-]*")
+_RESULT = compile_lazily(r"(?:&&|\|\||\{\{)\s*([\w./-]+)\s*(?=\|\||\}\})")
+"""A value of a context that can be the result of an expression."""
+_STORED_CONDITION = compile_lazily(r"\b(?:env|jobs|needs|secrets|steps|vars)\.")
+_UNDECIDED = "${undecided}"
 _VARIABLE = compile_lazily(r"\$\{\{\s*env\.([\w-]+)\s*\}\}")
 _FILE_CONTENT = compile_lazily(r"\$\(cat ((?:[\w.-]+/)*([\w.-]+))\)")
 _FILE_WRITERS = frozenset({"aws", "az", "cp", "gcloud", "git", "gsutil", "mv", "rsync", "scp", "tar", "unzip"})
@@ -77,6 +81,7 @@ class StepValues(Struct):
                 filled = "" if known_values else self.context.fill_image(outer.fill(text.text))
                 variables[name] = tuple(known_values) if known_values else written or (filled,)
         self.context.variables = variables
+        self.context.list_results = lambda expression: _list_results(expression, lookup)
 
     def fill_written(self, text: str) -> str:
         """Replace `${{ env.NAME }}` by the text that earlier steps wrote to GITHUB_ENV, if there is only one. Computed
@@ -100,24 +105,25 @@ class StepValues(Struct):
         values = [_name_commit_in_tag(value) for value in self.written.get(match[1], ())] if match else []
         return values if all(self._has_images(value) or not _SHELL_VALUE.search(value) for value in values) else []
 
-    def expand_tags(self, tags: str, lookup: Lookup) -> str:
-        """Return a list of images with one item for each literal tag that a script can have written to an output."""
-
-        def expand(match: re.Match[str]) -> str:
-            values = lookup.list_output_texts(match[2])
-            is_literal = bool(values) and all(map(_WORD.fullmatch, values))
-            return ",".join(match[1] + value for value in values) if is_literal else match[0]
-
-        return _OUTPUT_AS_TAG.sub(expand, tags) if ":${{ steps." in tags else tags
-
-    def record_tags(self, step: Actions) -> None:
+    def record_tags(self, step: Actions, state: State) -> None:
         """Add the tags and images in the outputs of the last script to the record of its step."""
         is_complete = not has_unnamed_values(self.context, OUTPUTS)
-        for name, values in read_variables(self.context, OUTPUTS).items():
+        for name, values in self._read(OUTPUTS, state).items():
             step.tag_kinds[name] = find_common_kind(values, self.context)
+            step.tag_values[name] = _hide_undecided(values, state)
             texts = [_name_commit_in_tag(value) for value in values]
             if is_complete and step.outputs[name].kind not in DIGEST_ORIGINS and all(map(self._has_images, texts)):
                 step.tag_lists[name] = " ".join(texts).replace("\n", " ")
+
+    def _read(self, path: str, state: State) -> dict[str, tuple[str, ...]]:
+        """Return the values that the last script wrote to a file. The text of a line has only the value that the last
+        branch assigned to a variable, so the words of the other branches are added."""
+        variables = read_variables(self.context, path)
+        for name, values in variables.items():
+            options = state.certain.get(constants.PRINTED + name, ())
+            words = [each for each in options if _WORD.fullmatch(each) and each in state.assigned_values]
+            variables[name] = tuple(dict.fromkeys((*words, *values))) if set(words) - set(values) else values
+        return variables
 
     def _has_images(self, text: str) -> bool:
         return is_image_list(text, self.context)
@@ -138,10 +144,8 @@ class StepValues(Struct):
         `is_optional`: whether the step can be skipped."""
         if self.context.actions.storage.ran_unknown_program or has_unnamed_values(self.context, OUTPUTS):
             return
-        for name, written in read_variables(self.context, OUTPUTS).items():
-            values, options = tuple(map(_name_commit_in_tag, written)), state.certain.get(constants.PRINTED + name, ())
-            if set(values) < set(options) and all(map(_WORD.fullmatch, options)):
-                values = options  # the text of a variable has only the value of the last branch
+        for name, written in self._read(OUTPUTS, state).items():
+            values = tuple(map(_name_commit_in_tag, written))
             if origins[name].kind not in DIGEST_ORIGINS and not any(map(_SHELL_VALUE.search, values)):
                 lookup.script_outputs[f"{lookup.step_prefix}{step}.{name}"] = values
                 if is_optional or _BRANCH.search(script):
@@ -165,7 +169,7 @@ class StepValues(Struct):
                 state.files = {**state.files, ENVIRONMENT: content}
                 actions.files = {**actions.files, ENVIRONMENT: content}
 
-    def record_variables(self, script: str, *, is_optional: bool) -> None:
+    def record_variables(self, script: str, state: State, *, is_optional: bool) -> None:
         """Keep the variables that the last script wrote to GITHUB_ENV. `is_optional`: whether the step can be skipped."""
         has_branches = _BRANCH.search(script) is not None
         has_unnamed = has_unnamed_values(self.context, ENVIRONMENT)
@@ -175,7 +179,7 @@ class StepValues(Struct):
         has_other_values = has_branches and has_unnamed
         for name, values in self.written.items() if has_unnamed else ():  # such as a file that replaces them
             self.written[name] = tuple(dict.fromkeys((*values, f"${{{{ env.{name} }}}}")))
-        for name, values in read_variables(self.context, ENVIRONMENT).items():
+        for name, values in self._read(ENVIRONMENT, state).items():
             is_decided = (constants.single(self.certain.written.get(name, constants.UNKNOWN)),) == values
             is_certain = is_decided or not (is_optional or has_branches)
             earlier = () if is_certain else self.context.variables.get(name, ())
@@ -185,6 +189,23 @@ class StepValues(Struct):
                 self._optional.discard(name)
             elif not earlier:
                 self._optional.add(name)
+
+
+def _hide_undecided(values: tuple[str, ...], state: State) -> tuple[str, ...]:
+    """Replace `latest` by an unknown value, if it is not known that any run takes the branch that selects it."""
+    arms = (arm for choice in state.choices for arm in choice.arms if not arm.occurs)
+    is_undecided = "latest" in values and any("latest" in arm.values for arm in arms)
+    return tuple(_UNDECIDED if value == "latest" else value for value in values) if is_undecided else values
+
+
+def _list_results(expression: str, lookup: Lookup) -> tuple[str, ...]:
+    """Return the texts that an expression such as `CONDITION && 'latest' || github.sha` can have."""
+    texts = lookup.value_of(Text(expression, lookup.node.job.at)).options
+    words = [text for text in texts if isinstance(text, str)]
+    if _STORED_CONDITION.search(expression.rpartition("&&")[0]):
+        words = [_UNDECIDED if word == "latest" else word for word in words]
+    others = () if len(words) == len(texts) else _RESULT.findall(expression)
+    return (*words, *(f"${{{{ {path} }}}}" for path in others))
 
 
 def _name_commit_in_tag(value: str) -> str:

@@ -8,6 +8,7 @@ import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.steps import loaded_secrets
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.commands import HARMLESS
 from auditor.analysis.steps.commands.checks import record_named_checks, record_script_checks
@@ -28,6 +29,7 @@ from auditor.analysis.steps.implied_images import (
 from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.scripts import read_outputs, run_script
+from auditor.analysis.steps.tag_values import list_tag_values
 from auditor.analysis.steps.tags import list_tag_kinds
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.account_uses import AccountUses
@@ -52,6 +54,7 @@ from auditor.collectors.github_actions.known_actions.image_tags import (
     expand_tag_loops,
     expand_tag_options,
     find_passed_tags,
+    move_conditions_to_tags,
 )
 from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.similar_images import record_similar_build, record_similar_copy
@@ -322,11 +325,11 @@ class StepReader(Struct, kw_only=True):
         kept = self._set_outputs(
             step, lookup, origins, has_unknown_outputs=has_plugin_build(state.commands, self.context)
         )
-        self.values.record_tags(kept)
+        self.values.record_tags(kept, state)
         if step.id and len(actions.unknown_effects) == unknown_count:
             self.values.record_outputs(step.id, script.text, state, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
-        self.values.record_variables(script.text, is_optional=is_optional)
+        self.values.record_variables(script.text, state, is_optional=is_optional)
 
     def _set_outputs(
         self, step: Step, lookup: Lookup, outputs: dict[str, Trace], *, has_unknown_outputs: bool = False
@@ -360,11 +363,9 @@ class StepReader(Struct, kw_only=True):
             for key, value in step.inputs.items()
         }
         tags = inputs["tags"].text if "tags" in inputs else ""
-        if "format(" in tags:
-            tags = lookup.fill(expand_format_calls(tags))
+        if "format(" in tags or "&&" in tags:
+            tags = lookup.fill(expand_format_calls(move_conditions_to_tags(tags)))
             inputs["tags"] = replace(inputs["tags"], text=tags)
-        if (expanded := self.values.expand_tags(tags, lookup)) != tags:
-            tags, inputs["tags"] = expanded, replace(inputs["tags"], text=expanded)
         if tags and (alternatives := lookup.list_output_texts(tags) or self.values.list_written(tags)):
             inputs["tags"] = replace(inputs["tags"], text=",".join(alternatives))  # each of them can be published
         elif passed := find_passed_tags(tags, self.context):
@@ -373,6 +374,7 @@ class StepReader(Struct, kw_only=True):
             name.lower(), reference, _major_version(reference), inputs, self.context, step.at, why, _list_starts(lookup)
         )
         record_fetched_files(action, lookup)
+        loaded_secrets.note_action(action.name, self.context)
         if action.name == "actions/checkout":
             self._check_out(step, action, lookup)
         self.has_upstream_files |= request_code.downloads_into_workspace(step)
@@ -512,6 +514,7 @@ class StepReader(Struct, kw_only=True):
         outputs = {name: output_origin(text, self.context) for name, text in values.items()}
         kept = self._set_outputs(step, lookup, outputs)
         kept.tag_kinds = list_tag_kinds(values, self.context)
+        kept.tag_values = {name: list_tag_values(text, self.context) for name, text in values.items()}
         kept.tag_lists = {name: self.context.find_output_tags(text) for name, text in values.items()}
         for name, text in values.items():
             texts = inner.list_output_texts(text) or (() if "${{ steps." in text else (text,))

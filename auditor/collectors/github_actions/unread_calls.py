@@ -33,10 +33,12 @@ from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.permissions import permissions_of
+from auditor.collectors.github_actions.possible_releases import may_publish
 from auditor.collectors.github_actions.workflow import local_path
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.model.place import At
+from auditor.model.record import Remark
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
@@ -90,6 +92,9 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     _record_possible_changes(name, node, job, scope, at)
     if disables_push(node.job.inputs):
         return
+    if _may_release(file_name, node, job, has_secrets=has_secrets):
+        message = f"the job calls `{file_name}`, which was not read and may push an image"
+        context.actions.possible_release = Remark(message=message, at=at)
     inputs = node.job.inputs if job.has_identity and job.is_releasing and "build" in file_name else ()
     names = [file_name, *(name for name in inputs if _IMAGE_NAME.fullmatch(name))]
     if NAMES_IMAGE_PUSH.search(" ".join(names)):  # the token of the job can be enough
@@ -98,6 +103,16 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         _record_possible_push(node, job, at)
     elif job.doubted and job.is_releasing and any(map(_BUILDS.search, job.names)) and _has_image(node, job):
         job.possible_push = Question(node.problem, node.hint, at)
+
+
+def _may_release(file_name: str, node: JobNode, job: JobSigns, *, has_secrets: bool) -> bool:
+    """Return whether a call can reach a registry and may have an image. A Dockerfile alone does not show that a
+    deployment to another environment builds one."""
+    has_access = has_secrets or job.has_identity or permissions_of(node).allows_write("packages")
+    if not has_access or not may_publish(file_name) or _has_known_purpose(file_name):
+        return False
+    may_build = job.named_stages != {"other"} or any(map(_BUILDS.search, [file_name, *job.names]))
+    return _has_image(node, job) if may_build else _names_image(node, job)
 
 
 def _has_known_purpose(file_name: str) -> bool:
@@ -121,11 +136,15 @@ def _record_possible_push(node: JobNode, job: JobSigns, at: At) -> None:
 
 def _has_image(node: JobNode, job: JobSigns) -> bool:
     """Return whether a call, an earlier job or the repository shows any sign of an image."""
+    return _names_image(node, job) or job.context.workspace.has_dockerfile()
+
+
+def _names_image(node: JobNode, job: JobSigns) -> bool:
     context, uses = job.context, node.job.uses.text if node.job.uses else ""
     texts = [uses, *job.names, *context.secrets, *node.job.inputs, *(text.text for text in node.job.inputs.values())]
     is_built = any(each.builds or each.pushed_images or each.unknown_lists for each in context.earlier_jobs.values())
     has_registry = permissions_of(node).allows_write("packages")
-    return is_built or has_registry or any(map(_CONTAINERS.search, texts)) or context.workspace.has_dockerfile()
+    return is_built or has_registry or any(map(_CONTAINERS.search, texts))
 
 
 def _list_purposes(file_name: str, job: JobSigns) -> list[str]:

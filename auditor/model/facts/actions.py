@@ -335,6 +335,8 @@ class Publish(Record, frozen=True, kw_only=True):
     tag."""
     for_stage: bool | UnsetType = UNSET
     """`true` if a job for another environment publishes the image, and production has its own. Missing otherwise."""
+    unresolved: bool | UnsetType = UNSET
+    """`true` if the files do not show the value of the tag, so that it can be `latest` or a version. Missing otherwise."""
     source: Trace = Trace(kind="none")
     """Origin of the copied image, for a promotion."""
     joined: bool = False

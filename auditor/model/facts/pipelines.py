@@ -241,6 +241,9 @@ class Job(Fact, frozen=True, kw_only=True):
     names and credentials. `images`: deploy an image that no known job builds; `unread`: wait for approval gates that its
     file does not show. Missing if it can do anything. If `touches` is known, only a job with an open question has
     this field."""
+    possible_release: Remark | UnsetType = UNSET
+    """An unread command or workflow that can reach a registry, although nothing shows that it pushes an image. Missing
+    if there is none, and for gocdnext."""
     builds: list[Build] | None
     """Image builds."""
     publishes: list[Publish] | None

@@ -100,7 +100,9 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
         declare(name, words[1:], context, state)
     elif name == "set":
         _set_options(words[1:], state)
-        if _sets_arguments(words[1:]):
+        if words[1:2] == ["--"] and constants.count_arguments(state) is not None and all(map(has_certain_count, words)):
+            set_arguments(words[2:], state)
+        elif _sets_arguments(words[1:]):
             clear_arguments(state)
     elif name == "printf" and words[1:2] == ["-v"]:
         state.set("".join(words[2:3]), (find_output(["printf", *words[3:]], stdin, state),), maybe=context.conditional)

@@ -15,7 +15,8 @@
 #   - The token of a secret manager counts as a key if its values can reach such a step. The password that
 #     publishes an image for production is a production credential too.
 #   - Pipelines for other environments must not push their images or manifests with a production credential.
-#     The same applies to jobs that only deployments to other environments wait for.
+#     The same applies to jobs for other environments or side branches, and to jobs that only deployments to
+#     other environments wait for.
 #   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
 #     secret are unknown, unless its name shows production, a deployment or a platform. If jobs for pull
 #     requests receive it, only the first of them has such a result.
@@ -418,6 +419,17 @@ _does_not_need(held) if {
 	held.job.pipeline in _other_deployments
 	held.job.pipeline != input.job[held.credential.used_by].pipeline
 	count(held.job.publishes) > 0
+}
+
+# A job for another environment publishes an image, and production builds a separate one.
+_does_not_need(held) if {
+	held.credential.indirect == "image"
+	_replaces_image(held)
+	not data.lib.credentials.image_keys(held.job_id)
+	count(held.job.publishes) > 0
+	name := lower(concat(" ", [held.job.name, held.job.environment]))
+	data.lib.stages.is_mentioned(name)
+	not contains(name, "prod")
 }
 
 # The same applies to the other jobs of a pipeline that publishes a separate image with this password.

@@ -314,6 +314,11 @@ _is_needless(fields) if {
 	data.controls.credentials.scoped._does_not_need(held) with input as doc
 }
 
+test_a_job_for_another_environment_needs_its_own_key if {
+	_is_needless({"name": "deploy_dev", "publishes": [{"tag": "1"}]})
+	not _is_needless({"name": "dev_and_prod", "publishes": [{"tag": "1"}]})
+}
+
 test_images_of_other_environments_need_their_own_key if {
 	_is_needless({"publishes": [{"tag": "qa-latest"}, {"tag": "1", "for_stage": true}]})
 	not _is_needless({"publishes": [{"tag": "qa"}, {"tag": "latest"}]})

@@ -1,8 +1,8 @@
 # METADATA
 # title: Pushes alone do not release or change production
 # description: |
-#   - An image with a release tag, or with the tag `latest`, counts as a release. The result is unknown if a
-#     secret or variable of GitHub contains the whole reference.
+#   - An image with a release tag, or with the tag `latest`, counts as a release. The result is unknown if the
+#     files do not show the value of the tag, or if an unread build or workflow can reach a registry.
 #   - A workflow with `workflow_run` counts if a push to a branch starts the other workflow.
 #   - A gocdnext pipeline without `when` runs on pushes. Release and production pipelines therefore need
 #     `when`.
@@ -120,6 +120,30 @@ failures contains {
 	some touch in changes
 	program := data.lib.platforms.program(touch)
 	message := sprintf("%v and changes production with %v.", [_runs(job), program])
+}
+
+failures contains {
+	"subject": job.pipeline, "message": message, "at": publish.at, "absent": ["unread origins"],
+	"fix": "Write the tag into the pipeline file, or begin it with a literal prefix such as `main-`.",
+} if {
+	some job in _jobs
+	is_array(job.publishes)
+	some publish in job.publishes
+	publish.unresolved
+	not publish.for_stage
+	message := sprintf("%v and publishes `%v`. This tag may be `latest` or a version.", [
+		_runs(job), data.lib.releases.reference(publish),
+	])
+}
+
+failures contains {
+	"subject": job.pipeline, "message": message, "at": job.possible_release.at, "absent": ["unread origins"],
+	"fix": "Specify the images and their tags in the workflow, or add the called repository to the audit.",
+} if {
+	some job in _jobs
+	job.possible_release
+	job.publishes == []
+	message := sprintf("%v. In `%v`, %v.", [_runs(job), job.name, job.possible_release.message])
 }
 
 # Undefined if the image is no release.  The tag of a reference in a secret can be `latest`.

@@ -154,6 +154,19 @@ test_unknown_tag_in_a_secret if {
 	data.controls.pipelines.main_never_releases._release_doubts(publish) == ["unread origins"]
 }
 
+test_unknown_unresolved_tag if {
+	publish := object.union(data.lib.sample_test.publish("${CHANNEL}", "other", "build"), {"unresolved": true})
+	found := _github({"gates": [], "touches": [], "publishes": [publish]})
+	[failure.absent | some failure in found] == [["unread origins"]]
+}
+
+test_unknown_unread_build_after_a_login if {
+	at := data.lib.sample_test.publish("a", "other", "build").at
+	remark := {"message": "the job may push an image", "at": at}
+	found := _github({"gates": [], "touches": [], "publishes": [], "possible_release": remark})
+	[failure.absent | some failure in found] == [["unread origins"]]
+}
+
 test_the_message_names_the_earlier_workflow if {
 	start := data.lib.github_sample_test.start("upstream", "workflow_run")
 	doc := data.lib.github_sample_test.started_by([object.union(start, {"follows_push": true, "source": "CI"})])

@@ -17,7 +17,8 @@ _PUSH = compile_lazily(
 )
 _MAVEN_PUSH = compile_lazily(r"(?:docker|dockerfile|k8s):push")
 _SPRING = compile_lazily(r"(?:[\w:.-]*:)?(?:bootBuildImage|build-image(?:-no-fork)?)")
-_DOTNET = compile_lazily(r"(?:.*:)?(?:PublishContainer|PublishProfile=DefaultContainer)")
+_DOTNET = compile_lazily(r"(?:.*:)?(?:PublishContainer|PublishProfile=DefaultContainer|ContainerRegistry=.+)")
+"""The project can select the target, so a registry also shows that an image is published."""
 _PROPERTY = compile_lazily(r"(?:-[DP]|[-/]{1,2}p(?:roperty)?:|--)?([\w.-]+)(?:=(.*))?")
 _SKIPS = ("dry-run", "docker.skip", "docker.skip.push", "dockerfile.skip", "jib.skip")
 _BUILD_FILES = ("build.gradle", "build.gradle.kts", "build.sbt", "pom.xml")

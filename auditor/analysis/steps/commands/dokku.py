@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Literal
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
@@ -10,8 +10,7 @@ from auditor.analysis.steps.deployments import referenced_images
 from auditor.readers.shell.state import Command
 
 _OPTIONS = frozenset({"--archive-type", "--build-dir", "--parallel"})
-_WAITS = "dokku waits"
-"""Key in `Actions.current`, set after the job has turned off the health checks."""
+_WITHOUT_CHECKS = frozenset({"checks:disable", "checks:skip"})
 _SETTINGS = ("apps:create", "cleanup", "config:", "domains:", "letsencrypt:", "logs", "ports:", "ps:report", "ps:scale")
 _FROM_SOURCE = frozenset({"git:from-archive", "ps:rebuild"})
 
@@ -37,15 +36,20 @@ def builds_image(context: JobContext) -> bool:
     return context.workspace.path("Dockerfile") is not None and context.workspace.path(".buildpacks") is None
 
 
+def find_waiting(context: JobContext) -> Literal["deployment", "unknown"]:
+    """Return what a release waits for. This is unknown if the job or an earlier one turns off the health checks."""
+    jobs = (context.actions, *context.earlier_jobs.values())
+    commands = (each for job in jobs for clues in job.clues.values() for each in clues.server_commands)
+    return "deployment" if all(_WITHOUT_CHECKS.isdisjoint(each.words[:4]) for each in commands) else "unknown"
+
+
 def describe_deployment(command: Command, context: JobContext) -> dict[str, Any]:
     """Return the arguments of `record_touch` for a command that deploys. Return none for other commands."""
     if command.name != "dokku":
         return {}
     arguments = options.parse(command.words[1:], _OPTIONS)
     verb = arguments.verb
-    if verb in {"checks:disable", "checks:skip"}:
-        context.actions.current[_WAITS] = "unknown"
-    waits = context.actions.current.get(_WAITS, "deployment")
+    waits = find_waiting(context) if verb.startswith("git:") or verb in _FROM_SOURCE else ""
     if verb == "git:from-image":
         images = referenced_images(command, arguments.positional[2:3], context)
         return {"images": images, "platform": "containers" if images else "other", "waits": waits}

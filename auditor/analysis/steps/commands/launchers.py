@@ -58,7 +58,9 @@ def own_arguments(command: Command) -> list[str]:
 
 def _wrapped_words(words: list[str], markers: list[str]) -> list[str]:
     """Return the command after the first marker. If it is one argument with spaces, a shell runs it."""
-    command = next((words[index + 1 :] for index, word in enumerate(words) if word in markers), [])
+    index = next((index for index, word in enumerate(words) if word.partition("=")[0] in markers), len(words) - 1)
+    marker, equals, script = words[index].partition("=")
+    command = [script] if equals and marker in markers else words[index + 1 :]
     return ["sh", "-c", *command] if len(command) == 1 and " " in command[0] else command
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import takewhile
 from typing import Any
 
 from msgspec import UNSET
@@ -76,11 +77,17 @@ _READS_DEPLOYMENT = compile_lazily(r"describe|list|list-.*|show|status|tail|vali
 _MAY_PROMOTE = compile_lazily(r" (?:-p|--prod\S*|--target\S*|promote|alias|redeploy)(?: |$)| \$")
 _OPTION_VALUE = compile_lazily(r"(?:--(?:alias|auth|dir|message|scope|site|token)|-[adst])[ =](?:\$\{\{.*?\}\}|\S)+")
 _TERRAFORM = _LISTS.mapping("terraform_effects")
+_SEVERAL_COMMANDS = compile_lazily(r"[\n;&]")
+_RUN_COMMAND = "az vm run-command"
+_IGNORED_RESULT = f"`{_RUN_COMMAND}` succeeds even if its script fails"
 _LOCAL = _LISTS.words("local_cloud_commands")
 
 
-def ssh(command: Command, context: JobContext, logins: list[str] | None = None, cluster: str = "") -> None:
-    """Record `ssh` or a copy. `logins`, `cluster`: the credentials and the project of a cloud client that runs it."""
+def ssh(
+    command: Command, context: JobContext, logins: list[str] | None = None, cluster: str = "", program: str = ""
+) -> None:
+    """Record `ssh` or a copy. `logins`, `cluster`, `program`: the credentials, the project and the name of a cloud client
+    that runs it."""
     arguments = options.parse(command.words[1:], SSH_OPTIONS)
     if command.name in {"scp", "rsync"} and not _copies_to_host(arguments.positional, command, context):
         return
@@ -96,6 +103,7 @@ def ssh(command: Command, context: JobContext, logins: list[str] | None = None, 
         elif not verb and command in context.actions.failure_handlers and command.precedes_failure:
             details = {}  # an attempt to repair the deployment is no further one
         verb, credentials = verb or ("deploy" if details else "change"), secrets or context.secrets_like(SSH_KEY)
+        details |= {"program": program} if program else {}
         record_touch(context, command.at, verb, command.name, cluster=cluster, credentials=credentials, **details)
 
     if command.name in {"scp", "rsync"}:
@@ -196,6 +204,7 @@ def cloud(command: Command, context: JobContext) -> None:
     indirect_migrations.mark_awaited_migrations(words, context)
     if (
         _record_cloud_ssh(command, words, context)
+        or _record_vm_script(command, words, context)
         or platforms.record_remote_build(command, words, context)
         or _record_ssm(command, words, context)
     ):
@@ -283,6 +292,24 @@ def _record_cloud_ssh(command: Command, words: list[str], context: JobContext) -
         cluster = arguments.last("--project") or context.actions.current.get("cluster", "")
         ssh(client, context, cloud_credentials(command, context), cluster)
     return bool(script)
+
+
+def _record_vm_script(command: Command, words: list[str], context: JobContext) -> bool:
+    """Record the shell script of `az vm run-command invoke`. Return False for other commands."""
+    is_invocation = command.name == "az" and words[1:3] == ["run-command", "invoke"] and "--scripts" in command.words
+    if not is_invocation or "RunShellScript" not in command.words:
+        return False
+    lines = list(takewhile(lambda word: word[:1] != "-", command.words[command.words.index("--scripts") + 1 :]))
+    arguments = options.parse(command.words, frozenset({"--name", "--resource-group", "-g", "-n"}))
+    script, stdin = "\n".join(lines), ""
+    if script.startswith("@"):
+        script, stdin = "", f"$(cat {script[1:]})"
+    if command.output_use and (stdin or _SEVERAL_COMMANDS.search(script.strip())):
+        return False  # it is unknown which failures the job finds in the output
+    words = ["ssh", arguments.last("--name", "-n") or "vm", *filter(None, [script])]
+    client = replace(command, words=words, stdin=stdin, fails=False, why=_IGNORED_RESULT)
+    ssh(client, context, cloud_credentials(command, context), arguments.last("--resource-group", "-g"), _RUN_COMMAND)
+    return True
 
 
 def _record_ssm(command: Command, words: list[str], context: JobContext) -> bool:

@@ -19,8 +19,6 @@ _PLATFORM = compile_lazily(
     r"|huggingface(?=\.co/spaces/)|aptible"
 )
 _VALUE_OPTIONS = frozenset({"--data", "--header", "--json", "--user", "-F", "-H", "-d", "-u"})
-_WAITING = frozenset({"dokku"})
-"""Platforms that start and check the application before the push returns. Heroku only builds and releases it."""
 _HOOK = compile_lazily(
     r"(?i)(?:DEPLOY|BUILD|RENDER|COOLIFY|PORTAINER|FORGE|DOKPLOY|EASYPANEL|CAPROVER)\w*(?:HOOK|TRIGGER)|HOOK\w*DEPLOY"
     r"|(?:^|_)(?:FORGE|ENVOYER|PLOI|WATCHTOWER)_\w*(?:URL|TOKEN)"
@@ -41,11 +39,11 @@ def record_platform_push(command: Command, remote: str, context: JobContext) -> 
     platform = _PLATFORM.search(url.partition("github.com")[0])
     if platform is not None:
         tool, credentials = platform[0].lower(), context.secrets_in(url)
-        waits = "deployment" if tool in _WAITING else ""
+        waits = dokku.find_waiting(context) if tool == "dokku" else ""  # Heroku only builds and releases
         is_retried = any(
             each.words[:2] == ["git", "push"] and each.fails and remote in each.words for each in command.on_failure
         )
-        why = command.why if waits and not (command.fails or is_retried) else ""
+        why = command.why if waits == "deployment" and not (command.fails or is_retried) else ""
         details: dict[str, Any] = {"platform": "other"} if tool == "heroku" else {"waits": waits, "why": why}
         details |= {"builds_image": dokku.builds_image(context)} if tool == "dokku" else {}
         record_touch(context, command.at, "deploy", tool, credentials=credentials, unread=True, **details)

@@ -57,6 +57,10 @@ _ASSIGNED_OPTIONS = compile_lazily(rf"\b([A-Za-z_]\w{{0,80}})={_TAG_OPTIONS.patt
 
 _FORMAT = compile_lazily(r"\$\{\{ *format\( *'((?:[\w./:@-]|\{\d\}){1,300})' *,([^(){}\n]{1,600})\) *\}\}")
 _FORMAT_ARGUMENT = compile_lazily(r"(?:'[^']*'|[^,'])+")
+_OPTIONAL_LATEST = compile_lazily(
+    r"\$\{\{([^{}\n]{1,300}&&) *(?:'([\w./:-]{1,300}):latest'|format\( *'([\w./:{}-]{1,300}):latest'(,[^(){}\n]{1,300})\))"
+    r" *\|\| *'' *\}\}"
+)
 _FORMAT_FIELD = compile_lazily(r"\{(\d)\}")
 
 Attributes = dict[str, str]
@@ -107,6 +111,16 @@ def expand_tag_options(script: str, tags: str) -> str:
     for match in _ASSIGNED_OPTIONS.finditer(script):  # the shell does not split values that contain expressions
         script = re.sub(rf"\$(?:{match[1]}\b|\{{{match[1]}\}})", lambda _: options, script.replace(match[0], ":"))
     return _TAG_OPTIONS.sub(lambda _: options, script)
+
+
+def move_conditions_to_tags(text: str) -> str:
+    """Replace `${{ CONDITION && 'app:latest' || '' }}` by `app:${{ CONDITION && 'latest' || '' }}`, which shows the name."""
+
+    def move(item: re.Match[str]) -> str:
+        name = item[2] or f"${{{{ format('{item[3]}'{item[4]}) }}}}"
+        return f"{name}:${{{{{item[1]} 'latest' || '' }}}}"
+
+    return _OPTIONAL_LATEST.sub(move, text)
 
 
 def expand_format_calls(text: str) -> str:
