@@ -118,16 +118,35 @@ _needs(id, other) := sprintf(" Add `%v` to `needs` of this job.", [_name(id, oth
 
 _name(id, other) := data.lib.ci.needed_name(id, other, input.job[other])
 
-# The builds before the job, or in its pipeline.  Of several, those of the image that the setting names.
+# The builds of the image that the setting names.  Otherwise, those before the job, or those in its pipeline.
 _builds(id, setting) := named if {
-	named := [pushed | some pushed in _pushed(id); _names(setting, pushed.build.image)]
-	count(named) > 0
-} else := _pushed(id)
+	contains(setting.trace.text, ":")
+	named := _named(id, _before_job(id), setting)
+	named != []
+} else := named if {
+	contains(setting.trace.text, ":")
+	named := _named(id, _building[input.job[id].pipeline], setting)
+	named != []
+} else := builds if {
+	builds := _pushed(id, _before_job(id))
+	builds != []
+} else := _pushed(id, object.get(_building, input.job[id].pipeline, set()))
 
-_names(setting, image) if contains(setting.trace.text, concat("", [regex.replace(image, `^.*/`, "/"), ":"]))
+_before_job(id) := data.lib.jobs.up_to(id) & _building[input.job[id].pipeline]
 
-_pushed(id) := [{"job": other, "build": build} |
-	some other in _building[input.job[id].pipeline]
+_named(id, jobs, setting) := [pushed |
+	some pushed in _pushed(id, jobs)
+	contains(setting.trace.text, _last_parts[pushed.build.image])
+]
+
+# Image -> the text that a reference to one of its tags contains.
+_last_parts[build.image] := concat("", [regex.replace(build.image, `^.*/`, "/"), ":"]) if {
+	some job in data.lib.jobs.with_builds
+	some build in job.builds
+}
+
+_pushed(id, jobs) := [{"job": other, "build": build} |
+	some other in jobs
 	job := input.job[other]
 	not id in job.after
 	some build in job.builds
