@@ -14,6 +14,7 @@ other_environments:
   - develop
   - development
   - devnet
+  - devtest
   - goerli
   - hml
   - homolog

@@ -65,6 +65,7 @@ _ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "revie
 """Words that name an environment or an activity."""
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""
+_COPIES = frozenset({"clone", "copy", "refresh", "restore", "seed", "sync"})
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:(?:and|or|then|after|with|without)(?![a-z])|(?=smoke))|[,&+/|]")
 _PRODUCTS = compile_lazily(
     r"(?i)^azure-dev$|\bstage=|^stage \d+(?=\W+\w)|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])"
@@ -253,6 +254,16 @@ def stages_of_title(title: str) -> set[Stage]:
         kept = [word for index, word in enumerate(words) if word not in _ACTIVITIES or (index > start and word != "ci")]
         stages |= stages_of_name(" ".join(kept))
     return stages
+
+
+def stages_of_copy(title: str) -> set[Stage]:
+    """Return the destination in a title such as "Copy production to staging" or "Refresh staging from production". Return
+    none if the title names no copy."""
+    words = _words(title)
+    if _COPIES.isdisjoint(words):
+        return set()
+    destination = f" {' '.join(words)} ".replace(" into ", " to ").rpartition(" to ")[2].partition(" from ")[0]
+    return stages_of_name(destination.partition(" with ")[0].strip())
 
 
 def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:

@@ -29,6 +29,7 @@ from auditor.analysis.production.purposes import (
     names_start_of_deployment,
     names_test,
     stages_of_arguments,
+    stages_of_copy,
     stages_of_name,
     stages_of_title,
 )
@@ -376,7 +377,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     is_change = is_typed or _applies(effect, credentials, job) or _maintains_production(effect, credentials, job)
     if not is_other_work and (is_named or is_in_deployment or names_production or is_change):
         is_check = _may_check_request(job) and not (is_named or names_production or is_change)
-        return UnreadStep(effect, credentials, not (clues.is_possible or is_check))
+        is_source = bool(names_production or declared) and not is_named and _may_only_read_production(effect, job)
+        return UnreadStep(effect, credentials, not (clues.is_possible or is_check or is_source))
     if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):
@@ -391,6 +393,15 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         is_possible = _is_unexplained(job)
     is_possible = is_possible or (not is_other_work and _is_for_production(effect, job))
     return UnreadStep(effect, credentials, False) if is_possible else None
+
+
+def _may_only_read_production(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether a command names another stage than production, and the names around it describe a copy to there."""
+    clues = job.clues(effect.at)
+    if "other" not in stages_of_arguments(clues.arguments) or "production" in stages_of_name(job.context.environment):
+        return False
+    names = [*clues.titles, *job.names, *job.pipeline_names]
+    return {stage for name in names for stage in stages_of_copy(name)} == {"other"}
 
 
 def _may_check_request(job: JobSigns) -> bool:
@@ -480,6 +491,9 @@ def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool
     token for GitHub can hand the deployment over to another repository."""
     if is_for_git_host(secret) or secret in job.git_tokens:
         return not is_harmless(secret)
+    service = secret.partition("_")[0].lower()
+    if is_harmless(secret) and _ACTION.fullmatch(effect.command) and f"/{service}-" in effect.command.lower():
+        return False  # the action reports a deployment to this service
     is_suggested = names_deployment(secret) or job.find_stage(effect.at) == "production"
     return is_suggested and names_deployment(effect.command) and not is_public_name(secret)
 

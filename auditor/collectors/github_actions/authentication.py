@@ -8,7 +8,7 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import is_harmless, may_be_deploy_hook
+from auditor.analysis.production.access import is_for_infrastructure, is_harmless, may_be_deploy_hook
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_secret_reading
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
@@ -186,6 +186,8 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     elif platform in {"ssh", *secret_names.HOSTS} and not own:  # the key of a cloud is not enough for this tool
         passed = [item for item in secrets if item.name == touch.credential or _is_stored_key(item)]
         keys += _guess_keys(passed, touch, reach, runner)
+    forwarded = _list_application_secrets(secrets)
+    keys = [key for key in keys if key.platform != "ssh" or key.name not in forwarded] or keys
     proper = {key.platform for key in keys if not names_other_environment(key.name)}
     keys = [key for key in keys if not (names_other_environment(key.name) and key.platform in proper)]
     ignores_variables = bool(keys or roles) and touch.tool in _WITHOUT_VARIABLES
@@ -196,6 +198,13 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         if not secret.is_identifier()
     ]
     return [*keys, *roles, *others]
+
+
+def _list_application_secrets(secrets: list[Received]) -> set[str]:
+    """Return the secrets that SSH actions only pass to a server, except those for servers, clouds and databases."""
+    names = {item.name for item in secrets if item.is_forwarded}
+    names -= {item.name for item in secrets if not item.is_forwarded and item.origin in {"step", "earlier"}}
+    return {name for name in names if not (is_for_infrastructure(name) or secret_names.names_database_login(name))}
 
 
 def _may_give_access(secret: Received) -> bool:

@@ -48,7 +48,7 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
     """Return the variants of a job, grouped by their environment. A job with more than MAX_LEGS variants has only one, in
     which the values of the matrix are unknown."""
     job = lookup.node.job
-    legs = job.matrix.legs if job.matrix is not None else ()
+    legs = lookup.list_legs()
     lookups = [replace(lookup, leg=leg) for leg in legs] if 0 < len(legs) <= MAX_LEGS else [lookup]
     if job.environment is None:
         variants = [variant for leg in lookups for variant in _choose_targets(leg)]
@@ -139,23 +139,23 @@ def choose_computed_legs(lookup: Lookup, name: Text) -> list[Lookup]:
 
 def _choose_calls(lookup: Lookup, name: Text) -> list[Lookup]:
     """Return a variant for each matrix value of the calling jobs, if these values select the environment."""
-    nodes = list(itertools.islice(_split_callers(lookup.node), MAX_LEGS + 1)) if "${{" in name.text else []
+    nodes = list(itertools.islice(_split_callers(lookup.node, lookup), MAX_LEGS + 1)) if "${{" in name.text else []
     variants = [replace(lookup, node=node) for node in nodes]
     selects = any(variant.value_of(name) != lookup.value_of(name) for variant in variants)
     return variants if selects and len(variants) <= MAX_LEGS else [lookup]
 
 
-def _split_callers(node: JobNode) -> Iterator[JobNode]:
+def _split_callers(node: JobNode, lookup: Lookup) -> Iterator[JobNode]:
     """Yield a job once for each call of its workflow. The matrix of each caller contains only that call."""
     if node.caller is None:
         yield node
         return
-    for caller in _split_callers(node.caller):
+    for caller in _split_callers(node.caller, lookup):
         matrix = caller.job.matrix
         if matrix is None or not matrix.legs:
             yield replace(node, caller=caller)
             continue
-        for leg in matrix.legs:
+        for leg in replace(lookup, node=caller).list_legs():
             yield replace(node, caller=replace(caller, job=replace(caller.job, matrix=replace(matrix, legs=(leg,)))))
 
 

@@ -184,6 +184,21 @@ class Lookup(Struct, frozen=True, kw_only=True):
         """The beginning of the IDs of all jobs in the same workflow."""
         return f"{self.node.caller.id}/" if self.node.caller is not None else ""
 
+    def list_legs(self) -> tuple[dict[str, Text], ...]:
+        """Return the jobs of the matrix, without those that `exclude` removes for all events of the run."""
+        matrix = self.node.job.matrix
+        if matrix is None or not matrix.exclusions:
+            return matrix.legs if matrix is not None else ()
+        outside = replace(self, leg={}, env=(), level=self.level + 1)
+
+        def evaluate(values: dict[str, Text]) -> set[tuple[str, str]]:
+            options = {key: outside.value_of(text).options for key, text in values.items()}
+            certain = {key: each[0] for key, each in options.items() if len(each) == 1}
+            return {(key, str(value).lower()) for key, value in certain.items() if isinstance(value, str | bool)}
+
+        excluded = [found for entry in matrix.exclusions if len(found := evaluate(entry)) == len(entry)]
+        return tuple(leg for leg in matrix.legs if not any(map(evaluate(leg).issuperset, excluded))) or matrix.legs
+
     def _matrix_values(self, path: Path) -> Values:
         """Return all values that the jobs of the matrix have, also if an expression computes them."""
         matrix, name = self.node.job.matrix, ".".join(path)
@@ -191,7 +206,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
             return UNKNOWN
         deeper = replace(self, level=self.level + 1)
         if any(name in leg for leg in matrix.legs):  # it is null in the jobs that lack it
-            legs = [self.leg] if self.leg else matrix.legs
+            legs = [self.leg] if self.leg else self.list_legs()
             return unite(deeper.value_of(leg[name]) if name in leg else known(None) for leg in legs)
         if (chosen := self.chosen.get(leg_key(self.node))) is not None:
             members = chosen.options

@@ -65,7 +65,7 @@ def _record_unknown_script(script: Script, program: str, lookup: Lookup, context
     record_powershell_uploads(script.text, script.at, context)
     if program not in POWERSHELL:
         first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
-        context.add_unknown_command(first[:60], script.at, f"{program[:40]} script")
+        context.add_unknown_command(f"{program[:40]} {first[:60]}", script.at, f"{program[:40]} script")
         return
     commands = powershell.list_commands(script.text) or [(0, program)]
     counts = Counter(script.locate(line) for line, _ in commands)

@@ -41,6 +41,8 @@ class Contexts(Protocol):
 
     def fill(self, text: str) -> str: ...
 
+    def list_legs(self) -> tuple[dict[str, Text], ...]: ...
+
     def descend(self, levels: int) -> Contexts: ...
 
 
@@ -143,7 +145,7 @@ def _list_matrix_values(path: str, lookup: Contexts) -> list[str]:
     """Return the texts of a value of the matrix. Of a computed matrix, only digests are followed to their output,
     because other values must remain recognizable as values of the matrix."""
     matrix = lookup.node.job.matrix
-    legs = [lookup.leg] if lookup.leg else matrix.legs if matrix is not None else ()
+    legs = [lookup.leg] if lookup.leg else lookup.list_legs()
     if values := [leg[path].text for leg in legs if path in leg]:
         return [lookup.fill(value) for value in values] if any("${{" in value for value in values) else values
     key, dot, rest = path.partition(".")

@@ -14,7 +14,7 @@ from functools import partial
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.collectors.github_actions.budget import MAX_PAIRS, MAX_RUN_JOBS, MAX_RUN_STEPS, Budget, TooLargeError
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.event_scripts import EventScripts, Summary
@@ -24,6 +24,7 @@ from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.legs import choose_computed_legs, count_legs
 from auditor.collectors.github_actions.lookup import Lookup, RunContext, unite
 from auditor.collectors.github_actions.outcomes import JobGraph
+from auditor.collectors.github_actions.skipped_releases import skips_release
 from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target, names_environment_input
 from auditor.collectors.github_actions.workflow import Script, Step, Workflow
 from auditor.readers.github_expressions import known
@@ -175,7 +176,7 @@ def _signature(nodes: Mapping[str, JobNode], run: RunContext) -> tuple[_JobSigna
         steps = tuple(
             (number, _switches(step, lookup)) for number, step in enumerate(node.job.steps) if may_run(step, lookup)
         )
-        jobs.append((name, steps, _describe_target(lookup)))
+        jobs.append((name, steps, _describe_target(lookup) + _describe_exclusions(lookup)))
     return tuple(jobs)
 
 
@@ -188,6 +189,16 @@ def _describe_target(lookup: Lookup) -> str:
         return ", ".join(sorted(names)) if names else lookup.fill(job.environment.name.text)
     passed = [text.text for name, text in job.inputs.items() if lookup.node.problem and name.lower() in TARGET_INPUTS]
     return ", ".join(map(lookup.fill, passed)) or find_target(lookup) or _describe_variables(lookup)
+
+
+def _describe_exclusions(lookup: Lookup) -> str:
+    """Return whether the matrix keeps its jobs for production, if an expression in `exclude` can remove them."""
+    matrix = lookup.node.job.matrix
+    if matrix is None or not matrix.exclusions:
+        return ""
+    return str(
+        sorted({text.text for leg in lookup.list_legs() for text in leg.values() if names_production(text.text)})
+    )
 
 
 def _describe_variables(lookup: Lookup) -> str:
@@ -222,6 +233,8 @@ def _switches(step: Step, lookup: Lookup) -> tuple[str, ...]:
         event.name == "pull_request" for event in lookup.run.events
     ):
         return ("preview",)
+    if skips_release(step, lookup):
+        return ("no release",)
     return tuple(
         f"{name}={lookup.fill(text.text)}"
         for name, text in step.inputs.items()

@@ -44,6 +44,8 @@ _COPY_ACTION = compile_lazily(r"(?i)rsync|scp")
 _ECR_LOGIN = compile_lazily(r"ecr[ -](?:get-)?login")
 _PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|registry|oras|crane|npm) login|\.npmrc")
 _REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
+_SSH_LOGIN = compile_lazily(r"(?i)(?:ssh[_-]?)?(?:(?:private[_-]?)?key|pass(?:word)?)")
+_REMOTE_INPUTS = frozenset({"command", "envs", "script"})
 _VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
 _SELECTOR = compile_lazily(r"secrets\[\s*env\.(\w+)")
 """A variable that contains only the name of a secret."""
@@ -63,6 +65,8 @@ class Received(Struct, frozen=True):
     at: At
     is_input: bool = False
     """Whether `variable` is an input of an action."""
+    is_forwarded: bool = False
+    """Whether an action only passes it to a server, because another input contains its SSH key or password."""
 
     def is_identifier(self) -> bool:
         """Return whether the step uses the secret only in names and addresses."""
@@ -127,7 +131,7 @@ class StepCredentials(Struct):
             self.merge_keys += [item.name for item in received if item.variable in {"GH_TOKEN", "GITHUB_TOKEN"}]
         if not (touches or unknown or may_store):
             return
-        own = list(_list_received(step, lookup, text))
+        own = _mark_forwarded(list(_list_received(step, lookup, text)), step, text)
         cloud_key = next((login.secret for login in reversed(actions.logins) if login.platform == "aws"), "")
         registries = list_registry_logins(step, lookup, cloud_key if _ECR_LOGIN.search(text) else "")
         self.registries = list(dict.fromkeys([*self.registries, *registries]))[:MAX_LOGINS]
@@ -228,6 +232,16 @@ def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
                 )
                 yield Received(name, key, origin, usage or ("" if lines or origin != "step" else text), value.at)
         seen.update(layer)
+
+
+def _mark_forwarded(secrets: list[Received], step: Step, action: str) -> list[Received]:
+    """Mark the variables and the secrets in the script of an SSH action, if an input contains its login."""
+    if step.uses is None or "ssh" not in action.lower():
+        return secrets
+    if not any(secret.is_input and _SSH_LOGIN.fullmatch(secret.variable) for secret in secrets):
+        return secrets
+    settings = {text.at for name, text in step.inputs.items() if name.lower() not in _REMOTE_INPUTS}
+    return [secret if secret.at in settings else replace(secret, is_forwarded=True) for secret in secrets]
 
 
 def _is_stored(secret: Received, step: Step) -> bool:

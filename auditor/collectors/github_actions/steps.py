@@ -59,8 +59,10 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep, Sta
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
+from auditor.collectors.github_actions.passed_tests import PassedTests
 from auditor.collectors.github_actions.read_outputs import find_tested_commands, is_output_tested
 from auditor.collectors.github_actions.references import step_key
+from auditor.collectors.github_actions.skipped_releases import remove_release, skips_release
 from auditor.collectors.github_actions.step_credentials import StepCredentials, count_effects
 from auditor.collectors.github_actions.step_outcomes import is_failure_raised, list_handled_steps, raise_saved_code
 from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, StepValues
@@ -116,8 +118,8 @@ class StepReader(Struct, kw_only=True):
     """The earlier steps with `continue-on-error`."""
     _probes: dict[str, range] = {}
     """ID of such a step -> the positions of its requests in `Actions.probes`."""
-    _is_tested: bool = False
-    """Whether an earlier step always runs tests that can fail the job."""
+    _tests: list[PassedTests] = []
+    """The tests of the job, followed by those of each composite action that contains the current step."""
     _has_other_code: bool = False
     """Whether the job checks out another repository, to which its tests can belong."""
     _in_optional_action: bool = False
@@ -129,7 +131,8 @@ class StepReader(Struct, kw_only=True):
         actions = self.context.actions
         actions.current, actions.checkouts, actions.edits, actions.server_copies = {}, {}, [], []
         actions.local_images, actions.file_secrets, actions.compared_digests = {}, {}, set()
-        actions.has_cloned = actions.has_own_cluster = self._is_tested = False
+        actions.has_cloned = actions.has_own_cluster = False
+        self._tests = [PassedTests()]
         self.context.variables, self._continued, self._probes = {}, [], {}
         self.values = StepValues(self.context)
         self.files.clear()
@@ -178,9 +181,11 @@ class StepReader(Struct, kw_only=True):
         outer_folder, verified = actions.current.get("folder", ""), len(actions.fetched.verifications)
         outer_name = actions.current.get(STEP_NAME, "")
         actions.current[STEP_NAME] = step.name or outer_name
-        self._run_code(step, lookup, level, later_steps, why)
+        has_inner_tests = self._run_code(step, lookup, level, later_steps, why)
         if len(actions.unknown_effects) == unknown_count and len(actions.touches) == counts["touches"]:
             note_unexplained_key(step, lookup, self.context, counts)
+        if skips_release(step, lookup):
+            remove_release(actions, counts)
         if handles_failure:  # the step does not run after a successful deployment
             del actions.probes[counts["probes"] :]
             if actions.touches:
@@ -197,8 +202,7 @@ class StepReader(Struct, kw_only=True):
         is_ignored = any(touch.fails is False for touch in actions.touches[counts["touches"] :])
         if is_ignored and is_output_tested(step, later_steps, lookup):
             mark_tested_outputs(actions, counts["touches"], lambda _: True)
-        if not level:
-            self._note_tests(step, lookup, counts)
+        self._note_tests(step, lookup, counts, later_steps, has_inner_tests=has_inner_tests)
         if step.condition is not None and self._reacts_to_failure(step, lookup):
             self._note_notification(step, handles_failure)
         elif not level and (job_condition := lookup.node.job.condition) and follows_failure(job_condition, lookup):
@@ -221,9 +225,11 @@ class StepReader(Struct, kw_only=True):
                 actions.skipped_effects.setdefault(probe.at, set()).update(places if probe.fails else ())
         note_step(step, lookup, self.context, places, self.credentials.list_stored(), handles_failure=handles_failure)
 
-    def _run_code(self, step: Step, lookup: Lookup, level: int, later_steps: list[Step], why: str) -> None:
-        """Evaluate the script or action of a step. A test protects the traffic only if its failure skips the promotion."""
+    def _run_code(self, step: Step, lookup: Lookup, level: int, later_steps: list[Step], why: str) -> bool:
+        """Evaluate the script or action of a step. A test protects the traffic only if its failure skips the promotion.
+        Return whether it is a composite action that always runs tests, and can fail the job."""
         actions = self.context.actions
+        self._tests.append(PassedTests())
         staged = dict(actions.staged_tests) if step.continue_on_error is not None else None
         if actions.staged_tests and self._reacts_to_failure(step, lookup):
             staged, actions.staged_tests = actions.staged_tests, {}
@@ -232,22 +238,26 @@ class StepReader(Struct, kw_only=True):
         elif step.uses is not None:
             self._run_action(step, step.uses, lookup, level, why)
         actions.staged_tests = actions.staged_tests if staged is None else staged
+        return self._tests.pop().is_certain and not why
 
-    def _note_tests(self, step: Step, lookup: Lookup, counts: Mapping[str, int]) -> None:
-        """Mark the tags and images of a step that runs only if the tests of an earlier step have passed."""
+    def _note_tests(
+        self, step: Step, lookup: Lookup, counts: Mapping[str, int], later_steps: list[Step], *, has_inner_tests: bool
+    ) -> None:
+        """Mark the tags and images of a step that runs only if the tests of an earlier step have passed.
+        `has_inner_tests`: it is a composite action that always runs tests."""
         actions = self.context.actions
         is_checkout = step.uses is not None and step.uses.text.lower().startswith("actions/checkout@")
         self._has_other_code |= is_checkout and "repository" in step.inputs
         if is_checkout or (step.run is not None and _CHANGES_COMMIT.search(step.run.text)):
-            self._is_tested = False
-        if self._is_tested and (step.condition is None or not is_possible(step.condition, lookup, FAILED)):
+            for tests in self._tests:
+                tests.clear()
+        if self._tests[-1].protects(step, lookup):
             tags, images = counts["tag_creations"], counts["publishes"]
             actions.tag_creations[tags:] = [replace(tag, tested=True) for tag in actions.tag_creations[tags:]]
             actions.publishes[images:] = [replace(image, tested=True) for image in actions.publishes[images:]]
-        if step.run is not None and any(
-            each.of == "tests" and each.blocks for each in actions.checks[counts["checks"] :]
-        ):
-            self._is_tested |= not (self._has_other_code or can_be_skipped(step, lookup))
+        checks = actions.checks[counts["checks"] :] if step.run is not None else ()
+        if (has_inner_tests or any(each.of == "tests" and each.blocks for each in checks)) and not self._has_other_code:
+            self._tests[-1].add(step, lookup, later_steps)
 
     def _weakness(self, step: Step, lookup: Lookup) -> str:
         """Return why a failure of the step does not fail the job."""

@@ -32,6 +32,7 @@ from auditor.collectors.github_actions.declared_actions import find_declaration,
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.other_actions import suggests_scan
 from auditor.collectors.github_actions.permissions import permissions_of
 from auditor.collectors.github_actions.workflow import local_path
 from auditor.model.configuration import Scope
@@ -63,6 +64,10 @@ _LINTER = compile_lazily(
     r"(?i)(?:reusable.)?(?:(?:action|es|hado|yaml)lint|flake8|mypy|prettier|rubocop|ruff|shellcheck)\.ya?ml"
 )
 _CODE_CHECK = compile_lazily(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
+_OPERATION = compile_lazily(
+    r"(?i)(?<![a-z])(?:bump|clean-?up|create|deploy(?:ment)?|destroy|promote|restart|rollback|teardown|version)(?![a-z])"
+)
+_WHOLE_PIPELINE = compile_lazily(r"(?i)audit|build|check|cicd|lint|pipeline|release|valid|verif")
 _BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
 
 
@@ -83,7 +88,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
     has_secrets = has_secrets or node.job.inherits_secrets
-    if (has_secrets or not skips_target_requests(lookup)) and not _has_known_purpose(file_name):
+    if (has_secrets or not skips_target_requests(lookup)) and not _has_known_purpose(file_name, job):
         context.mark_unknown(("checks",), node.problem, at, node.hint)
     if has_secrets:
         context.mark_unknown(("disclosures",), node.problem, at, node.hint)
@@ -100,9 +105,13 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         job.possible_push = Question(node.problem, node.hint, at)
 
 
-def _has_known_purpose(file_name: str) -> bool:
-    """Return whether a workflow is named after one linter, documentation, titles or commit messages, and not after other
-    checks. The controls still treat it as a possible linter."""
+def _has_known_purpose(file_name: str, job: JobSigns) -> bool:
+    """Return whether a workflow is named after one linter, documentation, titles, commit messages or an operation such as
+    a deployment, and not after other checks. The controls still treat it as a possible linter."""
+    if _OPERATION.search(file_name):
+        names = " ".join([file_name, *job.names, *job.context.secrets])
+        if not (_CODE_CHECK.search(names) or _WHOLE_PIPELINE.search(names) or suggests_scan(names)):
+            return True
     is_named = _TEXT_CHECK.search(file_name) or _LINTER.fullmatch(file_name) or names_documentation_site(file_name)
     return bool(is_named) and not _CODE_CHECK.search(file_name)
 

@@ -141,6 +141,8 @@ class Matrix(Struct, frozen=True):
     computed: dict[str, Text] = {}
     """The expressions that compute the values, if `legs` is empty. `KEY:NUMBER` for each expression at any level below
     a key, with an empty KEY for the whole matrix."""
+    exclusions: tuple[dict[str, Text], ...] = ()
+    """The entries of `exclude`, if they compare expressions. `Lookup.list_legs` applies them to `legs`."""
 
 
 class Job(Struct, frozen=True, kw_only=True):

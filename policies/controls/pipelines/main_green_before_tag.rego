@@ -13,6 +13,7 @@
 #   - If a pipeline releases without a new tag, the check must run before the image is published.
 #   - If a pushed tag starts the release, the check belongs in the pipeline that creates the tag.
 #   - In GitHub Actions, a release passes if earlier jobs or steps of the same workflow test the commit.
+#     A test step with `if` counts if the release step requires the same condition.
 #   - In GitHub Actions, `gh run list` with `--commit` and `--status success` counts as a check. The job must
 #     fail if the command finds no run.
 #   - If no pipeline creates tags, the check belongs in the release pipeline. Otherwise, anyone who can push a

@@ -1,7 +1,7 @@
 # METADATA
 # title: Pull request pipelines do not publish artifacts or change production
 # description: |
-#   - Packages, Helm charts and releases are artifacts too.
+#   - Packages, Helm charts and releases are artifacts too. semantic-release skips pull requests.
 #   - A secret is a production secret if a step uses it to change production, or if it matches
 #     `scope.production.secrets`. The cloud role of such a step is treated the same way. A pull request must
 #     not use this role, even for `terraform plan`. `secrets: inherit` passes a production secret too.

@@ -31,7 +31,10 @@ def build_matrix(matrix: Node, read_text: Callable[[Node], Text | None], diagnos
     """Return the matrix of a job, and add the errors for which GitHub rejects it."""
     at = diagnostics.document.at(matrix)
     try:
-        legs = _combine(matrix, None if _has_expression(matrix) else diagnostics)
+        deferred = _list_deferred(matrix)
+        legs = _combine(matrix, None if _has_expression(matrix) else diagnostics, applies_exclude=not deferred)
+        if deferred and len(legs) > MAX_LEGS:
+            raise _ComputedMatrix
     except _ComputedMatrix:
         computed = {key.lower(): read_text(node) for key, node in matrix.pairs() if is_expression(node.text)}
         computed |= {
@@ -51,10 +54,29 @@ def build_matrix(matrix: Node, read_text: Callable[[Node], Text | None], diagnos
     for leg in legs:
         texts = {path: read_text(node) for key, value in leg.items() for path, node in _flatten(names[key], value)}
         flat_legs.append({path: text for path, text in texts.items() if text is not None})
-    return Matrix(tuple(flat_legs), at)
+    entries = ({names[key.lower()]: read_text(node) for key, node in entry.pairs()} for entry in deferred)
+    exclusions = [{key: text for key, text in each.items() if text} for each in entries if None not in each.values()]
+    return Matrix(tuple(flat_legs), at, exclusions=tuple(exclusions))
 
 
-def _combine(matrix: Node, diagnostics: Diagnostics | None) -> list[Leg]:
+def _list_deferred(matrix: Node) -> list[Node]:
+    """Return the entries of `exclude` if they compare expressions, so that each run has to apply them. Return none
+    for nested values, and with `include`, which can add an excluded job again."""
+    vectors = {key.lower(): node for key, node in matrix.pairs()}
+    entries = _members(matrix, "exclude") if "include" not in vectors else []
+    pairs = [(key.lower(), node) for entry in entries for key, node in entry.pairs()]
+    if (
+        len(pairs) > MAX_LEGS
+        or not all(entry.entries for entry in entries)
+        or any(key not in vectors for key, _ in pairs)
+    ):
+        return []
+    values = [node for _, node in pairs] + [item for key in dict(pairs) for item in vectors[key].items or ()]
+    is_flat = all(node.items is None and node.entries is None for node in values)
+    return entries if is_flat and any(is_expression(node.text) for node in values) else []
+
+
+def _combine(matrix: Node, diagnostics: Diagnostics | None, *, applies_exclude: bool) -> list[Leg]:
     """Return the combinations of all values, with `exclude` and `include` applied in the order of GitHub.
 
     An entry of `include` adds its new keys to each combination that has its other values. If there is none, it is an
@@ -75,7 +97,7 @@ def _combine(matrix: Node, diagnostics: Diagnostics | None) -> list[Leg]:
     legs: list[Leg] = []
     for values in itertools.product(*(node.items or () for node in vectors.values())) if vectors else ():
         leg = dict(zip(vectors, values, strict=True))
-        if any(_matches(exclude, leg) for exclude in excludes):
+        if applies_exclude and any(_matches(exclude, leg) for exclude in excludes):
             continue
         extra: Leg = {}
         for index, include in enumerate(includes):
