@@ -117,6 +117,8 @@ def test_an_expression_excludes_production_from_a_matrix(tmp_path, matrix, fails
         ("copy-staging-to-prod", False),
         ("sync-from-staging", False),
         ("sync", False),
+        ("sync-staging-and-deploy", False),
+        ("sync-staging-and-production", False),
     ],
 )
 def test_a_copy_to_staging_is_not_assumed_to_change_production(tmp_path, name, is_question):

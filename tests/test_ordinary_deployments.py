@@ -423,7 +423,7 @@ def test_a_possible_change_in_a_job_for_staging(tmp_path, target, expected):
 
 @pytest.mark.parametrize(("on", "expected"), [({"push": {"branches": ["main"]}}, "fail"), ("pull_request", "pass")])
 def test_a_called_workflow_adds_no_trigger(tmp_path, on, expected):
-    write(tmp_path, {"go": CALL}, on)
+    write(tmp_path, {"go": {**CALL, "uses": "acme/ci/.github/workflows/shared.yml@v1"}}, on)
     assert set(results(tmp_path, "pipelines.roles").values()) == {expected}
 
 

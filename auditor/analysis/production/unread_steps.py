@@ -396,12 +396,10 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
 
 
 def _may_only_read_production(effect: UnknownCommand, job: JobSigns) -> bool:
-    """Return whether a command names another stage than production, and the names around it describe a copy to there."""
-    clues = job.clues(effect.at)
-    if "other" not in stages_of_arguments(clues.arguments) or "production" in stages_of_name(job.context.environment):
-        return False
-    names = [*clues.titles, *job.names, *job.pipeline_names]
-    return {stage for name in names for stage in stages_of_copy(name)} == {"other"}
+    """Return whether the names around a command describe a copy to another stage. Production can then be its source."""
+    names = [*job.clues(effect.at).titles, *job.names, *job.pipeline_names]
+    is_copy = {stage for name in names for stage in stages_of_copy(name)} == {"other"}
+    return is_copy and not stages_of_name(job.context.environment) and not any(map(names_deployment, names))
 
 
 def _may_check_request(job: JobSigns) -> bool:
