@@ -32,6 +32,7 @@ from auditor.collectors.github_actions.declared_actions import find_declaration,
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.other_actions import suggests_scan
 from auditor.collectors.github_actions.permissions import permissions_of
 from auditor.collectors.github_actions.possible_releases import may_publish
 from auditor.collectors.github_actions.workflow import local_path
@@ -65,6 +66,10 @@ _LINTER = compile_lazily(
     r"(?i)(?:reusable.)?(?:(?:action|es|hado|yaml)lint|flake8|mypy|prettier|rubocop|ruff|shellcheck)\.ya?ml"
 )
 _CODE_CHECK = compile_lazily(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
+_OPERATION = compile_lazily(
+    r"(?i)(?<![a-z])(?:bump|clean-?up|create|deploy(?:ment)?|destroy|promote|restart|rollback|teardown|version)(?![a-z])"
+)
+_WHOLE_PIPELINE = compile_lazily(r"(?i)audit|build|check|cicd|lint|pipeline|release|valid|verif")
 _BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
 
 
@@ -85,7 +90,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
     has_secrets = has_secrets or node.job.inherits_secrets
-    if (has_secrets or not skips_target_requests(lookup)) and not _has_known_purpose(file_name):
+    if (has_secrets or not skips_target_requests(lookup)) and not _has_known_purpose(file_name, job):
         context.mark_unknown(("checks",), node.problem, at, node.hint)
     if has_secrets:
         context.mark_unknown(("disclosures",), node.problem, at, node.hint)
@@ -109,15 +114,23 @@ def _may_release(file_name: str, node: JobNode, job: JobSigns, *, has_secrets: b
     """Return whether a call can reach a registry and may have an image. A Dockerfile alone does not show that a
     deployment to another environment builds one."""
     has_access = has_secrets or job.has_identity or permissions_of(node).allows_write("packages")
-    if not has_access or not may_publish(file_name) or _has_known_purpose(file_name):
+    if not has_access or not may_publish(file_name) or _checks_text(file_name):
         return False
     may_build = job.named_stages != {"other"} or any(map(_BUILDS.search, [file_name, *job.names]))
     return _has_image(node, job) if may_build else _names_image(node, job)
 
 
-def _has_known_purpose(file_name: str) -> bool:
+def _has_known_purpose(file_name: str, job: JobSigns) -> bool:
+    """Return whether a workflow only checks texts, or is named after an operation such as a deployment and not after a
+    check. The controls still treat it as a possible linter."""
+    names = " ".join([file_name, *job.names, *job.context.secrets])
+    may_check = _CODE_CHECK.search(names) or _WHOLE_PIPELINE.search(names) or suggests_scan(names)
+    return bool(_OPERATION.search(file_name) and not may_check) or _checks_text(file_name)
+
+
+def _checks_text(file_name: str) -> bool:
     """Return whether a workflow is named after one linter, documentation, titles or commit messages, and not after other
-    checks. The controls still treat it as a possible linter."""
+    checks."""
     is_named = _TEXT_CHECK.search(file_name) or _LINTER.fullmatch(file_name) or names_documentation_site(file_name)
     return bool(is_named) and not _CODE_CHECK.search(file_name)
 
