@@ -73,11 +73,11 @@ def test_answers_do_not_repeat_scope(tmp_path, text):
     report = auditing.audit(tmp_path)
     assert unverified.questions(report)
     printed = str([gap.hint for gap in report.gaps])
-    assert ("scope: {" not in printed) == ("to the list" in printed) == text.startswith("scope")
+    assert ("scope: {" not in printed) == ("under `scope`" in printed) == text.startswith("scope")
 
 
 def test_entry_can_be_a_mapping():
-    hint = answers.adapt_hint("Add them to auditor.yaml: `scope: {signers: [{name: a}]}`.")
+    hint = answers.adapt_hint("Add them to auditor.yaml: `scope: {signers: [{name: a}]}`.", {"signers"})
     assert hint == "Add `{name: a}` to the list `scope.signers` in auditor.yaml."
 
 

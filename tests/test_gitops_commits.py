@@ -95,7 +95,7 @@ def test_rules_that_github_does_not_return_give_unknown(tmp_path):
 def test_the_rules_of_another_branch_do_not_count(tmp_path):
     audit = Audit(tmp_path, workflow(PULL_REQUEST.replace("--fill", "--base live")), answers=reviews(2))
     assert audit.status(GATED) == "unknown"
-    assert "`live` to the list `scope.production.branches`" in audit.text(GATED)
+    assert "`branches: [live]` under `scope.production`" in audit.text(GATED)
 
 
 def test_a_push_to_a_new_branch_is_not_known_to_deploy(tmp_path):

@@ -72,7 +72,7 @@ def _document(
             "Set another name for the cluster in `sources.kubernetes.cluster`.",
         )
     if configuration.document is not None and configuration.document.get("scope") is not None:
-        gaps = [*map(answers.adapt_gap, gaps)]
+        gaps = [answers.adapt_gap(gap, configuration.scope.places) for gap in gaps]
     own = configuration.source
     if own is not None:
         sources.discard(own[0])

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
+
 from msgspec.structs import replace
 
 from auditor.model.gap import Gap
@@ -11,20 +13,34 @@ _LINE = compile_lazily(r"scope: \{(\w+): (?:\{(\w+): )?\[(.+)\]\}\}?")
 _IN_HINT = compile_lazily(r"`(scope: \{[^`]+)` to auditor\.yaml|them to auditor\.yaml: `(scope: \{[^`]+)`")
 
 
-def describe_entry(line: str) -> str:
-    """Return "ENTRY to the list KEY" for a line that sets a list in `scope`, and "" for any other text."""
+def nest_line(line: str, keys: Container[str]) -> tuple[str, str]:
+    """Return the part of a line for `scope` that auditor.yaml lacks, and the key that it belongs to. `keys`: the paths
+    of the settings below `scope`."""
+    match = _LINE.fullmatch(line)
+    if match is None:
+        return line, ""
+    if match[2] and match[1] in keys:
+        return f"{match[2]}: [{match[3]}]", f"scope.{match[1]}"
+    return line.removeprefix("scope: {").removesuffix("}"), "scope"
+
+
+def describe_entry(line: str, keys: Container[str]) -> str:
+    """Return what to add where for a line that sets a list in `scope`: the line, or only its entry if the list exists.
+    Return "" for any other text."""
     match = _LINE.fullmatch(line)
     if match is None:
         return ""
-    key = ".".join(filter(None, ["scope", match[1], match[2]]))
-    return f"`{match[3]}` to the list `{key}` in auditor.yaml"
+    key = ".".join(filter(None, [match[1], match[2]]))
+    if key in keys or (key == "production.jobs" and "production.excluded_jobs" in keys):  # hints offer both lists
+        return f"`{match[3]}` to the list `scope.{key}` in auditor.yaml"
+    return "`{}` under `{}` in auditor.yaml".format(*nest_line(line, keys))
 
 
-def adapt_hint(hint: str) -> str:
-    """Return a hint that names the entry to add instead of a whole line."""
-    return _IN_HINT.sub(lambda match: describe_entry(match[1] or match[2]) or match[0], hint)
+def adapt_hint(hint: str, keys: Container[str]) -> str:
+    """Return a hint that names only what auditor.yaml lacks."""
+    return _IN_HINT.sub(lambda match: describe_entry(match[1] or match[2], keys) or match[0], hint)
 
 
-def adapt_gap(gap: Gap) -> Gap:
+def adapt_gap(gap: Gap, keys: Container[str]) -> Gap:
     """Return a gap with an adapted hint."""
-    return replace(gap, hint=adapt_hint(gap.hint)) if "`scope: {" in gap.hint else gap
+    return replace(gap, hint=adapt_hint(gap.hint, keys)) if "`scope: {" in gap.hint else gap

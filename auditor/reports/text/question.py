@@ -1,0 +1,44 @@
+"""The open question of the first screen, with the lines for auditor.yaml that answer it."""
+
+from __future__ import annotations
+
+import json
+
+from rich.text import Text
+
+from auditor.config.answers import nest_line
+from auditor.model.evidence import declare_job
+from auditor.model.report import Report
+from auditor.reports.common.words import one_line
+from auditor.reports.text.fitting import Need, Part, height
+from auditor.reports.text.lines import Line
+
+_MOST_ROWS = 7
+_SWAP = "If not, replace `jobs` with `excluded_jobs`."
+
+
+def part(report: Report, jobs: list[str], width: int) -> Part:
+    """Return the first job that may change production, with the setting that answers the question."""
+    label = "Open question: " if len(jobs) == 1 else f"Open question (1 of {len(jobs):,}): "
+    question = f"does `{jobs[0].partition('#')[2]}` change production?"
+
+    def show(instruction: str, *settings: str) -> list[Line]:
+        text = Text.assemble((label, "yellow"), one_line(f"{question} {instruction}"))
+        return [Line(text, 2, 2), *(Line(Text(one_line(setting), "bold"), 4, 2) for setting in settings)]
+
+    line, keys, production = declare_job(jobs[0], "jobs"), report.scope.places, report.scope.production
+    if not keys and not any("under `scope`" in gap.hint for gap in report.gaps):  # `scope: {}` has no places
+        lines = show(f"If so, add this line to auditor.yaml. {_SWAP}", line)
+    elif "production.jobs" not in keys and "production.excluded_jobs" not in keys:
+        setting, parent = nest_line(line, keys)
+        lines = show(f"If so, add this line under `{parent}` in auditor.yaml. {_SWAP}", setting)
+    else:
+        entry = nest_line(line, keys)[0].removeprefix("jobs: [").removesuffix("]")
+        lists = {"jobs": production.jobs or [], "excluded_jobs": production.excluded_jobs or []}
+        settings = [f"{key}: [{', '.join([*map(json.dumps, names), entry])}]" for key, names in lists.items()]
+        lines = show(
+            "If so, set the first line under `scope.production` in auditor.yaml, otherwise the second.", *settings
+        )
+        if height(lines, width) > _MOST_ROWS:
+            lines = show(f"If so, add this entry to `scope.production.jobs` in auditor.yaml. {_SWAP}", entry)
+    return [(Need.LIMITS if height(lines, width) <= _MOST_ROWS else Need.DETAIL, lines)]
