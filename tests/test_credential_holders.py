@@ -191,5 +191,5 @@ def test_the_proven_fix_for_kamal_is_no_waiver(tmp_path):
     report = audit(tmp_path, cd=flow(PUSH, deploy=job(deploy)), image=flow(PUSH, build=push("acme/shop:latest")))
 
     fixes = [fix for service in report.services.values() for fix in service.fixes]
-    assert any("Let only jobs in the production environment publish" in fix.text for fix in fixes)
+    assert any("Other branches then cannot publish the image" in fix.text for fix in fixes)
     assert all(fix.control != "digests.deploy_by_digest" for fix in fixes)

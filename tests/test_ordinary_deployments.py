@@ -464,7 +464,7 @@ def test_functions_that_call_functions_are_read(tmp_path):
 def test_the_first_screen_shows_an_automatic_start_before_a_manual_one(tmp_path):
     events = {"workflow_dispatch": None, "release": {"types": ["released"]}}
     write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")}, on=events)
-    assert "on a tag, approval not verified" in text.render(auditing.audit(tmp_path))
+    assert "on a release, approval not verified" in text.render(auditing.audit(tmp_path))
 
 
 @pytest.mark.parametrize(

@@ -297,6 +297,8 @@ class MissingProduction(Record, frozen=True, kw_only=True):
     """Namespaces that exist and may be production: names that indicate production first, then the most used."""
     environments: list[str] = []
     """Deployment environments that exist and may be production."""
+    jobs: list[str] | UnsetType = UNSET
+    """IDs of the jobs that deploy, if their targets have no names. Missing otherwise."""
     only_namespaces: bool = False
     """Whether jobs or charts deploy to production, and only its namespaces are unknown."""
     controls: list[str] = []

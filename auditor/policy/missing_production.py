@@ -85,7 +85,8 @@ def find(evidence: Evidence) -> MissingProduction | None:
         return None
     policies = any(getattr(facts, kind) for kind in _PER_NAMESPACE for facts in (evidence, evidence.live))
     if not names and not policies and (configured or not _deploys_unread_content(evidence)):
-        return None
+        jobs = [] if configured else _list_other_deployments(evidence)
+        return MissingProduction(jobs=jobs) if jobs else None
     used = deployments.namespaces | deployments.of_charts
     return MissingProduction(
         at=min(configured, key=lambda at: at.line, default=None),
@@ -97,6 +98,25 @@ def find(evidence: Evidence) -> MissingProduction | None:
         ),
         environments=_candidates({*deployments.environments, *evidence.unread_environments}, scope),
         only_namespaces=deployments.by_job,
+    )
+
+
+def _list_other_deployments(evidence: Evidence) -> list[str]:
+    """Return the jobs that deploy the application elsewhere, such as with a configuration file for staging. Return none
+    if a job may change production, or auditor.yaml lists jobs."""
+    production = evidence.scope.production
+    is_open = any(gap.kind.startswith("job.touches") for gap in evidence.gaps)
+    if evidence.service or is_open or production.jobs or production.excluded_jobs:
+        return []
+    from auditor.analysis.production.purposes import names_documentation
+
+    return sorted(
+        identity
+        for identity, job in evidence.job.items()
+        if any(touch.verb == "deploy" and touch.access and touch.tool != "github-pages" for touch in job.touches or ())
+        and job.pipeline in evidence.pipeline
+        and any(start.cause != "pull_request" for start in evidence.pipeline[job.pipeline].starts or ())
+        and not names_documentation(identity.partition("#")[2])
     )
 
 

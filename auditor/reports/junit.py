@@ -25,6 +25,7 @@ from auditor.reports.common.shared import (
     describe_waiver,
     fixes,
     headline,
+    list_messages,
     location,
     reasons,
     severity,
@@ -141,7 +142,7 @@ def _message(report: Report, result: Result) -> str:
     """Return the risk and the findings, or why the result is unknown."""
     if result.status not in {"fail", KNOWN}:
         return f"{STATUS_NAMES[result.status]}: {' '.join(short_reasons(report, result))}"
-    return sentences([headline(report, result), *(one_line(finding.message) for finding in result.findings)])
+    return sentences([headline(report, result), *list_messages(result)])
 
 
 def _element(tag: str, message: str, kind: str, text: str) -> str:
@@ -157,7 +158,7 @@ def _skipped_element(reason: str) -> str:
 def _details(report: Report, result: Result, explanation: str) -> str:
     """Return the risk, each finding with its location, the reasons, and how to fix them."""
     lines = [headline(report, result)]
-    lines += [f"{location(report, finding)}: {one_line(finding.message)}" for finding in result.findings]
+    lines += dict.fromkeys(f"{location(report, each)}: {one_line(each.message)}" for each in result.findings)
     lines += [explanation] if explanation else []
     if result.status == "fail":
         lines += [

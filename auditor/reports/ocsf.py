@@ -17,6 +17,7 @@ from auditor.reports.common.shared import (
     describe_waiver,
     fixes,
     headline,
+    list_messages,
     reasons,
     recorded_location,
     severity,
@@ -69,7 +70,7 @@ def _event(report: Report, result: Result) -> dict[str, Any]:
         else _INFORMATIONAL
     )
     state = _STATES.get(result.status, (1, "New"))
-    messages = [one_line(finding.message) for finding in result.findings] or reasons(report, result)
+    messages = list_messages(result) or reasons(report, result)
     event: dict[str, Any] = {
         "activity_id": 1,
         "activity_name": "Create",

@@ -28,6 +28,7 @@ from auditor.reports.common.shared import (
     coverage,
     describe_waiver,
     headline,
+    list_messages,
     location,
     page_url,
     reasons,
@@ -169,7 +170,7 @@ class _Document:
     def observation(self, result: Result) -> dict[str, Any]:
         """Return a result of any status."""
         report = self.report
-        messages = [one_line(finding.message) for finding in result.findings] or reasons(report, result)
+        messages = list_messages(result) or reasons(report, result)
         observation: dict[str, Any] = {
             "uuid": self.id("observation", result.identity),
             "title": _line(headline(report, result)),
@@ -261,7 +262,7 @@ class _Document:
         risk = {
             "uuid": self.id("risk", result.identity),
             "title": f"{_line(headline(self.report, result))}: {_line(result.subject)}",
-            "description": sentences(one_line(finding.message) for finding in result.findings) or "No details.",
+            "description": sentences(list_messages(result)) or "No details.",
             "statement": describe_waiver(self.report, result) or "Waived.",
             "status": "deviation-approved",
         }

@@ -31,7 +31,7 @@ approval_gate(id, job) := {
 		]),
 		{true: ". ", false: ", and move its secrets there. "}[_move_secrets(id, job) == ""],
 		_protect(id, job, environment), _change_subject(id, job, environment), _move_secrets(id, job),
-		_restrict_runner(job), skip.fix,
+		_restrict_runner(job), _declare(environment), skip.fix,
 		{true: "", false: " Protect each production environment of the matrix."}[_shown(job) == environment],
 	]),
 	"example": sprintf("jobs:\n  %v:\n    environment: %v%v", [key, _written(job), skip.example]),
@@ -216,7 +216,7 @@ new_environment(job) := targets[0] if {
 	targets := [touch.environment |
 		some touch in job.touches
 		data.lib.scope.production_environment(touch.environment)
-		regex.match(`^[A-Za-z0-9_.-]+$`, touch.environment)
+		_suits_environment(touch.environment)
 	]
 	count(targets) > 0
 } else := _environments[0] if {
@@ -226,8 +226,30 @@ new_environment(job) := targets[0] if {
 
 _environments := [name |
 	some name in input.scope.production.environments
-	regex.match(`^[A-Za-z0-9_.-]+$`, name)
+	_suits_environment(name)
 ]
+
+_suits_environment(name) if {
+	regex.match(`^[A-Za-z0-9_.-]+$`, name)
+	not name in _hosts
+}
+
+# Servers that commands name. They count as environments, but are no names for an environment of GitHub.
+_hosts contains name if {
+	some job in input.job
+	some touch in job.touches
+	some key in ["environment", "cluster"]
+	name := touch[key]
+	contains(name, ".")
+	name != job.environment
+}
+
+_declare(environment) := sprintf(" If auditor.yaml sets `scope.production.environments`, add `%v`.", [
+	environment,
+]) if {
+	count(_hosts) > 0
+	not data.lib.scope.production_environment(environment)
+} else := ""
 
 _settings(id, environment) := sprintf("under Settings > Environments > %v of %v", [
 	environment, data.lib.scope.repository_of(id),

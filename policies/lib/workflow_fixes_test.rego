@@ -250,3 +250,11 @@ test_a_notification_on_windows_selects_bash if {
 	contains(data.lib.github_actions.notification(_job({"runner": ["Windows"]})).example, "shell: bash")
 	not contains(data.lib.github_actions.notification(_job({"runner": ["linux"]})).example, "shell")
 }
+
+test_a_host_is_no_name_for_an_environment if {
+	job := {"name": "go", "environment": "", "touches": [{"environment": "", "cluster": "ssh.example.com"}]}
+	doc := {"job": {"o/r#a.yml/go": job}, "scope": {"production": {"environments": ["ssh.example.com"]}}}
+	advice := data.lib.github_actions.approval_gate("o/r#a.yml/go", job) with input as doc
+	endswith(advice.example, "environment: production")
+	contains(advice.fix, "sets `scope.production.environments`, add `production`.")
+}

@@ -14,7 +14,7 @@ from auditor.analysis.people.routes import Change, Path, find_outsiders, list_pa
 from auditor.analysis.people.steps import list_actors, list_machines, list_steps, name_target
 from auditor.analysis.people.words import conjugate, quote
 from auditor.analysis.production.names import names_production
-from auditor.model.facts.services import UNREAD_FILES, ProductionPath
+from auditor.model.facts.services import LABELED_AUTHORS, UNREAD_FILES, ProductionPath
 from auditor.words import capitalize, join_words, plural
 
 
@@ -49,7 +49,8 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
 
 def _rank(path: ProductionPath) -> tuple[int, ...]:
     is_other_job = not any(map(names_production, path.name.split("/")))
-    return path.most or TOO_MANY, path.least, path.actor != "outsider", path.entry != "bypass", is_other_job
+    actor = 2 if path.actor != "outsider" else path.outsider == capitalize(LABELED_AUTHORS)
+    return path.most or TOO_MANY, path.least, actor, path.entry != "bypass", is_other_job
 
 
 def _input_of(path: Path) -> JobInput | None:

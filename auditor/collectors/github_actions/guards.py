@@ -74,6 +74,13 @@ class Visit(Struct):
         )
         return job not in simulation.forced_skips and (bool(starts) or not is_affected)
 
+    def needs_label(self, job: str) -> bool:
+        """Return whether a job runs only for pull requests with a label. Their authors cannot add one."""
+        if self.event.name != "pull_request_target":
+            return False
+        run = replace(self.graph.run, outsider=replace(self.outsider, has_labels=False))
+        return set(self.event.actions.texts or ()) == {"labeled"} or job not in self.graph.running_jobs(run)
+
 
 def list_visits(graph: JobGraph) -> list[Visit]:
     """Return the runs of a pipeline that use reviewed workflow files for the texts or code of an outsider."""

@@ -15,9 +15,7 @@ from auditor.collectors.github_actions.workflow import Job
 from auditor.readers.text.regex import compile_lazily
 
 # What the author of a pull request chooses.
-_CHOSEN = compile_lazily(
-    r"github\.event\.(?:pull_request\.(?:labels|title|body)|head_commit\.message)\b", re.IGNORECASE
-)
+_CHOSEN = compile_lazily(r"github\.event\.pull_request\.(?:labels|title|body)\b", re.IGNORECASE)
 # The results of earlier jobs, as in `needs.test.result` and `toJSON(needs)`.
 _RESULTS = compile_lazily(r"\bneeds\b(?!\.[\w-]+\.outputs)", re.IGNORECASE)
 

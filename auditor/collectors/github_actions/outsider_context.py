@@ -21,6 +21,8 @@ class Outsider(Struct, frozen=True):
     """Whether the outsider causes the event, for example with a comment. If not, a member does."""
     logins: tuple[str, ...] = ()
     """Further logins that anyone can register."""
+    has_labels: bool = True
+    """Whether the pull request may have labels."""
 
     def look_up(self, path: tuple[str, ...], *, is_push: bool) -> Values | None:
         """Return a value that depends on the outsider, otherwise None. `is_push`: whether a push can cause the event."""
@@ -35,6 +37,8 @@ class Outsider(Struct, frozen=True):
             case ["actor_id"] | ["event", "sender", "id"] if self.is_actor:
                 return known("2", *bots.values())
             case ["event", "label", *_] if self.is_actor:
+                return known(None)
+            case ["event", "pull_request", "labels", *_] if not self.has_labels:
                 return known(None)
             case ["event", "comment" | "review", *rest] if self.is_actor:
                 return self._describe_author(rest)

@@ -45,6 +45,7 @@ class OutsiderInputs(Struct):
     _deployed: list[Input] = []
     """Files of outsiders that a program only receives. They count if the job changes production."""
     _deployed_doubts: list[tuple[str, str, At]] = []
+    _job: str = ""
     _marked: int = 0
     _first: int = 0
     """The position of the first input of this variant."""
@@ -54,6 +55,7 @@ class OutsiderInputs(Struct):
     def start_job(self, lookup: Lookup, code: CheckedOutCode) -> None:
         """Start a variant of the job."""
         code.audience = self.guards.start_job(lookup) | {ANY_RUN: ""}
+        self._job = lookup.node.id
         self._first, self._forged = len(code.context.actions.inputs), []
         self._mark_texts(code)
         job = lookup.node.job
@@ -132,7 +134,7 @@ class OutsiderInputs(Struct):
         """Return the inputs of the job, without those that exist only for forks which cannot reach it."""
         inputs = [*inputs, *(self._deployed if changes_production else ())]
         self.doubts += self._deployed_doubts if changes_production else ()
-        marked = {replace(each, outsiders=UNSET) for each in inputs if each.outsiders}
+        marked = {replace(each, outsiders=UNSET, needs_label=UNSET) for each in inputs if each.outsiders}
         kept = (each for each in inputs if each.outsiders or (each.ref != FORK_ONLY and each not in marked))
         return [replace(each, ref="") if each.ref == FORK_ONLY else each for each in kept]
 
@@ -153,7 +155,12 @@ class OutsiderInputs(Struct):
         doubts = [doubt for index, doubt in audience if index == ANY_RUN or _chooses(self.guards.visits[index], item)]
         if "" in doubts and item.origin != "unknown":
             events = [self.guards.visits[index].event.name for index, _ in audience if item.origin == "event"]
-            return replace(item, outsiders=True, source=item.source or min(events, default=""))
+            visits = [self.guards.visits[index] for index, _ in audience if index != ANY_RUN]
+            is_labeled = len(visits) == len(audience) and all(
+                visit.needs_label(self._job) for visit in visits if _chooses(visit, item)
+            )
+            source = item.source or min(events, default="")
+            return replace(item, outsiders=True, needs_label=is_labeled or UNSET, source=source)
         if doubts:
             cause = item.source if item.origin == "unknown" else f"The job may exclude them, but {min(doubts)}."
             reason = f"People without write access may run code through `{item.name[:120]}`. {cause}"

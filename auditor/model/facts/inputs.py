@@ -45,6 +45,8 @@ class Input(Record, frozen=True, kw_only=True, omit_defaults=True):
     outsiders: bool | UnsetType = UNSET
     """`true` if a person without write access can choose it in a run that the conditions of the job and step allow.
     Missing otherwise."""
+    needs_label: bool | UnsetType = UNSET
+    """`true` if such a person can choose it only in a pull request that has received a label. Missing otherwise."""
     entered: At | UnsetType = UNSET
     """Location at which the value enters the pipeline. Missing if this is `at`."""
     at: At

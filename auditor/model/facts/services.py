@@ -15,6 +15,8 @@ DERIVED_KINDS = frozenset(
     {"service", "bot_updates", "service_access", "account_group", "access_account", "two_factor_coverage"}
 )
 """Fact types that are derived from the paths to production."""
+LABELED_AUTHORS = "anyone whose pull request gets the required label"
+"""The outsiders who depend on a person or bot that can add labels."""
 UNREAD_FILES = "(unread files)"
 """Name of the path that stands for all jobs in files that could not be read."""
 PathType = Literal["job", "job file", "input", "CI server", "cluster"]
@@ -120,6 +122,8 @@ class Service(Fact, frozen=True, kw_only=True):
     """Paths that no configured source covers, such as `permissions in the cluster`."""
     administrators: list[Administrators] = []
     """People who can change the rules, for each system."""
+    triggers: dict[str, list[str]] | UnsetType = UNSET
+    """Name of each job that changes production, or may do so -> how it starts. Missing if there is no such job."""
 
     @property
     def open_paths(self) -> list[ProductionPath]:

@@ -25,6 +25,8 @@ def sentence(report: Report) -> str:
 def label(report: Report) -> str:
     """Return the heading of the example."""
     missing = report.no_production
+    if missing is not None and missing.jobs:
+        return "These jobs deploy. Keep only those that change production:"
     names = missing is not None and (missing.namespaces or missing.environments)
     return "These names exist. Keep those of production:" if names else "For example:"
 
@@ -36,7 +38,11 @@ def example(report: Report) -> str:
         return ""
     settings = [
         f"    {name}: {_flow(values)}"
-        for name, values in (("namespaces", _namespaces(missing)), ("environments", missing.environments))
+        for name, values in (
+            ("namespaces", _namespaces(missing)),
+            ("environments", missing.environments),
+            ("jobs", missing.jobs or []),
+        )
         if values
     ]
     return "\n".join(["scope:", "  production:", *settings])
@@ -50,7 +56,7 @@ def lines(report: Report) -> list[str]:
 
 
 def _namespaces(missing: MissingProduction) -> list[str]:
-    return missing.namespaces or ([] if missing.environments else ["NAMESPACE"])
+    return missing.namespaces or ([] if missing.environments or missing.jobs else ["NAMESPACE"])
 
 
 def _flow(names: list[str]) -> str:

@@ -279,7 +279,10 @@ class _Plan:
     def _path(self, entry: Priority) -> ProductionPath:
         """Return the proven path that the first fix of an entry closes, or else the cheapest path."""
         paths, fixes = self._service.paths, self._fixes.get(id(entry))
-        return next((path for path in paths if fixes and path.most and _closes(fixes[0], path)), paths[0])
+        closed = [path for path in paths if fixes and path.most and _closes(fixes[0], path)]
+        # An input is a part of its job, so its fix also seems to close the other paths through this job.
+        own = (path for path in closed if fixes and path.input and any(step.at == fixes[0].at for step in path.steps))
+        return next(own, (closed or paths)[0])
 
     def _title(self, names: _Names, path: ProductionPath) -> str:
         who = path.outsider or ("One person" if path.most == 1 else services.describe_people(path.most))

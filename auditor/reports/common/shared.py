@@ -124,6 +124,11 @@ def worst_first(report: Report, statuses: Collection[str] = ALL_STATUSES) -> lis
     return sorted((r for r in report.results if r.status in statuses), key=lambda result: rank(report, result))
 
 
+def list_messages(result: Result) -> list[str]:
+    """Return each message of a result once, on one line. Findings with the same message differ in location or fix."""
+    return list(dict.fromkeys(one_line(finding.message) for finding in result.findings))
+
+
 def headline(report: Report, result: Result) -> str:
     """Return the risk of a failed result, and the title of the control for any other."""
     own_risk = next((finding.risk for finding in result.findings if finding.risk), "")

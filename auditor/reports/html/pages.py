@@ -207,7 +207,7 @@ def _finding_groups(report: Report, result: Result, earlier_fixes: set[str]) -> 
     last_groups = {finding.whole_fix: number for number, group in enumerate(groups) for finding in group if finding.fix}
     previous_messages: list[str] = []
     for number, group in enumerate(groups):
-        messages = [finding.message for finding in group]
+        messages = list(dict.fromkeys(finding.message for finding in group))
         fixes = [(fix, fix in earlier_fixes) for fix, last in last_groups.items() if last == number]
         new_messages = [] if messages == previous_messages else messages if number else messages[1:]
         parts.append(msgspec.structs.replace(quote(report, group[0]), messages=new_messages, fixes=fixes))

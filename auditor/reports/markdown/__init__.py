@@ -168,18 +168,15 @@ def _others(report: Report, same: list[Result]) -> str:
 
 def _failure(report: Report, result: Result, risk: str) -> str:
     """Return a resource with its first finding, and its other findings below. `risk` is the headline of the control."""
-    findings = result.findings[:_MOST_FINDINGS]
+    distinct = list({(finding.message, finding.at): finding for finding in result.findings}.values())
+    findings = distinct[:_MOST_FINDINGS]
     own_risk = headline(report, result)
     messages = [
-        (
-            f"{text(shorten(finding.message, LONGEST))} "
-            if finding is findings[0] or finding.message != findings[0].message
-            else ""
-        )
+        (f"{text(shorten(finding.message, LONGEST))} " if not n or finding.message != findings[n - 1].message else "")
         + linked_location(report, finding.at, finding.object_id)
-        for finding in findings
+        for n, finding in enumerate(findings)
     ]
-    remaining = len(result.findings) - len(messages)
+    remaining = len(distinct) - len(messages)
     resource = link(code(result.subject), result.page)
     messages[:1] = [f"{text(own_risk)}. {message}" if own_risk != risk else message for message in messages[:1]]
     details = [text(result.about)] * bool(result.about) + messages[1:]

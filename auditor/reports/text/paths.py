@@ -7,13 +7,13 @@ from collections.abc import Iterator, Sequence
 from rich.cells import cell_len
 from rich.text import Text
 
-from auditor.config.answers import describe_entry
-from auditor.model.evidence import declare_job
 from auditor.model.report import Report, Result, lacks_gate_settings
 from auditor.reports.common import services, unverified, view
 from auditor.reports.common.answer import answer
 from auditor.reports.common.stages import stages
+from auditor.reports.common.triggers import describe_triggers
 from auditor.reports.common.words import SIGNS, one_line
+from auditor.reports.text import question
 from auditor.reports.text.fitting import SPACE, Need, Part, always, height
 from auditor.reports.text.lines import COLORS, Line, elide
 from auditor.words import plural
@@ -46,7 +46,7 @@ def parts(report: Report, width: int) -> Iterator[Part]:
     if unverified.jobs(report):
         yield [(Need.LIMITS, [Line(Text(_ENVIRONMENT_RULES), 2)])]
     if questions := unverified.questions(report):
-        yield _question(report, questions, width)
+        yield question.part(report, questions, width)
 
 
 def headline(report: Report, width: int) -> list[Line]:
@@ -159,12 +159,7 @@ def _deployments(report: Report, width: int) -> Part:
         step = Text(f"To settle the rest, {hint[:1].lower()}{hint[1:]}", "bold")
         end = [Line(limit, 2), Line(step, 2, 2, keeps_code=True)]
     part = [(Need.ALWAYS, [Line(limit, 2)]), (Need.ANSWER if height(end, width) <= 4 else Need.DETAIL, end)]
-    triggers = {  # an automatic start replaces a manual one
-        f"{name}#{path.name}": path.trigger
-        for name in {job.container for job in jobs[:MOST_ROWS]} & report.services.keys()
-        for path in sorted(report.services[name].paths, key=lambda path: path.trigger == "manually")[::-1]
-        if path.type == "job"
-    }
+    triggers = {job.subject: describe_triggers(report, job) for job in jobs[:MOST_ROWS]}
     for number in _counts(jobs):
         counted = f" ({number} of {len(jobs):,})" if number < len(jobs) else ""
         title = Line(Text(f"The files show these deployments{counted}:", "dim"), 2)
@@ -173,27 +168,12 @@ def _deployments(report: Report, width: int) -> Part:
     return part
 
 
-def _question(report: Report, jobs: list[str], width: int) -> Part:
-    """Return the first job that may change production, with the setting that answers the question."""
-    label = "Open question: " if len(jobs) == 1 else f"Open question (1 of {len(jobs):,}): "
-    line = declare_job(jobs[0], "jobs")
-    entry = describe_entry(line)
-    has_scope = report.scope.places or any(entry in gap.hint for gap in report.gaps)  # `scope: {}` has no places
-    addition = entry if has_scope else "this line to auditor.yaml"
-    text = f"does `{jobs[0].partition('#')[2]}` change production? If so, add {addition}."
-    lines = [
-        Line(Text.assemble((label, "yellow"), one_line(text), " If not, replace `jobs` with `excluded_jobs`."), 2, 2),
-        *([] if has_scope else [Line(Text(one_line(line), "bold"), 4, 2)]),
-    ]
-    return [(Need.LIMITS if height(lines, width) <= 5 else Need.DETAIL, lines)]
-
-
 def _deployment_rows(report: Report, jobs: Sequence[Result], triggers: dict[str, str], width: int) -> Iterator[Line]:
     """Yield each job with how it starts, and whether it needs an approval."""
     is_one = len({job.container for job in jobs}) == 1 and len(report.services) <= 1
     names = [one_line(job.subject.partition("#")[2] or job.subject if is_one else job.subject) for job in jobs]
     facts = [
-        ", ".join(filter(None, [elide(one_line(triggers.get(job.subject, "")), 24), _approval(report, job)]))
+        ", ".join(filter(None, [elide(one_line(triggers.get(job.subject, "")), 36), _approval(report, job)]))
         for job in jobs
     ]
     room = width - 6 - max(map(cell_len, facts))

@@ -17,7 +17,8 @@
 #     cluster uses a kubeconfig.
 #   - The database password of a migration and the token or App key of a push are stored keys too. Jobs that
 #     open a pull request without merging it are not evaluated.
-#   - The control fails if a job only publishes the production image, and uses a stored password for this.
+#   - The control fails if a job publishes the production image with a stored password, and shows no
+#     other login.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/id-tokens/
 #     description: Identity tokens
@@ -106,6 +107,19 @@ subjects contains id if some id, _ in _image_keys
 failures contains {"subject": id, "message": message, "at": key.at, "fix": fix} if {
 	some id, keys in _image_keys
 	some key in keys
+	[message, fix] := _image_key(id, key)
+}
+
+# The workflow does not show how the job deploys, but its password for the registry is a stored key.
+failures contains {"subject": id, "message": message, "at": key.at, "fix": fix} if {
+	some id, job in data.lib.jobs.production
+	job.authentication == null
+	some key in data.lib.credentials.image_keys(id)
+	id in subjects
+	[message, fix] := _image_key(id, key)
+}
+
+_image_key(id, key) := [message, fix] if {
 	fix := data.lib.stored_keys.fix({"name": key.name, "platform": "registry"})
 	message := sprintf("Job `%v` publishes an image for production with the long-lived secret `%v`.", [
 		data.lib.fixes.name(id), key.name,

@@ -94,3 +94,14 @@ test_fail_password_that_publishes_the_production_image if {
 	messages := _said(doc)
 	"Job `build` publishes an image for production with the long-lived secret `HUB`." in messages
 }
+
+test_fail_registry_password_without_another_login if {
+	key := {"name": "PASSWORD", "indirect": "image", "used_by": "o/r#prod/deploy-prod", "at": {"line": 1}}
+	fields := {
+		"touches": [_touch("")], "production_credentials": [key],
+		"publishes": [{"credential": "PASSWORD"}],
+	}
+	messages := _said(_deploying(object.union(fields, {"authentication": null})))
+	messages == {"Job `deploy-prod` publishes an image for production with the long-lived secret `PASSWORD`."}
+	_said(_deploying(object.union(fields, {"authentication": "identity"}))) == set()
+}

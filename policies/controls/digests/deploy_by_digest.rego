@@ -154,9 +154,10 @@ failures contains {
 	touch.images == []
 	_alone(deployment.job, touch)
 	advice := data.lib.digest_fixes.deploy(deployment.job, touch, {"key": "", "trace": {"text": ""}})
-	message := sprintf("Job `%v` deploys with %v without setting the image, so %v.", [
+	message := sprintf("Job `%v` deploys with %v without %v, so %v.", [
 		deployment.name,
 		data.lib.platforms.program(touch),
+		{true: "an option for the image", false: "setting the image"}[touch.tool == "helm"],
 		_instead(touch),
 	])
 }
@@ -186,6 +187,8 @@ _by_tag(deployment, setting) := message if {
 
 _instead(touch) := "the restarted Pods pull the tag in their manifest" if {
 	touch.command == "restart"
+} else := "the chart or a values file selects it" if {
+	touch.tool == "helm"
 } else := "a default is used" if {
 	data.lib.platforms.of(touch) == "kubernetes"
 } else := "the service pulls the one in its settings"

@@ -182,7 +182,10 @@ test_fail_digest_from_a_file_of_no_build if {
 test_fail_image_left_to_the_chart if {
 	doc := _deploying([])
 	messages := _said(doc)
-	messages == {"Job `deploy-prod` deploys with helm without setting the image, so a default is used."}
+	messages == {concat(" ", [
+		"Job `deploy-prod` deploys with helm without an option for the image,",
+		"so the chart or a values file selects it.",
+	])}
 }
 
 test_fail_restart if {

@@ -205,7 +205,7 @@ failures contains {
 	where := _where(touch)
 	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v changes %v with %v.", [_title(id, job), where, data.lib.platforms.program(touch)])
-	fix := _move(id, _roles[where])
+	fix := _stop_change(id, job, where)
 }
 
 failures contains {
@@ -494,6 +494,23 @@ _where(touch) := "staging" if {
 	data.lib.jobs.on_stage(touch)
 	not data.lib.jobs.on_production(touch)
 }
+
+# A workflow deploys pull requests to staging on purpose, so moving the job would defeat its purpose.
+_stop_change(id, job, where) := concat(" ", [
+	sprintf("Let job `%v` deploy each pull request to its own preview, with a credential that", [
+		data.lib.fixes.name(id),
+	]),
+	"cannot change staging or production. To keep using staging,", _review_staging(job),
+	"If pull requests need no deployment, remove their trigger or add",
+	"`if: github.event_name == 'push'` to the job.",
+]) if {
+	where == "staging"
+	data.lib.ci.is_github(job)
+} else := _move(id, _roles[where])
+
+_review_staging(job) := sprintf("add required reviewers to environment `%v`.", [job.environment]) if {
+	not job.environment in {"", null}
+} else := "give the job an environment with required reviewers, and move its secrets there."
 
 _roles := {"production": "production", "staging": "release"}
 

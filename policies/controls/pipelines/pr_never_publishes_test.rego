@@ -357,3 +357,13 @@ test_fail_runner_of_production if {
 	some failure in data.controls.pipelines.pr_never_publishes.failures with input as doc
 	[failure.subject, failure.absent] == [id, []]
 }
+
+_staging_fix(environment) := fix if {
+	job := {"product": "GitHub Actions", "environment": environment}
+	fix := data.controls.pipelines.pr_never_publishes._stop_change("o/r#pr.yml/try", job, "staging")
+}
+
+test_fix_keeps_the_deployment_of_pull_requests if {
+	contains(_staging_fix(""), "give the job an environment with required reviewers")
+	contains(_staging_fix("staging"), "add required reviewers to environment `staging`")
+}

@@ -211,7 +211,7 @@ failures contains {"subject": repository, "message": message, "at": start.at, "f
 	workflows := _limited(repository)
 	count(workflows) == 1
 	some start in _filtered(workflows[0])
-	message := sprintf("Workflow `%v` runs only for changes to %v, and no other workflow checks the rest.", [
+	message := sprintf("Workflow `%v` runs only for changes to %v, and no recognized check covers the rest.", [
 		workflows[0].name, _paths(start),
 	])
 }
@@ -221,8 +221,8 @@ failures contains {"subject": repository, "message": message, "at": start.at, "f
 	workflows := _limited(repository)
 	count(workflows) > 1
 	start := _filtered(pipeline)[0]
-	message := sprintf("All %v workflows for pull requests run only for certain paths, such as %v. %v", [
-		count(workflows), _paths(start), "Other changes are not checked.",
+	message := sprintf("The recognized checks run only for certain paths, such as %v. %v", [
+		_paths(start), "Pull requests for other paths skip them.",
 	])
 }
 

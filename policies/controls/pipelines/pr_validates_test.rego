@@ -269,7 +269,7 @@ test_fail_each_workflow_is_limited_to_paths if {
 	checks := [data.lib.sample_test.check("lint")]
 	doc := object.union(_beside(checks, limited), {"pipeline": {"o/r#ci.yml": {"starts": limited}}})
 	some failure in _github(doc)
-	startswith(failure.message, "All 2 workflows for pull requests run only for certain paths, such as `src/`.")
+	startswith(failure.message, "The recognized checks run only for certain paths, such as `src/`.")
 }
 
 test_unknown_general_script_may_run_checks if {

@@ -20,6 +20,7 @@ from __future__ import annotations
 import logging
 from collections.abc import Iterator, Sequence
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.people import controls, count_people
@@ -137,6 +138,7 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths, access: Ac
             fixes=[_name_pushing_jobs(fix, audit, paths.repository) for fix in count.fixes],
             not_evaluated=sorted(paths.not_evaluated.union(paths.gate_limits if count.least > 1 else ())),
             administrators=paths.administrators,
+            triggers=paths.triggers or UNSET,
         ),
     )
 

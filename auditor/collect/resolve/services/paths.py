@@ -25,7 +25,7 @@ from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
 from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
-from auditor.collect.resolve.services.triggers import ON_PUSH
+from auditor.collect.resolve.services.triggers import ON_PUSH, describe_trigger
 from auditor.collect.resolve.services.workflow_credentials import Credentials
 from auditor.collect.resolve.services.workflows import add_workflow_job
 from auditor.model.facts import pipelines
@@ -82,6 +82,11 @@ class PathFinder:
         paths.at = locations[0] if locations else None
         repository = Repository(audit, self.accounts, name, paths.at or next(iter(senders.values())).at)
         dispatches = self._follow_dispatches(paths, senders)
+        paths.triggers = {
+            item.name: sorted(set(map(describe_trigger, repository.list_starts(item.job))))
+            for item in (*selected, *(item for item, _ in dispatches))
+            if item.changes or item.unread or item.job.dispatches
+        }
         self._add_jobs(
             paths, [*((item, self._handovers.find_review(item)) for item in selected), *dispatches], repository
         )

@@ -40,6 +40,8 @@ class ServicePaths(Struct):
     at: At | None = None
     """Location of the first job or GitOps object that changes production. None if there is none."""
     jobs: list[Job] = []
+    triggers: dict[str, list[str]] = {}
+    """Name of a job that changes production, or may do so -> how it starts."""
     direct: list[DirectAccess] = []
     namespaces: set[str] = set()
     """Production namespaces that the service deploys to. See also `clusters.SOME_NAMESPACE`."""

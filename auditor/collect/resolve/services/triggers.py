@@ -21,4 +21,4 @@ _TRIGGERS: dict[str | None, str] = {
 
 def describe_trigger(start: Start) -> str:
     """Return the words that follow "the job starts"."""
-    return _TRIGGERS.get(start.cause, "on an event")
+    return "on a release" if start.event == "release" else _TRIGGERS.get(start.cause, "on an event")

@@ -13,6 +13,7 @@ from auditor.collect.resolve.services.inputs.writes import Use, Write, name_of
 from auditor.collect.resolve.services.refs import intersect
 from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts import pipelines
+from auditor.model.facts.services import LABELED_AUTHORS
 
 FORKS = "whether the runs of forks need an approval"
 _FEATURES = {
@@ -56,6 +57,8 @@ def list_writers(use: Use, by_members: list[Write]) -> Iterator[Write]:
     action = f"control{{s}} the value of `{name_of(use)}`"
     if is_artifact:
         action = "open{s} a pull request whose run uploads an artifact"
+    elif each.type != "text" and each.needs_label:
+        action = "push{es} to its fork after a maintainer or bot has added the label"
     elif each.type != "text":
         action = "open{s} a pull request from a fork"
     elif each.name.startswith("prompt of "):
@@ -76,7 +79,8 @@ def list_writers(use: Use, by_members: list[Write]) -> Iterator[Write]:
     if is_artifact or (each.source == "workflow_run" and not _follows_open_event(job, repository)):
         yield from by_fork(write, use.find_repository(each.repository) if is_artifact else repository)
     elif each.type != "code" or accepts_forks(repository):
-        yield _by_outsider(write, find_group(repository))
+        group = find_group(repository)
+        yield _by_outsider(write, replace(group, name=LABELED_AUTHORS) if each.needs_label else group)
 
 
 def by_fork(write: Write, repository: Repository, *, is_public: bool = False) -> Iterator[Write]:

@@ -7,10 +7,18 @@ from collections.abc import Iterator
 from auditor.analysis.people.permissions import Unread
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs import third_parties
-from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe, name_of
+from auditor.collect.resolve.services.inputs.writes import (
+    Use,
+    Write,
+    by_any_writer,
+    describe,
+    is_unnamed_image,
+    name_of,
+)
 from auditor.model.facts import pipelines
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.images import is_first_party, split
+from auditor.words import inflect, join_quoted
 
 _TAGS = "who else can publish the image tags that a run builds and deploys"
 OTHER_IMAGES = "who can publish the third-party images that are deployed by tag"
@@ -32,10 +40,11 @@ def list_publishers(use: Use) -> Iterator[Write]:
             else:
                 yield from third_parties.list_owners(use, _from_owner(name), "publishers")
             return
+    title = "the image" if is_unnamed_image(use) else f"`{name_of(use)}`"
     if use.input.type == "cache":
         text = f"Build without the cache `{name_of(use)}`."
     elif use.input.origin == "registry":
-        text = f"Use `{name_of(use)}` by the digest that a reviewed run built."
+        text = f"Use {title} by the digest that a reviewed run built."
         if use.job is None and use.input.type == "image" and use.input.name == name:  # updaters select the tag
             text += " If a controller updates this image, let it commit to another branch, and review its changes."
     else:
@@ -43,10 +52,9 @@ def list_publishers(use: Use) -> Iterator[Write]:
     is_tag = use.input.type == "image" and not use.input.fixed and use.job is not None
     if use.input.type == "image" and use.job is not None and any(t.tool == "kamal" for t in use.job.touches or ()):
         is_tag = False  # Kamal cannot deploy a digest, and a waiver does not change the number of people
-        text = f"Let only jobs in the production environment publish `{name_of(use)}`."
-        text += " Store the password of the registry only there, and remove the write access of other workflows."
+        text = _limit_publishers(title if "/" in use.input.name else "the image", name, [job for _, job in publishers])
     fix = use.fix(text, "digests.deploy_by_digest" if is_tag else "")
-    action = f"publish{{es}} `{name_of(use)}` from a new branch"
+    action = f"publish{{es}} {title} from a new branch"
     if use.input.origin != "registry":
         action = f"publish{{es}} an image from a new branch, and start{{s}} a run with it as `{name_of(use)}`"
     unknown: Unread = doubt(f"It is unknown who can publish {describe(use)}.", text, use.input.at)
@@ -57,6 +65,22 @@ def list_publishers(use: Use) -> Iterator[Write]:
         yield by_any_writer(use, repository, action, fix, () if is_open else unknown)
     if not publishers:
         yield by_any_writer(use, use.repository, action, fix, unknown)
+
+
+def _limit_publishers(title: str, name: str, jobs: list[pipelines.Job]) -> str:
+    """Return how to keep other branches from publishing an image. `name`: "" if it is unknown."""
+    pushes = [(job, each) for job in jobs for each in job.publishes or () if not name or each.image == name]
+    if any(_has_package_access(job, each.image) for job, each in pushes):
+        return (
+            f"Publish {title} with a token that only the production environment stores, not with `GITHUB_TOKEN`. "
+            "Set `permissions` without `packages: write`. In the settings of the package, do not inherit access from "
+            'the repository, and give it only the role "Read" under "Manage Actions access".'
+        )
+    secrets = sorted({each.credential for _, each in pushes if each.credential})
+    without = sorted({job.name for job in jobs if not job.environment})
+    password = join_quoted(secrets) if secrets else "the password of the registry"
+    where = f", and set this environment in {inflect(len(without), 'job')} {join_quoted(without)}" if without else ""
+    return f"Store {password} only in the production environment{where}. Other branches then cannot publish {title}."
 
 
 def list_uncounted_images(job: pipelines.Job, changes: list[Touch]) -> Iterator[str]:
@@ -96,9 +120,12 @@ def _is_open(job: pipelines.Job, image: str) -> bool:
     """Return whether a workflow on any branch has the credentials with which a job publishes an image."""
     if job.product != "GitHub Actions" or job.unknown_environment:
         return False
-    if image.startswith("ghcr.io/") and not {"*", "default", "packages"}.isdisjoint(job.token_writes):
-        return True  # the package has the permissions of the repository
-    return bool(job.secrets) and not job.environment and not job.id_tokens
+    return _has_package_access(job, image) or (bool(job.secrets) and not job.environment and not job.id_tokens)
+
+
+def _has_package_access(job: pipelines.Job, image: str) -> bool:
+    """Return whether the token of a workflow can push an image. The package then has the permissions of the repository."""
+    return image.startswith("ghcr.io/") and not {"*", "default", "packages"}.isdisjoint(job.token_writes)
 
 
 def _from_owner(name: str) -> str:

@@ -104,8 +104,15 @@ def name_of(use: Use) -> str:
     return clip(use.input.name.removeprefix("artifact ").replace("`", "'").replace("${image}", "IMAGE"))
 
 
+def is_unnamed_image(use: Use) -> bool:
+    """Return whether an input is an image whose name the job does not show. A command can stand for the name."""
+    return use.input.type == "image" and use.input.name.startswith(("${image}", "kamal "))
+
+
 def describe(use: Use) -> str:
     """Return an input as the object of a sentence: "the action `my-org/actions/setup@main`"."""
+    if is_unnamed_image(use):
+        return "the published image"
     if use.input.name.startswith("prompt of "):
         return f"the prompt of `{name_of(use).removeprefix('prompt of ')}`"
     if use.input.type == "text" and use.input.name.startswith("file "):
