@@ -129,12 +129,16 @@ withhold(id, job, credential) := concat(" ", [
 } else := data.lib.ci.withhold_secret(id, job, credential.name)
 
 _deploys_for_other_event(id, job, name) if {
-	some other_id, other in input.job
-	other.name == job.name
+	some other_id in _deploying_with[[_workflow(id), job.name, name]]
 	other_id != id
-	_workflow(other_id) == _workflow(id)
-	some credential in of(other)
-	[credential.name, credential.used_by] == [name, other_id]
+}
+
+# Workflow file, job name and credential -> the jobs that deploy with it.
+_deploying_with[key] contains id if {
+	some id, job in input.job
+	some credential in of(job)
+	credential.used_by == id
+	key := [_workflow(id), job.name, credential.name]
 }
 
 # The workflow file in the ID of a job.

@@ -71,20 +71,19 @@ failures contains {"subject": id, "message": message, "at": publish.at, "absent"
 		data.lib.releases.reference(publish),
 		what,
 	])
-	jobs := data.lib.pipelines.jobs(publication.pipeline)
 	doubts := ["unread origins" | data.lib.releases.may_inherit(publication, _proofs[what])]
 	absent := array.concat([field], doubts)
-	fix := _first(what, jobs, origin, name)
+	fix := _first(what, publication, origin, name)
 }
 
 # The promotion cannot wait for a job that does not exist.
-_first(what, jobs, origin, name) := "" if {
+_first(what, publication, origin, name) := "" if {
+	jobs := data.lib.pipelines.jobs_with(publication.pipeline, trim_prefix(_kinds[what], "job."))
 	_is_done(what, jobs, origin, name)
 } else := sprintf("Publish the release tag last. First, fix the finding of `%v`. %v", [
 	_controls[what], data.lib.fixes.guide("build"),
 ]) if {
-	some job in jobs
-	data.lib.ci.is_github(job)
+	data.lib.ci.is_github(publication.job)
 } else := sprintf("First, add a job for this step (`auditor explain %v`).", [_controls[what]])
 
 _controls := {

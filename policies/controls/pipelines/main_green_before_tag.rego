@@ -325,9 +325,15 @@ _fix(cut) := [fix, ""] if {
 	fix := sprintf("Run the tests in a job of this workflow, and add that job to `needs` of job `%v`. %v", [
 		data.lib.github_actions.job_key(split(cut.job.name, "/")[0]), data.lib.fixes.guide("build"),
 	])
-} else := [fix, example] if {
-	main := _main(cut)
-	all := {other.job | some other in _cuts; other.pipeline == cut.pipeline}
+} else := _run_checks[cut.pipeline]
+
+_cuts_of[cut.pipeline] contains cut if some cut in _cuts
+
+# Pipeline -> the fix and example that add a check before its first releasing jobs.
+_run_checks[pipeline] := [fix, example] if {
+	some pipeline, cuts in _cuts_of
+	main := _main(min(cuts))
+	all := {cut.job | some cut in cuts}
 	names := {job.name | some job in all}
 	first := {job.name | some job in all; count(_earlier_names(job) & names) == 0}
 	jobs := [job | some name in sort(first); some job in all; job.name == name]

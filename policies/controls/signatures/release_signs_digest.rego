@@ -154,7 +154,7 @@ failures contains {
 	earlier := data.lib.releases.earlier(publication)
 	not data.lib.releases.is_signed(earlier, build, name)
 	count(_signers(pipeline, build, name)) > 0
-	some resource in data.lib.releases.resources(pipeline, publish.source, name)
+	some resource in data.lib.releases.resources(pipeline, _image_of(build), name)
 	message := sprintf("Job `%v` publishes `%v` before the image is signed.", [
 		publication.job.name,
 		data.lib.releases.reference(publish),
@@ -202,6 +202,9 @@ _signers(pipeline, build, name) := {id |
 	some id, job in data.lib.pipelines.jobs_with(pipeline, "signs")
 	data.lib.releases.signs(job, build, name)
 }
+
+# The image that a job builds, as a trace.  Without a job, it can be any image.
+_image_of(build) := {"kind": {true: "other", false: "build"}[build == ""], "job": build}
 
 _scanners(pipeline, build) := {id |
 	some id, job in data.lib.pipelines.jobs_with(pipeline, "scans")
