@@ -72,9 +72,30 @@ is_signed(jobs, build, name) if {
 	signs(job, build, name)
 }
 
+# The jobs of a pipeline whose `attests`, `scans` or `signs` can be about the image of job `build`: id -> job.
+provers(pipeline, field, build) := jobs if {
+	build != ""
+	is_string(build)
+	jobs := {id: input.job[id] | some target in ["", build]; some id in _provers[[pipeline, field, target]]}
+} else := data.lib.pipelines.jobs_with(pipeline, field)
+
+_provers[key] contains id if {
+	some field in ["attests", "scans", "signs"]
+	some id, job in input.job
+	job[field] != []
+	is_array(job[field])
+	some proof in job[field]
+	key := [job.pipeline, field, _builder(proof)]
+}
+
+_builder(proof) := proof.target.job if {
+	proof.target.kind == "build"
+	is_string(proof.target.job)
+} else := ""
+
 # A job of the pipeline attests an SBOM or provenance for an image of `images`.
 attested(image, predicate) if {
-	some job in data.lib.pipelines.jobs_with(image.pipeline, "attests")
+	some job in provers(image.pipeline, "attests", image.origin)
 	attests(job, image.origin, image.image, predicate)
 }
 

@@ -20,7 +20,7 @@ MAX_RUN_JOBS = 1200
 MAX_PAIRS = 125_000
 """Pairs of jobs of which one waits for the other, also through further jobs."""
 MAX_TEST_PAIRS = 30_000
-"""Pairs of a deployment and a test or wait that can follow it. The controls for rollouts evaluate each pair."""
+"""Pairs of a deployment and a migration, or a test or wait that can follow it. The controls evaluate each pair."""
 MAX_RUN_STEPS = MAX_OPERATIONS // STEP
 """Steps of one workflow for all events and matrix values. They are counted before the work begins."""
 

@@ -194,7 +194,7 @@ def _analyze_workflow(
     pipelines = {_pipeline_id(repository.name, file_name, pipeline): pipeline for pipeline in divided}
     results = [(name, pipeline, analyze_jobs(pipeline, name, repository)) for name, pipeline in pipelines.items()]
     if sum(_count_test_pairs(pipeline, jobs) for _, pipeline, jobs in results) > MAX_TEST_PAIRS:
-        raise TooLargeError(f"it has more than {MAX_TEST_PAIRS:,} pairs of a deployment and a test or wait")
+        raise TooLargeError(f"it has more than {MAX_TEST_PAIRS:,} pairs of a deployment and a test, wait or migration")
     budget.is_limited = False  # building the facts cannot be stopped
     analysis.operations += budget.operations
     added = set(islice(reversed(sources), len(sources) - known))
@@ -205,14 +205,16 @@ def _analyze_workflow(
 
 
 def _count_test_pairs(pipeline: Pipeline, jobs: list[AnalyzedJob]) -> int:
-    """Return the pairs of a deployment and a test or wait in the same or a later job. A matrix counts as one job."""
-    deployments, tests = Counter[str](), Counter[str]()
+    """Return the pairs of a deployment and a migration, or a test or wait in the same or a later job. A matrix counts as
+    one job."""
+    deployments, tests, migrations = Counter[str](), Counter[str](), Counter[str]()
     for job in jobs:
         touches = job.actions.touches
         waits = [touch for touch in touches if touch.waits in {"application", "deployment", "rollout"}]
         deployments[job.node.id] = len({touch.at for touch in touches if touch.verb == "deploy"})
         tests[job.node.id] = len({touch.at for touch in waits} | {probe.at for probe in job.actions.probes})
-    return sum(
+        migrations[job.node.id] = len({touch.at for touch in touches if touch.verb == "migrate"})
+    return deployments.total() * migrations.total() + sum(
         count * deployments[other]
         for name, count in (+tests).items()
         for other in (name, *pipeline.graph.preceding_jobs(name))

@@ -78,7 +78,7 @@ failures contains {"subject": id, "message": message, "at": publish.at, "absent"
 
 # The promotion cannot wait for a job that does not exist.
 _first(what, publication, origin, name) := "" if {
-	jobs := data.lib.pipelines.jobs_with(publication.pipeline, trim_prefix(_kinds[what], "job."))
+	jobs := data.lib.releases.provers(publication.pipeline, trim_prefix(_kinds[what], "job."), origin)
 	_is_done(what, jobs, origin, name)
 } else := sprintf("Publish the release tag last. First, fix the finding of `%v`. %v", [
 	_controls[what], data.lib.fixes.guide("build"),

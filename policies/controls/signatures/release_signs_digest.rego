@@ -199,7 +199,7 @@ _promote(job) := sprintf("Push a temporary tag, and copy its digest to the relea
 } else := ""
 
 _signers(pipeline, build, name) := {id |
-	some id, job in data.lib.pipelines.jobs_with(pipeline, "signs")
+	some id, job in data.lib.releases.provers(pipeline, "signs", build)
 	data.lib.releases.signs(job, build, name)
 }
 
@@ -207,7 +207,7 @@ _signers(pipeline, build, name) := {id |
 _image_of(build) := {"kind": {true: "other", false: "build"}[build == ""], "job": build}
 
 _scanners(pipeline, build) := {id |
-	some id, job in data.lib.pipelines.jobs_with(pipeline, "scans")
+	some id, job in data.lib.releases.provers(pipeline, "scans", build)
 	data.lib.releases.scans(job, build, "")
 }
 

@@ -124,10 +124,11 @@ def test_a_workflow_beyond_a_limit_is_a_gap(collect_jobs, monkeypatch, module, l
     [
         (deploys_over_ssh(3), True),
         (chain(3, script=f"{DEPLOY} && curl -f https://example.com/health"), True),
+        (chain(3, script=f"npx prisma migrate deploy && {DEPLOY}"), True),
         (chain(5, script=DEPLOY), False),
         (chain(1, "strategy: {matrix: {to: [a, b, c]}},", script=DEPLOY + "-${{ matrix.to }} && curl -f $URL"), False),
     ],
-    ids=["steps", "jobs", "untested", "matrix"],
+    ids=["steps", "jobs", "migrations", "untested", "matrix"],
 )
 def test_too_many_tested_deployments_are_a_gap(collect_jobs, monkeypatch, text, is_refused):
     monkeypatch.setattr(collecting, "MAX_TEST_PAIRS", 4)
