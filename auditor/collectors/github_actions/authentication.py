@@ -204,7 +204,7 @@ def _list_application_secrets(secrets: list[Received]) -> set[str]:
     """Return the secrets that SSH actions only pass to a server, except those for servers, clouds and databases."""
     names = {item.name for item in secrets if item.is_forwarded}
     names -= {item.name for item in secrets if not item.is_forwarded and item.origin in {"step", "earlier"}}
-    return {name for name in names if not (is_for_infrastructure(name) or secret_names.names_database_login(name))}
+    return {name for name in names if not (is_for_infrastructure(name) or login_names.names_database_login(name))}
 
 
 def _may_give_access(secret: Received) -> bool:
