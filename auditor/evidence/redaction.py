@@ -65,9 +65,6 @@ class Redactor:
         redacted = redact.remove_values(text, known)
         if redacted == text or " " in text:
             return redacted
-        repository = "/".join(text.partition("#")[0].split("/")[:2])
-        if "/" in repository and repository in self._by_repository:  # a secret can start like the name of its owner
-            return repository + redact.remove_values(text.removeprefix(repository), known)
         patterns = (pattern for patterns in astuple(self._context.scope.production) for pattern in patterns or ())
         return text if any(fnmatchcase(text, p) and not fnmatchcase(redacted, p) for p in patterns) else redacted
 
@@ -77,7 +74,7 @@ class Redactor:
         for source, values in ledger.take_secrets():
             repository, scope = self._repository(source), self._context.scope
             names = f"{repository} {ledger.sources[source].uri} {scope.organization} {scope.production}"
-            known = self._by_repository.setdefault(repository, redact.KnownValues())
+            known = self._by_repository.setdefault(repository, redact.KnownValues(public=repository))
             known.add(value for value in values if value not in names)  # IDs consist of these names
         if not self._by_repository:
             return []

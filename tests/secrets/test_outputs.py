@@ -148,3 +148,19 @@ def test_password_that_is_the_name_of_the_repository_changes_no_id(tmp_path):
         "organization: my-org\nsources: {github_actions: {path: my-org/DataPortal/.github/workflows}}\n"
     )
     assert list(auditing.consistent_evidence(tmp_path).job) == ["my-org/DataPortal#test.yml/test"]
+
+
+def test_secret_that_starts_with_the_name_of_the_repository_changes_no_id(tmp_path):
+    workflows = tmp_path / "my-org/DataPortal/.github/workflows"
+    workflows.mkdir(parents=True)
+    (workflows / "test.yml").write_text(
+        "on: [push, pull_request]\nenv: {DB_PASS: DataPortal-x7Kq92mZ}\njobs:\n"
+        "  ship: {if: github.event_name == 'push', runs-on: x, steps: [{run: 'zork deploy DataPortal-x7Kq92mZ'}]}\n"
+        "  test: {runs-on: x, steps: [{run: pytest}]}\n"
+    )
+    (tmp_path / "auditor.yaml").write_text(
+        "organization: my-org\nsources: {github_actions: {path: my-org/DataPortal/.github/workflows}}\n"
+    )
+    evidence = auditing.consistent_evidence(tmp_path)
+    assert "my-org/DataPortal#test.yml (push, tag)/ship" in evidence.job
+    assert "x7Kq92mZ" not in repr(list(evidence.job.values()))

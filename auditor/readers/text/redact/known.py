@@ -16,9 +16,13 @@ _STEP = SHORTEST_DISTINCTIVE - _PIECE + 1
 
 
 class KnownValues:
-    """Secrets that are recognized by their value. A password such as `postgres` is not, because it is also a name."""
+    """Secrets that are recognized by their value. A password such as `postgres` is not, because it is also a name.
 
-    def __init__(self, values: Iterable[str] = ()) -> None:
+    `public`: a name that is no secret, even if a secret starts with a part of it.
+    """
+
+    def __init__(self, values: Iterable[str] = (), public: str = "") -> None:
+        self._public = public
         self._values: set[str] = set()
         self._by_beginning: dict[str, list[str]] = {}
         """The values in sorted lists, in which the most similar ones are neighbors."""
@@ -52,7 +56,7 @@ class KnownValues:
             length = max(len(commonprefix([rest, value])) for value in neighbors)  # noqa: RUF071 (these are no paths)
             if rest[length : length + 1].isalnum() or not is_distinctive(rest[:length]):
                 length = next((shorter for shorter in range(length, 0, -1) if rest[:shorter] in self._values), 0)
-            if length:
+            if length and rest[:length] not in self._public:
                 end = start + length
                 yield start, end
 
