@@ -78,6 +78,14 @@ def test_a_tag_keeps_its_values_in_outputs_and_variables(tmp_path, way, script, 
     assert results(tmp_path, NEVER_RELEASES) == {status}
 
 
+@pytest.mark.parametrize(("tag", "status"), [("production", "fail"), ("v1.2.3", "fail"), ("edge", "pass")])
+def test_a_literal_tag_in_an_output_counts_like_one_in_the_workflow(tmp_path, tag, status):
+    script = f'if [ "$GITHUB_REF_NAME" = main ]; then T={tag}; else T=staging; fi\necho pick=$T >> $GITHUB_OUTPUT'
+    steps = [LOGIN, {"id": "t", "run": script}, push("a/b:${{ steps.t.outputs.pick }}")]
+    write(tmp_path, {"image": job(*steps)}, BRANCHES)
+    assert results(tmp_path, NEVER_RELEASES) == {status}
+
+
 @pytest.mark.parametrize(
     ("tags", "status"),
     [
@@ -155,6 +163,8 @@ def test_a_secret_reaches_an_argument_through_a_file(tmp_path, makefile, name, s
         ([step("doppler run --command 'zork -h $DB_HOST'", "DOPPLER_TOKEN")], "pass"),
         ([step("doppler run --command 'echo $DB_PASSWORD | zork'", "DOPPLER_TOKEN")], "pass"),
         ([step("zork -p $DB_PASSWORD")], "pass"),
+        ([step("while read -r secret; do zork get $secret; done < names", "DOPPLER_TOKEN")], "pass"),
+        ([step("zork -t ${{ steps.auth.outputs.access_token }}", "DOPPLER_TOKEN")], "pass"),
     ],
 )
 def test_a_password_from_a_secret_manager_must_not_be_an_argument(tmp_path, steps, status):
@@ -197,6 +207,21 @@ def test_a_side_branch_must_not_push_with_the_key_of_production(tmp_path, branch
         tmp_path, {"image": job(LOGIN, push("acme/cart:${{ github.sha }}"))}, {"push": {"branches": [branch]}}, "cart"
     )
     assert results(tmp_path, "credentials.scoped", "image#DOCKER_TOKEN") == {status}
+
+
+def test_the_branch_of_production_is_no_side_branch(tmp_path):
+    on = {"push": {"branches": ["develop"]}}
+    write(tmp_path, {"deploy_prod": ship("prod")}, on)
+    write(tmp_path, {"image": job(LOGIN, push("acme/cart:${{ github.sha }}"))}, on, "cart")
+    assert results(tmp_path, "credentials.scoped", "image#DOCKER_TOKEN") == {"pass"}
+
+
+def test_a_side_branch_can_build_an_image_for_production(tmp_path):
+    deploy = ship("prod")
+    deploy["steps"].append(step("kubectl -n prod set image deploy/cart cart=acme/cart:current", "KUBE_prod"))
+    write(tmp_path, {"deploy_prod": deploy})
+    write(tmp_path, {"image": job(LOGIN, push("acme/cart:current"))}, {"push": {"branches": ["cart"]}}, "cart")
+    assert results(tmp_path, "credentials.scoped", "image#DOCKER_TOKEN") == {"pass"}
 
 
 @pytest.mark.parametrize("has_own_job", [False, True])

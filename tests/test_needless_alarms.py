@@ -36,11 +36,13 @@ def secrets(*names):
         (NEW, "ls", f"always() && {NEW}", "fail"),
         (NEW, "git pull", NEW, "fail"),
         ("env.NEW", 'echo "NEW=$(./new)" >> "$GITHUB_ENV"', "env.NEW", "fail"),
+        ("env.NEW", "./decide.sh", "env.NEW", "fail"),
         ("hashFiles('dist/*')", "ls", "hashFiles('dist/*')", "fail"),
         ("steps.late.outputs.new", "./new", "steps.late.outputs.new", "fail"),
     ],
 )
 def test_tests_count_if_they_run_whenever_the_release_does(tmp_path, test, between, release, status):
+    (tmp_path / "decide.sh").write_text('echo NEW=true >> "$GITHUB_ENV"\n')
     steps = [when(test, "cargo test"), when("", between, id="late"), when(release, TAG)]
     write(tmp_path, {"tags": job(CHECKOUT, VERSION, *steps)})
     assert results(tmp_path, GREEN) == {status}
@@ -79,8 +81,27 @@ def test_semantic_release_skips_pull_requests(tmp_path, command, status):
 
 
 @pytest.mark.parametrize(
+    ("file", "text", "status"),
+    [
+        (".releaserc", "ci: false", "fail"),
+        ("package.json", '{"release": {"ci": false}}', "fail"),
+        ("package.json", '{"scripts": {"ci": "npm test"}}', "pass"),
+    ],
+)
+def test_a_setting_lets_semantic_release_publish_pull_requests(tmp_path, file, text, status):
+    (tmp_path / file).write_text(text)
+    write(tmp_path, {"release": job(CHECKOUT, step("npx semantic-release", ""))}, {**MAIN, "pull_request": {}})
+    assert results(tmp_path, "pipelines.pr_never_publishes") == {status}
+
+
+@pytest.mark.parametrize(
     ("name", "login", "fails"),
-    [("MAPS_API_KEY", "key", False), ("MAPS_API_KEY", "password", False), ("DB_PASSWORD", "key", True)],
+    [
+        ("MAPS_API_KEY", "key", False),
+        ("MAPS_API_KEY", "password", False),
+        ("DB_PASSWORD", "key", True),
+        ("SUDO_PASSWORD", "key", True),
+    ],
 )
 def test_stages_can_share_the_variables_of_an_ssh_action(tmp_path, name, login, fails):
     for stage in ("production", "staging"):
@@ -128,7 +149,10 @@ def test_a_copy_to_staging_is_not_assumed_to_change_production(tmp_path, name, i
     assert statuses(tmp_path)["go"] == ("unknown" if is_question else "scope")
 
 
-@pytest.mark.parametrize(("action", "status"), [("acme/rollbar-deploy@v1", "no"), ("acme/shop-deploy@v1", "unknown")])
+@pytest.mark.parametrize(
+    ("action", "status"),
+    [("acme/rollbar-deploy@v1", "no"), ("acme/shop-deploy@v1", "unknown"), ("acme/rollbar-proxy-deploy@v1", "unknown")],
+)
 def test_an_action_reports_a_deployment_to_the_service_in_its_name(tmp_path, action, status):
     write(tmp_path, {"deploy": DEPLOY, "notify": job(step(action, "ROLLBAR_TOKEN"))}, file="production")
     assert statuses(tmp_path)["notify"] == status

@@ -11,7 +11,8 @@ from auditor.analysis.production.other_stages import are_side_branches
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.tags import tag_kind
-from auditor.model.facts.actions import Touch
+from auditor.model.facts.actions import Publish, Touch
+from auditor.readers.text.images import split
 
 
 def _mark_branch_tags(job: JobSigns) -> None:
@@ -43,16 +44,24 @@ def _is_named_elsewhere(job: JobSigns) -> bool:
     return (stages_of_name(job.context.environment) or job.named_stages) == {"other"}
 
 
-def _mark_side_branches(job: JobSigns) -> None:
-    """Mark the images of a job that runs only for side branches, except those with the tag of a release."""
-    actions = job.context.actions
-    if {"manual", "pull_request", "push"} >= set(job.causes) and are_side_branches(job.branches):
-        actions.publishes = [
-            each
-            if each.tag_kind == "release" or each.unresolved or each.tag in {"", "latest", *PRODUCTION_WORDS}
-            else replace(each, for_stage=True)
-            for each in actions.publishes
-        ]
+def _mark_side_branches(jobs: Sequence[JobSigns], own: Sequence[JobSigns]) -> None:
+    """Mark the images of the jobs that run only for side branches, except those with the tag of a release and those that
+    the production pipelines deploy without publishing them. `own`: the jobs of these pipelines."""
+    branches = {name for job in own for name in job.branches}
+    touches = (touch for job in own for touch in job.context.actions.touches)
+    needed = {split(image.trace.text)[0] for touch in touches for image in touch.images}
+    needed -= {each.image for job in own for each in job.context.actions.publishes}
+    for job in jobs:
+        is_side = are_side_branches(job.branches) and branches.isdisjoint(job.branches)
+        if is_side and {"manual", "pull_request", "push"} >= set(job.causes):
+            job.context.actions.publishes = [
+                each if _may_be_release(each) or each.image in needed else replace(each, for_stage=True)
+                for each in job.context.actions.publishes
+            ]
+
+
+def _may_be_release(publish: Publish) -> bool:
+    return publish.tag_kind == "release" or bool(publish.unresolved) or publish.tag in {"", "latest", *PRODUCTION_WORDS}
 
 
 def _mark_own_builds(jobs: Sequence[JobSigns]) -> None:
@@ -91,6 +100,8 @@ def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> 
     if not publishing or deploying - publishing:
         return
     is_promoted = not any(job.context.actions.builds for job in own)
+    if not is_promoted:
+        _mark_side_branches([job for job in jobs if job.pipeline not in production], own)
     shared = {(publish.image, publish.tag) for job in own for publish in job.context.actions.publishes}
     targets: dict[str, list[tuple[JobSigns, Touch]]] = {}
     for job in jobs:
@@ -105,8 +116,6 @@ def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> 
     for job in jobs:
         actions, environment = job.context.actions, job.context.environment
         is_elsewhere = _is_named_elsewhere(job)
-        if not is_promoted and job.pipeline not in production:
-            _mark_side_branches(job)
         is_source = is_promoted and any(map(names_stage, [environment, *job.names, *job.pipeline_names]))
         if (is_elsewhere or job.pipeline in deploy_elsewhere) and not is_source and job.pipeline not in production:
             _mark_unknown_push(job)

@@ -493,7 +493,7 @@ def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool
     if is_for_git_host(secret) or secret in job.git_tokens:
         return not is_harmless(secret)
     service = secret.partition("_")[0].lower()
-    if is_harmless(secret) and _ACTION.fullmatch(effect.command) and f"/{service}-" in effect.command.lower():
+    if is_harmless(secret) and _ACTION.fullmatch(effect.command) and f"/{service}-deploy" in effect.command.lower():
         return False  # the action reports a deployment to this service
     is_suggested = names_deployment(secret) or job.find_stage(effect.at) == "production"
     return is_suggested and names_deployment(effect.command) and not is_public_name(secret)

@@ -9,6 +9,8 @@ from auditor.readers.text.regex import compile_lazily
 ASSIGNMENT = compile_lazily(r"(?m)^(?:export )?(\w+) ?:?=(.*)$")
 _SELECTS_LINE = compile_lazily(r"""grep(?: -[EFwm1]+)* ['"]?\^?(\w+)=?['"]?(?: |$)""")
 _OWN_TOKEN = compile_lazily(r"ACTIONS_|(?:GH|GITHUB)_TOKEN$")
+_SHORT_LIVED = compile_lazily(r"(?i)(?:(?:access|auth|id)[_-])?token")
+"""Outputs of the actions that log in."""
 _LOGIN = compile_lazily(r"(?i)(?:^|[_-])(?:(?:api|private|secret|access)[_-]?key|pass(?:word|wd)?|secret|token)$")
 _READS_SECRET = compile_lazily(
     r"\$\((?:aws (?:secretsmanager|ssm) get-|az keyvault secret show|(?:doppler|infisical) secrets get"
@@ -57,7 +59,8 @@ def find_variable_secrets(text: str, context: JobContext) -> list[str]:
 
 
 def find_fetched_key(text: str, context: JobContext) -> str:
-    """Return the name of a password or token in a text that the job gets from a secret manager, "" if there is none."""
+    """Return the name of a password or token in a text that the job gets from a secret manager, "" if there is none.
+    Variables in lowercase belong to the script."""
     if read := _READS_SECRET.search(text):
         return read[0].split()[0]
     names = [
@@ -65,7 +68,7 @@ def find_fetched_key(text: str, context: JobContext) -> str:
         for each in context.references(text)
         if each.form != "other" and each.name not in context.secrets and not each.name.startswith(("github.", "vars."))
         if (_LOGIN.search(each.name) or names_database_login(each.name)) and not _OWN_TOKEN.match(each.name)
-        if each.form == "variable" or each.name.lower() != "token"  # other actions output short-lived tokens
+        if (each.name.isupper() if each.form == "variable" else not _SHORT_LIVED.fullmatch(each.name))
     ]
     is_loaded = names and (_HAS_LOADED in context.actions.current or any(map(names_secret_manager, context.secrets)))
     return names[0] if is_loaded else ""

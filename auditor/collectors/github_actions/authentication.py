@@ -40,6 +40,8 @@ _CLOUDS = _LARGE_CLOUDS | {secret_names.OTHER}
 _WITHOUT_VARIABLES = frozenset({"aws", "az", "flyctl", "fly", "gcloud", "helm", "kubectl", "rsync", "scp", "ssh"})
 """Tools that read no variables other than their own."""
 _WITHOUT_KEY = "Check whether the step logs in with a stored key. If it does, replace the key with an OIDC role."
+_SERVER_LOGIN = compile_lazily(r"(?i)BECOME|ROOT_PASS|SUDO")
+"""Passwords with which a script gains privileges on a server."""
 _PLATFORM = compile_lazily(r"(?i)CAPROVER|CLUSTER|DIGITALOCEAN|DOKKU|FIREBASE|HELM|PULUMI|RAILWAY|SERVER|TERRAFORM|VPS")
 """Targets of deployments for which `secret_names.yaml` has no words."""
 _VALUE = r"""[= ]+["']?(\$\{\{[^}]*|\$\{?\w+)"""
@@ -204,6 +206,7 @@ def _list_application_secrets(secrets: list[Received]) -> set[str]:
     """Return the secrets that SSH actions only pass to a server, except those for servers, clouds and databases."""
     names = {item.name for item in secrets if item.is_forwarded}
     names -= {item.name for item in secrets if not item.is_forwarded and item.origin in {"step", "earlier"}}
+    names = {name for name in names if not _SERVER_LOGIN.search(name)}
     return {name for name in names if not (is_for_infrastructure(name) or login_names.names_database_login(name))}
 
 

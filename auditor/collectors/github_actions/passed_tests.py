@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from msgspec import Struct
 
@@ -22,20 +22,23 @@ _VARIABLE = compile_lazily(r"(?i)\benv\.([\w-]+)")
 _STEP = compile_lazily(r"(?i)\bsteps\.([\w-]+)")
 _SUCCESS = compile_lazily(r"(?i)\bsuccess\(\) *&&|&& *success\(\)")
 
+Written = Mapping[str, tuple[str, ...]]
+"""Variable -> the values that the scripts so far have written to GITHUB_ENV."""
+
 
 class PassedTests(Struct):
     """The tests that the steps of one job or composite action have run so far. Each test can fail its step."""
 
     is_certain: bool = False
     """Whether one of the tests always runs."""
-    _conditions: list[tuple[Expression, set[str]]] = []
-    """The `if` of each other test, and the variables that it reads."""
+    _conditions: list[tuple[Expression, set[str], Written]] = []
+    """The `if` of each other test, the variables that it reads, and their values."""
 
     def clear(self) -> None:
         """Forget the tests, because the job continues with another commit."""
         self.is_certain, self._conditions = False, []
 
-    def add(self, step: Step, lookup: Lookup, later_steps: Sequence[Step]) -> None:
+    def add(self, step: Step, lookup: Lookup, later_steps: Sequence[Step], written: Written) -> None:
         """Record a step that runs tests."""
         if step.condition is None or not can_be_skipped(step, lookup):
             self.is_certain = True
@@ -45,17 +48,21 @@ class PassedTests(Struct):
             return
         variables, steps = (set(pattern.findall(text.lower())) for pattern in (_VARIABLE, _STEP))
         if not _may_set(step, variables) and steps.isdisjoint(each.id.lower() for each in (step, *later_steps)):
-            self._conditions.append((parsed, variables))
+            self._conditions.append((parsed, variables, _select(written, variables)))
 
-    def protects(self, step: Step, lookup: Lookup) -> bool:
+    def protects(self, step: Step, lookup: Lookup, written: Written) -> bool:
         """Return whether a step runs only if tests have passed. Call this for each step, in order."""
-        self._conditions = [each for each in self._conditions if not _may_set(step, each[1])]
+        self._conditions = [
+            (condition, names, values)
+            for condition, names, values in self._conditions
+            if not _may_set(step, names) and _select(written, names) == values
+        ]
         if step.condition is None:
             return self.is_certain
         if not (self.is_certain or self._conditions) or is_possible(step.condition, lookup, FAILED):
             return False
         own = None if self.is_certain else _parse(step.condition.text)
-        return self.is_certain or (own is not None and any(_implies(own, each) for each, _ in self._conditions))
+        return self.is_certain or (own is not None and any(_implies(own, each[0]) for each in self._conditions))
 
 
 def _parse(condition: str) -> Expression | None:
@@ -64,6 +71,10 @@ def _parse(condition: str) -> Expression | None:
         return parse_condition(_SUCCESS.sub("", condition)).expression if len(condition) <= _MAX_LENGTH else None
     except ExpressionError:
         return None
+
+
+def _select(written: Written, variables: set[str]) -> Written:
+    return {name: values for name, values in written.items() if name.lower() in variables} if variables else {}
 
 
 def _may_set(step: Step, variables: set[str]) -> bool:

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from auditor.analysis.steps.context import Actions
+from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Step
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 _TOOL = "semantic-release"
@@ -15,6 +17,12 @@ _COMMAND = compile_lazily(
 )
 """Without options, variables and other commands, which can hide the pull request from the tool."""
 _OVERRIDES = frozenset({"ci", "unset_gha_env", "GITHUB_ACTIONS", "GITHUB_EVENT_NAME", "GITHUB_REF"})
+_SETTINGS = (
+    "package.json",
+    *(f".releaserc{suffix}" for suffix in ("", ".cjs", ".js", ".json", ".mjs", ".yaml", ".yml")),
+    *(f"release.config.{suffix}" for suffix in ("cjs", "js", "mjs")),
+)
+_WITHOUT_CI = compile_lazily(r"""\b(?:ci['"]?\s*:\s*false|noCi)\b""")
 
 
 def skips_release(step: Step, lookup: Lookup) -> bool:
@@ -24,6 +32,14 @@ def skips_release(step: Step, lookup: Lookup) -> bool:
         return False
     is_overridden = any(not _OVERRIDES.isdisjoint(names) for names in (step.inputs, step.env, *lookup.env))
     return not is_overridden and all(event.name == "pull_request" and not event.merged for event in lookup.run.events)
+
+
+def may_ignore_requests(workspace: Workspace) -> bool:
+    """Return whether the settings may contain `ci: false`, with which semantic-release also publishes pull requests."""
+    try:
+        return any(_WITHOUT_CI.search(workspace.text(name, {}) or "") for name in _SETTINGS)
+    except Unreadable:
+        return True
 
 
 def remove_release(actions: Actions, counts: Mapping[str, int]) -> None:

@@ -65,7 +65,7 @@ from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.passed_tests import PassedTests
 from auditor.collectors.github_actions.read_outputs import find_tested_commands, is_output_tested
 from auditor.collectors.github_actions.references import step_key
-from auditor.collectors.github_actions.skipped_releases import remove_release, skips_release
+from auditor.collectors.github_actions.skipped_releases import may_ignore_requests, remove_release, skips_release
 from auditor.collectors.github_actions.step_credentials import StepCredentials, count_effects
 from auditor.collectors.github_actions.step_outcomes import is_failure_raised, list_handled_steps, raise_saved_code
 from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, StepValues
@@ -187,7 +187,7 @@ class StepReader(Struct, kw_only=True):
         has_inner_tests = self._run_code(step, lookup, level, later_steps, why)
         if len(actions.unknown_effects) == unknown_count and len(actions.touches) == counts["touches"]:
             note_unexplained_key(step, lookup, self.context, counts)
-        if skips_release(step, lookup):
+        if skips_release(step, lookup) and not may_ignore_requests(self.context.workspace):
             remove_release(actions, counts)
         if handles_failure:  # the step does not run after a successful deployment
             del actions.probes[counts["probes"] :]
@@ -254,13 +254,13 @@ class StepReader(Struct, kw_only=True):
         if is_checkout or (step.run is not None and _CHANGES_COMMIT.search(step.run.text)):
             for tests in self._tests:
                 tests.clear()
-        if self._tests[-1].protects(step, lookup):
+        if self._tests[-1].protects(step, lookup, self.values.written):
             tags, images = counts["tag_creations"], counts["publishes"]
             actions.tag_creations[tags:] = [replace(tag, tested=True) for tag in actions.tag_creations[tags:]]
             actions.publishes[images:] = [replace(image, tested=True) for image in actions.publishes[images:]]
         checks = actions.checks[counts["checks"] :] if step.run is not None else ()
         if (has_inner_tests or any(each.of == "tests" and each.blocks for each in checks)) and not self._has_other_code:
-            self._tests[-1].add(step, lookup, later_steps)
+            self._tests[-1].add(step, lookup, later_steps, self.values.written)
 
     def _weakness(self, step: Step, lookup: Lookup) -> str:
         """Return why a failure of the step does not fail the job."""
@@ -376,6 +376,8 @@ class StepReader(Struct, kw_only=True):
         if "format(" in tags or "&&" in tags:
             tags = lookup.fill(expand_format_calls(move_conditions_to_tags(tags)))
             inputs["tags"] = replace(inputs["tags"], text=tags)
+        if (expanded := self.values.expand_tags(tags, lookup)) != tags:
+            tags, inputs["tags"] = expanded, replace(inputs["tags"], text=expanded)
         if tags and (alternatives := lookup.list_output_texts(tags) or self.values.list_written(tags)):
             inputs["tags"] = replace(inputs["tags"], text=",".join(alternatives))  # each of them can be published
         elif passed := find_passed_tags(tags, self.context):
