@@ -136,6 +136,14 @@ def test_an_unread_workflow_with_access_to_a_registry_may_release(tmp_path, work
     assert results(tmp_path, NEVER_RELEASES) == {status}
 
 
+@pytest.mark.parametrize(("secret", "status"), [("SONAR_TOKEN", "pass"), ("API_TOKEN", "unknown")])
+def test_the_token_of_a_scanner_reaches_no_registry(tmp_path, secret, status):
+    (tmp_path / "Dockerfile").write_text("FROM scratch\n")
+    call = {"uses": "acme/flows/.github/workflows/sonar.yml@main", "secrets": {secret: f"${{{{ secrets.{secret} }}}}"}}
+    write(tmp_path, {"call": call})
+    assert results(tmp_path, NEVER_RELEASES) == {status}
+
+
 @pytest.mark.parametrize(("name", "status"), [("KEY", "fail"), ("HOST", "pass")])
 @pytest.mark.parametrize(
     "makefile",

@@ -97,7 +97,7 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
     _record_possible_changes(name, node, job, scope, at)
     if disables_push(node.job.inputs):
         return
-    if _may_release(file_name, node, job, has_secrets=has_secrets):
+    if _may_release(file_name, node, job):
         message = f"the job calls `{file_name}`, which was not read and may push an image"
         context.actions.possible_release = Remark(message=message, at=at)
     inputs = node.job.inputs if job.has_identity and job.is_releasing and "build" in file_name else ()
@@ -110,9 +110,12 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         job.possible_push = Question(node.problem, node.hint, at)
 
 
-def _may_release(file_name: str, node: JobNode, job: JobSigns, *, has_secrets: bool) -> bool:
+def _may_release(file_name: str, node: JobNode, job: JobSigns) -> bool:
     """Return whether a call can reach a registry and may have an image. A Dockerfile alone does not show that a
     deployment to another environment builds one."""
+    has_secrets = node.job.inherits_secrets or any(
+        is_confidential(name) and not is_harmless(name) for name in job.context.secrets
+    )
     has_access = has_secrets or job.has_identity or permissions_of(node).allows_write("packages")
     if not has_access or not may_publish(file_name) or _checks_text(file_name):
         return False
