@@ -239,3 +239,13 @@ def test_no_release_with_dokku_waits_without_its_checks(tmp_path, release, has_o
     jobs = {"prepare": job(disable), "deploy": job(deploy, needs="prepare")}
     write(tmp_path, jobs if has_own_job else {"deploy": job(disable, deploy)})
     assert results(tmp_path, "rollouts.watched", "/deploy") == {"unknown"}
+
+
+@pytest.mark.parametrize("on", [MAIN, {**MAIN, "pull_request": {}}])
+@pytest.mark.parametrize(("result", "status"), [("!= 'failure'", "fail"), ("== 'success'", "pass")])
+def test_a_release_that_accepts_tests_skipped_by_a_commit_message_is_not_tested(tmp_path, on, result, status):
+    test = job(step("pytest", ""), **{"if": "!contains(github.event.head_commit.message, 'hotfix')"})
+    condition = f"always() && github.event_name == 'push' && needs.test.result {result}"
+    release = job(step("git tag v1.2.3 && git push --tags", ""), needs="test", **{"if": condition})
+    write(tmp_path, {"test": test, "release": release}, on)
+    assert results(tmp_path, "pipelines.main_green_before_tag") == {status}

@@ -25,22 +25,24 @@ def weaken_job(actions: Actions, counts: dict[str, int], lookup: Lookup, graph: 
     job = lookup.node.job
     if job.continue_on_error is not None and True in lookup.value_of(job.continue_on_error).options:
         weaken(actions, counts, "the job has `continue-on-error`")
-    elif _can_be_skipped_by_author(lookup, graph):
-        why = "a label or text of the pull request can skip the job, and GitHub counts skipped jobs as passed"
+    elif why := _explain_skipping(lookup, graph):
         actions.checks[counts["checks"] :] = [
             msgspec.structs.replace(check, blocks=False, why=why, cause="skippable")
             for check in actions.checks[counts["checks"] :]
         ]
 
 
-def _can_be_skipped_by_author(lookup: Lookup, graph: JobGraph) -> bool:
-    condition = lookup.node.job.condition
-    return (
-        condition is not None
-        and any(event.cause == "pull_request" for event in lookup.run.events)
-        and _CHOSEN.search(condition.text) is not None
-        and graph.can_be_skipped(lookup.node)
-    )
+def _explain_skipping(lookup: Lookup, graph: JobGraph) -> str:
+    """Return how the author of a change can skip a job without stopping the change, "" if this is not possible."""
+    node, causes = lookup.node, {event.cause for event in lookup.run.events}
+    condition = node.job.condition.text if node.job.condition is not None else ""
+    if "pull_request" in causes and _CHOSEN.search(condition) and graph.can_be_skipped(node):
+        return "a label or text of the pull request can skip the job, and GitHub counts skipped jobs as passed"
+    if "push" in causes and "head_commit.message" in condition.lower() and graph.can_be_skipped(node):
+        later = (name for name, other in graph.nodes.items() if node.id in other.needs)
+        if any(node.id in graph.stopping_jobs(name) and not graph.is_required(node.id, name) for name in later):
+            return "a commit message can skip the job, and a later job then runs anyway"
+    return ""
 
 
 def list_ignored_failures(identity: str, graph: JobGraph) -> Iterator[str]:
