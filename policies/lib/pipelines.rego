@@ -131,6 +131,18 @@ unreviewed[id] := job if {
 	not data.lib.gates.approved(job)
 }
 
+unreviewed[id] := job if {
+	some id, job in dispatched_requests
+	not data.lib.gates.approved(job)
+}
+
+# Jobs that check out a pull request that a dispatch or a manual start selects: id -> job.
+dispatched_requests[id] := job if {
+	some id, job in input.job
+	job.has_dispatched_request == true
+	judged[job.pipeline]
+}
+
 unreviewed_unless(job) := array.concat(requested_unless(job), data.lib.gates.undecided(job)) if {
 	data.lib.ci.is_github(job)
 } else := []

@@ -7,6 +7,7 @@ words count: `product` and `delivery` have no meaning.
 - `prod`, `prd`, `production`, `live` and `mainnet` indicate production, except after `pre`, `non`, `no` or `not`
   (`pre-prod`), and before `like` (`prod-like`).
 - The words in _OTHER_ENVIRONMENTS indicate another environment, such as staging, test or development.
+  Those in WHOLE_NAMES do so only without other words.
 - If a name contains both, the last word counts: `review-prod` and `stage-live` are production. `prod-preview` is
   therefore not production, and the effects of jobs there are unknown until it is declared.
 """
@@ -28,6 +29,7 @@ _LISTS = WordLists(__file__, "names.yaml")
 _WORD = compile_lazily(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 PRODUCTION_WORDS = frozenset({"prod", "prd", "production", "live", "mainnet"})
 _OTHER_ENVIRONMENTS = _LISTS.words("other_environments")
+WHOLE_NAMES = _LISTS.words("whole_names")
 _READ_ONLY = frozenset(
     {"plan", "planner", "read", "reader", "readonly", "ro", "view", "viewer", "audit", "auditor", "drift"}
 )
@@ -59,6 +61,8 @@ ENVIRONMENT_PARENTS = frozenset(
 def _find_environment_words(name: str) -> list[bool]:
     """Return for each word that indicates an environment whether it indicates production."""
     words = [word.lower() for word in _WORD.findall(translate(name))]
+    if len(words) == 1 and words[0] in WHOLE_NAMES:
+        return [False]
     results = []
     for before, word, after in zip(["", *words], words, [*words[1:], ""], strict=False):
         if word in PRODUCTION_WORDS:

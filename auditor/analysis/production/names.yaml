@@ -19,15 +19,21 @@ other_environments:
   - hml
   - homolog
   - homologacao
+  - homologation
   - int
   - integration
   - intg
+  - inttest
   - iqa
   - loadtest
+  - loadtesting
+  - loadtests
   - nonprd
   - nonprod
   - nonproduction
   - noprod
+  - pentest
+  - perftest
   - playground
   - preprd
   - preprod
@@ -37,14 +43,18 @@ other_environments:
   - prodlike
   - pullpreview
   - qa
+  - qat
   - review
   - sandbox
+  - sandpit
   - sbx
   - sepolia
   - sit
   - stage
   - staging
   - stg
+  - stresstest
+  - systest
   - test
   - testing
   - testnet
@@ -52,3 +62,13 @@ other_environments:
   - training
   - tst
   - uat
+
+# Words that name such an environment only if they are the whole name. `performance-api` can be a product.
+whole_names:
+  - ephemeral
+  - perf
+  - performance
+  - recette
+  - sbox
+  - stag
+  - stress

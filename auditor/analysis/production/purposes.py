@@ -12,6 +12,7 @@ from itertools import takewhile, zip_longest
 from typing import Literal
 
 from auditor.analysis.production.names import (
+    WHOLE_NAMES,
     ends_with_other_environment,
     names_other_environment,
     names_production,
@@ -43,6 +44,10 @@ _DEPLOY = ("autodeploy", "deploy", "redeploy")
 _PROMOTIONS = frozenset({"Switch-AzWebAppSlot", "pipelines:promote"})
 _STARTING_VERBS = frozenset({"call", "invoke", "run", "start", "trigger"})
 _CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
+_DNS = frozenset({"dns", "dnscontrol", "domains", "octodns"})
+_AROUND_DNS = frozenset(
+    {"action", "apply", "custom", "deploy", "env", "infra", "infrastructure", "records", "sync", "update", "zones"}
+)
 _IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
 _COPIED_BUILD = compile_lazily(r"(?i)^(?:copy|r?sync|transfer) (?:the )?build\b")
@@ -62,6 +67,7 @@ _DEPLOY_KEY = compile_lazily(
 _HASH = compile_lazily(r"\b[0-9a-f]{12,}\b")
 """A commit or digest. Its letters can form words such as `cd`."""
 _ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
+_ACTIVITIES |= WHOLE_NAMES
 """Words that name an environment or an activity."""
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""
@@ -202,6 +208,12 @@ def names_cleanup(title: str) -> bool:
     return is_named and not _CONJUNCTION.search(title)
 
 
+def names_dns(action: str) -> bool:
+    """Return whether the name of an action shows that it applies only DNS records or domains."""
+    words = set(_words(action.partition("@")[0].rpartition("/")[2]))
+    return bool(words & _DNS) and words <= _DNS | _AROUND_DNS
+
+
 def names_backup(text: str) -> bool:
     """Return whether a command or title names a backup and no change."""
     return _MAINTENANCE.intersection(_words(text)) == {"backup"} and not names_deployment(text)
@@ -309,7 +321,7 @@ def _keep_production(fallback: re.Match[str]) -> str:
 def _stages_of_path(path: str) -> set[Stage]:
     """Return what a path, host or other name indicates. A word such as `test` counts only at its end."""
     name = re.sub(r"\.(?:toml|ya?ml|jsonc?|tfvars|env|ini)$", "", path)
-    last = _words(name)[-1:]
-    if ends_with_other_environment(name.rpartition("/")[2]) and last not in (["ci"], ["tests"]):
+    last = "".join(_words(name)[-1:])
+    if ends_with_other_environment(name.rpartition("/")[2]) and last not in {"ci", "tests", *WHOLE_NAMES}:
         return {"other"}
     return stages_of_name(" ".join(word for word in _words(name) if word not in _ACTIVITIES))

@@ -20,8 +20,10 @@ from auditor.analysis.production.purposes import (
     find_action_tool,
     find_program,
     names_backup,
+    names_cleanup,
     names_database,
     names_deployment,
+    names_dns,
     names_maintenance,
     names_other_work,
     names_publication,
@@ -72,6 +74,8 @@ _COMPARES = compile_lazily(
 _LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
+_SELECTED_STAGE = compile_lazily(r"(?<!\S)--(?:env|environment|namespace|stack|stage)[ =]([\w./-]*)")
+"""The literal start of the name that an option selects."""
 _FOR_KUBERNETES = compile_lazily(r"(?:gke|k8s|kube)[\w-]*$")
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
 _FOLDER = compile_lazily(r"(?i)(?<![\w-])deploy\w{0,5}/")
@@ -274,6 +278,8 @@ def _list_names(effect: UnknownCommand, job: JobSigns) -> list[str]:
 
 def _is_maintenance(effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether a command makes a change that is no deployment."""
+    if _ACTION.fullmatch(effect.command) and names_dns(effect.command) and not job.clues(effect.at).images:
+        return True
     purpose = _find_purpose(effect, job)
     is_migration = effect.command == "curl" and requests_migration(job.clues(effect.at).arguments)
     return names_maintenance(purpose) or (is_migration and not _is_named_deployment(effect, job))
@@ -342,6 +348,17 @@ def _is_listed_deployment(command: str) -> bool:
     return find_target(program, arguments.split()).deploys and "--dry-run" not in arguments
 
 
+def _removes_other_stage(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether a command such as `TOOL remove --stage staging` selects another stage, and no name suggests
+    production."""
+    clues = job.clues(effect.at)
+    if not any(map(names_cleanup, effect.command.split()[1:3])) or "production" in job.named_stages:
+        return False
+    stages = [_SELECTED_STAGE.findall(" ".join(words)) for words in clues.variants or [clues.arguments]]
+    is_other = all(names and all(stages_of_name(name) == {"other"} for name in names) for names in stages)
+    return is_other and stages_of_arguments(clues.arguments) == {"other"} and job.is_elsewhere(effect.at)
+
+
 def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     """Return an unknown command if it deploys or may do so."""
     context, clues = job.context, job.clues(effect.at)
@@ -382,6 +399,8 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         is_check = _may_check_request(job) and not (is_named or names_production or is_change)
         is_source = bool(names_production or declared) and not is_named and _may_only_read_production(effect, job)
         return UnreadStep(effect, credentials, not (clues.is_possible or is_check or is_source))
+    if _removes_other_stage(effect, job) and not any(map(is_for_infrastructure, declared)):
+        return None
     if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):

@@ -349,11 +349,13 @@ class CheckedOutCode(Struct):
         """Yield the inputs for a ref in a repository. A pinned commit is the same in every repository."""
         is_pinned = all(map(_COMMIT.fullmatch, ref.texts))
         is_fixed = any(origin.is_commit for origin in ref.origins)
+        is_request = any(text.lstrip("+").removeprefix("refs/").startswith("pull/") for text in ref.texts)
         yield from (origin.as_input("code", at) for origin in (() if is_pinned or is_fixed else repository.origins))
         for address in repository.texts:
             name = repository_name(address, self.context) if address and OWN not in address else ""
             for origin in ref.origins:
-                yield origin.as_input("code", at)
+                item = origin.as_input("code", at)
+                yield replace(item, selects_request=True) if is_request and item.origin == "starter" else item
             for text in ref.texts if is_pinned or CHOSEN not in address else ():
                 if CHOSEN not in text and (described := _describe_ref(name, address, text, at)) is not None:
                     yield described

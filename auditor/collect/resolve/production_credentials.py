@@ -18,7 +18,7 @@ from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps.leaked_secrets import is_public_name
-from auditor.analysis.steps.secret_names import POSSIBLE_KEY, SECRET_MANAGER
+from auditor.analysis.steps.secret_names import APPLICATION, POSSIBLE_KEY, SECRET_MANAGER
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys
 from auditor.evidence.compressed import with_entries
@@ -51,6 +51,7 @@ class _Use(Struct, frozen=True):
     """False if the job may change production with an OIDC role instead, or if its target is unknown."""
     has_known_target: bool = True
     """False if it is an open question whether the job changes production."""
+    is_for_application: bool = False
 
 
 def resolve_production_credentials(
@@ -168,6 +169,9 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
                 if not authenticates and credential.platform == SECRET_MANAGER:
                     yield _Use("secret", credential.name, identity, job, indirect="secrets")
                     continue
+                if not authenticates and credential.platform == APPLICATION:
+                    yield _Use("secret", credential.name, identity, job, authenticates, is_for_application=True)
+                    continue
                 yield _Use(
                     "role" if credential.kind == "role" else "secret", credential.name, identity, job, authenticates
                 )
@@ -224,6 +228,8 @@ def _find_credential(
     logins = [use for use in certain if use.authenticates] or [use for use in certain if use.indirect] or certain
     indirect = logins[0].indirect if all(use.indirect for use in logins) else UNSET
     received = replace(received, authenticates=logins[0].authenticates, indirect=indirect)
+    if all(use.is_for_application for use in uses):
+        received = replace(received, for_application=True)
     if any(use.identity == identity for use in uses):
         return replace(received, used_by=identity)
     is_per_stage = _has_value_per_stage(uses, jobs)

@@ -21,6 +21,7 @@ from auditor.analysis.steps.repository_images import PushedImages, add_repositor
 from auditor.analysis.steps.third_party_images import mark_third_party
 from auditor.collectors.github_actions import PRODUCT, undecided_starts
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
+from auditor.collectors.github_actions.application_keys import mark_application_keys
 from auditor.collectors.github_actions.authentication import (
     Runner,
     add_access,
@@ -73,7 +74,12 @@ from auditor.collectors.github_actions.targets import find_target_input, name_ta
 from auditor.collectors.github_actions.unread_calls import apply_call_declaration, record_unread_call
 from auditor.collectors.github_actions.unread_tags import note_possible_tags
 from auditor.collectors.github_actions.upstream_runs import list_run_checks
-from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_call_outputs, uses_request
+from auditor.collectors.github_actions.value_inputs import (
+    ValueInputs,
+    has_dispatched_request,
+    keep_call_outputs,
+    uses_request,
+)
 from auditor.collectors.github_actions.weakening import count_actions
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import IdentityToken
@@ -397,6 +403,7 @@ def _build_job(
             check=_check_name(node),
             runs_request_code=runs_request,
             fetches_request_code=fetches_request,
+            has_dispatched_request=has_dispatched_request(actions.inputs) or msgspec.UNSET,
             has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
             excludes_forks=node.id
             not in pipeline.graph.running_jobs(msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
@@ -456,7 +463,9 @@ def _list_unread_actions(job: AnalyzedJob, pipeline: Pipeline, repository: Repos
 def _add_credentials(job: AnalyzedJob, runner: Runner) -> None:
     """Add the credentials to the changes and published images of a job."""
     actions, credentials = job.actions, job.reader.credentials
-    touches = (add_access(touch, credentials, runner) for touch in actions.touches)
+    touches = (
+        mark_application_keys(add_access(touch, credentials, runner), job.signs.context) for touch in actions.touches
+    )
     actions.touches = [remove_other_secrets(touch, job.signs.selection) for touch in touches]
     actions.publishes = [add_push_key(publish, credentials.registries) for publish in actions.publishes]
     hooks = {touch.credential for touch in actions.touches if touch.verb == "deploy"}

@@ -55,6 +55,11 @@ _CODE_INPUT = compile_lazily(
 _FILE_INPUT = compile_lazily(r"manifests|task-definition|template|(?:values?|env[-_]vars|compose|var)[-_]?files?")
 _PAYLOAD = compile_lazily(r"\bcontext\.payload((?:\??\.\w+\b(?!\())*)")
 _WRITE_FILE = compile_lazily(r"""(?:write|append)File(?:Sync)?\(\s*['"`]([^'"`]+)""")
+_OF_REQUEST = compile_lazily(
+    r"(?i)(?<![a-z])(?:(?:pr|pull(?:[_-]?request)?)(?:[._-]?(?:branch|head|id|num|number|ref|sha))?(?![\w.-])"
+    r"|(?:pr|pull_request)[._-]head[._-])"
+)
+"""The name of a value that selects the head of a pull request. Its base and its merged commit are reviewed."""
 _WITH_PAYLOAD = frozenset({"deployment", "deployment_status", "repository_dispatch", "workflow_dispatch"})
 _EVALUATES = compile_lazily(r"(?i)\b(?:eval|exec|execSync|iex|Invoke-Expression|system|shell\s*=\s*True)\b")
 _COMMITS = compile_lazily(r"commit|create-pull-request|push-action$(?<!build-push-action)|yaml-update")
@@ -333,6 +338,12 @@ def uses_request(inputs: Iterable[Input], lookup: Lookup) -> bool:
         for each in inputs
         if each.type in {"code", "text"}
     )
+
+
+def has_dispatched_request(inputs: Iterable[Input]) -> bool:
+    """Return whether a job runs the code of a pull request that the sender of a dispatch selects."""
+    selected = (each for each in inputs if each.type == "code" and each.origin == "starter")
+    return any(each.selects_request or _OF_REQUEST.search(each.name) for each in selected)
 
 
 def _list_earlier_checks(lookup: Lookup) -> Iterator[tuple[str, Traced]]:

@@ -70,7 +70,8 @@ class Credential(Record, frozen=True, kw_only=True):
     """Name of the secret, or the role as written."""
     platform: str = ""
     """Platform of a key, such as `aws`, `kubernetes` or `ssh`, or `secret manager` for a `secret` that is the token of
-    one. `possible key`: a `secret` that an unread workflow receives beside an OIDC token. Empty if it is not known."""
+    one. `possible key`: a `secret` that an unread workflow receives beside an OIDC token. `application`: an API key
+    that the step only passes to the application. Empty if it is not known."""
     at: At
 
 
@@ -85,6 +86,8 @@ class ProductionCredential(Record, frozen=True, kw_only=True):
     """ID of a `job` that changes production with it."""
     authenticates: bool = True
     """Whether that job may log in with it. `false` for the secrets of the application."""
+    for_application: bool | UnsetType = UNSET
+    """`true` for an API key that all deployments only pass to the application. Missing otherwise."""
     indirect: Literal["image", "secrets"] | UnsetType = UNSET
     """What the secret gives access to, if no job deploys with it. `image`: `used_by` publishes an image for production
     with it; `secrets`: it is the token of a secret manager. Missing otherwise."""

@@ -47,6 +47,8 @@ class Input(Record, frozen=True, kw_only=True, omit_defaults=True):
     Missing otherwise."""
     needs_label: bool | UnsetType = UNSET
     """`true` if such a person can choose it only in a pull request that has received a label. Missing otherwise."""
+    selects_request: bool | UnsetType = UNSET
+    """`true` if the person who starts the run selects a ref below `refs/pull` with it. Missing otherwise."""
     entered: At | UnsetType = UNSET
     """Location at which the value enters the pipeline. Missing if this is `at`."""
     at: At

@@ -156,6 +156,8 @@ class Job(Fact, frozen=True, kw_only=True):
     fetches_request_code: bool = True
     """Whether a step may check out or insert code from a pull request. If not, the job runs such code only for events
     that use the merge commit, such as `pull_request`."""
+    has_dispatched_request: bool | UnsetType = UNSET
+    """`true` if it checks out a pull request that a dispatch or a manual start selects. Missing otherwise."""
     has_upstream_files: bool | UnsetType = UNSET
     """`true` if it extracts an artifact of the run that started it (`workflow_run`) into its workspace. Missing otherwise."""
     excludes_forks: bool = False

@@ -5,6 +5,8 @@
 #   - A secret is a production secret if a step uses it to change production, or if it matches
 #     `scope.production.secrets`. The cloud role of such a step is treated the same way. A pull request must
 #     not use this role, even for `terraform plan`. `secrets: inherit` passes a production secret too.
+#   - An API key that a deployment only passes to the application does not count. `credentials.scoped`
+#     reports it.
 #   - In gocdnext, the plugins `buildx`, `docker` and `kaniko` push images unless `push: "false"` is set.
 #     The control fails for `cache: registry`, because this setting writes to a shared build cache even with
 #     `push: "false"`.
@@ -12,7 +14,7 @@
 #     difference whether `when` or a Git material starts the pipeline.
 #   - In GitHub Actions, each job is evaluated separately. For `pull_request` and review events, GitHub gives
 #     no secrets to pull requests from forks. It does give secrets to pull requests from the repository's own
-#     branches.
+#     branches. A job also counts if it checks out a pull request that a dispatch or a manual start selects.
 #   - The control fails if a job uses any secret in a production environment. Environments whose names
 #     indicate read access, such as `production-plan`, are allowed.
 #   - The control fails if a job has the labels of a self-hosted runner whose access a production job uses.
@@ -128,6 +130,8 @@ _only_follows_members(pipeline) if {
 
 subjects contains id if some id, _ in _entries
 
+subjects contains id if some id, _ in data.lib.pipelines.dispatched_requests
+
 _entries[id] contains entry if {
 	some id, job in input.job
 	some entry in data.lib.pipelines.entries(job)
@@ -232,6 +236,7 @@ failures contains {
 	some credential in data.lib.credentials.of(job)
 	credential.used_by != id # its change of production is a failure already
 	not _declared(job, credential.name)
+	not credential.for_application
 	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), data.lib.credentials.undecided(credential))
 	message := sprintf("%v %v %v.%v", [
 		_title(id, job), _receives[credential.through == "inherit"], data.lib.credentials.title(credential),

@@ -330,6 +330,15 @@ test_fail_role_of_a_production_job if {
 	endswith(failure.message, "the role `deploy`. Production job `deploy.yml/deploy` has the same credential.")
 }
 
+test_pass_key_of_the_application if count(_github(_shared("MAP", {"for_application": true}), _request)) == 0
+
+test_fail_dispatched_request if {
+	starts := [data.lib.github_sample_test.start("dispatch", "repository_dispatch")]
+	fields := _secret("PROD_TOKEN")
+	count(_github(fields, starts)) == 0
+	count(_github(object.union(fields, {"has_dispatched_request": true}), starts)) == 1
+}
+
 test_fail_declared_secret_once if {
 	count(_github(object.union(_secret("PROD_TOKEN"), _shared("PROD_TOKEN", {})), _request)) == 1
 }

@@ -1,8 +1,9 @@
-"""Determine whether `sst deploy` waits. It waits for a container service only if the service sets `wait: true`."""
+"""Read the configuration of `sst deploy`. It waits for a container service only if the service sets `wait: true`."""
 
 from __future__ import annotations
 
 import posixpath
+import re
 from typing import Literal
 
 from auditor.analysis.steps.context import JobContext
@@ -16,6 +17,7 @@ _COMMENT = compile_lazily(r"(?m)^[ \t]*(?://|/?\*).*")
 _SERVICE = compile_lazily(r"(?:\baws\.Service(?:\.v1)?|\.addService)\(")
 _HIDDEN_SERVICE = compile_lazily(r"""\bService\(|(?:from |import ?\(?)["'`][@~#](?!aws-|pulumi/|types/)""")
 """A service under another name, or an import from another package of the repository, which can contain one."""
+_RUNS_COMMANDS = compile_lazily(r"\b(?:local|remote)\.(?:Command|run)\b|\bdynamic\.Resource|child_process")
 _WAIT = compile_lazily(r"(?m)(?<![\w.])wait(?:ForSteadyState)?(?: ?: ?([^,}\n]+)|,)")
 
 
@@ -31,6 +33,21 @@ def find_waiting(context: JobContext) -> Literal["", "deployment", "unknown"]:
         return "unknown" if any(_HIDDEN_SERVICE.search(_SERVICE.sub("", text)) for text in texts) else "deployment"
     has_shared_setting = sum(len(_WAIT.findall(text)) for text in texts) > sum(map(len, values))
     return "" if {"false"} in values or (set() in values and not has_shared_setting) else "unknown"
+
+
+def select_passed_variables(names: set[str], context: JobContext) -> set[str]:
+    """Return the variables that the configuration only passes on as `NAME: process.env.NAME`. The first word of the name
+    must not occur otherwise, because a provider with this name reads the variable itself."""
+    try:
+        text = _COMMENT.sub("", "\n".join(_read_application(context)))
+    except Unreadable:
+        return set()
+
+    def is_passed(name: str) -> bool:
+        rest, count = re.subn(rf"\b{name}: *process\.env\.{name}\b", "", text)
+        return count > 0 and name not in rest and not re.search(rf"\b{name.partition('_')[0].lower()}\b", rest)
+
+    return set() if _RUNS_COMMANDS.search(text) else set(filter(is_passed, names))
 
 
 def _cut_arguments(text: str) -> str:
