@@ -359,3 +359,23 @@ def test_submodule_needs_a_sign_of_a_database(tmp_path, path, dependency, status
     (tmp_path / path).mkdir()
     found = auditing.audit(tmp_path).results
     assert {each.status for each in found if each.control == "migrations.expand_contract"} == {status}
+
+
+@pytest.mark.parametrize(
+    ("script", "migrates"),
+    [
+        ("$PHP artisan migrate --force", True),
+        ("${{ vars.PYTHON }} manage.py migrate", True),
+        ("$COMPOSE exec web bin/rails db:migrate", True),
+        ("$PHP artisan migrate:status", False),
+        ("docker compose run web python -m shop.migrate", True),
+        ("docker compose run web python -m shop.migrate_images", False),
+        ("psql -c 'create role reader with login'", False),
+        ("psql -c \"alter user reader with password 'a'\"", False),
+        ("psql -c 'create role reader; create table orders ()'", True),
+        ("psql -c 'create table roles ()'", True),
+    ],
+)
+def test_commands_on_a_server_that_migrate(tmp_path, script, migrates):
+    write(tmp_path, {"deploy": job(DEPLOY, on_server(script), environment="production")})
+    assert ("deploys before it migrates" in messages(tmp_path, BEFORE)) == migrates

@@ -18,6 +18,10 @@ from auditor.words import clip
 _LISTS = WordLists(__file__, "migrations.yaml")
 _RUNNERS = _LISTS.words("script_runners")
 _SUFFIX = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php|go|sh)\Z|/main\.go\Z")
+_MODULE = compile_lazily(r"(?:\w+\.)+(\w*migrat\w+)")
+"""The program that `python -m shop.migrate` starts."""
+_BACKWARD = frozenset({"down", "revert", "rollback", "undo"})
+"""Operands that leave a script a migration, although it does not apply one."""
 _JOB_OPTIONS = frozenset({"--image", "--name", "--profile", "--project", "--region", "--task-definition", "-n"})
 _WRAPPED_TOOLS = frozenset({*migrations.CHANGES, "prisma"}) - {"migrate"}
 _SEARCH_TOOLS = frozenset({"ack", "ag", "ast-grep", "rg", "ugrep"})
@@ -125,13 +129,16 @@ def _find_script_name(command: Command) -> str:
     words = command.words
     if command.name in _RUNNERS:
         words = [word for word in launchers.own_arguments(command) if word != "run"]
+    elif module := _MODULE.fullmatch(" ".join(words[:1])):
+        words = [module[1], *words[1:]]
     elif not (len(words) == 1 if command.name == "migrate" else "/" in words[0]):  # golang-migrate has arguments
         return ""
     operands = [word for word in words if not word.startswith("-")]
     if not operands or not migrations.REPORTS_ONLY.isdisjoint(words):
         return ""
     name = _SUFFIX.sub("", operands[0]).rpartition("/")[2]
-    return " ".join([name, *operands[1:]]) if migration_names.mentions_migration(name) else ""
+    others = [word for word in operands[1:] if word not in _BACKWARD]
+    return " ".join([name, *others]) if migration_names.mentions_migration(name) else ""
 
 
 def find_cloud_job(command: Command) -> str:
@@ -234,6 +241,8 @@ def record_server_migrations(commands: Iterable[Command], context: JobContext) -
                 command = replace(command, words=[f"./{command.words[1]}"])
             is_tool = migrations.record_migration(command, context)
             record_named_migration(command, context, is_local=False)
+            if "$" in command.name:  # an interpreter or launcher, as in `$PHP artisan migrate`
+                record_wrapped_migration(command, context)
             recorded = inner.words if is_tool or _names_migration(command) else recorded
 
 

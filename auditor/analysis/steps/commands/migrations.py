@@ -108,7 +108,11 @@ _GENERATED_SQL = "generated sql"
 _LOCAL_DATABASE = "local database"
 """Key in `Actions.current` after the job has created a database on its own machine."""
 _STAGE = compile_lazily(r"(?:^|_)(?:ENV|ENVIRONMENT|STAGE|CONFIG|SETTINGS)(?:_|$)")
-_DDL = compile_lazily(r"\b(?:ALTER|CREATE|DROP|TRUNCATE|RENAME)\s+\w", re.IGNORECASE)
+_DDL = compile_lazily(
+    r"(?i)\b(?!CREATE\s+(?:LOGIN|ROLE|USER)\s|ALTER\s+(?:LOGIN|ROLE|USER)\s+\S+\s+(?:WITH|PASSWORD|IDENTIFIED)\b)"
+    r"(?:ALTER|CREATE|DROP|TRUNCATE|RENAME)\s+\w"
+)
+"""A statement that changes the schema. A new account or password does not."""
 
 
 def record_migration(command: Command, context: JobContext) -> bool:
