@@ -104,6 +104,7 @@ class OutsiderInputs(Struct):
         elif not (is_declared or known_actions.is_known(action.name)) and _may_expose_secret(step, action, lookup):
             hint = "Review what the action does with the event, and declare it under `actions` in auditor.yaml."
             self._note_unread(action.name, step.at, hint, audience)
+            self._note_unread_after_label(action.name, step.at, hint, code)
 
     def finish_job(self, lookup: Lookup, code: CheckedOutCode) -> None:
         """Mark the checkouts and artifacts that a step has run."""
@@ -171,6 +172,14 @@ class OutsiderInputs(Struct):
         visits = [self.guards.visits[index] for index in _without_searches(audience)]
         if events := [v.event.name for v in visits if v.outsider.is_actor and not lacks_request_runs(v.event)]:
             reason = f"`{name[:120]}` was not read. It receives a secret on `{events[0]}`, which outsiders can cause."
+            self.doubts.append((reason, hint, at))
+
+    def _note_unread_after_label(self, name: str, at: At, hint: str, code: CheckedOutCode) -> None:
+        """Record an unread action that works on a fork. A label approves one commit, but the action can load a later one."""
+        forks = {index for files in code.list_foreign() if not files.is_artifact for index in files.audience}
+        visits = (self.guards.visits[index] for index in _without_searches(code.audience) if index in forks)
+        if any(not visit.outsider.is_actor and visit.needs_label(self._job) for visit in visits):
+            reason = f"`{name[:120]}` was not read. It receives a secret and a fork, which can change after the label."
             self.doubts.append((reason, hint, at))
 
     def _add_artifact(self, step: Step, action: ActionStep, lookup: Lookup, code: CheckedOutCode) -> None:

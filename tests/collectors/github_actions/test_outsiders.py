@@ -145,6 +145,8 @@ CASES = {
     "agent for anyone": ("open", "issues", "", [uses(AGENT, allowed_non_write_users="*")]),
     "agent for writers": ("closed", "issues", "", [uses(AGENT, **SECRET)]),
     "unread action": ("unknown", "issues", "", [uses("a/b@v1", **SECRET)]),
+    "unread action after a label": ("closed", LABELED, "", [uses(OLD), uses("a/b@v1", **SECRET)]),
+    "unread action on a labeled fork": ("unknown", LABELED, "", [uses(OLD, ref=HEAD), uses("a/b@v1", **SECRET)]),
     "unread action for members": ("closed", COMMENT, MEMBERS, [uses("a/b@v1", **SECRET)]),
 }  # fmt: skip
 
