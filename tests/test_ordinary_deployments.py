@@ -495,3 +495,16 @@ def test_a_check_on_the_server_that_can_be_skipped_does_not_wait(tmp_path, check
     script = f"set -e\ndocker compose up -d\n{request}\n" + check.format('[ "$S" = ok ]')
     write(tmp_path, {"deploy": job(over_ssh(script))})
     assert (results(tmp_path, WATCHED) == {"deploy": "pass"}) == waits
+
+
+@pytest.mark.parametrize(
+    ("script", "secret", "expected"),
+    [
+        ("ln -sfn new $SITE_ROOT/current", "SITE_ROOT", "pass"),
+        ("zork $SITE_ROOT", "SITE_ROOT", "fail"),
+        ("mkdir $API_TOKEN/current", "API_TOKEN", "fail"),
+    ],
+)
+def test_a_secret_that_names_a_folder_can_be_an_argument(tmp_path, script, secret, expected):
+    write(tmp_path, {"deploy": job(step("flyctl deploy", "FLY_API_TOKEN"), step(script, secret))})
+    assert results(tmp_path, "credentials.not_on_argv") == {"deploy": expected}

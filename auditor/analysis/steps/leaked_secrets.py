@@ -93,6 +93,10 @@ _NAMED_SETTING = compile_lazily(r"--?backend-config=(?:bucket|key|prefix|\w+_nam
 """Where Terraform stores its state."""
 _BEARER = compile_lazily(r"(?i)Authorization:\s?(?:Basic|Bearer|token)\s\$")
 _DATABASE_CLIENTS = frozenset({"mongo", "mongodump", "mongosh", "pg_dump", "pg_restore", "psql", "redis-cli"})
+_PATH_PROGRAMS = frozenset(
+    {"chgrp", "chmod", "chown", "cp", "df", "du", "ln", "ls", "mkdir", "mv", "readlink", "realpath", "rm", "rmdir", "stat", "touch"}
+)  # fmt: skip
+"""Programs whose arguments only name files and their owners."""
 _NETWORK_PROBES = frozenset({"dig", "host", "nc", "nslookup", "ping", "ssh-keyscan"})
 _CUTS_TEXT = compile_lazily(r"\| (?:awk|cut|sed) ")
 _SSH_CLIENTS = frozenset({"rsync", "scp", "sftp", "ssh"})
@@ -212,6 +216,8 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
     for secret in secrets:
         before = words[max(index - 4, 0) : index]
         if is_for_browser(word, secret) or _is_address(secret, words, index, context):
+            continue
+        if words[0] in _PATH_PROGRAMS and may_be_identifier(secret):
             continue
         if not (may_be_identifier(secret) and is_only_identifier([*before, *_mark(word, secret, context).split()])):
             record_disclosure(secret, exposure_type(word, words, index, secret), " ".join(words), at, context)
