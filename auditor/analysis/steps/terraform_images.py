@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.digest_access import names_digest
 from auditor.analysis.steps.digest_origin import exports_digest
@@ -28,6 +30,13 @@ _BUILDS = compile_lazily(
 )
 _RESOLVES = compile_lazily(r'"(?:aws_ecr_image|\w{0,40}docker_(?:registry_)?image|ko_build|ko_image)"[ \t]{1,9}"')
 """A resource or data source that returns a reference with a digest."""
+_MODULE_OUTPUT = compile_lazily(r"\$\{module\.([\w-]+)\.\w+\}")
+_LOOKED_UP = compile_lazily(r"\$\{data\.aws_ecr_image\.([\w-]+)\.(?:id|image_digest)\}")
+_BLOCK = compile_lazily(r'(?m)^(module|data "aws_ecr_image") "([\w-]+)" \{\n((?:[ \t].*\n|\n){0,200})')
+_BUILD_INPUT = compile_lazily(
+    r"(?m)^[ \t]{1,80}(?:\w{0,20}context|docker_?(?:file\w*|path)|(?:root|source)_(?:dir|path)) {0,80}="
+)
+_TAG_INPUT = compile_lazily(r"(?m)^[ \t]{1,80}(?:image_)?tag {0,80}= {0,80}(\S+)$")
 _PROGRAM = compile_lazily(r"(?!.*(?:node_modules|venv|\btests?)[/._]).*(?:\.(?:cs|go|[jt]s|py)|Pulumi\.yaml)")
 _PROGRAM_SERVICE = compile_lazily(
     r"(?i)\b(?:apprunner|cloudrun(?:v2)?|ecs)[.:](?:New)?(?:EC2|Fargate)?Service\b|ContainerApp\(|v1[.:](?:New)?Deployment\b"
@@ -75,7 +84,8 @@ def find_module_images(module: Module, command: Command, context: JobContext) ->
         if "var." in (digest or tag or value) or _OWN_IMAGE.search(value):
             name = image.rpartition("/")[2]
             is_own = "$" in name + tag or name in pushed  # other publishers use the same registries
-            is_tag = has_pushed and is_own and tag and not digest and not (may_have_digest and "$" in tag)
+            is_plain = "$" not in tag or (not may_have_digest if has_pushed else _is_built_tag(image, tag, texts))
+            is_tag = _is_looked_up(digest, texts) if digest else is_own and tag and is_plain
             trace = Trace(kind="tag" if is_tag else "unknown", text=value)
             images.append(ImageSetting(key=key, form="reference", trace=trace, at=command.at))
     context.actions.may_have_digest |= bool(images) and (names_digest(texts) or any(map(_RESOLVES.search, texts)))
@@ -83,3 +93,28 @@ def find_module_images(module: Module, command: Command, context: JobContext) ->
         reason, hint = "the Terraform module may build and push an image", "Build and push the image in the pipeline."
         context.mark_unknown(("publishes",), reason, command.at, hint)
     return images
+
+
+def _is_built_tag(image: str, tag: str, texts: Iterable[str]) -> bool:
+    """Return whether the module that returns an image receives the same expression as its tag. A module that builds an
+    image cannot push it to a digest."""
+    module = _MODULE_OUTPUT.fullmatch(image)
+    blocks = _list_blocks("module", module[1], texts) if module else []
+    return any(
+        _BUILD_INPUT.search(body) and tag in {f"${{{value}}}", value.strip('"')}
+        for body in blocks
+        for value in _TAG_INPUT.findall(body)
+    )
+
+
+def _is_looked_up(digest: str, texts: Iterable[str]) -> bool:
+    """Return whether a data source reads a digest from a tag during the deployment."""
+    source = _LOOKED_UP.fullmatch(digest)
+    blocks = _list_blocks("data", source[1], texts) if source else []
+    return bool(blocks) and all(_TAG_INPUT.search(body) and "image_digest" not in body for body in blocks)
+
+
+def _list_blocks(kind: str, name: str, texts: Iterable[str]) -> list[str]:
+    """Return the bodies of the modules or image data sources with a name."""
+    blocks = (block for text in texts for block in _BLOCK.findall(text))
+    return [body for start, label, body in blocks if start.startswith(kind) and label == name]

@@ -3,7 +3,8 @@
 # description: |
 #   - An image with a release tag, or with the tag `latest`, counts as a release. The result is unknown if the
 #     files do not show the value of the tag, or if an unread build or workflow can reach a registry.
-#   - A workflow with `workflow_run` counts if a push to a branch starts the other workflow.
+#   - A workflow with `workflow_run` counts if a push to a branch starts the other workflow. So does a
+#     workflow that a job of the same repository dispatches after a push, without an approval.
 #   - A gocdnext pipeline without `when` runs on pushes. Release and production pipelines therefore need
 #     `when`.
 #   - In GitHub Actions, the control accepts a job that waits for an environment with required reviewers. It
@@ -30,6 +31,7 @@
 #     - job.touches.production
 #     - absent job.gates
 #     - absent job.approved
+#     - absent pipeline.starts.sender
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
@@ -73,6 +75,20 @@ _after_pushes contains id if {
 	start.follows_push == true
 }
 
+subjects contains id if some id, _ in _senders
+
+# Workflow -> the jobs that dispatch it after a push, if no push starts it in another way.
+_senders[id] contains start.sender if {
+	some id, pipeline in data.lib.pipelines.judged
+	is_array(pipeline.starts)
+	some start in pipeline.starts
+	start.sender_cause == "push"
+	data.lib.scope.repository_of(start.sender) == data.lib.scope.repository_of(id)
+	not _approved(start.sender, input.job[start.sender])
+	not data.lib.pipelines.main[id]
+	not id in _after_pushes
+}
+
 failures contains {
 	"subject": job.pipeline, "message": message, "at": creation.at,
 	"absent": absent, "fix": fix,
@@ -92,7 +108,7 @@ failures contains {
 	some id, job in _jobs
 	is_array(job.publishes)
 	some publish in job.publishes
-	absent := array.concat(_undecided(job), _release_doubts(publish))
+	absent := array.concat(_undecided(job), array.concat(_release_doubts(publish), _sent_tag(job, publish)))
 	message := sprintf("%v and publishes `%v`.", [
 		_runs(job), data.lib.releases.reference(publish),
 	])
@@ -155,9 +171,17 @@ _release_doubts(publish) := [] if {
 	not publish.for_stage
 }
 
+# The sender can pass a commit as the tag.
+_sent_tag(job, publish) := ["unread origins"] if {
+	_senders[job.pipeline]
+	contains(publish.tag, "$")
+} else := []
+
 _runs(job) := sprintf("Pipeline `%v` runs %v", [data.lib.pipelines.name(job.pipeline), _events(job)])
 
-_events(job) := sprintf("after workflow `%v`, which a push starts,", [concat("` or `", names)]) if {
+_events(job) := sprintf("after job `%v`, which a push starts,", [data.lib.fixes.name(sender)]) if {
+	sender := min(_senders[job.pipeline])
+} else := sprintf("after workflow `%v`, which a push starts,", [concat("` or `", names)]) if {
 	not data.lib.pipelines.main[job.pipeline]
 	names := {name |
 		some start in input.pipeline[job.pipeline].starts
@@ -200,9 +224,11 @@ _reviewed(job) if {
 	data.lib.gates.reviewed(job)
 }
 
-_undecided(job) := data.lib.gates.undecided(job) if data.lib.ci.is_github(job)
-
-_undecided(job) := [] if not data.lib.ci.is_github(job)
+_undecided(job) := array.concat(data.lib.gates.undecided(job), ["pipeline.starts.sender"]) if {
+	_senders[job.pipeline]
+} else := data.lib.gates.undecided(job) if {
+	data.lib.ci.is_github(job)
+} else := []
 
 _for_users(publish) if publish.tag_kind == "release"
 

@@ -173,3 +173,15 @@ test_the_message_names_the_earlier_workflow if {
 	job := doc.job["o/r#deploy.yml/deploy"]
 	contains(data.controls.pipelines.main_never_releases._runs(job), "after workflow `CI`") with input as doc
 }
+
+test_a_workflow_that_a_push_dispatches_is_a_subject if {
+	start := {"cause": "dispatch", "sender": "o/r#ci.yml/notify", "sender_cause": "push"}
+	started := data.lib.github_sample_test.started_by([start])
+	doc := object.union(started, {"job": {start.sender: {"name": "notify", "gates": []}}})
+	job := doc.job["o/r#deploy.yml/deploy"]
+	job.pipeline in data.controls.pipelines.main_never_releases.subjects with input as doc
+	contains(data.controls.pipelines.main_never_releases._runs(job), "after job `notify`") with input as doc
+	"pipeline.starts.sender" in data.controls.pipelines.main_never_releases._undecided(job) with input as doc
+	doubts := data.controls.pipelines.main_never_releases._sent_tag(job, {"tag": "${TAG}"}) with input as doc
+	doubts == ["unread origins"]
+}
