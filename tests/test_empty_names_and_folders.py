@@ -16,7 +16,7 @@ def test_the_image_of_kamal_has_a_name(tmp_path, command):
     (tmp_path / "config/deploy.yml").write_text("image: my-org/shop\n")
     write(tmp_path, {"deploy": job(step(command, "SSH_KEY"))})
     text = msgspec.json.encode(auditing.audit(tmp_path).services).decode()
-    assert "--skip-push" in command or "production environment publish `my-org/shop`" in text
+    assert "--skip-push" in command or "then cannot publish `my-org/shop`" in text
     assert "``" not in text
 
 

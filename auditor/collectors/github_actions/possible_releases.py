@@ -10,7 +10,8 @@ from auditor.collectors.github_actions.permissions import permissions_of
 from auditor.model.record import Remark
 from auditor.readers.text.regex import compile_lazily
 
-_BUILDS = compile_lazily(r"(?i)build|publish|release|image|docker|container")
+_BUILDS = compile_lazily(r"(?i)build|publish|release")
+_IMAGES = compile_lazily(r"(?i)image|docker|container")
 _ACTION = compile_lazily(r"\S+@\S+")
 """The name and inputs of an action show whether it pushes an image."""
 _PUBLISHES = compile_lazily(r"(?i)push|publish")
@@ -32,13 +33,18 @@ def note_unexplained_login(job: JobSigns, node: JobNode) -> None:
     commands = [
         each for each in actions.unknown_effects if each.runs != "containers" and not _ACTION.fullmatch(each.command)
     ]
-    places = [each.at for each in commands if may_publish(each.command)]
+    places = [each.at for each in commands if _may_push(each.command)]
     for at in (places or [check.at for check in actions.checks if check.of == "build"])[-1:]:
         reason = "the job logs in to a registry, and then runs a command that may push an image"
         actions.possible_release = Remark(message=reason, at=at)
         job.possible_push = job.possible_push or Question(reason, "Specify the images in the pipeline.", at)
 
 
+def _may_push(command: str) -> bool:
+    """Return whether a command may push an image. If it only names images, its verb or script has shown what it does."""
+    return bool(_BUILDS.search(command)) or not (_IMAGES.search(command) or names_other_work(command))
+
+
 def may_publish(name: str) -> bool:
-    """Return whether the name of a command or workflow leaves open that it publishes an image."""
-    return _BUILDS.search(name) is not None or not names_other_work(name)
+    """Return whether the name of a workflow leaves open that it publishes an image."""
+    return bool(_BUILDS.search(name) or _IMAGES.search(name)) or not names_other_work(name)
