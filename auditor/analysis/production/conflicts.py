@@ -24,6 +24,8 @@ from auditor.readers.text.regex import compile_lazily
 
 _BUILD_MODE = compile_lazily(r"^--prod|\.env\.prod|\$")
 """Words that name production in other stages too, or whose value is unknown."""
+_BUILD_OPTION = compile_lazily(r"--build-target")
+_ANGULAR_OPTION = compile_lazily(r"--build-target|--configuration")
 _PRODUCTION = compile_lazily(r"(?i)pro?d")
 """A word such as `live` can also belong to the name of a product."""
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|php|py|rb|sh)(?: |$)")
@@ -58,7 +60,10 @@ def _names_only_production(touch: Touch, job: JobSigns) -> bool:
     arguments = job.clues(touch.at).arguments
     if "pm2" in arguments or "other" in stages_of_arguments([*arguments, touch.namespace or ""]):
         return False
-    words = (word if word[:1] == "-" or _PRODUCTION.search(word) else "" for word in arguments)
+    option = _ANGULAR_OPTION if touch.tool == "ng" else _BUILD_OPTION
+    pairs = zip(["", *arguments], arguments, strict=False)
+    others = (word for before, word in pairs if not (option.fullmatch(before) or option.match(word)))
+    words = (word if word[:1] == "-" or _PRODUCTION.search(word) else "" for word in others)
     return bool(stages_of_arguments("" if _BUILD_MODE.search(word) else word for word in words))
 
 

@@ -14,6 +14,7 @@ from auditor.readers.text.regex import compile_lazily
 _API_KEY = compile_lazily(r"(?i)(?:\w+_)?API_?(?:KEY|TOKEN)|TOKEN")
 _PRIVILEGED = compile_lazily(
     r"(?i)ADMIN|MANAGE|MASTER|ROOT|SECRET|SERVICE|WRITE|PRO?D|LIVE|DATABASE|(?<![A-Z])DB|NEON|SUPABASE|TURSO|UPSTASH"
+    r"|COCKROACH|CONVEX|HASURA|PLANETSCALE|PRISMA|XATA"
 )
 """Words for keys that can change the application or its data."""
 
@@ -32,8 +33,10 @@ def mark_application_keys(touch: Touch, context: JobContext) -> Touch:
         from auditor.analysis.steps.commands import sst
 
         names = sst.select_passed_variables(names, context)
-    elif secret_names.platform_of_tool(touch.tool) not in secret_names.HOSTS:
+    elif (host := secret_names.platform_of_tool(touch.tool)) not in secret_names.HOSTS:
         return touch  # providers, plugins and scripts on servers can log in with any key
+    elif all(item.platform != host for item in touch.access):
+        return touch  # one of the API keys can be the token of the host
     marked = [replace(item, platform=secret_names.APPLICATION) if item.name in names else item for item in touch.access]
     return replace(touch, access=marked)
 

@@ -18,6 +18,8 @@ from auditor.readers.text.regex import compile_lazily
 _CHOSEN = compile_lazily(r"github\.event\.pull_request\.(?:labels|title|body)\b", re.IGNORECASE)
 # The results of earlier jobs, as in `needs.test.result` and `toJSON(needs)`.
 _RESULTS = compile_lazily(r"\bneeds\b(?!\.[\w-]+\.outputs)", re.IGNORECASE)
+_REPORTS = compile_lazily(r"(?i)(?:(?:send|slack|test)[_-])?(?:coverage|notif[a-z]+|report|slack|summary)")
+"""IDs of jobs that release nothing."""
 
 
 def weaken_job(actions: Actions, counts: dict[str, int], lookup: Lookup, graph: JobGraph) -> None:
@@ -39,10 +41,15 @@ def _explain_skipping(lookup: Lookup, graph: JobGraph) -> str:
     if "pull_request" in causes and _CHOSEN.search(condition) and graph.can_be_skipped(node):
         return "a label or text of the pull request can skip the job, and GitHub counts skipped jobs as passed"
     if "push" in causes and "head_commit.message" in condition.lower() and graph.can_be_skipped(node):
-        later = (name for name, other in graph.nodes.items() if node.id in other.needs)
+        later = (name for name, other in graph.nodes.items() if node.id in other.needs and not _is_report(name, graph))
         if any(node.id in graph.stopping_jobs(name) and not graph.is_required(node.id, name) for name in later):
             return "a commit message can skip the job, and a later job then runs anyway"
     return ""
+
+
+def _is_report(identity: str, graph: JobGraph) -> bool:
+    """Return whether a job is named like a report or notification, and no other job needs it."""
+    return bool(_REPORTS.fullmatch(identity)) and all(identity not in each.needs for each in graph.nodes.values())
 
 
 def list_ignored_failures(identity: str, graph: JobGraph) -> Iterator[str]:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from msgspec import Struct
 
@@ -21,6 +22,8 @@ _CHANGING = compile_lazily(r"(?i)hashFiles|\bjob\.|\b(?:env|steps)\b(?!\.[\w-])|
 _VARIABLE = compile_lazily(r"(?i)\benv\.([\w-]+)")
 _STEP = compile_lazily(r"(?i)\bsteps\.([\w-]+)")
 _SUCCESS = compile_lazily(r"(?i)\bsuccess\(\) *&&|&& *success\(\)")
+_SUBFOLDER = compile_lazily(r"(?!\.\.?(?:/|$))[\w.-]+(?:/[\w.-]+)*")
+_UNKNOWN_FOLDER = compile_lazily(r"""(?:\bcd|\bpushd|-C) +["']?\$""")
 
 Written = Mapping[str, tuple[str, ...]]
 """Variable -> the values that the scripts so far have written to GITHUB_ENV."""
@@ -63,6 +66,25 @@ class PassedTests(Struct):
             return False
         own = None if self.is_certain else _parse(step.condition.text)
         return self.is_certain or (own is not None and any(_implies(own, each[0]) for each in self._conditions))
+
+
+def find_other_folder(checkout: Step, lookup: Lookup) -> str:
+    """Return the name of the subfolder into which a step checks out another repository, "" if the files show none."""
+    if "repository" not in checkout.inputs or "path" not in checkout.inputs:
+        return ""
+    path = posixpath.normpath(lookup.fill(checkout.inputs["path"].text))
+    return posixpath.basename(path) if _SUBFOLDER.fullmatch(path) else ""
+
+
+def may_use_folders(step: Step, lookup: Lookup, folders: Collection[str]) -> bool:
+    """Return whether a step may run in one of the folders, or names one."""
+    if not folders:
+        return False
+    setting = lookup.folder_of(step)
+    folder = lookup.fill(setting.text) if setting is not None else ""
+    texts = [each.text for each in (step.run, *step.inputs.values()) if each is not None]
+    text = " ".join([folder, *map(lookup.fill, texts)])
+    return "$" in folder or bool(_UNKNOWN_FOLDER.search(text)) or any(name in text for name in folders)
 
 
 def _parse(condition: str) -> Expression | None:

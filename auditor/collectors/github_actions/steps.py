@@ -62,7 +62,7 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep, Sta
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup
 from auditor.collectors.github_actions.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
-from auditor.collectors.github_actions.passed_tests import PassedTests
+from auditor.collectors.github_actions.passed_tests import PassedTests, find_other_folder, may_use_folders
 from auditor.collectors.github_actions.read_outputs import find_tested_commands, is_output_tested
 from auditor.collectors.github_actions.references import step_key
 from auditor.collectors.github_actions.skipped_releases import may_ignore_requests, remove_release, skips_release
@@ -125,6 +125,8 @@ class StepReader(Struct, kw_only=True):
     """The tests of the job, followed by those of each composite action that contains the current step."""
     _has_other_code: bool = False
     """Whether the job checks out another repository, to which its tests can belong."""
+    _other_folders: set[str] = set()
+    """The subfolders with other repositories. Only the steps that use these folders can belong to them."""
     _in_optional_action: bool = False
     """Whether the current step belongs to a composite action that can be skipped."""
 
@@ -250,16 +252,21 @@ class StepReader(Struct, kw_only=True):
         `has_inner_tests`: it is a composite action that always runs tests."""
         actions = self.context.actions
         is_checkout = step.uses is not None and step.uses.text.lower().startswith("actions/checkout@")
+        if is_checkout and (folder := find_other_folder(step, lookup)):
+            self._other_folders.add(folder)
+            return
         self._has_other_code |= is_checkout and "repository" in step.inputs
+        is_own = not may_use_folders(step, lookup, self._other_folders)
         if is_checkout or (step.run is not None and _CHANGES_COMMIT.search(step.run.text)):
             for tests in self._tests:
                 tests.clear()
-        if self._tests[-1].protects(step, lookup, self.values.written):
+        if self._tests[-1].protects(step, lookup, self.values.written) and is_own:
             tags, images = counts["tag_creations"], counts["publishes"]
             actions.tag_creations[tags:] = [replace(tag, tested=True) for tag in actions.tag_creations[tags:]]
             actions.publishes[images:] = [replace(image, tested=True) for image in actions.publishes[images:]]
         checks = actions.checks[counts["checks"] :] if step.run is not None else ()
-        if (has_inner_tests or any(each.of == "tests" and each.blocks for each in checks)) and not self._has_other_code:
+        has_tests = has_inner_tests or any(each.of == "tests" and each.blocks for each in checks)
+        if has_tests and is_own and not self._has_other_code:
             self._tests[-1].add(step, lookup, later_steps, self.values.written)
 
     def _weakness(self, step: Step, lookup: Lookup) -> str:

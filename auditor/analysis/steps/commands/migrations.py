@@ -113,6 +113,7 @@ _DDL = compile_lazily(
     r"(?:ALTER|CREATE|DROP|TRUNCATE|RENAME)\s+\w"
 )
 """A statement that changes the schema. A new account or password does not."""
+_ACCOUNT = compile_lazily(r"(?i)\b(?:ALTER|CREATE)\s+(?:LOGIN|ROLE|USER)\s")
 
 
 def record_migration(command: Command, context: JobContext) -> bool:
@@ -262,6 +263,8 @@ def _record_client(tool: str, command: Command, context: JobContext) -> bool:
         record_change(tool, command, context, " ".join(words), find_sql_direction(files, context))
     elif _DDL.search(statements):
         record_change(tool, command, context, " ".join(words), "run")
+    elif _ACCOUNT.search(statements):
+        record_change(tool, command, context, " ".join(words), "", kind="change")
     return True
 
 
@@ -282,9 +285,16 @@ def _has_database_settings(command: Command, context: JobContext) -> bool:
 
 
 def record_change(
-    tool: str, command: Command, context: JobContext, text: str, verbs: str | None, disabled: list[Remark] | None = None
+    tool: str,
+    command: Command,
+    context: JobContext,
+    text: str,
+    verbs: str | None,
+    disabled: list[Remark] | None = None,
+    *,
+    kind: str = "migrate",
 ) -> None:
-    """Record a migration. `verbs`: the subcommands of the tool, None for a script that was not read."""
+    """Record a migration or another change. `verbs`: the subcommands of the tool, None for a script that was not read."""
     if local_databases.is_temporary(command, text, context):
         return
     if _LOCAL_DATABASE in context.actions.current and not _has_database_settings(command, context):
@@ -298,7 +308,7 @@ def record_change(
     record_touch(
         context,
         command.at,
-        "migrate",
+        kind,
         tool,
         credentials=secrets or variable_secrets or context.secrets_like(_DATABASE),
         command=verbs,
