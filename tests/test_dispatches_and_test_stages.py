@@ -58,11 +58,11 @@ def test_the_removal_of_a_test_stage_is_no_question(tmp_path: Path, command: str
     assert ("other.yml/work" in results(report, GATED)) == is_question
 
 
-def test_performance_names_a_test_stage_only_as_the_whole_name_of_a_target() -> None:
-    assert all(map(names_other_environment, ["performance", "Perf", "perf-2", "shop-perftest"]))
-    assert not any(map(names_other_environment, ["performance-api", "shop-performance", "perf-prod"]))
-    assert not stages_of_arguments(["--vm-size", "performance", "apps/performance"])
-    assert not stages_of_title("Deploy / Performance")
+def test_perf_names_a_test_stage_only_as_the_whole_name_of_a_target() -> None:
+    assert all(map(names_other_environment, ["Perf", "perf-2", "shop-perftest"]))
+    assert not any(map(names_other_environment, ["performance", "perf-api", "shop-perf", "perf-prod"]))
+    assert not stages_of_arguments(["--vm-size", "perf", "apps/perf"])
+    assert not stages_of_title("Deploy / Perf")
 
 
 PASSED = "new sst.aws.Nextjs('Web', {environment: {TIDES_API_KEY: process.env.TIDES_API_KEY}})"

@@ -368,6 +368,7 @@ def test_submodule_needs_a_sign_of_a_database(tmp_path, path, dependency, status
         ("${{ vars.PYTHON }} manage.py migrate", True),
         ("$COMPOSE exec web bin/rails db:migrate", True),
         ("$PHP artisan migrate:status", False),
+        ('$LOG "php artisan migrate"', False),
         ("docker compose run web python -m shop.migrate", True),
         ("docker compose run web python -m shop.migrate_images", False),
         ("psql -c 'create role reader with login'", False),

@@ -105,12 +105,3 @@ def test_an_image_for_migrations_runs_the_command_of_its_dockerfile(tmp_path, fl
 )
 def test_generated_sql_has_the_direction_of_its_command(tmp_path, client, operands, expected):
     assert status(tmp_path, [step(f"dotnet ef migrations script {operands} -o out.sql", ""), client], {}) == expected
-
-
-@pytest.mark.parametrize(
-    ("arguments", "more", "expected"),
-    [("up", "", "pass"), ("down", "", "unknown"), ("$VERB", "", "unknown"), ("up", "umzug.down();", "unknown")],
-)
-def test_the_command_line_of_umzug_follows_its_argument(tmp_path, arguments, more, expected):
-    files = {"migrate.js": f'const {{ Umzug }} = require("umzug");\nnew Umzug({{}}).runAsCLI();\n{more}'}
-    assert status(tmp_path, [step(f"node migrate.js {arguments}", "DATABASE_URL")], files) == expected

@@ -63,12 +63,9 @@ other_environments:
   - tst
   - uat
 
-# Words that name such an environment only if they are the whole name. `performance-api` can be a product.
+# Words that name such an environment only if they are the whole name. `perf-api` can be a product.
 whole_names:
   - ephemeral
   - perf
-  - performance
-  - recette
   - sbox
   - stag
-  - stress

@@ -241,7 +241,7 @@ def record_server_migrations(commands: Iterable[Command], context: JobContext) -
                 command = replace(command, words=[f"./{command.words[1]}"])
             is_tool = migrations.record_migration(command, context)
             record_named_migration(command, context, is_local=False)
-            if "$" in command.name:  # an interpreter or launcher, as in `$PHP artisan migrate`
+            if "$" in command.name and " " not in "".join(command.words[1:2]):  # as in `$PHP artisan migrate`
                 record_wrapped_migration(command, context)
             recorded = inner.words if is_tool or _names_migration(command) else recorded
 

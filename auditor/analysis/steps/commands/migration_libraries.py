@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from auditor.analysis.steps import tasks
 from auditor.analysis.steps.commands.script_summaries import read_script
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
@@ -24,16 +23,11 @@ def only_migrates_forward(path: str, command: Command, context: JobContext) -> b
     """Return whether a script calls the forward function of a library, and otherwise only connects and reports. The files
     that it imports can also declare settings and tables."""
     files = read_script(path, command, context)
-    if not files:
-        return False
-    is_umzug = command.words[-2:] == [tasks.find_script_path(command), "up"] and "umzug" in files[0].imports
-    allowed = {"runAsCLI"} if is_umzug else set[str]()
-    if any(
-        any(map(_OTHER_CHANGE.fullmatch, file.names - allowed)) or any(map(_DESTRUCTIVE_SQL.match, file.texts))
-        for file in files
+    if not files or any(
+        any(map(_OTHER_CHANGE.fullmatch, file.names)) or any(map(_DESTRUCTIVE_SQL.match, file.texts)) for file in files
     ):
         return False
-    forward = {_FORWARD_CALLS[name] for file in files for name in file.imports if name in _FORWARD_CALLS} | allowed
+    forward = {_FORWARD_CALLS[name] for file in files for name in file.imports if name in _FORWARD_CALLS}
     calls = files[0].calls - files[0].functions
     for file in files[1:]:
         if not calls.isdisjoint(name for name in file.functions if not _CONNECTS.fullmatch(name)):
