@@ -139,7 +139,7 @@ def test_a_lasting_container_after_a_migration_is_a_deployment(tmp_path, argumen
 @pytest.mark.parametrize(
     ("verb", "setting", "image", "expected"),
     [
-        ("apply", "dockerfile", "${module.build.url}:1", "unknown"),
+        ("apply", "dockerfile", "${module.build.url}:${var.version}", "unknown"),
         ("apply", "# dockerfile", "${module.build.url}:1", None),
         ("apply", "docker_host", "${module.build.url}:1", None),
         ("apply", "dockerfile", "redis:7", None),
@@ -153,6 +153,13 @@ def test_terraform_may_build_its_image(tmp_path, verb, setting, image, expected)
     write(tmp_path, {"deploy": job(CHECKOUT, step(f"terraform {verb}"), environment="production")})
     for control in (DIGEST, SIGNED, "digests.preflight_match"):
         assert results(tmp_path, control).get("deploy") == expected
+
+
+def test_terraform_deploys_the_image_that_it_may_build_by_a_literal_tag(tmp_path):
+    text = 'module "b" {\n  dockerfile = "a"\n}\nresource "docker_container" "a" {\n  image = "${module.b.url}:1"\n}\n'
+    (tmp_path / "main.tf").write_text(text)
+    write(tmp_path, {"deploy": job(CHECKOUT, step("terraform apply"), environment="production")})
+    assert (results(tmp_path, DIGEST), results(tmp_path, SIGNED)) == ({"deploy": "fail"}, {"deploy": "unknown"})
 
 
 @pytest.mark.parametrize(
