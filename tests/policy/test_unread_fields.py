@@ -28,6 +28,8 @@ FOR_READERS = {
         "verify_rule.overrides",
         "verify_rule.entries.skips",
         "exemption.dormant_reason",
+        "job.inputs.selects_request",
+        "deployed_branch.inputs.selects_request",
     },
     "which part of a file or cloud a fact is about": {
         "job.smokes.host",

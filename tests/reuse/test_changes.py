@@ -15,7 +15,7 @@ from auditor import package_data
 from auditor.collect import parallel
 from auditor.collect.reuse import file_access
 from auditor.errors import ConfigurationError
-from auditor.readers import inputs
+from auditor.readers import deflate, inputs
 from tests import auditing, real
 from tests.collectors.github_actions.test_other_repositories import GATED, UNGATED, WORKFLOW, Organization, calling
 from tests.repositories import git
@@ -247,7 +247,7 @@ def test_a_conflict_between_sources_has_the_same_message(folder, audits):
 
 
 @pytest.mark.parametrize(
-    "damage", [lambda data: data[:-9], lambda _: b"\xc1", lambda data: data.replace(b"x\x01", b"xx")]
+    "damage", [lambda data: data[:-9], lambda _: b"\xc1", lambda data: data.replace(deflate.compress(b"a")[:2], b"xx")]
 )
 def test_a_damaged_cache_only_costs_time(damage, folder, audits):
     audits.objects["files"] = damage(audits.objects["files"])
