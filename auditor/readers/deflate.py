@@ -1,6 +1,6 @@
 """Compress facts, caches and the contents of runs in the format of zlib.
 
-ISA-L is four times as fast as the lowest level of zlib. Without it, as in a browser, zlib reads and writes the same format.
+ISA-L is faster than zlib. Without it, as in a browser, zlib reads and writes the same format.
 """
 
 from __future__ import annotations

@@ -162,8 +162,6 @@ def _check_outputs(checker: _JobChecker) -> None:
 def _check_id_tokens(checker: _JobChecker) -> None:
     job = checker.job
     tokens = [token for token in job.id_tokens if token.name]
-    if not tokens:
-        return
     if len(tokens) > _MAX_TOKENS:
         checker.refuse("too-many", f"more than {_MAX_TOKENS} entries in `id_tokens`", checker.key_position("id_tokens"))
     taken = {*job.variables, *checker.pipeline.variables, *(secret.text for secret in job.secrets)}

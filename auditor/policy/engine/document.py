@@ -14,6 +14,7 @@ from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 64
 
+_ESCAPE = compile_lazily(rb'\\[\\"]')
 _FOLD = bytes.maketrans(b"{}", b"[]")
 _DROP = bytes(code for code in range(256) if code not in b'[]{}"')
 _NUMBERS = bytes.maketrans(b"123456789E]}", b"000000000e,,")
@@ -44,8 +45,9 @@ def depth(document: bytes) -> int:
     The function removes everything except quotes and brackets, then pairs of quotes, then strings. After that, it
     removes empty brackets, which is one level each time.
     """
-    plain = document.replace(b"\\\\", b"").replace(b'\\"', b"") if b"\\" in document else document
-    brackets = plain.translate(_FOLD, _DROP).replace(b'""', b"")
+    brackets = (
+        (_ESCAPE.sub(b"", document) if b"\\" in document else document).translate(_FOLD, _DROP).replace(b'""', b"")
+    )
     if b'"' in brackets:
         brackets = b"".join(brackets.split(b'"')[::2])
     rounds = 0

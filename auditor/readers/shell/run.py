@@ -632,7 +632,7 @@ def _run_simple(
     first = len(state.commands)
     vectors = expand_arguments(node.words, state, substitute)
     sources = tested_output.list_sources([*node.words, *inputs], first, state)
-    for piece in [piece for word in node.words for piece in word.pieces if piece.operator in {":=", "="}]:
+    for piece in (piece for word in node.words for piece in word.pieces if piece.operator in {":=", "="}):
         state.certain[piece.text] = constants.evaluate_piece(piece, state)
     before, ends, lines = state.certain, [], []
     for words in vectors:

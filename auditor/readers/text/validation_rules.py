@@ -43,23 +43,26 @@ def find_violations(
             continue
         if rule.field and rule.field.partition(".")[0].removesuffix("[]") not in (node.entries or ()):
             continue  # most rules are about fields that are not set
-        for number, value in _find_nodes(node, rule.field):
+        for number, value in _find_nodes(node, rule.field.split(".") if rule.field else []):
             violation = rule.is_violated(value, context)
             if violation:
                 invalid = violation if isinstance(violation, Node) else value
                 yield rule.message.replace("{n}", str(number)).replace("{it}", describe_value(invalid)), invalid
 
 
-def _find_nodes(node: Node, field: str) -> list[tuple[int, Node]]:
-    """Return the nodes at a path, each with its index in the first list of the path."""
-    path, is_list, rest = field.partition("[]")
-    child = node.get(*path.split(".")) if path else node
-    if child is None or (path and child.is_null):
-        return []
-    if not is_list:
-        return [(0, child)]
-    entries = enumerate(child.children())
-    return [(number, place) for number, entry in entries for _, place in _find_nodes(entry, rest[1:])]
+def _find_nodes(node: Node, path: list[str]) -> Iterator[tuple[int, Node]]:
+    """Yield the nodes at a path, each with its index in the first list of the path."""
+    if not path:
+        yield 0, node
+        return
+    child = node.get(path[0].removesuffix("[]"))
+    if child is None or child.is_null:
+        return
+    if not path[0].endswith("[]"):
+        yield from _find_nodes(child, path[1:])
+        return
+    for number, entry in enumerate(child.children()):
+        yield from ((number, place) for _, place in _find_nodes(entry, path[1:]))
 
 
 def describe_value(node: Node) -> str:

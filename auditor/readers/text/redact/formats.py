@@ -6,7 +6,7 @@ from bisect import bisect
 from collections.abc import Iterator
 
 from auditor.readers.text.redact.values import Span, literal_parts
-from auditor.readers.text.regex import compile_lazily, join_alternatives
+from auditor.readers.text.regex import compile_lazily
 
 _TOKENS = {
     "gh": r"gh[pousr]_[A-Za-z0-9]{20,}",
@@ -50,9 +50,6 @@ _TOKENS = {
 }
 """Text that a token contains -> its pattern. Searching for the text first is much faster."""
 _PATTERNS = [(text, compile_lazily(pattern)) for text, pattern in _TOKENS.items()]
-_ANY_PART = compile_lazily(join_alternatives(_TOKENS))
-_SHORT = 100
-"""Up to this length, one search for `_ANY_PART` is faster than one for each text."""
 _SHORTEST_TOKEN = 14
 _PRIVATE_KEY = compile_lazily(
     r"-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----"
@@ -83,7 +80,7 @@ def find(text: str, lower: str, lines: str, lower_lines: str) -> Iterator[Span]:
             yield from _find_in_login(text, *match.span("login"))
     if len(text) < _SHORTEST_TOKEN:
         return
-    for part, pattern in _PATTERNS if len(lines) > _SHORT or _ANY_PART.search(lines) else ():
+    for part, pattern in _PATTERNS:
         if part in lines and pattern.search(lines):
             yield from (match.span() for match in pattern.finditer(text))
     if "PRIVATE KEY" in lines:
