@@ -104,8 +104,8 @@ def deploy_after_push(root, *steps: dict, **keys) -> str | None:
 @pytest.mark.parametrize(
     ("update", "program", "expected"),
     [
-        (step("pulumi up -C stack"), SERVICE, "unknown"),
-        (step("pulumi/actions@v6", **{"with": {"command": "up", "work-dir": "stack"}}), SERVICE, "unknown"),
+        (step("pulumi up -C stack"), SERVICE, "fail"),
+        (step("pulumi/actions@v6", **{"with": {"command": "up", "work-dir": "stack"}}), SERVICE, "fail"),
         (step("pulumi destroy"), SERVICE, None),
         (step("pulumi up -C dns"), SERVICE, None),
         (step("pulumi up --target bucket"), SERVICE, None),

@@ -27,9 +27,11 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 	_may_be_for_production(image)
 }
 
+images contains object.union(pair.image, {"absent": pair.absent}) if some pair in unconnected
+
 # Nothing connects the images of a repository with its deployments, which can still run them.  An image is
 # assumed to be deployed if the event that builds it also starts the deployment.
-images contains object.union(image, {"absent": absent}) if {
+unconnected contains object.union(deployment, {"image": image, "absent": absent}) if {
 	count(_pushed) > 0
 	connected := {data.lib.scope.repository_of(other.job) | some other in (_deployed | _of_others)}
 	some deployment in _deployments

@@ -233,6 +233,20 @@ class Clues(Struct):
     """How to make an unknown action readable, or to declare its effect."""
 
 
+class Services(Struct, frozen=True):
+    """The containers in infrastructure code or in a task definition."""
+
+    images: list[tuple[str, str]]
+    """The key and the value of each image."""
+    waits: Literal["", "deployment", "unknown"] = ""
+    has_digest: bool = False
+    """Whether the code refers to a digest or looks one up."""
+    needs_image: bool = False
+    """Whether one of the resources runs nothing but container images."""
+    builds_image: bool = False
+    is_task: bool = False
+
+
 class Actions(Struct):
     """What a job does. The first fields are facts. The others are state for the evaluation of later commands, and
     reasons why actions are unknown."""
@@ -337,8 +351,8 @@ class Actions(Struct):
     """File that a script wrote, or `=NAME` for a variable in such a file -> the secrets in it."""
     package_deployments: dict[At, Literal["", "deployment", "unknown"]] = {}
     """Change of infrastructure that also updates code -> what it waits for."""
-    module_images: dict[At, tuple[list[tuple[str, str]], Literal["", "deployment", "unknown"]]] = {}
-    """Change of infrastructure -> the keys and values of the images in its services, and what it waits for."""
+    services: dict[At, Services] = {}
+    """Change of infrastructure -> the services or tasks that it updates."""
     has_unlikely_push: bool = False
     """Whether only a word such as `publish` suggests a push, and other jobs push the images of the repository."""
     possible_pushes: list[At] = []

@@ -52,7 +52,7 @@ def may_receive_digest(touch: Touch, actions: Actions, *, has_digest: bool, has_
     clues = actions.clues.get(touch.at, Clues())
     is_remote = (touch.tool == "ssh" and len(touch.images) == 1) or "redeploy" in clues.arguments[:3]
     if touch.tool == "curl" or (is_remote and has_mutable_tag and not _may_copy_digest(actions)):
-        has_digest = has_digest and _SENT_DATA.search(" ".join(_list_words(clues))) is not None
+        has_digest = has_digest and _SENT_DATA.search(" ".join(list_words(clues))) is not None
     values = [image.trace.text for image in touch.images if not split(image.trace.text)[1]]
     is_computed = bool(actions.publishes) and touch.tool != "aws" and any(map(_COMPUTED.search, values))
     is_pinned = bool(touch.unread) and any("@sha256:" in word for word in clues.arguments)
@@ -83,9 +83,10 @@ def _job_has_digest(job: Actions) -> bool:
     """Return whether a job looks up, exports or refers to a digest, or cannot be read."""
     if job.may_have_digest or job.lookups or job.digest_checks or job.unreadable_reason or exports_digest(job):
         return True
-    texts = [word for clues in job.clues.values() for word in _list_words(clues)]
+    texts = [word for clues in job.clues.values() for word in list_words(clues)]
     return names_digest([*texts, *(image.trace.text for touch in job.touches for image in touch.images)])
 
 
-def _list_words(clues: Clues) -> list[str]:
+def list_words(clues: Clues) -> list[str]:
+    """Return the words of a command, and of the commands that it runs on a server."""
     return [*clues.arguments, *(word for command in clues.server_commands for word in command.words)]

@@ -99,7 +99,7 @@ def find_input_images(command: Command, inputs: Mapping[str, Text], context: Job
 
 def has_build_inputs(inputs: Mapping[str, Text]) -> bool:
     """Return whether an action receives a Dockerfile."""
-    return any(_SEPARATOR.sub("", name).startswith("dockerfile") and value.text for name, value in inputs.items())
+    return any("dockerfile" in _SEPARATOR.sub("", name) and value.text for name, value in inputs.items())
 
 
 def may_push_image(action: str, inputs: Mapping[str, Text], context: JobContext) -> bool:
@@ -192,8 +192,7 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
     if _has_mutable_tag(publishes) and not any(touch.verb == "deploy" for job in jobs for touch in job.touches):
         _mark_app_restarts(actions, publishes[-1])
     if publishes:
-        _add_only_tag(actions, publishes, has_digest=has_digest)
-    _add_program_images(actions)
+        add_only_tag(actions, publishes, has_digest=has_digest)
     has_image = any(job.possible_pushes or "publishes" in job.unknown_lists for job in jobs)
     add_option_images(actions, has_image=has_image, has_digest=bool(publishes) and has_digest)
 
@@ -211,21 +210,7 @@ def _has_mutable_tag(publishes: list[Publish]) -> bool:
     return any(publish.tag_kind in {"moving", "other"} for publish in publishes)
 
 
-def _add_program_images(actions: Actions) -> None:
-    """Record `pulumi up` as a deployment if its program may run the pushed image, and no other command deploys one."""
-    if any(touch.verb == "deploy" and touch.images for touch in actions.touches):
-        return
-    for index, touch in enumerate(actions.touches):
-        if (
-            touch.verb == "change"
-            and touch.tool == "pulumi"
-            and (images := actions.clues.get(touch.at, Clues()).images)
-        ):
-            actions.touches[index] = replace(touch, verb="deploy", platform="other", waits="unknown", images=images)
-            mark_later_probes(touch.at, actions)
-
-
-def _add_only_tag(actions: Actions, publishes: list[Publish], *, has_digest: bool) -> None:
+def add_only_tag(actions: Actions, publishes: list[Publish], *, has_digest: bool) -> None:
     """Add the pushed tag to the deployments that are likely to run the image, but cannot receive its digest. A server
     script that only pulls images deploys nothing."""
     deployments = [(index, touch) for index, touch in enumerate(actions.touches) if touch.verb == "deploy"]
@@ -369,9 +354,8 @@ def add_passed_tags(actions: Actions, publishes: list[Publish], *, has_digest: b
         clues = actions.clues.get(touch.at)
         if clues is None or touch.images:
             continue
-        is_opaque = touch.verb == "deploy" and (touch.platform == "other" or (touch.unread and not touch.platform))
-        passed = find_passed_tag(clues.arguments, publishes, needs_proof=has_digest) if is_opaque else None
-        if passed is None and _applies_template(touch, clues):
+        passed = find_passed_tag(clues.arguments, publishes, needs_proof=has_digest) if is_opaque(touch) else None
+        if passed is None and applies_template(touch, clues):
             assignments = clues.assignments if touch.tool != "terraform" else []  # it reads only `TF_VAR_NAME`
             passed = find_passed_tag([*clues.arguments, *assignments], publishes, needs_proof=True)
         if passed is None:
@@ -388,7 +372,12 @@ def add_passed_tags(actions: Actions, publishes: list[Publish], *, has_digest: b
             mark_later_probes(touch.at, actions)
 
 
-def _applies_template(touch: Touch, clues: Clues) -> bool:
+def is_opaque(touch: Touch) -> bool:
+    """Return whether a deployment can run an image without an option for it."""
+    return touch.verb == "deploy" and (touch.platform == "other" or bool(touch.unread and not touch.platform))
+
+
+def applies_template(touch: Touch, clues: Clues) -> bool:
     """Return whether a tool for infrastructure creates or updates resources."""
     if touch.verb == "deploy":
         return touch.platform == "other" and touch.tool in {"aws", "az", "cdk", "sam"}

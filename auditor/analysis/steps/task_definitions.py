@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from auditor.analysis.steps import file_text
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import JobContext, Services
 from auditor.analysis.steps.deployments import reference_setting
 from auditor.analysis.steps.manifests import unknown_setting
 from auditor.model.facts.actions import ImageSetting
+from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import split_words
@@ -33,6 +34,12 @@ def find_images(path: str, command: Command, context: JobContext) -> list[ImageS
         except Unreadable:
             return []
     return _keep_placeholders(_list_complete(command, references, context), references, command)
+
+
+def note_task(images: list[ImageSetting], at: At, context: JobContext) -> None:
+    """Note the images with a tag that the change at this location runs as a task."""
+    tagged = [(image.key, image.trace.text) for image in images if image.trace.kind == "tag"]
+    context.actions.services[at] = Services(tagged, is_task=True)
 
 
 def _list_complete(command: Command, references: list[str], context: JobContext) -> list[ImageSetting]:

@@ -1,18 +1,15 @@
-"""Find the image of a Terraform module or Pulumi program whose variables the pipeline sets in a way that is not understood."""
+"""Find the image of a Terraform module whose variables the pipeline sets in a way that is not understood."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
-from auditor.analysis.steps.context import Clues, JobContext
+from auditor.analysis.steps.context import JobContext, Services
 from auditor.analysis.steps.digest_access import names_digest
 from auditor.analysis.steps.digest_origin import exports_digest
-from auditor.analysis.steps.storage import full_path
 from auditor.analysis.steps.terraform_modules import Module
-from auditor.analysis.steps.terraform_variables import MAX_MODULE_FILES
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
-from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 
@@ -37,30 +34,12 @@ _BUILD_INPUT = compile_lazily(
     r"(?m)^[ \t]{1,80}(?:\w{0,20}context|docker_?(?:file\w*|path)|(?:root|source)_(?:dir|path)) {0,80}="
 )
 _TAG_INPUT = compile_lazily(r"(?m)^[ \t]{1,80}(?:image_)?tag {0,80}= {0,80}(\S+)$")
-_PROGRAM = compile_lazily(r"(?!.*(?:node_modules|venv|\btests?)[/._]).*(?:\.(?:cs|go|[jt]s|py)|Pulumi\.yaml)")
-_PROGRAM_SERVICE = compile_lazily(
-    r"(?i)\b(?:apprunner|cloudrun(?:v2)?|ecs)[.:](?:New)?(?:EC2|Fargate)?Service\b|ContainerApp\(|v1[.:](?:New)?Deployment\b"
+_CONTAINERS = compile_lazily(
+    r'(?m)^resource "(?:aws_apprunner_service|aws_ecs_task_definition|azurerm_container_(?:app|group)|google_cloud_run_'
+    r'(?:v2_)?(?:job|service)|kubernetes_deployment(?:_v1)?)"'
 )
-_PROGRAM_IMAGE = compile_lazily(
-    r"""(?im)^[^#/\n]{0,200}?\bimage(?:_?identifier)?"? ?[:=] ?(?!(?:pulumi\.String\()?["'][^"'$]{0,300}["'](?! ?\+))"""
-    r"(?![\w.-]{1,100}[:/]|str(?:ing)?\b)\S"
-)
-"""An image that a program computes."""
-_PROGRAM_IGNORES = compile_lazily(r"(?i)ignore_?changes[^\]}]{0,300}(?:container|image|task_?def|template)")
-
-
-def note_program_image(folder: str, command: Command, context: JobContext) -> None:
-    """Note that a Pulumi program may deploy the image of its run, if it has a service with a computed image."""
-    if not any(job.publishes or job.possible_pushes for job in (*context.earlier_jobs.values(), context.actions)):
-        return
-    try:
-        names = list(filter(_PROGRAM.fullmatch, context.workspace.files(folder)))[:MAX_MODULE_FILES]
-        text = "\n".join(context.workspace.text(full_path(folder, name), {}) or "" for name in names)
-    except Unreadable:
-        return
-    if _PROGRAM_SERVICE.search(text) and _PROGRAM_IMAGE.search(text) and not _PROGRAM_IGNORES.search(text):
-        image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text="pulumi"), at=command.at)
-        context.actions.clues.setdefault(command.at, Clues()).images = [image]
+_DEFAULT = compile_lazily(r'(?m)^variable "(\w+)" \{\n(?:[ \t].*\n|\n){0,9}?[ \t]+default {0,40}= "([^"\n]+)"')
+_VARIABLE = compile_lazily(r"^(?:\$\{var\.(\w+)\}|var\.(\w+)$)")
 
 
 def find_module_images(module: Module, command: Command, context: JobContext) -> list[ImageSetting]:
@@ -71,7 +50,10 @@ def find_module_images(module: Module, command: Command, context: JobContext) ->
     if any(_IGNORED.search(text) and _SERVICE.search(text) for text in texts):  # another tool deploys the image
         return []
     settings = list(dict.fromkeys(pair for text in texts if _SERVICE.search(text) for pair in _IMAGE.findall(text)))
-    context.actions.module_images[command.at] = settings, module.find_waiting()
+    has_digest = bool(settings) and (names_digest(texts) or any(map(_RESOLVES.search, texts)))
+    context.actions.services[command.at] = Services(
+        _fill_defaults(settings, texts), module.find_waiting(), has_digest, any(map(_CONTAINERS.search, texts))
+    )
     if not has_pushed and not any(map(_BUILDS.search, texts)):
         return []
     # A variable after `:` can also contain a digest.
@@ -88,11 +70,20 @@ def find_module_images(module: Module, command: Command, context: JobContext) ->
             is_tag = _is_looked_up(digest, texts) if digest else is_own and tag and is_plain
             trace = Trace(kind="tag" if is_tag else "unknown", text=value)
             images.append(ImageSetting(key=key, form="reference", trace=trace, at=command.at))
-    context.actions.may_have_digest |= bool(images) and (names_digest(texts) or any(map(_RESOLVES.search, texts)))
+    context.actions.may_have_digest |= bool(images) and has_digest
     if images and not has_pushed:
         reason, hint = "the Terraform module may build and push an image", "Build and push the image in the pipeline."
         context.mark_unknown(("publishes",), reason, command.at, hint)
     return images
+
+
+def _fill_defaults(settings: list[tuple[str, str]], texts: list[str]) -> list[tuple[str, str]]:
+    """Replace each variable for the name of an image by its default, which shows the publisher."""
+    defaults = dict(pair for text in texts for pair in _DEFAULT.findall(text)) if settings else {}
+    return [
+        (key, _VARIABLE.sub(lambda match: defaults.get(match[1] or match[2], match[0]), value))
+        for key, value in settings
+    ]
 
 
 def _is_built_tag(image: str, tag: str, texts: Iterable[str]) -> bool:

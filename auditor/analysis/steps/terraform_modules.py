@@ -11,7 +11,8 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 400
-_FILE = compile_lazily(r"\.tf$|(?:container|task)[^.]{0,100}\.json$|\.json\.(?:tftpl|tmpl|tpl)$")
+_FILE = compile_lazily(r"\.tf$|terragrunt\.hcl$|(?:container|task)[^.]{0,100}\.json$|\.json\.(?:tftpl|tmpl|tpl)$")
+_ROOT = "${get_repo_root()}/"
 _EXAMPLE = compile_lazily(r"(?:^|/)(?:examples?|tests)/")
 _RESOURCE = compile_lazily(r"""(?m)^[ \t]*(?:resource\s+["\w]|removed\s*\{)|\bbackend[ \t]+"|\bcloud[ \t]*\{""")
 """With a stored state, a module without resources destroys the previous ones."""
@@ -104,17 +105,21 @@ def _read_folders(root: str, workspace: Workspace) -> Module:
     folders, is_complete, has_remote_modules = [root], True, False
     for folder in folders:  # the loop appends the called modules
         names = [name for name in workspace.files(folder) if _FILE.search(name) and not _EXAMPLE.search(name)]
-        is_complete &= any(name.endswith(".tf") and "/" not in name for name in names)
+        has_own_files = any(name.endswith(".tf") and "/" not in name for name in names)
         for path in (path for name in names if (path := join_path(folder, name)) not in texts):
             if max(len(texts), len(folders)) >= MAX_FILES:
                 return Module(list(texts.values()), is_complete=False)
             texts[path] = text = workspace.text(path, {}) or ""
-            for source in _SOURCE.findall(text)[:MAX_FILES] if _MODULE.search(text) else ():
-                if not source.startswith("."):
+            for source in _SOURCE.findall(text)[:MAX_FILES] if path.endswith(".hcl") or _MODULE.search(text) else ():
+                if not source.startswith((".", _ROOT)):
                     has_remote_modules = True
-                elif (called := join_path(path, f"../{source}")) not in folders:
+                    continue
+                has_own_files |= path == join_path(folder, "terragrunt.hcl")
+                called = join_path(".", source[len(_ROOT) :]) if _ROOT in source else join_path(path, f"../{source}")
+                if called not in folders:
                     is_file = workspace.path(called) and not workspace.folder(called)  # the source of an upload
                     folders += [] if is_file else [called]
+        is_complete &= has_own_files
     return Module(list(texts.values()), is_complete, has_remote_modules)
 
 

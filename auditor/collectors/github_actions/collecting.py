@@ -70,7 +70,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         others = analysis.repository.others
         yield from analysis.items
         yield from decide([job.signs for job in analysis.jobs], context.scope)
-        pushed = find_pushed_images([job.actions for job in jobs] for _, _, jobs in analysis.pipelines)
+        pushed = find_pushed_images((name, [job.actions for job in jobs]) for name, _, jobs in analysis.pipelines)
         for identity, pipeline, jobs in analysis.pipelines:
             yield from job_facts(jobs, pipeline, identity, analysis.repository, pushed)
     yield from others.assumed

@@ -17,6 +17,7 @@ from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.implied_images import add_pushed_images, builds_for_tests, disables_push, note_unread_pushes
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
+from auditor.analysis.steps.remaining_images import add_remaining_images
 from auditor.analysis.steps.repository_images import PushedImages, add_repository_images
 from auditor.analysis.steps.third_party_images import mark_third_party
 from auditor.collectors.github_actions import PRODUCT, undecided_starts
@@ -271,7 +272,9 @@ def job_facts(
         earlier = [other.actions for other in preceding[job.node.id]]
         note_unread_pushes(job.actions, earlier)
         add_pushed_images(job.actions, earlier)
-    add_repository_images([job.actions for job in jobs], pushed, identity.partition("#")[2])
+    upstream = [workflow.path.rpartition("/")[2] for event in pipeline.events for workflow in event.earlier]
+    add_repository_images([job.actions for job in jobs], pushed, identity.partition("#")[2], upstream)
+    add_remaining_images([job.actions for job in jobs], pushed, identity.partition("/")[0], scope)
     across_jobs.mark_package_deployments([job.actions for job in jobs], scope)
     for job in jobs:
         earlier = [other.actions for other in preceding[job.node.id]]

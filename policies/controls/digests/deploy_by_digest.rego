@@ -95,7 +95,7 @@ subjects contains id if some id, _ in data.lib.jobs.deploys
 
 subjects contains id if some id in data.lib.jobs.undecided.images
 
-subjects contains deployment.job if some deployment in _unclear
+subjects contains deployment.job if some deployment in (_unclear | _tasks)
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at, "absent": ["unread origins"], "fix": _show_digest,
@@ -202,6 +202,34 @@ _unclear contains {"job": id, "touch": touch} if {
 	data.lib.platforms.may_run_images(touch)
 	count(data.lib.deployed_images.pushed_before(id)) > 0
 }
+
+# The controls for releases assume that this request or unread script deploys the image of another pipeline.
+_unclear contains {"job": pair.job, "touch": pair.touch} if {
+	some pair in data.lib.deployed_images.unconnected
+	pair.absent == []
+	not data.lib.jobs.deploys[pair.job]
+	data.lib.platforms.may_run_images(pair.touch)
+	_is_hidden(pair.touch)
+}
+
+_is_hidden(touch) if {
+	touch.tool == "curl"
+} else if touch.waits == "unknown"
+
+_is_hidden(touch) if {
+	data.lib.platforms.is_unread(touch)
+	not touch.platform
+}
+
+# Changes that run an image once in production.
+_tasks contains {"job": id, "name": job.name, "touch": touch} if {
+	some id, job in data.lib.jobs.production
+	some touch in job.touches
+	[touch.verb, touch.platform] == ["change", "task"]
+	data.lib.jobs.on_production(touch)
+}
+
+_deployments contains task if some task in _tasks
 
 _first := concat(" ", [
 	"First, make the chart or manifest use the digest that this job sets.",

@@ -268,6 +268,10 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
 
         definition = arguments.last("--container-definitions") or arguments.last("--cli-input-json")
         context.actions.task_images = task_definitions.find_registered_images(definition, command, context)
+    if command.name == "aws" and words[:2] == ["ecs", "run-task"] and (images := context.actions.task_images):
+        from auditor.analysis.steps.task_definitions import note_task
+
+        note_task(images, images[0].at, context)
     if command.name == "heroku" and words[:1] == ["container:push"]:
         image = "/".join(["registry.heroku.com", arguments.last("-a", "--app") or "${HEROKU_APP}", *words[1:2]])
         record_build(context, image, ["latest"], command.at, pushes=True)
@@ -341,6 +345,10 @@ def _has_build(program: str, words: list[str], context: JobContext) -> bool:
     if (program, verb) == ("sam", "deploy"):
         names = options.parse(words, _SAM_TEMPLATE).all(*sorted(_SAM_TEMPLATE)) or ["template.yaml", "template.yml"]
         return any(_SAM_BUILD.search(context.read_text(name, {}) or "") for name in names)
+    if program == "sst":
+        from auditor.analysis.steps.commands import sst
+
+        return sst.builds_image(context)
     if program == "wrangler":
         names = [file] if file else ["wrangler.toml", "wrangler.jsonc", "wrangler.json"]
         return any(_WRANGLER_BUILD.search(context.read_text(name, {}) or "") for name in names)

@@ -153,9 +153,12 @@ def terraform(command: Command, context: JobContext) -> None:
     ):
         images = terraform_images.find_module_images(module, command, context)
         note_package(module, command.at, context)
-    if command.name == "pulumi" and {"up", "update"} & set(words[:1]) and not arguments.has("--target", "-t"):
-        program = options.parse(command.words[1:], frozenset({"-C", "--cwd"})).last("-C", "--cwd")
-        terraform_images.note_program_image(locate_file(program or ".", context) or ".", command, context)
+    if command.name == "pulumi" and {"up", "update"} & set(words[:1]):
+        from auditor.analysis.steps.pulumi_images import note_program_images
+
+        given = options.parse(command.words[1:], frozenset({"-C", "--cwd", "--target", "-t"}))
+        program = locate_file(given.last("-C", "--cwd") or ".", context) or "."
+        note_program_images(program, given.all("--target", "-t"), command.at, context)
     deploys = bool(images) and verb == "change"
     folder = f"{folder.removesuffix('.')}*" if command.name == "terragrunt" else folder
     if verb:

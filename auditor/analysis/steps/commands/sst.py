@@ -18,6 +18,7 @@ _SERVICE = compile_lazily(r"(?:\baws\.Service(?:\.v1)?|\.addService)\(")
 _HIDDEN_SERVICE = compile_lazily(r"""\bService\(|(?:from |import ?\(?)["'`][@~#](?!aws-|pulumi/|types/)""")
 """A service under another name, or an import from another package of the repository, which can contain one."""
 _RUNS_COMMANDS = compile_lazily(r"\b(?:local|remote)\.(?:Command|run)\b|\bdynamic\.Resource|child_process")
+_EXISTING_IMAGE = compile_lazily(r"\bimage(?:,|:\s{0,40}[^\s{])")
 _WAIT = compile_lazily(r"(?m)(?<![\w.])wait(?:ForSteadyState)?(?: ?: ?([^,}\n]+)|,)")
 
 
@@ -33,6 +34,12 @@ def find_waiting(context: JobContext) -> Literal["", "deployment", "unknown"]:
         return "unknown" if any(_HIDDEN_SERVICE.search(_SERVICE.sub("", text)) for text in texts) else "deployment"
     has_shared_setting = sum(len(_WAIT.findall(text)) for text in texts) > sum(map(len, values))
     return "" if {"false"} in values or (set() in values and not has_shared_setting) else "unknown"
+
+
+def builds_image(context: JobContext) -> bool:
+    """Return whether a service has no existing image, so that the deployment builds one. Raises Unreadable."""
+    services = (part for text in _read_application(context) for part in _SERVICE.split(_COMMENT.sub("", text))[1:])
+    return any(not _EXISTING_IMAGE.search(_cut_arguments(part)) for part in services)
 
 
 def select_passed_variables(names: set[str], context: JobContext) -> set[str]:

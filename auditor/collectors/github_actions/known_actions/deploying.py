@@ -96,6 +96,7 @@ def deploy_to_ecs(step: ActionStep) -> None:
         )
     if step.may_be_enabled("run-task"):
         record_change(step, "aws", verb="change", cluster=step.value("cluster", "default"))
+        task_definitions.note_task(images, step.at, step.context)
 
 
 def deploy_to_cloud_run(step: ActionStep) -> None:
@@ -311,10 +312,10 @@ def run_pulumi(step: ActionStep) -> None:
     verb = {"up": "change", "update": "change", "destroy": "change", "preview": "observe"}.get(step.value("command"))
     if verb or "$" in step.value("command"):
         record_change(step, "pulumi", verb=verb or "change", environment=step.value("stack-name").rpartition("/")[2])
-    if step.value("command") in {"up", "update"} and not step.value("target"):
-        from auditor.analysis.steps import terraform_images
+    if step.value("command") in {"up", "update"}:
+        from auditor.analysis.steps.pulumi_images import note_program_images
 
-        terraform_images.note_program_image(step.value("work-dir") or ".", step.command([], at=step.at), step.context)
+        note_program_images(step.value("work-dir") or ".", step.items("target"), step.at, step.context)
 
 
 ACTIONS = {

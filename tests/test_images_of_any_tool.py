@@ -1,0 +1,161 @@
+"""A production job that deploys an image has a result for the digest, whichever tool it uses."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.test_deployed_images import DIGEST, SIGNED, push
+from tests.test_ordinary_deployments import over_ssh, results
+from tests.test_production_jobs import job, step, write
+
+ECR = "123456789012.dkr.ecr.eu-west-1.amazonaws.com/shop"
+KEY = "AWS_SECRET_ACCESS_KEY"
+MANUAL = {"workflow_dispatch": {"inputs": {name: {} for name in ("image", "image_tag", "image-tag", "digest", "tag")}}}
+
+
+def write_files(root: Path, files: dict[str, str]) -> None:
+    for name, text in files.items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+
+
+def deploy(root: Path, *steps: dict, on: object = MANUAL) -> str | None:
+    write(root, {"deploy": job(*steps, environment="production")}, on)
+    return results(root, DIGEST).get("deploy")
+
+
+def service(image: str, rest: str = "") -> str:
+    return f'resource "google_cloud_run_v2_service" "shop" {{\n  image = {image}\n  {rest}\n}}\n'
+
+
+@pytest.mark.parametrize(
+    ("module", "expected"),
+    [
+        (service(f'"{ECR}:latest"'), "fail"),
+        (service(f'"{ECR}"'), "fail"),
+        (service(f'"{ECR}:1.4.0"'), "fail"),
+        (service('"${aws_ecr_repository.shop.repository_url}:${var.release}"'), "fail"),
+        (service(f'"{ECR}@${{var.digest}}"'), "unknown"),
+        (service(f'"{ECR}:${{var.release}}"', "# the release ends with a digest"), "unknown"),
+        (service("var.image"), "unknown"),
+        (service("var.image") + 'module "m" {\n  image = "grafana/grafana:11.0.0"\n}\n', None),
+        (service("var.image") + 'variable "image" {\n  default = "grafana/grafana:11"\n}\n', None),
+        (service('"nginx:1.27"'), None),
+        (service('"grafana/grafana:${var.release}"'), None),
+        (service('"${var.mirror}/grafana:${var.release}"'), None),
+        (service('"602401143452.dkr.ecr.eu-west-1.amazonaws.com/amazon/aws-for-fluent-bit:2"'), None),
+        (service(f'"{ECR}:latest"', "lifecycle { ignore_changes = [template] }"), None),
+        ('resource "google_compute_instance" "shop" {\n  image = var.image\n}\n', None),
+    ],
+)
+def test_terraform_deploys_a_first_party_image_that_no_workflow_pushes(tmp_path, module, expected):
+    write_files(tmp_path, {"main.tf": module})
+    assert deploy(tmp_path, step("terraform apply -auto-approve", KEY)) == expected
+
+
+@pytest.mark.parametrize(
+    ("source", "expected"),
+    [("../..//app", "fail"), ("${get_repo_root()}/app", "fail"), ("../..//network", None)],
+)
+def test_terragrunt_applies_the_module_in_its_source(tmp_path, source, expected):
+    files = {"app/main.tf": service(f'"{ECR}:latest"'), "network/main.tf": 'resource "aws_vpc" "main" {}\n'}
+    write_files(tmp_path, files | {"live/prod/terragrunt.hcl": f'terraform {{\n  source = "{source}"\n}}\n'})
+    assert deploy(tmp_path, step("cd live/prod\nterragrunt apply", KEY)) == expected
+
+
+FARGATE = 'new awsx.ecs.FargateService("shop", {\n  image: %s,\n});\n'
+
+
+@pytest.mark.parametrize(
+    ("files", "options", "expected"),
+    [
+        ({"index.ts": FARGATE % f'"{ECR}:latest"'}, "", "fail"),
+        ({"index.ts": FARGATE % f'"{ECR}:latest"'}, "--target urn:aws:ecs/service:Service::shop", "fail"),
+        ({"index.ts": FARGATE % f'"{ECR}:latest"'}, "--target urn:aws:s3/bucket:Bucket::shop", None),
+        ({"index.ts": FARGATE % '"nginx:1.27"'}, "", None),
+        ({"index.ts": FARGATE % "settings.image"}, "", "unknown"),
+        ({"index.ts": FARGATE % "settings.image", "Pulumi.prod.yaml": f"config:\n  shop:app: {ECR}:v1\n"}, "", "fail"),
+        ({"index.ts": FARGATE % "settings.digest", "Pulumi.prod.yaml": f"config:\n  a: {ECR}:v1\n"}, "", "unknown"),
+        ({"index.ts": 'new aws.s3.Bucket("images", {\n  image: name,\n});\n'}, "", None),
+    ],
+)
+def test_pulumi_deploys_the_image_in_its_program_or_configuration(tmp_path, files, options, expected):
+    write_files(tmp_path, files)
+    assert deploy(tmp_path, step(f"pulumi up --yes {options}", KEY)) == expected
+
+
+@pytest.mark.parametrize(
+    ("command", "name", "text", "expected"),
+    [
+        ("pulumi up", "index.ts", 'const app = new awsx.ecr.Image("a", {});\n' + FARGATE % "app.imageUri", "fail"),
+        ("pulumi up", "__main__.py", 'app = docker_build.Image("a")\ngcp.cloudrunv2.Service(image=app.ref)', "fail"),
+        ("pulumi up", "index.ts", '// new awsx.ecr.Image("a", {});\n' + FARGATE % '"nginx:1"', None),
+        ("npx sst deploy", "sst.config.ts", 'new sst.aws.Service("a", { cluster });', "fail"),
+        ("npx sst deploy", "sst.config.ts", 'cluster.addService("a", { image: { context: "api" } });', "fail"),
+        ("npx sst deploy", "sst.config.ts", 'new sst.aws.Service("a", { image: "nginx:1" });', None),
+        ("npx sst deploy", "sst.config.ts", 'new sst.aws.Function("a", {});', None),
+    ],
+)
+def test_an_image_that_infrastructure_code_builds_has_no_signature(tmp_path, command, name, text, expected):
+    write_files(tmp_path, {name: text})
+    deploy(tmp_path, step(command, KEY))
+    assert results(tmp_path, SIGNED).get("deploy") == expected
+
+
+@pytest.mark.parametrize(
+    ("deployment", "expected"),
+    [
+        (over_ssh("./deploy.sh ${{ inputs.image_tag }}"), "fail"),
+        (over_ssh("./deploy.sh ${{ inputs.image }}"), None),
+        (over_ssh("./deploy.sh ${{ inputs.image_tag }} ${{ inputs.digest }}"), "unknown"),
+        (over_ssh("./deploy.sh ${{ inputs.tag }}"), None),
+        (step("cdk deploy -c tag=${{ inputs.image-tag }}", KEY), "fail"),
+        (step("cdk deploy -c imageTag=${{ github.sha }}", KEY), "fail"),
+        (step("cdk deploy -c ami=${{ inputs.image_id }} -c logo=$IMAGE_URL -c base=$BASE_IMAGE_TAG", KEY), None),
+        (step("sam deploy --parameter-overrides ImageTag=${{ github.sha }}", KEY), "fail"),
+        (step("zork deploy", env={"DOCKER_TAG": "${{ github.sha }}", KEY: "${{ secrets.ZORK_KEY }}"}), "fail"),
+        (step("vercel deploy --prod --env IMAGE_TAG=1", "VERCEL_TOKEN"), None),
+        (step("terraform apply -var image_tag=${{ github.sha }}", KEY), "fail"),
+    ],
+)
+def test_a_deployment_that_receives_an_image_deploys_it(tmp_path, deployment, expected):
+    assert deploy(tmp_path, deployment) == expected
+
+
+HOOK = step('curl -X POST "${{ secrets.DEPLOY_HOOK }}"', "")
+AFTER_BUILD = {"workflow_run": {"workflows": [".github/workflows/build.yml"], "types": ["completed"]}}
+
+
+@pytest.mark.parametrize(
+    ("deployment", "on", "expected"),
+    [
+        (HOOK, AFTER_BUILD, "fail"),
+        (over_ssh("./deploy.sh"), AFTER_BUILD, "fail"),
+        (HOOK, {"push": {"branches": ["main"]}}, "unknown"),
+        (over_ssh("./deploy.sh"), {"push": {"branches": ["main"]}}, "unknown"),
+        (over_ssh("./deploy.sh ${{ inputs.image }}"), MANUAL, "unknown"),
+        (step("vercel deploy --prod", "VERCEL_TOKEN"), AFTER_BUILD, None),
+        (over_ssh("git pull\nsudo systemctl restart shop"), {"push": {"branches": ["main"]}}, None),
+    ],
+)
+def test_a_deployment_can_pull_the_image_of_another_workflow(tmp_path, deployment, on, expected):
+    write(tmp_path, {"build": job(push("latest"))}, file="build")
+    assert deploy(tmp_path, deployment, on=on) == expected
+
+
+@pytest.mark.parametrize(
+    ("image", "runs", "expected"),
+    [(f"{ECR}:v1", True, "fail"), ("postgres:17", True, None), (f"{ECR}:v1", False, None)],
+)
+def test_an_ecs_task_runs_the_image_that_its_job_registers(tmp_path, image, runs, expected):
+    write_files(tmp_path, {"task.json": f'{{"containerDefinitions": [{{"image": "{image}"}}]}}'})
+    register = "aws ecs register-task-definition --cli-input-json file://task.json\n"
+    assert deploy(tmp_path, step(register + "aws ecs run-task --task-definition shop" * runs, KEY)) == expected
+
+
+@pytest.mark.parametrize(("key", "expected"), [("build-dockerfile", "fail"), ("job-file", None)])
+def test_a_deployment_action_builds_its_dockerfile(tmp_path, key, expected):
+    deploy(tmp_path, step("someone/nomad-deploy@v1", **{"with": {key: "Dockerfile"}}))
+    assert results(tmp_path, SIGNED).get("deploy") == expected
