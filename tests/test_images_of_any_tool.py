@@ -159,3 +159,60 @@ def test_an_ecs_task_runs_the_image_that_its_job_registers(tmp_path, image, runs
 def test_a_deployment_action_builds_its_dockerfile(tmp_path, key, expected):
     deploy(tmp_path, step("someone/nomad-deploy@v1", **{"with": {key: "Dockerfile"}}))
     assert results(tmp_path, SIGNED).get("deploy") == expected
+
+
+BUILDS = "await $`docker login -u a`;\nawait $`docker buildx build --push -t a/b .`;\n"
+
+
+@pytest.mark.parametrize(
+    ("command", "name", "text", "expected"),
+    [
+        ("bun run ci/deploy", "ci/deploy/index.ts", BUILDS, "fail"),
+        ("node ci/deploy", "ci/deploy.js", BUILDS, "fail"),
+        ("npx tsx ci/deploy/", "ci/deploy/index.ts", BUILDS, "fail"),
+        ("npx zx deploy.mjs", "deploy.mjs", BUILDS, "fail"),
+        ("node deploy.js", "deploy.js", 'execa("docker", ["login"]);\nexeca("docker", ["build", "--push"]);', "fail"),
+        ("bun run ci/deploy", "ci/other/index.ts", BUILDS, None),
+        ("bun run ci/deploy", "ci/deploy/index.ts", "await $`docker build .`;\nawait $`git push`;", None),
+    ],
+)
+def test_a_script_in_javascript_pushes_an_image(tmp_path, command, name, text, expected):
+    write_files(tmp_path, {name: text})
+    deploy(tmp_path, step(command, KEY))
+    assert results(tmp_path, SIGNED).get("deploy") == expected
+
+
+@pytest.mark.parametrize(
+    ("file", "expected"),
+    [
+        ("e2e-tests.yml", "fail"),
+        ("run-playwright.yml", "fail"),
+        ("validate-contributors.yml", "fail"),
+        ("cla.yml", "fail"),
+        ("e2e-and-security.yml", "unknown"),
+        ("ci.yml", "unknown"),
+        ("classes.yml", "unknown"),
+    ],
+)
+def test_an_unread_workflow_with_another_purpose_is_no_scan(tmp_path, file, expected):
+    call = {"uses": f"someone/workflows/.github/workflows/{file}@main", "secrets": "inherit"}
+    write(
+        tmp_path, {"check": job(step("npx eslint . && npx jest && docker build .", "")), "more": call}, "pull_request"
+    )
+    assert list(results(tmp_path, "pipelines.pr_validates").values()) == [expected]
+
+
+@pytest.mark.parametrize(("changed", "expected"), [("ingress.annotations", "fail"), ("image", "unknown")])
+def test_a_change_of_annotations_does_not_hide_the_tag_of_a_chart(tmp_path, changed, expected):
+    image = '"{{ .Values.image.repository }}:{{ .Values.image.tag }}"'
+    pod = "\n      containers:\n      - name: app\n        image: " + image
+    files = {
+        "Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+        "values.yaml": f"image: {{repository: {ECR}}}\n",
+        "templates/a.yaml": f'{{{{- $_ := set .Values.{changed} "tag" .Values.other }}}}\n',
+        "templates/b.yaml": "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: shop\n"
+        f"spec:\n  template:\n    spec:{pod}\n",
+    }
+    write_files(tmp_path / "shop", files)
+    deploy(tmp_path, step("helm upgrade shop ./shop -n production --reuse-values --set image.tag=$TAG", "KUBECONFIG"))
+    assert results(tmp_path, "digests.chart_renders_digest") == {"shop": expected}

@@ -267,3 +267,27 @@ test_the_build_for_another_stage_is_no_possible_release if {
 	found := data.lib.deployed_images.images with input as doc
 	{image.job | some image in found} == {"o/r#build/prod"}
 }
+
+_digest_messages(touch, starts) := {failure.message | some failure in found} if {
+	jobs := {
+		"o/r#build/job": _job("o/r#build", {"builds": [_build("r/a", "latest")]}),
+		"o/r#ship/job": _job("o/r#ship", {"touches": [object.union(_deploy("prod", "", ""), touch)]}),
+	}
+	doc := object.union(_document(jobs), {"pipeline": {"o/r#ship": {"starts": starts}}})
+	found := data.controls.digests.deploy_by_digest.failures with input as doc
+}
+
+test_a_hidden_deployment_of_the_same_event_may_run_the_image if {
+	push := [{"cause": "push"}]
+	hook := {"tool": "curl", "platform": "other", "images": []}
+	count(_digest_messages(hook, push)) == 1
+	count(_digest_messages(hook, [{"cause": "manual"}])) == 0
+	count(_digest_messages(object.union(hook, {"tool": "ssh", "waits": "unknown"}), push)) == 1
+	count(_digest_messages(object.union(hook, {"tool": "ssh", "waits": ""}), push)) == 0
+	count(_digest_messages({"tool": "zork", "unread": true, "images": []}, push)) == 1
+}
+
+test_a_task_runs_its_image_by_tag if {
+	count(_digest_messages({"tool": "aws", "verb": "change", "platform": "task"}, [])) == 1
+	count(_digest_messages({"tool": "aws", "verb": "change"}, [])) == 0
+}

@@ -11,3 +11,6 @@ own_containers[id] := containers if {
 	containers := [container | some container in workload.containers; container.own == true]
 	count(containers) > 0
 }
+
+# The name of an object for messages.  Helm uses `release-name` if the name of the release is unknown.
+shown(name) := replace(name, "release-name", "RELEASE")

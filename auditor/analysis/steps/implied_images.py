@@ -42,6 +42,7 @@ _GITHUB_CLIENT = compile_lazily(r"\bgh (?:api|release|secret|variable|workflow) 
 _LITERAL_IMAGE = compile_lazily(r"[\w.-]+/[\w./-]+:[\w.-]+")
 _OWN_MODULE = compile_lazily(r"""(?:from |require\()["']?\.|require_relative""")
 _IMAGE_TOOL = compile_lazily(r"buildah|docker(?!file|ignore)|nerdctl|podman")
+_LOGIN = compile_lazily(r"""(?:docker|podman)["', \[]{1,6}login\b""")
 _PUSH = compile_lazily(r"""(?<!git)[ "'-]push\b|images?\.push\(""")
 _BUILD = compile_lazily(r"""[ "'-]build\b|images?\.build\(""")
 _PARSED = compile_lazily(r"\.(?:[cm]?[jt]s|py)$")
@@ -286,8 +287,8 @@ def _can_send_values(actions: Actions) -> bool:
 
 
 def note_script_images(command: Command, context: JobContext) -> None:
-    """Note whether a script in another language may push an image after a registry login, and whether it refers to a
-    digest after the run has pushed one."""
+    """Note whether a script in another language may push an image after a registry login, also its own, and whether it
+    refers to a digest after the run has pushed one."""
     actions, name = context.actions, next(filter(SCRIPT.fullmatch, command.words[:4]), "")
     if not name:
         return
@@ -295,12 +296,14 @@ def note_script_images(command: Command, context: JobContext) -> None:
         map(REGISTRY.search, context.secrets)
     )
     has_pushed = any(job.publishes or job.possible_pushes for job in (*context.earlier_jobs.values(), actions))
+    may_log_in = has_login or bool(context.secrets - {"GITHUB_TOKEN"}) or bool(context.identity_tokens)
     try:
-        text = (context.read_text(name, command.files) or "") if has_login or has_pushed else ""
+        text = (context.read_text(name, command.files) or "") if may_log_in or has_pushed else ""
     except Unreadable:
-        actions.may_have_digest = True
+        actions.may_have_digest |= has_login or has_pushed
         actions.possible_pushes += [command.at] if has_login else []
         return
+    has_login = has_login or (may_log_in and _LOGIN.search(text) is not None)
     program = None
     if has_login and _PARSED.search(name):
         from auditor.analysis.steps.commands.script_summaries import read_program

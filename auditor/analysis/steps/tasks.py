@@ -23,12 +23,23 @@ _RUNS_SCRIPT = compile_lazily(
     r"(?:(?:python[\d.]*|node|tsx|ts-node(?:-esm)?|bun|deno)(?: (?:run|-[AuB]|-r dotenv/config|--(?:allow|env-file|experimental-strip)\S*))* )?"
     r"(?!-)([\w./-]+\.(?:py|[cm]?[jt]s))(?: |$)"
 )
+_RUNS_MODULE = compile_lazily(r"(?:node|tsx|ts-node|bun(?: run)?) (?!-)([\w.-]+/[\w./-]*)(?: |$)")
 
 
 def find_script_path(command: Command) -> str:
     """Return the script in Python, JavaScript or TypeScript that a command runs without loading other code, or ""."""
     match = _RUNS_SCRIPT.match(" ".join(command.words[:8]))
     return match[1] if match else ""
+
+
+def resolve_entry_point(command: Command, context: JobContext) -> Command:
+    """Return a command of Node.js, Bun or tsx with the file that a folder or a path without a suffix stands for."""
+    match = _RUNS_MODULE.match(" ".join(command.words[:4]))
+    if match is None or match[1] not in command.words or find_script_path(command):
+        return command
+    paths = (match[1].rstrip("/") + stem + suffix for stem in ("", "/index") for suffix in (".ts", ".js"))
+    path = next((each for each in paths if context.workspace.path(context.resolve_path(each))), match[1])
+    return replace(command, words=[path if word == match[1] else word for word in command.words])
 
 
 def interpret_commands(commands: Sequence[Command], context: JobContext, interpret: Callable[[Command], None]) -> None:

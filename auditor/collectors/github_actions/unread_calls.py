@@ -61,6 +61,11 @@ _TARGET_INPUT = compile_lazily(r"(?i)(?:app|application|cluster|namespace|servic
 _IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
 _TEXT_CHECK = compile_lazily(
     r"(?i)(?<![a-z])titles?(?![a-z])|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
+    r"|(?<![a-z])(?:cla|dco|contributors?|spell(?:ing|check)?|branch[_-]name)(?![a-z])"
+)
+_SERVICE_TEST = compile_lazily(
+    r"(?i)(?:(?:_|call|reusable|run|shared)[_-]?)?(?:(?:acceptance|cypress|e2e|end-to-end|lighthouse|playwright|smoke)"
+    r"[_-]?){1,2}(?:test(?:s|ing)?)?\.ya?ml"
 )
 _LINTER = compile_lazily(
     r"(?i)(?:reusable.)?(?:(?:action|es|hado|yaml)lint|flake8|mypy|prettier|rubocop|ruff|shellcheck)\.ya?ml"
@@ -124,16 +129,17 @@ def _may_release(file_name: str, node: JobNode, job: JobSigns) -> bool:
 
 
 def _has_known_purpose(file_name: str, job: JobSigns) -> bool:
-    """Return whether a workflow only checks texts, or is named after an operation such as a deployment and not after a
-    check. The controls still treat it as a possible linter."""
+    """Return whether a workflow only checks texts, tests a running service, or is named after an operation such as a
+    deployment and not after a check. The controls still treat it as a possible linter or test."""
     names = " ".join([file_name, *job.names, *job.context.secrets])
     may_check = _CODE_CHECK.search(names) or _WHOLE_PIPELINE.search(names) or suggests_scan(names)
-    return bool(_OPERATION.search(file_name) and not may_check) or _checks_text(file_name)
+    tests_service = _SERVICE_TEST.fullmatch(file_name) and not suggests_scan(names)
+    return bool((_OPERATION.search(file_name) and not may_check) or tests_service) or _checks_text(file_name)
 
 
 def _checks_text(file_name: str) -> bool:
-    """Return whether a workflow is named after one linter, documentation, titles or commit messages, and not after other
-    checks."""
+    """Return whether a workflow is named after one linter, documentation, titles, commit messages or contributors, and
+    not after other checks."""
     is_named = _TEXT_CHECK.search(file_name) or _LINTER.fullmatch(file_name) or names_documentation_site(file_name)
     return bool(is_named) and not _CODE_CHECK.search(file_name)
 

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from os.path import relpath
 from pathlib import Path
 
+from auditor.analysis.production.first_party import official_images
 from auditor.analysis.production.names import ends_with_other_environment, names_production
 from auditor.collectors.helm.gitops import CHART_FILE, EXTERNAL_FILE, Delivery, find_override_settings
 from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF
@@ -145,11 +146,12 @@ def find_production_values(chart: Path, root: Path) -> list[Path]:
     return files
 
 
-def has_value(key: str, values_files: Iterable[Path]) -> bool:
-    """Return whether the last of these files with a key, such as `image.repository`, gives it a value."""
+def has_own_image(key: str, values_files: Iterable[Path]) -> bool:
+    """Return whether the last of these files with a key, such as `image.repository`, gives it a value. An official image
+    is a placeholder, such as `nginx` from `helm create`."""
     found = [document.get(*key.split(".")) for file in values_files for document in _parse_file(file)[:1]]
     last = next((node for node in reversed(found) if node is not None), None)
-    return last is not None and not last.is_null and bool(last.text)
+    return last is not None and not last.is_null and bool(last.text) and last.text not in official_images()
 
 
 def _find_values_files(folder: Path) -> Iterator[Path]:

@@ -22,6 +22,8 @@ INDENTED = f"{UNKNOWN}\2"
 """Marks unknown text whose lines are all indented, so that it cannot start another object."""
 MAX_STEPS = 300_000
 MAX_DEPTH = 40
+_SETS_METADATA = compile_lazily(r"^\s*set \$?\.Values(?:\.\w+){1,9}\.(?:annotations|labels) ")
+"""A change that selects neither objects nor images. The Ingress of `helm create` has one."""
 _CHANGES_MAPPING = compile_lazily(
     r"(?<![\w.$\"-])(?:set|unset|merge|mergeOverwrite|mustMerge\w*)\s(?!\s*(?:\(?dict\b|\((?:deepCopy|mustDeepCopy)\b))"
 )
@@ -136,7 +138,7 @@ class Renderer:
         if keyword == "define":
             return
         self._steps += 1
-        self.changes_mappings |= _CHANGES_MAPPING.search(expression) is not None
+        self.changes_mappings |= _CHANGES_MAPPING.search(_SETS_METADATA.sub("", expression)) is not None
         is_opaque = keyword == "block" or _CHECKSUM.search(expression)
         value = UNKNOWN if is_opaque else functions.evaluate(expression, variables)
         self._steps += len(value) // 100 if isinstance(value, str) else 0

@@ -61,9 +61,9 @@ failures contains {
 	is_array(chart.containers)
 	some container in chart.containers
 	container.digest == ""
-	message := sprintf("Container `%v` in %v uses `%v` without a digest.", [
+	message := sprintf("Container `%v` in %v uses %v without a digest.", [
 		container.container,
-		container.object,
+		data.lib.workloads.shown(container.object),
 		_shown(chart, container),
 	])
 }
@@ -79,13 +79,13 @@ failures contains {"subject": id, "message": message, "at": chart.at, "absent": 
 	message := sprintf("No container uses the digest that deployments set in `%v`.", [chart.digest_value])
 }
 
-_shown(chart, container) := regex.replace(container.image, `:[^:/@]*$`, "") if {
+# `IMAGE` stands for a name that the deployment sets.
+_shown(chart, container) := "an image" if {
+	regex.match(`(^|/)IMAGE(:|$)`, container.image)
+} else := sprintf("`%v`", [regex.replace(container.image, `:[^:/@]*$`, "")]) if {
 	_has_placeholder(chart, container)
-}
+} else := sprintf("`%v`", [container.image])
 
-_shown(chart, container) := container.image if not _has_placeholder(chart, container)
-
-# A tag in the default values can be a placeholder that production never uses.
 _has_placeholder(chart, _) if object.get(chart, "values", []) == []
 
 # A chart is rendered with this tag if a deployment sets the tag with a variable.
@@ -108,6 +108,7 @@ _example(chart, container) := sprintf("image: %v@FILL_IN_DIGEST", [container.ima
 	some other in chart.containers
 	other.digest == chart.given_digest
 	_name(other) != _name(container)
+	_shown(chart, container) != "an image"
 }
 
 _name(container) := split(split(container.image, "@")[0], ":")[0]

@@ -136,3 +136,11 @@ test_fail_fix_of_another_image_is_its_own_digest if {
 	some failure in data.controls.digests.chart_renders_digest.failures with input as doc
 	contains(failure.example, "image: ghcr.io/my-org/proxy:v2@FILL_IN_DIGEST")
 }
+
+test_fail_placeholders_are_not_shown_as_names if {
+	app := object.union(_container(""), {"image": "IMAGE:1.0.0", "object": "Deployment/release-name-app"})
+	doc := _with_fact("chart", "o/r/charts/my-app", {"containers": [_container(_digest), app]})
+	some failure in data.controls.digests.chart_renders_digest.failures with input as doc
+	endswith(failure.message, "in Deployment/RELEASE-app uses an image without a digest.")
+	failure.example == ""
+}

@@ -27,9 +27,10 @@
 #     handles a digest. The result is unknown if names indicate infrastructure, such as monitoring or a proxy.
 #   - The control fails if an unknown deployment command receives a tag in `--image` or `--image-tag`.
 #   - `auditor` assumes that platforms pull tags if a job only pushes, or all pushed tags are mutable.
-#   - `terraform apply` also deploys if a service of its module runs an image that another workflow pushes.
-#   - The result is unknown if a Terraform module builds an image. It is also unknown if `pulumi up`
-#     follows a push, and the program computes the image of a service.
+#   - Terraform, Pulumi and ECS tasks also deploy if their code has a first-party image. So does any command
+#     that receives a value such as `IMAGE_TAG`, or follows the workflow that pushes.
+#   - The result is unknown if a Terraform module builds an image, or if another workflow pushes an image for
+#     the event that starts a deploy hook or an unread script.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

@@ -81,7 +81,9 @@ failures contains {"subject": deployed.job, "message": message, "at": object.at,
 	some object in input.chart[id].objects
 	object.kind == "Deployment"
 	object.driven == false
-	message := sprintf("The chart renders Deployment `%v`, which no Rollout or Canary manages.", [object.name])
+	message := sprintf("The chart renders Deployment `%v`, which no Rollout or Canary manages.", [
+		data.lib.workloads.shown(object.name),
+	])
 }
 
 failures contains {

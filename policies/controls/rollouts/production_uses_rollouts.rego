@@ -66,7 +66,9 @@ failures contains {
 } if {
 	some id, object in _deployments
 	object.rolled_out == "at_once"
-	message := sprintf("No Rollout or Canary manages Deployment `%v`.", [object.name])
+	message := sprintf("No Rollout or Canary manages Deployment `%v`.", [
+		data.lib.workloads.shown(object.name),
+	])
 }
 
 _fix := concat(" ", [

@@ -56,6 +56,11 @@ def test_values_that_a_workflow_determines_when_it_runs(tmp_path: Path, command:
     assert str(entry["values"]).startswith(f"['{UNREAD}deploy.yaml")
 
 
+def test_a_deployment_script_needs_no_suffix(tmp_path: Path) -> None:
+    script = "helm upgrade -i shop charts/shop --set image.tag=$TAG"
+    assert found(tmp_path, {"bin/deploy": script}) == [{"set": {"image.tag": "1.0.0"}, "release": "shop"}]
+
+
 @pytest.mark.parametrize(
     "text",
     [

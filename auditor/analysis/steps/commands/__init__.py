@@ -316,8 +316,9 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         if (waits := sst.find_waiting(context)) != "deployment":
             context.actions.clues.setdefault(command.at, Clues()).waits = waits
     if name in _INTERPRETERS or name not in HARMLESS:
-        note_script_images(command, context)
-        _note_script_waiting(command, context)
+        resolved = tasks.resolve_entry_point(command, context)
+        note_script_images(resolved, context)
+        _note_script_waiting(resolved, context)
     script = "".join(command.words[1:2]) if name in _INTERPRETERS else command.words[0]
     if "/" in script or (name in _INTERPRETERS and "." in script):
         checks.record_named_checks(script.rpartition("/")[2], command, context, since=len(context.actions.checks))
