@@ -25,6 +25,7 @@ TAG_SOURCE = "source of "
 """Prefix of the keys in `Actions.current` for the source of `docker tag`."""
 UNNAMED_IMAGE = "${image}"
 """The name of a pushed image that the files do not contain."""
+_LITERAL_TAG = compile_lazily(r"[A-Za-z0-9][\w.-]*")
 _STORED = compile_lazily(r"\$\{\{ *(?:secrets|vars)\.\w+ *\}\}")
 """A reference that is the same in every run, so that each push moves its tag."""
 _LOCAL_REGISTRY = compile_lazily(r"(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\])(?::[^/]*)?/")
@@ -153,10 +154,14 @@ def record_publication(
 
 
 def _resolve_tag(publication: Publish, tag: str, context: JobContext) -> list[Publish]:
-    """Add the tag `latest` if a reference can have this value. The reference remains, because deployments use it."""
+    """Add each literal tag that a reference can have. The reference remains, because deployments use it."""
     values = list_tag_values(tag, context)
-    if "latest" in values:
-        return [publication, msgspec.structs.replace(publication, tag="latest", tag_kind="moving")]
+    words = [value for value in values if _LITERAL_TAG.fullmatch(value)]
+    if "latest" in words or len(words) == len(values):
+        literal = (
+            msgspec.structs.replace(publication, tag=word, tag_kind=tags.tag_kind(word, context)) for word in words
+        )
+        return [publication, *literal]
     is_open = publication.tag_kind != "release" and any(is_unresolved(value, context) for value in values)
     return [msgspec.structs.replace(publication, unresolved=True) if is_open else publication]
 

@@ -35,7 +35,6 @@ _LOWER_CASE = compile_lazily(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?
 # Commands that may run only under a condition.
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
-_OUTPUT_AS_TAG = compile_lazily(r"(?m)(?:^|(?<=,))([^,\n]{1,300}:)(\$\{\{ steps\.[^{}]+ \}\})(?= *(?:,|$))")
 _WORD = compile_lazily(r"[A-Za-z0-9][A-Za-z0-9_.-]*")
 _RESULT = compile_lazily(r"(?:&&|\|\||\{\{)\s*([\w./-]+)\s*(?=\|\||\}\})")
 """A value of a context that can be the result of an expression."""
@@ -105,18 +104,6 @@ class StepValues(Struct):
         match = None if self.may_be_replaced else _VARIABLE.fullmatch(text.strip())
         values = [_name_commit_in_tag(value) for value in self.written.get(match[1], ())] if match else []
         return values if all(self._has_images(value) or not _SHELL_VALUE.search(value) for value in values) else []
-
-    def expand_tags(self, tags: str, lookup: Lookup) -> str:
-        """Return a list of images with one item for each literal tag that a script can have written to an output.
-        `latest` is left to `list_tag_values`, which considers whether any run selects it."""
-
-        def expand(match: re.Match[str]) -> str:
-            values = lookup.list_output_texts(match[2])
-            if not values or not all(map(_WORD.fullmatch, values)):
-                return match[0]
-            return ",".join(match[0] if value == "latest" else match[1] + value for value in values)
-
-        return _OUTPUT_AS_TAG.sub(expand, tags) if ":${{ steps." in tags else tags
 
     def record_tags(self, step: Actions, state: State) -> None:
         """Add the tags and images in the outputs of the last script to the record of its step."""

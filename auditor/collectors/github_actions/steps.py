@@ -383,8 +383,6 @@ class StepReader(Struct, kw_only=True):
         if "format(" in tags or "&&" in tags:
             tags = lookup.fill(expand_format_calls(move_conditions_to_tags(tags)))
             inputs["tags"] = replace(inputs["tags"], text=tags)
-        if (expanded := self.values.expand_tags(tags, lookup)) != tags:
-            tags, inputs["tags"] = expanded, replace(inputs["tags"], text=expanded)
         if tags and (alternatives := lookup.list_output_texts(tags) or self.values.list_written(tags)):
             inputs["tags"] = replace(inputs["tags"], text=",".join(alternatives))  # each of them can be published
         elif passed := find_passed_tags(tags, self.context):
