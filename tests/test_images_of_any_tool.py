@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
@@ -172,6 +173,7 @@ BUILDS = "await $`docker login -u a`;\nawait $`docker buildx build --push -t a/b
         ("npx tsx ci/deploy/", "ci/deploy/index.ts", BUILDS, "fail"),
         ("npx zx deploy.mjs", "deploy.mjs", BUILDS, "fail"),
         ("node deploy.js", "deploy.js", 'execa("docker", ["login"]);\nexeca("docker", ["build", "--push"]);', "fail"),
+        ("bun run ci/deploy --push=false", "ci/deploy/index.ts", BUILDS, None),
         ("bun run ci/deploy", "ci/other/index.ts", BUILDS, None),
         ("bun run ci/deploy", "ci/deploy/index.ts", "await $`docker build .`;\nawait $`git push`;", None),
     ],
@@ -216,3 +218,11 @@ def test_a_change_of_annotations_does_not_hide_the_tag_of_a_chart(tmp_path, chan
     write_files(tmp_path / "shop", files)
     deploy(tmp_path, step("helm upgrade shop ./shop -n production --reuse-values --set image.tag=$TAG", "KUBECONFIG"))
     assert results(tmp_path, "digests.chart_renders_digest") == {"shop": expected}
+
+
+def test_pulumi_deploys_the_image_that_a_gocdnext_pipeline_pushes(tmp_path):
+    script = [f"docker build -t {ECR}:1 .", f"docker push {ECR}:1", "pulumi up --stack production"]
+    jobs = {"deploy": {"stage": "last", "image": "alpine", "secrets": [KEY], "script": script}}
+    pipeline = {"name": "main", "when": {"event": ["push"]}, "stages": ["last"], "jobs": jobs}
+    write_files(tmp_path, {".gocdnext/main.yaml": json.dumps(pipeline), "index.ts": FARGATE % "settings.image"})
+    assert results(tmp_path, DIGEST) == {"deploy": "fail"}

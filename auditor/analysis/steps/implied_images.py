@@ -50,6 +50,7 @@ _SUPPLY_CHAIN = compile_lazily(
     r"(?i)attest|cosign|digest|grype|provenance|sbom|snyk|trivy|(?<![a-z])(?:scan|sign(?!al))"
 )
 _NO_PUSH = compile_lazily(r"--(?:build-only|dry-?run|no-push|skip-push)")
+_DISABLED_PUSH = compile_lazily(r"--(?:docker-|image-)?(?:publish|push|upload)=false")
 _STATIC_SITE = compile_lazily(r"(?<![a-z])(?:assets|cdn|docs|frontend|pages|s3|static|storybook|website)(?![a-z])")
 _ONLY_PULLS = compile_lazily(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
 _PULLING_COMMANDS = frozenset(
@@ -310,7 +311,8 @@ def note_script_images(command: Command, context: JobContext) -> None:
 
         program = read_program(name, command, context)
     whole = "\n".join(program or [text])
-    if has_login and _IMAGE_TOOL.search(whole) and _PUSH.search(whole):
+    is_disabled = any(map(_DISABLED_PUSH.fullmatch, command.words))
+    if has_login and not is_disabled and _IMAGE_TOOL.search(whole) and _PUSH.search(whole):
         actions.possible_pushes.append(command.at)
         if not _SUPPLY_CHAIN.search(whole) and not any(map(_NO_PUSH.match, command.words)):
             _record_script_push(command, context, builds=program is not None and _BUILD.search(whole) is not None)

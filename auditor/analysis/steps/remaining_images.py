@@ -39,7 +39,7 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
     shown = [touch for touch in touches if touch.verb == "deploy" and (touch.images or touch.builds_image)]
     if not touches or any(on_production(touch, scope) for touch in shown):
         return
-    has_digest = pushed.has_digest or any(run_has_digest(job, ()) or may_look_up_digest(job) for job in jobs)
+    has_digest = any(run_has_digest(job, ()) or may_look_up_digest(job) for job in jobs)
     names = {each.image.rpartition("/")[2] for each in pushed.publishes}
     for job in jobs:
         for index, touch in enumerate(job.touches):
@@ -48,7 +48,7 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
             if touch.verb == "change" and (services := job.services.get(touch.at)):
                 settings = _select_own_images(services, names, owner, scope)
                 is_pinned = has_digest or services.has_digest
-                images = [_describe(*each, touch, job, has_digest=is_pinned) for each in settings]
+                images = [_describe(*each, touch, job, pushed, has_digest=is_pinned) for each in settings]
                 job.touches[index] = _with_services(touch, images, services)
             elif images := list(_list_received_images(touch, job, has_push=bool(names), has_digest=has_digest))[:1]:
                 is_change = touch.verb == "change"
@@ -91,12 +91,15 @@ def _is_own(reference: str, pushed: set[str], owner: str, scope: Scope) -> bool:
     return bool(_OWN_REGISTRY.search(image)) or ("/" in image and bool(is_first_party(image, owner)))
 
 
-def _describe(key: str, value: str, touch: Touch, job: Actions, *, has_digest: bool) -> ImageSetting:
+def _describe(
+    key: str, value: str, touch: Touch, job: Actions, pushed: PushedImages, *, has_digest: bool
+) -> ImageSetting:
     """Return the setting for an image in code. A variable for the whole reference has a tag if the run pushes one."""
     image, tag, digest = split(value)
     is_whole = not tag and _VARIABLE.search(image.rpartition("/")[2]) is not None
-    is_overridden = touch.tool == "pulumi"  # its configuration can replace each value
-    may_be_pinned = has_digest and (is_whole or "$" in tag or is_overridden)
+    is_variable = is_whole or "$" in tag
+    # The configuration of Pulumi can replace each value.
+    may_be_pinned = (has_digest or pushed.has_digest) if is_variable else has_digest and touch.tool == "pulumi"
     is_unknown = bool(digest) or may_be_pinned or (is_whole and not job.follows_push)
     trace = Trace(kind="unknown" if is_unknown else "tag", text=value)
     return ImageSetting(key=key, form="reference", trace=trace, at=touch.at)

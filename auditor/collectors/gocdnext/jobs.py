@@ -15,6 +15,8 @@ from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.implied_images import add_pushed_images
 from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
+from auditor.analysis.steps.remaining_images import add_remaining_images
+from auditor.analysis.steps.repository_images import find_pushed_images
 from auditor.analysis.steps.scripts import note_missing_outputs, run_script
 from auditor.analysis.steps.unknown_effects import may_deploy
 from auditor.collectors.gocdnext import Version
@@ -67,6 +69,9 @@ def job_facts(pipeline_context: PipelineContext, analyzed: Mapping[str, JobSigns
         jobs_before = order.jobs_before(name)
         actions, earlier_actions = by_name[name], [by_name[other.name] for other in jobs_before]
         add_pushed_images(actions, earlier_actions)
+        if actions.services and actions.follows_push:
+            pushed = find_pushed_images([("", [*earlier_actions, actions])])
+            add_remaining_images([actions], pushed, "", pipeline_context.scope)
         across_jobs.add_smoke_tests(actions, earlier_actions, pipeline_context.scope)
         across_jobs.resolve_release_tags(actions, earlier_actions, by_tag=by_tag)
         earlier = {analyzed[other.name].identity: analyzed[other.name].context for other in (*jobs_before, job)}

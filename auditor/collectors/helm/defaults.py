@@ -147,11 +147,12 @@ def find_production_values(chart: Path, root: Path) -> list[Path]:
 
 
 def has_own_image(key: str, values_files: Iterable[Path]) -> bool:
-    """Return whether the last of these files with a key, such as `image.repository`, gives it a value. An official image
-    is a placeholder, such as `nginx` from `helm create`."""
+    """Return whether the last of these files with a key, such as `image.repository`, gives it a value. Official images and
+    example domains are placeholders, such as `nginx` from `helm create`."""
     found = [document.get(*key.split(".")) for file in values_files for document in _parse_file(file)[:1]]
     last = next((node for node in reversed(found) if node is not None), None)
-    return last is not None and not last.is_null and bool(last.text) and last.text not in official_images()
+    name = last.text if last is not None and not last.is_null else ""
+    return bool(name) and name not in official_images() and "example." not in name
 
 
 def _find_values_files(folder: Path) -> Iterator[Path]:

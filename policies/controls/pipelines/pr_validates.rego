@@ -10,6 +10,7 @@
 #   - A check is reported as missing only if no unread command, task or action can be that check. Each of them
 #     can lint, test or build, unless its name shows another purpose. A scan needs a name that indicates it.
 #     If there is no other finding, the result is then unknown.
+#   - An unread workflow can run any check, unless its name shows another purpose, such as end-to-end tests.
 #   - `pre-commit run` counts as the hooks that it selects. The default hooks of Gitleaks and TruffleHog do
 #     not count, because they scan only uncommitted changes.
 #   - A check does not count if its failure is ignored, for example with exit code 0, `|| true` or
@@ -314,6 +315,10 @@ _unread_scan(kind) := ["unread checks"] if {
 	kind == "secrets"
 	some command in _unread_commands
 	_names_secret_scan(lower(command))
+} else := ["unread checks"] if {
+	kind in {"secrets", "vulnerabilities"}
+	some command in _unread_commands
+	regex.match(`(?i)(^|[^a-z])(devsecops|sca)([^a-z]|$)`, command)
 } else := []
 
 _names_secret_scan(command) if {

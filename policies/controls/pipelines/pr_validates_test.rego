@@ -279,7 +279,7 @@ test_unknown_general_script_may_run_checks if {
 }
 
 test_unknown_unread_action_may_scan_for_secrets if {
-	every name in ["o/secret-scan@v1", "o/ggshield@v1"] {
+	every name in ["o/secret-scan@v1", "o/ggshield@v1", "o/actions/sca@v1"] {
 		action := {"command": name, "message": "", "at": data.lib.sample_test.at}
 		jobs := {"o/r#pr/all": {"pipeline": "o/r#pr", "checks": [], "unread": [action]}}
 		"unread checks" in _absent(object.union(object.remove(_sound, ["job"]), {"job": jobs}))

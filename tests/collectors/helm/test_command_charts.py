@@ -35,7 +35,8 @@ def test_a_variable_selects_the_values_for_production(tmp_path: Path, before: st
 
 
 @pytest.mark.parametrize(
-    ("own", "expected"), [("null", "IMAGE"), ("''", "IMAGE"), ("nginx", "IMAGE"), ("my-org/shop", None)]
+    ("own", "expected"),
+    [("null", "IMAGE"), ("''", "IMAGE"), ("nginx", "IMAGE"), ("example.com/shop", "IMAGE"), ("my-org/shop", None)],
 )
 def test_an_example_replaces_only_a_missing_image_name(tmp_path: Path, own: str, expected: str | None) -> None:
     script = "helm upgrade shop .ops/shop -f .ops/shop/values-prod.yaml --set image.repository=$HOST/shop"
