@@ -205,12 +205,14 @@ _unclear contains {"job": id, "touch": touch} if {
 }
 
 # The controls for releases assume that this request or unread script deploys the image of another pipeline.
-_unclear contains {"job": pair.job, "touch": pair.touch} if {
+_unclear contains {"job": id, "touch": touch} if {
+	some id, job in data.lib.jobs.deploys_production
+	not data.lib.jobs.deploys[id]
+	some touch in data.lib.jobs.deployments(job)
+	data.lib.platforms.may_run_images(touch)
+	_is_hidden(touch)
 	some pair in data.lib.deployed_images.unconnected
-	pair.absent == []
-	not data.lib.jobs.deploys[pair.job]
-	data.lib.platforms.may_run_images(pair.touch)
-	_is_hidden(pair.touch)
+	[pair.job, pair.touch, pair.absent] == [id, touch, []]
 }
 
 _is_hidden(touch) if {
