@@ -105,3 +105,68 @@ def test_an_image_for_migrations_runs_the_command_of_its_dockerfile(tmp_path, fl
 )
 def test_generated_sql_has_the_direction_of_its_command(tmp_path, client, operands, expected):
     assert status(tmp_path, [step(f"dotnet ef migrations script {operands} -o out.sql", ""), client], {}) == expected
+
+
+def definition(*command: str, name: str = "migrate") -> str:
+    return json.dumps({"family": "shop", "containerDefinitions": [{"name": name, "command": command}, {"name": "log"}]})
+
+
+RESOURCE = (
+    'resource "aws_ecs_task_definition" "%s" {\n  container_definitions = jsonencode([{\n    command = %s\n}])\n}\n'
+)
+STACK = "Resources:\n  T:\n    Properties:\n      Family: db-migrate\n      ContainerDefinitions:\n        - Image: !Ref I\n"
+UP = definition("goose", "up")
+
+
+@pytest.mark.parametrize(
+    ("task", "files", "expected"),
+    [
+        ("migrate", {}, "unknown"),
+        ("migrate", {"ecs/task.json": UP}, "pass"),
+        ("migrate-rollback", {"ecs/task.json": UP}, "unknown"),
+        ("migrate", {"ecs/task.json": definition("goose", "down")}, "fail"),
+        ("migrate", {"ecs/task.json": definition("goose", "up", name="web")}, "unknown"),
+        ("migrate", {"ecs/task.json": definition("/shop", "--migrate")}, "unknown"),
+        ("migrate", {"a/task.json": UP, "b/task.json": definition("goose", "down")}, "unknown"),
+        ("migrate", {"a/task.json": UP, "b/task.json": definition("goose", "down", name="migrate-down")}, "pass"),
+        ("migrate", {"migrate.yaml": STACK + "          Command: [alembic, upgrade, head]\n"}, "pass"),
+        ("migrate", {"migrate.yaml": STACK + "          Command: !Ref C\n"}, "unknown"),
+        ("migrate", {"ecs.tf": RESOURCE % ("migrate", '["goose", "up",]') + RESOURCE % ("web", '["shop"]')}, "pass"),
+        ("migrate", {"ecs.tf": RESOURCE % ("migrate", '["goose", var.direction]')}, "unknown"),
+        ("migrate", {"Dockerfile.migrate": "FROM a\nCMD goose up"}, "unknown"),
+        (
+            "migrate",
+            {
+                "task.json": definition("pnpm", "run", "--filter", "api", "up"),
+                "api/package.json": package(up="goose up"),
+            },
+            "pass",
+        ),
+    ],
+)
+def test_a_cloud_task_runs_the_command_of_its_definition(tmp_path, task, files, expected):
+    assert (
+        status(tmp_path, [step(f"aws ecs run-task --task-definition {task}", "AWS_SECRET_ACCESS_KEY")], files)
+        == expected
+    )
+
+
+@pytest.mark.parametrize(
+    ("flags", "expected"),
+    [
+        ("--command python --args manage.py,migrate", "pass"),
+        ("--command=goose --args=down", "fail"),
+        ("--args up", "unknown"),
+        ("--image gcr.io/shop/migrations:1", "pass"),
+        ("--image gcr.io/shop/web:1", "unknown"),
+    ],
+)
+def test_a_cloud_job_keeps_the_options_of_an_earlier_command(tmp_path, flags, expected):
+    steps = [step(f"gcloud run jobs update migrate {flags}"), step("gcloud run jobs execute migrate --wait")]
+    stages = "FROM a AS build-migrations\nFROM a AS migrations\nCOPY --from=build-migrations a b\nCMD goose up"
+    assert status(tmp_path, steps, {"Dockerfile": stages}) == expected
+
+
+def test_a_cloud_task_runs_the_image_for_migrations_that_the_job_pushes(tmp_path):
+    script = "docker push ghcr.io/my-org/migrate:1\naws ecs run-task --task-definition migrate"
+    assert status(tmp_path, [step(script)], {"Dockerfile.migrate": "FROM a\nCMD goose up"}) == "pass"

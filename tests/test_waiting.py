@@ -299,3 +299,36 @@ def test_function_that_fails_in_its_last_attempt(tmp_path, last, after, message)
     attempt = f'if "$@"; then return 0; fi\nif [ $i -eq {last} ]; then return 1; fi'
     script = f"again() {{\nfor i in 1 2 3; do\n{attempt}\ndone\n}}\nup() {{ curl {URL} | grep ok; }}\nagain up{after}"
     assert message in evaluate(tmp_path, {"deploy": job(RESTART, later(script))})[2]
+
+
+@pytest.mark.parametrize(("other", "waits"), [("--wait", "pass"), ("", "fail"), ("--wait || true", "fail")])
+def test_each_branch_deploys_and_waits(tmp_path, other, waits):
+    helm = "helm -n prod upgrade shop ./chart"
+    (tmp_path / "chart").mkdir()
+    (tmp_path / "chart/Chart.yaml").write_text("apiVersion: v2\nname: shop\nversion: 1.0.0\n")
+    script = f"if helm -n prod status shop; then\n{helm} --wait\nelse\n{helm} --install {other}\nfi"
+    assert evaluate(tmp_path, {"deploy": job(step(script, "KUBECONFIG"))})[0] == waits
+
+
+@pytest.mark.parametrize(
+    ("change", "waits"),
+    [
+        ("aws s3 rm s3://shop/old.js", "pass"),
+        ('curl -H "X-Key: $API_TOKEN" -d hash=1 https://shop.example/api/assets', "pass"),
+        ('curl -H "X-Key: $API_TOKEN" -d hash=1 https://shop.example/api/restart', "unknown"),
+        ('curl -H "X-Key: $API_TOKEN" -d hash=1 "$URL"', "unknown"),
+        ("aws ec2 reboot-instances --instance-ids 1", "unknown"),
+    ],
+)
+def test_changes_after_an_upload_to_a_bucket(tmp_path, change, waits):
+    steps = step("aws s3 sync dist s3://shop", "AWS_SECRET_ACCESS_KEY"), step(change)
+    assert evaluate(tmp_path, {"deploy": job(*steps)})[0] == waits
+
+
+@pytest.mark.parametrize("form", ['ssh app@shop.example "%s"', 'echo "%s" | ssh app@shop.example'])
+@pytest.mark.parametrize(
+    ("text", "status"),
+    [("deploy production 1", "unknown"), ("shop-api", "unknown"), ("pm2 restart shop", "fail"), ("reboot", "fail")],
+)
+def test_program_that_only_the_server_has_may_test(tmp_path, form, text, status):
+    assert evaluate(tmp_path, {"deploy": job(step(form % text, "SSH_KEY"))})[1] == status

@@ -30,6 +30,7 @@ _STORAGE = frozenset({"gsutil", "s3", "storage"})
 _FOLDER_COPIES = frozenset({"--recursive", "-r", "rsync", "sync", "upload-batch"})
 _SERVED_FILE = compile_lazily(r"\.(?:css|html?|pdf|php|png|svg|wasm)$|(?:dist|html|public|site|www)/\*$")
 _KEEPS_FILES = compile_lazily(r"(?i)invalidat|purge|^put-(?:bucket|object)-")
+_STARTS_ROLLOUT = compile_lazily(r"(?i)activat|build|deploy|hook|install|re(?:lease|load|start)|rollout|start|trigger")
 _PIPELINE = compile_lazily(
     r"\b(?:builds triggers run|pipelines (?:release create|run)|ssm send-command|start-pipeline-execution)\b"
 )
@@ -140,7 +141,7 @@ def _copies_files(touch: Touch, job: JobSigns) -> bool:
 
 def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unknown"]:
     """Return what a copy or request waits for. A folder, which actions copy by default, is served at once if later
-    changes only clear a cache or describe a bucket. Otherwise, only a later command that is not understood can wait."""
+    changes start nothing. Otherwise, only a later command that is not understood can wait."""
     actions = job.context.actions
     later = [touch for touch in actions.touches[actions.touches.index(copy) + 1 :] if touch.verb != "observe"]
     words = [copy.tool, *job.clues(copy.at).arguments]
@@ -153,7 +154,7 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
     ]
     has_pages = copy.tool != "curl" and any(map(_SERVED_FILE.search, words)) and all(map(_SERVED_FILE.search, paths))
     is_served = is_folder or ((has_pages or _is_within_bucket(words)) and not has_package)
-    if is_served and all(any(map(_KEEPS_FILES.search, job.clues(touch.at).arguments)) for touch in later):
+    if is_served and all(_keeps_served_files(touch, job, in_bucket=not _STORAGE.isdisjoint(words)) for touch in later):
         return "deployment"
     unread = [effect.at for effect in actions.unknown_effects]
     is_followed = any(at.source != copy.at.source or at.line > copy.at.line for at in unread)
@@ -162,6 +163,18 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
         return servers.find_waiting(scripts, serves_files=is_served)
     is_started = copy.tool == "curl" or has_package  # other files may be served at once
     return "" if is_started and not (later or is_followed) else "unknown"
+
+
+def _keeps_served_files(touch: Touch, job: JobSigns, *, in_bucket: bool) -> bool:
+    """Return whether a change after an upload starts no process. After an upload to a bucket, this includes changes of
+    other files, and requests that are not named like a rollout."""
+    clues = job.clues(touch.at)
+    if any(map(_KEEPS_FILES.search, clues.arguments)):
+        return True
+    if touch.tool == "curl":
+        urls = [word for word in clues.arguments if "://" in word]
+        return in_bucket and bool(urls) and not any(map(_STARTS_ROLLOUT.search, [*clues.titles[:1], *clues.arguments]))
+    return in_bucket and not {*_STORAGE, "s3api"}.isdisjoint(clues.arguments[:2])
 
 
 def _starts_version(command: Command) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import takewhile
 
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
@@ -86,11 +87,20 @@ def record_touch(
             program=program or UNSET,
             at=at,
         )
-        if verb == "rollback" or touch not in context.actions.touches:  # several steps can run the same script
+        if verb == "rollback" or not _is_recorded(
+            touch, context.actions.touches
+        ):  # several steps can run the same script
             context.actions.touches.append(touch)
             if verb == "deploy" and not unread:
                 probes = context.actions.probes
                 probes[:] = [replace(probe, precedes=[*(probe.precedes or ()), at]) for probe in probes]
+
+
+def _is_recorded(touch: Touch, touches: list[Touch]) -> bool:
+    """Return whether a command has run before. A command that waits counts again after each deployment."""
+    if touch.verb == "observe" and touch.waits:
+        return touch in takewhile(lambda each: each.verb != "deploy", reversed(touches))
+    return touch in touches
 
 
 def _trace_as_pulled(image: ImageSetting, context: JobContext) -> ImageSetting:

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps.context import REGISTRY, Actions, UnknownList
 from auditor.analysis.steps.digest_origin import UNNAMED_PUSH
 from auditor.analysis.steps.images import UNNAMED_IMAGE
+from auditor.model.facts.actions import Touch
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
@@ -103,10 +104,14 @@ def _find_possible_tag(actions: Actions) -> UnknownList | None:
 
 
 def remove_duplicates(actions: Actions) -> None:
-    """Keep each effect once, although several jobs of a matrix have it."""
+    """Keep each effect once, although several jobs of a matrix have it. A command can wait after each deployment."""
     for items in _get_lists(actions):
         if len(items) > 1:
-            items[:] = [item for index, item in enumerate(items) if items.index(item) == index]
+            items[:] = [item for index, item in enumerate(items) if items.index(item) == index or _is_wait(item)]
+
+
+def _is_wait(item: object) -> bool:
+    return isinstance(item, Touch) and item.verb == "observe" and bool(item.waits)
 
 
 def job_gap(identity: str, field: str, reason: str, hint: str, at: At) -> Gap:

@@ -20,7 +20,7 @@ def find_failing_assignments(items: tuple[Item, ...], functions: Mapping[str, tu
     if not name:
         return set()
     defined = tuple(item for item in items if isinstance(item.pipes[0].parts[0].node, Function))
-    if any(None in _list_changes(body, name) for body in (defined, *functions.values())):
+    if any(None in _list_changes(body, name, in_function=True) for body in (defined, *functions.values())):
         return set()
     found = set[int]()
     for item in reversed(items[:-1]):
@@ -39,20 +39,23 @@ def _find_exit_variable(item: Item) -> str:
     return match[1] if match else ""
 
 
-def _list_changes(items: tuple[Item, ...], name: str) -> Iterator[SimpleCommand | None]:
-    """Yield the commands that set a variable to a failure, and None for those that may reset it or skip the `exit`."""
+def _list_changes(items: tuple[Item, ...], name: str, *, in_function: bool = False) -> Iterator[SimpleCommand | None]:
+    """Yield the commands that set a variable to a failure, and None for those that may reset it or skip the `exit`.
+    `in_function`: `return` does not skip it."""
     for item in items:
         for operator, pipe in zip(("", *item.operators), item.pipes, strict=False):
             node = pipe.parts[0].node
             if item.background or pipe.parts[1:] or (isinstance(node, Group) and node.subshell):
                 continue
             if isinstance(node, SimpleCommand):
-                yield from _list_own_changes(node, name, follows_failure=operator == "||")
+                if not (in_function and node.words and node.words[0].raw == "return"):
+                    yield from _list_own_changes(node, name, follows_failure=operator == "||")
                 continue
             tests = [test for test, _ in node.branches] if isinstance(node, If) else []
             tests += [node.condition] if isinstance(node, Loop) else []
             for body in (*tests, *find_bodies(node)):  # a function may be called in a subshell
-                yield from (None if isinstance(node, Function) else each for each in _list_changes(body, name))
+                changes = _list_changes(body, name, in_function=in_function)
+                yield from (None if isinstance(node, Function) else each for each in changes)
 
 
 def _list_own_changes(node: SimpleCommand, name: str, *, follows_failure: bool) -> Iterator[SimpleCommand | None]:

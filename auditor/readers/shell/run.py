@@ -453,7 +453,7 @@ def _run_case(node: Case, context: Context, state: State) -> str:
         tested = replace(context, strict=False, status=True)
         for pattern in expand_word(passing[0][0], state, substitute):
             simple.run_command(["[", subject[0], "=", pattern, "]"], simple.Invocation(node.word.line), tested, state)
-    elif sources and not is_test:
+    elif sources:
         _record_leaving_arm(node, subject[0], sources, context, state)
     fork = branches.Fork(state, state.locate(node.word.line))
     printed = [
@@ -469,7 +469,12 @@ def _record_leaving_arm(node: Case, subject: str, sources: list[Command], contex
     """Record the only arm that leaves a loop or script with success like `[ WORD = PATTERN ] && break`."""
     arms = zip(node.patterns, node.arms, strict=False)
     leaving = [(word.raw_text(), arm) for patterns, arm in arms if outcome.count_exits(arm) for word in patterns]
-    if len(leaving) == 1 and leaving[0][0].isalnum() and "[" not in state.functions | state.aliases:
+    is_success = all(tested_output.SUCCESS.fullmatch(pattern) and arm is leaving[0][1] for pattern, arm in leaving)
+    if (
+        leaving
+        and (is_success or (len(leaving) == 1 and leaving[0][0].isalnum()))
+        and "[" not in state.functions | state.aliases
+    ):
         (pattern, arm), state.written_words = leaving[0], ()
         inner = context.ignore_failures("it only selects a branch")
         simple.run_command(["[", subject, "=", pattern, "]"], simple.Invocation(node.word.line), inner, state)

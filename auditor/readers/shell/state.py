@@ -70,6 +70,8 @@ class Command(Struct, eq=False, dict=True):
     """Whether the script fails unless its output has an expected content, as in `curl URL | grep OK`."""
     expected_output: str = ""
     """The arguments of the command that tests its output."""
+    output_tests: tuple[Command, ...] = ()
+    """For a command in a loop that sleeps, all commands that require a content of its output."""
     output_use: Literal["", "compared", "decisive"] = ""
     """Whether a condition reads its output. `decisive`: the result of the script or of a later one may depend on it."""
     is_test_conditional: bool = False

@@ -17,6 +17,8 @@ from auditor.readers.text.regex import compile_lazily
 _MAX_SOURCES = 50
 _ERROR_VALUE = compile_lazily(r"0+|[45]\d\d|null|")
 _BAD_STATE = compile_lazily(r"(?i)degraded|failed|in_?progress|pending|progressing|starting|timedout|unhealthy")
+SUCCESS = compile_lazily(r"(?i)(?:(?:create|update)_)?completed?|deployed|finished|live|succe(?:ed(?:ed)?|ss(?:ful)?)")
+"""The states of an operation that has ended without an error."""
 _EQUAL = frozenset({"=", "==", "=~", "-eq"})
 _UNEQUAL = frozenset({"!=", "-ne"})
 _PRINTERS = frozenset({"cat", "column", "cut", "echo", "head", "jq", "printf", "sort", "tail", "tr", "uniq", "wc"})
@@ -42,10 +44,20 @@ def mark_tested_outputs(state: State) -> None:
     for test in readers:
         if test.at not in preset and _requires_content(test, has_flag=test in flagged):
             mark_sources(test.sources, is_conditional=test.conditional, test=test)
+            _add_output_test(test)
         if test.words[0] in TESTS or test.name == "grep":
             mark_use(test.sources, is_decisive=test.fails or test.stops or test in flagged)
         elif test.writes or (test.fails and not test.nested and test.name not in _PRINTERS):
             mark_use(test.sources, is_decisive=True)
+
+
+def _add_output_test(test: Command) -> None:
+    pending, seen = list(test.sources), set[Command]()
+    while pending and len(seen) < _MAX_SOURCES:
+        if (command := pending.pop()) not in seen:
+            seen.add(command)
+            command.output_tests += (test,) if command.is_polled else ()
+            pending += command.sources
 
 
 def mark_use(sources: list[Command], *, is_decisive: bool) -> None:

@@ -5,13 +5,13 @@
 #     Canary, and `argocd app wait`. These commands can run in the deployment job or in a later job.
 #   - `helm --wait` and `kubectl rollout status` do not wait for Rollouts and Canaries. The control accepts
 #     these commands only for other workloads. After `kubectl set image`, the names must be the same.
-#   - A command in a branch of a script counts if the deployment is in the same branch.
+#   - A command in a branch of a script counts if the deployment is in the same branch, or is this command.
 #   - On other platforms, the deployment command must wait by itself, as `flyctl deploy` does. Alternatively,
 #     a command such as `aws ecs wait services-stable` must follow. For an unknown tool, the result is
 #     unknown, unless an input such as `wait` or `atomic` decides it.
 #   - A push to Heroku does not wait, because it also succeeds if the new version crashes.
-#   - A loop counts if it reads the state of a deployment with `aws`, and fails unless it is complete.
-#     The same applies to the phase of a Rollout in `kubectl get`.
+#   - A loop counts if it reads the state of the deployment with the same client or secret, and fails unless
+#     this state is a success, such as `COMPLETED`. `running` and `active` also describe the previous version.
 #   - After a restart on a server, a smoke test that can fail its job also counts. On other platforms
 #     except Kubernetes, it must require the new commit or version in the response.
 #   - `systemctl is-active` and `status` count only after the restart of their unit and a pause.
@@ -311,7 +311,14 @@ _has_same_client(touch, deployed) if {
 } else if {
 	touch.tool == "aws"
 	regex.match(`(?i)(^|[^0-9A-Za-z_])(aws|ecs|lambda)($|[^0-9A-Za-z_])`, deployed.tool)
-} else if data.lib.platforms.of(deployed) == "other"
+} else if {
+	touch.command == "poll"
+	touch.credential != ""
+	touch.credential == deployed.credential
+} else if {
+	not touch.command == "poll"
+	data.lib.platforms.of(deployed) == "other"
+}
 
 # The chart was read, and the job deploys no Rollout or Canary with it.
 _has_plain_chart(deployment) if {

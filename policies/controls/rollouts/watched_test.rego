@@ -253,3 +253,22 @@ test_fail_status_of_another_workload if {
 	some failure in data.controls.rollouts.watched.failures with input as doc
 	endswith(failure.message, "No `kubectl rollout status` names `web`.")
 }
+
+_polling(credential) := data.lib.github_sample_test.deploying({"touches": [touch, poll]}) if {
+	deploy := data.lib.sample_test.deploy("prod", data.lib.sample_test.built)
+	touch := object.union(deploy, {"tool": "zork", "platform": "other", "waits": "", "credential": "KEY"})
+	poll := object.union(touch, {
+		"verb": "observe", "tool": "curl", "command": "poll", "waits": "deployment", "fails": true,
+		"credential": credential,
+	})
+}
+
+test_pass_poll_with_the_secret_of_the_deployment if {
+	doc := _polling("KEY")
+	count(data.controls.rollouts.watched.failures) == 0 with input as doc
+}
+
+test_fail_poll_with_another_secret if {
+	doc := _polling("OTHER")
+	count(data.controls.rollouts.watched.failures) == 1 with input as doc
+}

@@ -25,6 +25,7 @@ from auditor.analysis.steps.commands import (
     local_databases,
     migrations,
     nested,
+    polls,
     remote_docker,
     scanning,
     servers,
@@ -302,6 +303,8 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     if messages.is_deployment_marker(command.words) or local_commands.is_local(command, context):
         return
     if command.is_expanded or (name == "docker-compose" and _run_compose(command, context)):
+        return
+    if (name in HTTP_CLIENTS or name not in HARMLESS) and polls.record_poll(command, context):
         return
     if (
         name not in HARMLESS

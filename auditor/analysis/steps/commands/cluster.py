@@ -84,7 +84,7 @@ def record_deployment(
         without_rollouts=without_rollouts,
         program="oc" if command.name == "oc" else "",
         why=why
-        or (command.weakness if waits else "" if command.fails else command.why)
+        or (command.weakness if waits and verb != "deploy" else "" if command.fails else command.why)
         or (waiting.missing_kubeconfig(command, context, arguments) if waits else ""),
     )
 

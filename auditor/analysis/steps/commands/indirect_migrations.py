@@ -173,19 +173,25 @@ def _find_task_weakness(command: Command) -> str | None:
 def _record_cloud_job(command: Command, context: JobContext) -> None:
     """Record the start of a task that migrates according to its name, its command or its step. A migration tool in its
     command takes precedence."""
-    why = _find_task_weakness(command)
+    why, name = _find_task_weakness(command), find_cloud_job(command)
+    key = f"options of task {name}"
+    if name and command.name != "aws":  # a later command can start the job
+        context.actions.current[key] = "\0".join([context.actions.current.get(key, ""), *command.words])
     if why is None or any(each.verb == "migrate" and each.at == command.at for each in context.actions.touches):
         return
     inner = [launchers.started_program(each) or each for each in nested.nested_commands(command, context)]
     title = context.actions.current.get(STEP_NAME, "")
-    is_named = migration_names.mentions_migration(find_cloud_job(command)) or migration_names.is_migration_title(title)
+    is_named = migration_names.mentions_migration(name) or migration_names.is_migration_title(title)
     if any(map(_names_migration, inner)) or (is_named and all(each.name not in migrations.TOOLS for each in inner)):
         command = replace(command, fails=False, why=why) if why and command.fails else command
-        arguments = options.parse(command.words, _JOB_OPTIONS)
-        if inner or arguments.has("--args", "--command", "--overrides"):
+        if inner:
             verbs = _read_direction(inner[0], context, is_local=False) if len(inner) == 1 else None
         else:
-            verbs = read_image_direction(arguments.last("--image"), command, context)
+            from auditor.analysis.steps.commands import migration_tasks
+
+            words = context.actions.current[key].split("\0") if key in context.actions.current else command.words
+            settings = options.parse(words, _JOB_OPTIONS | {"--args", "--command"})
+            verbs = migration_tasks.find_direction(f"{name} {title}", settings, command, context)
         migrations.record_change(command.name, command, context, " ".join(command.words), verbs)
 
 

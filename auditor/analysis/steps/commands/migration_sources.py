@@ -25,7 +25,7 @@ _LISTS = WordLists(__file__, "migrations.yaml")
 _FORWARD, _NEUTRAL = _LISTS.words("forward_verbs"), _LISTS.words("neutral_programs")
 _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
 _COMPILED = compile_lazily(r"(?:.*/)?(?:build|dist|out)/(.+)\.([cm]?)js")
-_REVERTS = compile_lazily(r"(?i)(?<![a-z])(?:down|drop|reset|revert|rollback|truncate|undo)(?![a-z])")
+REVERTS = compile_lazily(r"(?i)(?<![a-z])(?:down|drop|reset|revert|rollback|truncate|undo)(?![a-z])")
 _DEFAULT = compile_lazily(r"""\$\{[A-Za-z_]\w*:?[-=]["']?([\w:-]+)""")
 _DOCKERFILE = compile_lazily(r"(?i)(?:^|/)[^/]*(?:docker|container)file(?![^/]*\.(?:dockerignore|md)$)[^/]*$")
 _STAGE = compile_lazily(r"(?im)^FROM[ \t]+(?:--\S+[ \t]+)*(\S+)(?:[ \t]+AS[ \t]+(\S+))?")
@@ -39,7 +39,12 @@ def is_compiled(path: str) -> bool:
 
 def find_direction(command: Command, context: JobContext) -> str | None:
     """Return the subcommands of the migration tools that a script or task runs, None if they are unknown."""
-    return _Sources(command, context).read(shlex.join(command.words))
+    return find_text_direction(shlex.join(command.words), command, context)
+
+
+def find_text_direction(text: str, client: Command, context: JobContext) -> str | None:
+    """Return the same for a shell command that a client starts."""
+    return _Sources(client, context).read(text)
 
 
 def find_image_direction(image: str, command: Command, context: JobContext) -> str | None:
@@ -66,7 +71,8 @@ def _list_stages(path: str, text: str) -> list[str]:
     folder, name = posixpath.split(path)
     if migration_names.mentions_migration(posixpath.basename(folder) if name == "Dockerfile" else name):
         return last
-    return [body for name, body in stages.items() if migration_names.mentions_migration(name)]
+    named = {name: body for name, body in stages.items() if migration_names.mentions_migration(name)}
+    return [body for name, body in named.items() if f"--from={name} " not in text or _START.search(body)]
 
 
 def _read_start(stage: str) -> str:
@@ -138,7 +144,7 @@ class _Sources:
         command = launchers.started_program(command) or command
         touches = self._context.actions.touches
         touches.clear()
-        if command.name in migrations.CLIENTS and _REVERTS.search(" ".join([*command.words, command.stdin])):
+        if command.name in migrations.CLIENTS and REVERTS.search(" ".join([*command.words, command.stdin])):
             return [None]
         if migrations.record_migration(command, self._context) and (touches or migrations.only_migrates(command.name)):
             if not touches and command.name in migrations.CLIENTS:  # its SQL was not understood
@@ -164,6 +170,8 @@ class _Sources:
     def _list_package_scripts(self, command: Command, folder: str) -> list[tuple[str, str]]:
         """Return the folder and the commands of each package that defines a script. The package in `folder` comes alone.
         Raises Unreadable and ValueError."""
+        if command.words[1:2] == ["run"]:  # the selection of a workspace can follow
+            command = replace(command, words=[command.words[0], *command.words[2:]])
         name, *arguments = [word for word in launchers.own_arguments(command) if word not in {"--", "run"}] or [""]
         paths = [path for path in self._context.workspace.all_files() if posixpath.basename(path) == "package.json"]
         if len(paths) > _MAX_PACKAGES:

@@ -31,18 +31,6 @@ _WAITERS = compile_lazily(
     r"services-stable|deployment-successful|environment-updated|function-(?:updated|active)(?:-v2)?"
     r"|published-version-active|stack-(?:create|update)-complete"
 )
-_FINAL_STATES = {
-    "amplify get-job": "SUCCEED",
-    "apprunner list-operations": "SUCCEEDED",
-    "autoscaling describe-instance-refreshes": "Successful",
-    "cloudformation describe-stacks": "UPDATE_COMPLETE",
-    "deploy get-deployment": "Succeeded",
-    "ecs describe-services": "COMPLETED",
-    "lambda get-function": "Successful",
-    "lambda get-function-configuration": "Successful",
-}
-"""Command of `aws` -> the state that it prints only after a successful deployment."""
-_COUNTS_DEPLOYMENTS = compile_lazily(r"length\(services\[0\]\.deployments\)|\.deployments ?\| ?length")
 _STATIC_SITE = compile_lazily(r"(?i)/.*\bstatic-(?:assets|files|(?:web)?site)\b|gh-deploy|gh-pages|github-pages")
 """Actions that upload files, which are served as soon as they are written."""
 _NAMES_IMAGE = compile_lazily(r"docker|container|image")
@@ -126,28 +114,6 @@ def waits_for_deployment(command: Command, words: list[str]) -> bool:
 def note_changed_service(command: Command, service: str, context: JobContext) -> None:
     """Remember a service of a cloud that the job changes."""
     context.actions.changed_services.add(f"{command.name} {service}")
-
-
-def _is_service_changed(command: Command, context: JobContext) -> bool:
-    """Return whether an earlier command or action of the run has changed the service that a command reads."""
-    service = command.words[1]
-    jobs = [context.actions]
-    if not any(touch.verb == "deploy" for touch in context.actions.touches):
-        jobs += context.earlier_jobs.values()
-    name = "codedeploy" if service == "deploy" else service
-    programs = (touch.program or touch.tool for touch in context.actions.touches if touch.verb == "deploy")
-    return any(f"{command.name} {service}" in job.changed_services for job in jobs) or any(
-        name in each for each in programs
-    )
-
-
-def polls_until_complete(command: Command, context: JobContext) -> bool:
-    """Return whether a loop reads the state of a deployment, and fails unless it is complete."""
-    state = _FINAL_STATES.get(" ".join(command.words[1:3]))
-    if state is None or not (command.is_polled and command.is_output_tested and _is_service_changed(command, context)):
-        return False
-    is_count = _COUNTS_DEPLOYMENTS.search(" ".join(command.words)) is not None  # as `wait services-stable` does
-    return command.expected_output.rstrip(" ]").endswith(("= 1", "-eq 1", "-ne 1") if is_count else f"= {state}")
 
 
 def note_waiting_inputs(action: str, inputs: Mapping[str, str], at: At, context: JobContext) -> None:

@@ -15,6 +15,7 @@ from auditor.analysis.steps.commands import (
     dokku,
     indirect_migrations,
     platforms,
+    polls,
     server_files,
     servers,
     smoke_tests,
@@ -212,7 +213,7 @@ def cloud(command: Command, context: JobContext) -> None:
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
     known, is_waiter = platforms.find_target(command.name, words), platforms.waits_for_deployment(command, words)
-    if platforms.polls_until_complete(command, context):  # the test of its output decides, and not its exit code
+    if polls.awaits_cloud_deployment(command, context):  # the test of its output decides, and not its exit code
         command, is_waiter = replace(command, fails=True, conditional=False), True
     verb = "observe" if is_waiter else "deploy" if known.deploys else cloud_effect(command, words)
     verb = verb or _record_variable_command(command, words, context)

@@ -17,6 +17,7 @@ from auditor.readers.text.regex import compile_lazily
 _SLOT = compile_lazily(r"(?i)(?<![a-z])(?:blue|green)(?![a-z])")
 _EDITORS = frozenset({"cp", "ln", "mv", "sed", "tee"})
 _OWN_PROGRAM = compile_lazily(r"(?!.*(?:bin/|artisan|gradlew|mvnw))[.~]?/(?:\S*/)?[\w-]+")
+_PROGRAM_NAME = compile_lazily(r"(?!(?:make|nginx|reboot)$)[\w-]+")
 _MAX_CHECKS = 50
 _OTHER_SCRIPT = compile_lazily(
     r"(?i)(?!.*[_-](?:and|no|skip|with|without)[_-])(?:(?:before|pre|prepare)[_-]?deploy|.*(?:backup|cleanup|notify))"
@@ -179,6 +180,14 @@ def _list_slots(commands: Iterable[Command]) -> set[str]:
     return {slot for command in commands for slot in _SLOT.findall(" ".join(command.words).lower())}
 
 
+def _is_unknown_program(command: Command, commands: list[Command]) -> bool:
+    """Return whether the only change of a script is a program of the server: one that is named like a deployment, or a
+    single word, as for a forced command."""
+    is_alone = all(each is command or server_effects.starts_nothing(each) for each in commands)
+    is_word = len(commands) == len(command.words) == 1 and _PROGRAM_NAME.fullmatch(command.words[0]) is not None
+    return is_alone and (is_word or names_deployment(command.name)) and not server_effects.only_writes_files(command)
+
+
 def record_unread_script(commands: list[Command], context: JobContext, *, is_deployed: bool = True) -> None:
     """Record a script for deployments or tests that exists only on the server. It may test and roll back. Unless another
     command deploys (`is_deployed`), a script that makes the last change is the deployment, whatever its name is."""
@@ -188,7 +197,7 @@ def record_unread_script(commands: list[Command], context: JobContext, *, is_dep
         paths = command.words[: 2 if command.name == nested.UNREAD else 1]
         name = next((str(path).rpartition("/")[2] for path in paths if nested.names_script(path)), "")
         is_last = command is last and not is_deployed
-        if is_last and _OWN_PROGRAM.fullmatch(paths[-1]):
+        if is_last and (_OWN_PROGRAM.fullmatch(paths[-1]) or _is_unknown_program(command, commands)):
             name = str(paths[-1]).rpartition("/")[2]
         is_deployment = (is_last or names_deployment(name) or name in downloads) and not _OTHER_SCRIPT.match(name)
         if command.name == nested.UNREAD and len(commands) == 1 and nested.STORED_SCRIPT.fullmatch(paths[-1]):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from auditor.analysis.steps import options
-from auditor.analysis.steps.commands import compose, server_images
+from auditor.analysis.steps.commands import compose, polls, server_images
 from auditor.analysis.steps.commands.cluster_options import ALIASES, HELM
 from auditor.analysis.steps.commands.waiting import list_workloads
 from auditor.analysis.steps.context import JobContext
@@ -55,7 +55,9 @@ def describe_rollout(commands: list[Command], earlier: dict[str, Any], context: 
 
 
 def waits_for_rollout(command: Command) -> bool:
-    """Return whether the job fails unless a Deployment in Kubernetes is rolled out."""
+    """Return whether the job fails unless a Deployment in Kubernetes or a service in Swarm is rolled out."""
+    if command.words[:3] == ["docker", "service", "inspect"]:
+        return ".UpdateStatus" in " ".join(command.words) and polls.requires_state(command)
     if command.name != "kubectl" or command.weakness:
         return False
     arguments = options.parse(command.words[1:], HELM, aliases=ALIASES)

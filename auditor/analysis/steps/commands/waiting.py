@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
+from auditor.analysis.steps.commands import polls
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import Options
 from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
 
 Waits = tuple[str, str, str]
 """Type and name of the resource that a command waits for, and why the command cannot fail."""
+_HEALTHY = compile_lazily("Healthy")
 _NO_WATCH = "`--watch=false` checks the status once and does not wait"
 
 
@@ -64,14 +69,14 @@ def list_workloads(arguments: Options) -> list[str]:
 def shares_condition(command: Command, deployments: set[object]) -> bool:
     """Return whether a waiting command runs whenever the commands with the guards `deployments` do."""
     is_wait = command.name in {"argocd", "aws", "az", "kubectl", "oc"} and {"status", "wait"} & set(command.words)
-    return bool(is_wait and command.guards) and deployments.issuperset(command.guards)
+    is_poll = command.output_tests and polls.awaits_success(replace(command, conditional=False))
+    return bool((is_wait or is_poll) and command.guards) and deployments.issuperset(command.guards)
 
 
 def polls_rollout(command: Command, operands: list[str]) -> bool:
     """Return whether a loop reads the phase of a Rollout with `kubectl get`, and fails unless it is healthy."""
     reads_phase = len(operands) > 1 and operands[0] == "rollout" and "{.status.phase}" in " ".join(command.words)
-    is_required = command.is_output_tested and command.expected_output.rstrip(" ]").endswith("= Healthy")
-    return reads_phase and command.is_polled and is_required and not command.is_test_conditional
+    return reads_phase and polls.requires_state(command, _HEALTHY)
 
 
 def parse_argocd_wait(arguments: Options) -> tuple[str, str]:
