@@ -73,6 +73,7 @@ def test_loop_must_require_success(tmp_path, loop):
         (HOOK, "curl -s https://other.example/deploys/1 | jq -r .status", "finished", False),
         (step("zork deploy --prod"), "zork deployments get $ID", "succeeded", True),
         (step("zork deploy --prod"), "quux deployments get $ID", "succeeded", False),
+        (step("zork deploy --prod", "ZORK_TOKEN"), "flyctl status", "deployed", False),
         (step("zork deploy --prod"), "zork tests get $ID", "succeeded", False),
         (step("render deploys create shop"), "render deploys list shop | jq -r '.[0].status'", "live", True),
         (step("az containerapp update -n shop --image shop:1 --no-wait"), "az containerapp show", "Succeeded", True),
@@ -91,6 +92,12 @@ def test_loop_must_require_success(tmp_path, loop):
 def test_loop_must_read_the_deployment(tmp_path, deployment, read, state, waits):
     jobs = {"deploy": job(deployment, step(fill(REQUIRED, read, state)), environment="production")}
     assert (evaluate(tmp_path, jobs)[0] == "pass") == waits
+
+
+@pytest.mark.parametrize("keys", [{"continue-on-error": True}, {"if": "failure()"}])
+def test_step_of_a_loop_must_fail_the_job(tmp_path, keys):
+    poll = step(fill(REQUIRED, f"{API}/deploys/1 | jq -r .status", "live"), **keys)
+    assert evaluate(tmp_path, {"deploy": job(HOOK, poll)})[0] == "fail"
 
 
 def test_loop_before_the_deployment_does_not_wait(tmp_path):

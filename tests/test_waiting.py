@@ -332,3 +332,9 @@ def test_changes_after_an_upload_to_a_bucket(tmp_path, change, waits):
 )
 def test_program_that_only_the_server_has_may_test(tmp_path, form, text, status):
     assert evaluate(tmp_path, {"deploy": job(step(form % text, "SSH_KEY"))})[1] == status
+
+
+@pytest.mark.parametrize(("condition", "waits"), [("failure()", "fail"), ("always()", "pass")])
+def test_wait_after_a_failure_does_not_count(tmp_path, condition, waits):
+    wait = later("aws ecs wait services-stable", **{"if": condition})
+    assert evaluate(tmp_path, {"deploy": job(DEPLOY, wait)})[0] == waits

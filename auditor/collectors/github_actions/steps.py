@@ -70,7 +70,7 @@ from auditor.collectors.github_actions.step_credentials import StepCredentials, 
 from auditor.collectors.github_actions.step_outcomes import is_failure_raised, list_handled_steps, raise_saved_code
 from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, StepValues
 from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_outputs, step_outputs_key
-from auditor.collectors.github_actions.weakening import count_actions, mark_tested_outputs, weaken
+from auditor.collectors.github_actions.weakening import count_actions, ignore_tests, mark_tested_outputs, weaken
 from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Script, Step, local_path, split_reference
 from auditor.model.facts.actions import JobImage, Trace
 from auditor.model.facts.pipelines import Notification
@@ -192,7 +192,7 @@ class StepReader(Struct, kw_only=True):
         if skips_release(step, lookup) and not may_ignore_requests(self.context.workspace):
             remove_release(actions, counts)
         if handles_failure:  # the step does not run after a successful deployment
-            del actions.probes[counts["probes"] :]
+            ignore_tests(actions, counts)
             if actions.touches:
                 del actions.checks[counts["checks"] :]
         elif len(actions.probes) == counts["probes"]:

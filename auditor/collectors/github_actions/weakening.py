@@ -28,6 +28,14 @@ def weaken(actions: Actions, counts: Mapping[str, int], why: str) -> None:
                 items[index] = msgspec.structs.replace(items[index], **changes, **reason)
 
 
+def ignore_tests(actions: Actions, counts: Mapping[str, int]) -> None:
+    """Let nothing that was added after `counts` test or wait for a deployment, because it runs only after a failure."""
+    del actions.probes[counts["probes"] :]
+    for index, touch in enumerate(actions.touches[counts["touches"] :], counts["touches"]):
+        if touch.verb == "observe" and touch.waits:
+            actions.touches[index] = msgspec.structs.replace(touch, waits="")
+
+
 def mark_tested_outputs(actions: Actions, first: int, is_tested: Callable[[Touch], bool]) -> None:
     """Mark the deployments and waiting commands from the position `first` whose exit code is ignored, but whose output
     can fail the job."""

@@ -94,9 +94,9 @@ def record_poll(read: Command, context: JobContext) -> bool:
     actions, resource = context.actions, _name_resource(read)
     secrets = context.secrets_in(" ".join(read.words))
     if read.name in HTTP_CLIENTS:
-        is_read = bool(secrets) and not smoke_tests.sends_data(read) and _NAMES_DEPLOYMENT.search(resource)
+        is_read = bool(secrets and _NAMES_DEPLOYMENT.search(resource)) and not smoke_tests.sends_data(read)
     else:
-        is_read = _READS.search(resource) and (resource == "status" or _NAMES_DEPLOYMENT.search(resource))
+        is_read = resource == "status" or bool(_READS.search(resource) and _NAMES_DEPLOYMENT.search(resource))
     changes = [(each.tool, each.at) for each in actions.touches if each.verb in {"change", "deploy"}]
     changes += [(each.command.partition(" ")[0], each.at) for each in actions.unknown_effects]
     if not is_read or not any(

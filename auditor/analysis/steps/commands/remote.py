@@ -213,7 +213,7 @@ def cloud(command: Command, context: JobContext) -> None:
     if " ".join([command.name, *words[:1]]) in _BUILDS:
         context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
     known, is_waiter = platforms.find_target(command.name, words), platforms.waits_for_deployment(command, words)
-    if polls.awaits_cloud_deployment(command, context):  # the test of its output decides, and not its exit code
+    if is_poll := polls.awaits_cloud_deployment(command, context):  # its output decides, and not its exit code
         command, is_waiter = replace(command, fails=True, conditional=False), True
     verb = "observe" if is_waiter else "deploy" if known.deploys else cloud_effect(command, words)
     verb = verb or _record_variable_command(command, words, context)
@@ -252,6 +252,7 @@ def cloud(command: Command, context: JobContext) -> None:
             cluster=cluster or context.actions.current.get("cluster", ""),
             credentials=cloud_credentials(command, context),
             images=images,
+            command="poll" if is_poll else "",
             name=indirect_migrations.find_cloud_job(command) if verb == "deploy" else "",
             platform=platform if verb == "deploy" else UNSET,
             builds_image=verb == "deploy" and platforms.builds_image(command.name, command.words, command.at, context),
