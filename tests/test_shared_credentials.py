@@ -131,7 +131,8 @@ def test_the_token_of_a_secret_manager_is_only_for_production_jobs(tmp_path, rea
         ("${{ format('pr-{0}', github.event.number) }}", "fail"),
         ("${{ vars.PREFIX }}-${{ github.event.number }}", "fail"),
         ("${{ vars.TARGET || format('pr-{0}', github.event.number) }}", "unknown"),
-        ("staging-${{ github.head_ref }}", "unknown"),
+        ("staging-${{ github.head_ref }}", "fail"),
+        ("${{ github.head_ref }}", "unknown"),
     ],
 )
 def test_an_environment_for_each_pull_request_has_no_protection(tmp_path, name, status):

@@ -23,3 +23,11 @@ is_mentioned(text) if {
 	is_name(word)
 	not word in {"stage", "test"}
 }
+
+# A name that mentions another environment, and not production. Only whole words count, as in `names.py`.
+is_other(name) if {
+	text := lower(regex.replace(name, `([a-z])([A-Z])`, "$1 $2"))
+	words := regex.replace(text, `(^|[^a-z])(no|non|not|pre)[^a-z]*(prd|production|prod)`, " preprod")
+	is_mentioned(words)
+	not regex.match(`(^|[^a-z])(live|mainnet|prd|prod|production)($|[^a-z])`, words)
+}

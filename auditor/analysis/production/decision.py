@@ -73,6 +73,7 @@ from auditor.analysis.production.questions import (
     limit_unread_steps,
     record_possible_change,
 )
+from auditor.analysis.production.same_targets import list_same_targets
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.analysis.steps.context import Actions
@@ -181,6 +182,10 @@ def _list_assumptions(changes: list[Change], others: Repository, scope: Scope, j
         is_open = change.status == "unnamed" and all("$" in name for name in list_targets(change.touch))
         if is_open and change.touch.verb == "deploy" and not change.touch.commits:
             reasons[index] = reasons[index] or by_job.get(change.job.identity, "")
+    doubtful = {index: each for index, each in enumerate(changes) if each.status in _DOUBTFUL and not reasons[index]}
+    known = (each for each, why in zip(changes, reasons, strict=True) if why or each.status in {"declared", "named"})
+    for index in list_same_targets(doubtful, known):
+        reasons[index] = "it has the same key and target as a production job"
     return reasons
 
 

@@ -18,6 +18,7 @@ from auditor.analysis.production.purposes import (
     names_manual,
     names_other_work,
     stages_of_arguments,
+    stages_of_copy,
     stages_of_name,
     stages_of_secret,
     stages_of_title,
@@ -231,6 +232,14 @@ class JobSigns(Struct, kw_only=True):
     def named_stages(self) -> set[Stage]:
         """The kinds of environments that the names of the job indicate, or else those of its pipeline."""
         return _unite(map(stages_of_title, self.names)) or _unite(map(stages_of_title, self.pipeline_names))
+
+    @property
+    def is_for_other_stage(self) -> bool:
+        """Whether the environment of the job, or else its name or matrix value, indicates another stage. The name of a
+        copy does not count, because its source can be production."""
+        if stages := stages_of_name(self.context.environment):
+            return stages == {"other"}
+        return _unite(map(stages_of_title, self.names)) == {"other"} and not any(map(stages_of_copy, self.names))
 
     def _may_remove(self, at: At) -> bool:
         """Return whether the command at a location removes something, or is not understood."""

@@ -1,21 +1,23 @@
-"""Find the secrets with which jobs publish the images that production can run."""
+"""Find the secrets and roles with which jobs publish the images that production can run."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from typing import Literal
 
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.names import PRODUCTION_WORDS, names_other_environment
 from auditor.analysis.steps.secret_names import platform_of_tool
+from auditor.collect.resolve.production_roles import find_push_role
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import HOSTS, Publish, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.readers.text.images import split
 
 
-def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, str]]:
+def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, Literal["secret", "role"], str]]:
     """Yield each job of a repository that publishes a release, or an image before a production deployment, with the
-    password of the registry. The latter are first. Yield nothing if no production deployment can run an image."""
+    password or role for the registry. The latter are first. Yield nothing if no production deployment can run an image."""
     before_production = {
         earlier
         for identity, job in jobs.items()
@@ -24,20 +26,29 @@ def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str
     }
     deployed = _list_deployed_names(jobs, scope)
     own = {image.credential for name in before_production & jobs.keys() for image in jobs[name].publishes or ()}
+    publishers = [name for name in before_production & jobs.keys() if jobs[name].publishes]
     ordered = sorted(jobs.items(), key=lambda item: item[0] not in before_production)
     for identity, job in ordered if before_production else ():
         is_preview = job.runs_request_code is not False and identity not in before_production
         if is_preview or names_other_environment(job.environment):
             continue
-        images = (
-            each for each in job.publishes or () if identity in before_production or _may_be_deployed(each, deployed)
-        )
-        names = dict.fromkeys(image.credential for image in images if not image.for_stage)
+        images = [
+            image
+            for image in job.publishes or ()
+            if not image.for_stage and (identity in before_production or _may_be_deployed(image, deployed))
+        ]
+        names = dict.fromkeys(image.credential for image in images)
         if identity not in before_production and any(
             names_other_environment(each.environment) for each in job.touches or ()
         ):
             names = {name: None for name in names if name not in own}  # production publishes its own image
-        yield from ((identity, name) for name in names if isinstance(name, str) and not names_other_environment(name))
+        for name in names:
+            if isinstance(name, str) and not names_other_environment(name):
+                yield identity, "secret", name
+        is_only_build = publishers == [identity] and not job.touches  # all stages then share its registry
+        for role in dict.fromkeys(find_push_role(job, image) for image in images if not image.credential):
+            if role and identity in before_production and (is_only_build or not names_other_environment(role)):
+                yield identity, "role", role
 
 
 def _may_run_image(touch: Touch) -> bool:

@@ -14,13 +14,16 @@ from typing import Literal
 from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
+from auditor.analysis.production.access import is_for_infrastructure, may_deploy_with
 from auditor.analysis.production.declared import matches_any, on_production
-from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.mentions import stages_of_job
+from auditor.analysis.production.names import names_other_environment, names_production, names_reader
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.analysis.steps.secret_names import APPLICATION, POSSIBLE_KEY, SECRET_MANAGER
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys
+from auditor.collect.resolve.production_roles import list_session_roles
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Credential, ProductionCredential
@@ -74,18 +77,19 @@ def _resolve_repository(
             uses.setdefault((use.kind, _normalize(use.name, job)), []).append(use)
     direct = {key for key, found in uses.items() if any(use.is_certain and use.authenticates for use in found)}
     also_for_images: dict[tuple[str, str], list[_Use]] = {}
-    for identity, name in list_image_keys(jobs, scope):
-        key = ("secret", _normalize(name, jobs[identity]))
-        use = _Use("secret", name, identity, jobs[identity], authenticates=False, indirect="image")
+    for identity, kind, name in list_image_keys(jobs, scope):
+        key = (kind, _normalize(name, jobs[identity]))
+        use = _Use(kind, name, identity, jobs[identity], authenticates=False, indirect="image")
         (also_for_images if key in direct else uses).setdefault(key, []).append(use)
     for identity, job in jobs.items():
         for use in _list_possible_uses(identity, job, scope):
             uses.setdefault((use.kind, _normalize(use.name, job)), [use])
     for identity, job in jobs.items() if uses else ():
+        is_for_requests = _runs_request_code(job, pipelines.get(job.pipeline))
         found = [
             credential
             for candidates in uses.values()
-            if candidates[0].has_known_target or _tests_requests(job, pipelines.get(job.pipeline))
+            if candidates[0].has_known_target or (is_for_requests and candidates[0].identity != identity)
             if (credential := _find_credential(identity, job, candidates, jobs, scope, stored)) is not None
         ]
         for index, item in enumerate(found):  # the value outside of the environment may publish the production image
@@ -107,10 +111,10 @@ def _resolve_repository(
             yield build_gap("job.production_credentials.same", identity, credential.at, reason, hint)
 
 
-def _tests_requests(job: Job, pipeline: Pipeline | None) -> bool:
-    """Return whether a job runs the code of pull requests, and has no change of its own that explains its secrets."""
+def _runs_request_code(job: Job, pipeline: Pipeline | None) -> bool:
+    """Return whether a job runs the code of pull requests."""
     starts = (pipeline.starts if pipeline is not None else None) or ()
-    return bool(job.runs_request_code) and not job.touches and any(start.cause == "pull_request" for start in starts)
+    return bool(job.runs_request_code) and any(start.cause == "pull_request" for start in starts)
 
 
 def _has_no_caller(pipeline: Pipeline | None) -> bool:
@@ -122,7 +126,7 @@ def _explain_doubt(name: str, user: Job, job: Job, uses: list[_Use]) -> tuple[st
     """Return why it is unknown whether a job receives a credential of the production job `user`, and what to do."""
     if not uses[0].has_known_target:
         reason = f"The job receives `{name}`, with which job `{user.name}` may change production."
-        return reason, f"Answer the question about job `{user.name}`, or give this job a separate secret."
+        return reason, f"Answer the question about job `{user.name}`, or give this job a separate {uses[0].kind}."
     if any(use.job is user and not use.is_certain for use in uses):
         reason = (
             f"The job receives `{name}`. Production job `{user.name}` passes it to a workflow that was not read, which "
@@ -156,6 +160,7 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
             if touch.commits[0].way == "push" and touch.credential.upper() not in {"", "GITHUB_TOKEN"}:
                 yield _Use("secret", touch.credential, identity, job, authenticates=False)
         elif isinstance(touch.access, list):
+            yield from (_Use("role", role, identity, job) for role in list_session_roles(job, touch))
             skipped = ignored | _list_other_stage_roles(touch.access)
             for credential in (item for item in touch.access if item.name not in skipped):
                 if credential.kind == "secret" and credential.name in unused:
@@ -180,8 +185,18 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
 
 
 def _list_possible_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
-    """Yield the secrets of deployments and migrations with an unknown target. They count only for jobs that run the code
-    of pull requests, so that the doubt does not spread."""
+    """Yield the credentials of a job that may change production. They count only for jobs that run the code of pull
+    requests, so that the doubt does not spread."""
+    is_question = job.touches is None or (job.possible_changes and all(each.verb == "observe" for each in job.touches))
+    if is_question and not job.runs_request_code and stages_of_job(job) != {"other"}:
+        names = [each.name for each in job.secrets if each.named and not each.setting and may_deploy_with(each.name)]
+        roles = [login.role for login in job.cloud_logins if job.id_tokens and login.role]
+        for name in list(filter(is_for_infrastructure, names)) or ([] if roles else names):
+            if not names_other_environment(name):
+                yield _Use("secret", name, identity, job, is_certain=False, has_known_target=False)
+        for role in roles:
+            if not (names_other_environment(role) or names_reader(role)):
+                yield _Use("role", role, identity, job, is_certain=False, has_known_target=False)
     for touch in job.touches or ():
         is_open = touch.namespace is None or touch.verb in (job.possible_changes or ())
         is_possible = is_open and touch.verb in {"deploy", "migrate"} and not touch.commits

@@ -12,7 +12,7 @@ from auditor.readers.text.located import Text
 from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.regex import compile_lazily
 
-_AWS_INPUT = compile_lazily(r"role_to_assume|(?:assume|aws|iam|oidc)_role(?:_arn)?$")
+_AWS_INPUT = compile_lazily(r"role_to_assume|(?:assume|aws|ecr|iam|oidc)_role(?:_arn)?$")
 _AWS_ROLE = compile_lazily(r"arn:aws[\w-]*:iam::[^:]+:role/")
 _AZURE_INPUT = compile_lazily(r"(?:arm|az|azure)_client_id")
 _FOR_WORKLOAD = compile_lazily(r"exec|task|service|instance|lambda|function|runtime|cfn|cloudformation")

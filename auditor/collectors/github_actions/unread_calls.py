@@ -8,6 +8,8 @@ from collections.abc import Mapping
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_for_infrastructure, is_harmless, may_deploy_with
+from auditor.analysis.production.names import resembles_production
+from auditor.analysis.production.other_stages import has_only_side_branches
 from auditor.analysis.production.purposes import (
     names_database,
     names_deployment,
@@ -94,6 +96,8 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         context.mark_unknown(("checks",), node.problem, at, node.hint)
     if has_secrets:
         context.mark_unknown(("disclosures",), node.problem, at, node.hint)
+    if _builds_side_branches(file_name, node, job) and not job.declaration(scope):
+        return
     _record_possible_changes(name, node, job, scope, at)
     if disables_push(node.job.inputs):
         return
@@ -108,6 +112,16 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         _record_possible_push(node, job, at)
     elif job.doubted and job.is_releasing and any(map(_BUILDS.search, job.names)) and _has_image(node, job):
         job.possible_push = Question(node.problem, node.hint, at)
+
+
+def _builds_side_branches(file_name: str, node: JobNode, job: JobSigns) -> bool:
+    """Return whether a call only builds the branches of developers, and nothing suggests a deployment or production."""
+    has_patterns = has_only_side_branches(job) and all("*" in name for name in job.branches)
+    if set(job.causes) != {"push"} or not (job.is_for_feature_branches or has_patterns):
+        return False
+    words = [*job.branches, *job.choices, *(text.text for text in node.job.inputs.values())]
+    is_production = "production" in job.named_stages or any(map(resembles_production, words))
+    return "build" in file_name and not (is_production or _is_for_deployment(file_name, node, job))
 
 
 def _may_release(file_name: str, node: JobNode, job: JobSigns) -> bool:

@@ -6,20 +6,24 @@
 #   - A job can read the secrets of an environment only if it uses that environment, and only after the
 #     approval.
 #   - Other jobs in a production pipeline may also receive a production secret, but only if they use it.
+#   - A job may pass a production secret to an unread task, unless its name or matrix value shows another
+#     environment. A copy to that environment is allowed.
 #   - A job that deploys to one platform, such as Vercel, must not inherit the production key of another.
 #   - Jobs of other pipelines must not get a key with which production logs in, unless they publish a
 #     release or use the production environment.
 #   - A secret or cloud role is a production credential if a step that changes production receives it. Host
 #     names and user names do not count. Secrets for coverage, scanning, chat and error tracking services do
 #     not count either.
-#   - The token of a secret manager counts as a key if its values can reach such a step. The password that
-#     publishes an image for production is a production credential too.
+#   - The token of a secret manager counts as a key if its values can reach such a step. The password or role
+#     that publishes an image for production is a production credential too. So is the last role that a job
+#     assumes before it deploys, unless its name shows read access, a cache or packages.
 #   - Pipelines for other environments must not push their images or manifests with a production credential.
 #     The same applies to jobs for other environments or side branches, and to jobs that only deployments to
 #     other environments wait for.
 #   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
 #     secret are unknown, unless its name shows production, a deployment or a platform. If jobs for pull
-#     requests receive it, only the first of them has such a result.
+#     requests receive it, only the first of them has such a result. A token for GitHub always counts if the
+#     name of the workflow indicates GitOps.
 #   - An unread workflow with `id-token: write` can use the roles in its inputs.
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not log in with this credential for another environment. Environments may share other secrets,
@@ -145,14 +149,43 @@ failures contains {
 	)
 }
 
+failures contains {
+	"subject": id, "message": message, "at": held.secret.at, "absent": ["job.touches.production"],
+	"fix": _fix(held),
+} if {
+	some id, held in _held
+	held.job.unread != []
+	data.lib.stages.is_other(held.job.name)
+	_apart_from_production(held.job)
+	not data.lib.pipelines.unreviewed[held.job_id]
+	not data.lib.scope.production_environment(held.job.environment)
+	not _used(held)
+	not _may_serve_other_stage(held)
+	message := sprintf("Job `%v` works for another environment, but can read `%v`.", [
+		held.job_name, held.secret.name,
+	])
+}
+
 # Only the answer to the open question about the job shows whether it needs the secret.
 failures contains {"subject": id, "message": message, "at": held.secret.at, "absent": absent} if {
 	absent := ["job.touches.production"]
 	some id, held in _held
 	held.job.possible_changes
 	held.job.touches == []
+	not _passes_to_task(held)
 	message := sprintf("Job `%v` can read `%v`, and may not need it.", [held.job_name, held.secret.name])
 }
+
+# A task needs the secret, whether it changes production or only reads it.
+_passes_to_task(held) if {
+	held.secret.named == true
+	not _has_checks(held.job)
+}
+
+# An unread command can sign artifacts, or copy the data of production.
+_may_serve_other_stage(held) if startswith(held.secret.name, "COSIGN_")
+
+_may_serve_other_stage(held) if regex.match(`(?i)clone|copy|refresh|restore|seed|sync`, held.job.name)
 
 _held[id] := {"job": job, "job_id": job_id, "job_name": data.lib.fixes.name(job_id), "secret": secret} if {
 	some job_id, job in data.lib.jobs.with_secrets
@@ -356,9 +389,7 @@ _does_not_need(held) if {
 	held.credential.through == "job"
 	held.job.unread != []
 	not data.lib.scope.production_environment(held.job.environment)
-	name := lower(held.job.name)
-	data.lib.stages.is_mentioned(name)
-	not contains(name, "prod")
+	data.lib.stages.is_other(held.job.name)
 }
 
 # Tests after a deployment, and those in its environment, can be smoke tests.
@@ -383,7 +414,7 @@ _does_not_need(held) if {
 _does_not_need(held) if {
 	held.credential.authenticates == true
 	some touch in held.job.touches
-	touch.verb in {"deploy", "migrate"}
+	touch.verb in {"deploy", "migrate", "rollback"}
 	not data.lib.jobs.is_commit(touch)
 }
 
@@ -427,9 +458,7 @@ _does_not_need(held) if {
 	_replaces_image(held)
 	not data.lib.credentials.image_keys(held.job_id)
 	count(held.job.publishes) > 0
-	name := lower(concat(" ", [held.job.name, held.job.environment]))
-	data.lib.stages.is_mentioned(name)
-	not contains(name, "prod")
+	data.lib.stages.is_other(concat(" ", [held.job.name, held.job.environment]))
 }
 
 # The same applies to the other jobs of a pipeline that publishes a separate image with this password.

@@ -121,6 +121,7 @@ def _select_holders(others: Mapping[str, Job], jobs: Mapping[str, Job], audit: A
             continue
         # The publishers of an image count only if it is an input of a production job.
         held = (item for item in job.production_credentials or () if item.indirect != "image")
+        held = (item for item in held if item.same or not _is_open_question(jobs.get(item.used_by, job)))
         found = [_select_holder(identity, job, item, jobs, audit) for item in held]
         found += [
             SelectedJob(identity, job, secret=secret, unread=_doubt_secret(identity, job, secret, audit))
@@ -131,6 +132,11 @@ def _select_holders(others: Mapping[str, Job], jobs: Mapping[str, Job], audit: A
         ]
         for of_kind in ([item for item in found if item.role is None], [item for item in found if item.role]):
             yield from sorted(of_kind, key=lambda item: bool(item.unread))[:1]
+
+
+def _is_open_question(job: Job) -> bool:
+    """Return whether a job has no known change, so that its credentials do not widen the number of people."""
+    return all(touch.verb == "observe" for touch in job.touches or ())
 
 
 def _select_holder(

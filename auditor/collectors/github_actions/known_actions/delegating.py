@@ -177,6 +177,17 @@ def _record_script_dispatch(step: ActionStep, call: str, at: At) -> None:
         )
 
 
+def _record_script_request(step: ActionStep, at: At) -> None:
+    """Record the pull request that a script opens for a branch that the job has pushed to another repository."""
+    arguments = step.value("script").partition(".pulls.create")[2]
+    values = {key: _script_value(value, arguments, step) for key, value in reversed(list(find_pairs(arguments)))}
+    repository, head, base = f"{values.get('owner')}/{values.get('repo')}", values.get("head"), values.get("base", "")
+    commits = [commit for touch in step.context.actions.touches for commit in touch.commits]
+    checkout = next((each for each in step.context.actions.checkouts.values() if each.repository == repository), None)
+    if checkout is not None and head and any(each.new_branch and each.branch == head for each in commits):
+        repositories.record_pull_request(step.context, at, checkout, step.tool, base=base, head=head)
+
+
 def _script_value(value: str, script: str, step: ActionStep) -> str:
     """Return the text that a value in JavaScript stands for."""
     if value.startswith("process.env."):
@@ -195,6 +206,8 @@ def run_github_script(step: ActionStep) -> None:
     for group, call in dict.fromkeys(_CALL.findall(script)):
         if group == "pulls" and (call == "merge" or (call == "createReview" and "APPROVE" in script)):
             repositories.record_merge(step.context, at, "bypass" if call == "merge" else "approval")
+        if (group, call) == ("pulls", "create"):
+            _record_script_request(step, at)
         if (group in _HARMLESS_GROUPS and call != "merge") or call in _HARMLESS_CALLS or _READS.fullmatch(call):
             continue
         if call == "createRelease" or (call in {"createRef", "updateRef"} and re.search(r"refs/tags/|tags/", script)):

@@ -1,0 +1,279 @@
+"""Which credentials count as those of production, and which open questions the files decide."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.test_production_credentials import FLY, OIDC, PRODUCTION, PUSH, ROLE, audit, job, login, results, run, secret
+from tests.test_production_credentials import workflow as flow
+
+SCOPED, REQUESTS, GATED = "credentials.scoped", "pipelines.pr_never_publishes", "duties.production_gated"
+AGENT = {"uses": "webfactory/ssh-agent@v0.9.0", "with": {"ssh-private-key": secret("BOX")}}
+KAMAL = run("bundle exec kamal deploy")
+SHIP = flow(PUSH, deploy=job(FLY))
+SCHEDULE = {"schedule": [{"cron": "0 3 * * *"}], "workflow_dispatch": None}
+
+
+def status(report, control: str, subject: str) -> str | None:
+    found = {result.status for name, result in results(report, control).items() if name.startswith(subject)}
+    return next((each for each in ("fail", "unknown", "pass") if each in found), None)
+
+
+@pytest.mark.parametrize(
+    ("steps", "role", "expected"),
+    [
+        ([login(), AGENT, KAMAL], ROLE, "fail"),
+        ([login(secret("ROLE")), AGENT, KAMAL], secret("ROLE"), "fail"),
+        ([login(), FLY], ROLE, "fail"),
+        ([login(), AGENT, KAMAL], f"{ROLE}-web", "pass"),
+        ([login(f"{ROLE}-readonly"), AGENT, KAMAL], f"{ROLE}-readonly", "pass"),
+        ([login(f"{ROLE}-cache"), FLY], f"{ROLE}-cache", "pass"),
+        ([login(f"{ROLE}-staging"), AGENT, KAMAL], f"{ROLE}-staging", "pass"),
+        ([login(), login(f"{ROLE}-web"), AGENT, KAMAL], ROLE, "pass"),
+        ([AGENT, KAMAL, login()], ROLE, "pass"),
+    ],
+)
+def test_the_role_that_is_in_effect_for_a_deployment_is_a_production_credential(tmp_path, steps, role, expected):
+    report = audit(
+        tmp_path,
+        cd=flow(PUSH, deploy=job(*steps, **OIDC)),
+        ci=flow("pull_request", test=job(login(role), run("npx vitest run"), **OIDC)),
+    )
+
+    assert status(report, REQUESTS, "ci.yml/test") == expected
+
+
+@pytest.mark.parametrize("command", ["deploy", "rollback 1"])
+def test_staging_must_not_assume_the_role_of_a_production_job_with_another_key(tmp_path, command):
+    staging = job(login(), AGENT, run(f"bundle exec kamal {command} -d staging"), environment="staging", **OIDC)
+    report = audit(tmp_path, cd=flow(PUSH, a=staging, b=job(login(), AGENT, KAMAL, **OIDC, **PRODUCTION)))
+
+    assert status(report, SCOPED, "cd.yml/a#") == "fail"
+
+
+@pytest.mark.parametrize(
+    ("step", "registry", "expected"),
+    [
+        (login(), "1.dkr.ecr.eu-west-1.amazonaws.com", "fail"),
+        (login(secret("DEV_ROLE")), "${{ vars.REGISTRY }}", "fail"),
+        ({"uses": "acme/actions/ecr-auth@v1", "with": {"ecr_role": secret("ROLE")}}, "${{ vars.REGISTRY }}", "fail"),
+        (login(), "ghcr.io", "pass"),
+        (login(f"{ROLE}-readonly"), "${{ vars.REGISTRY }}", "pass"),
+    ],
+)
+def test_the_role_that_publishes_the_production_image_is_a_production_credential(tmp_path, step, registry, expected):
+    image = f"{registry}/shop:${{{{ github.sha }}}}"
+    build = job(step, run(f"docker build -t {image} . && docker push {image}"), **OIDC)
+    deploy = job(run(f"kubectl -n prod set image deploy/shop shop={image}", KUBECONFIG="CLUSTER"), needs="build")
+    report = audit(
+        tmp_path,
+        cd=flow(PUSH, build=build, deploy=deploy),
+        ci=flow("pull_request", scan=job(step, run(f"docker pull {image}"), **OIDC)),
+    )
+
+    assert status(report, REQUESTS, "ci.yml/scan") == expected
+    assert status(report, SCOPED, "cd.yml") == "pass"
+
+
+@pytest.mark.parametrize("has_deployment", [False, True])
+@pytest.mark.parametrize(
+    ("step", "expected"),
+    [
+        (run("npx vitest run", TOKEN="QUILL_KEY"), "unknown"),
+        (run("vercel deploy", VERCEL_TOKEN="QUILL_KEY"), "unknown"),
+        (run("npx vitest run", TOKEN="OTHER_KEY"), "pass"),
+        (run("npx vitest run", TOKEN="CODECOV_TOKEN"), "pass"),
+        (run("npx vitest run", TOKEN="NPM_TOKEN"), "pass"),
+    ],
+)
+def test_a_pull_request_with_the_key_of_an_open_question_does_not_pass(tmp_path, step, expected, has_deployment):
+    report = audit(
+        tmp_path,
+        a=flow(PUSH, go=job(run("quill go", A="QUILL_KEY", B="CODECOV_TOKEN", C="NPM_TOKEN"))),
+        ci=flow("pull_request", test=job(step)),
+        **({"cd": SHIP} if has_deployment else {}),
+    )
+
+    assert status(report, GATED, "a.yml/go") == "unknown"
+    assert status(report, REQUESTS, "ci.yml/test") == expected
+
+
+def test_a_pull_request_with_the_role_of_an_open_question_does_not_pass(tmp_path):
+    report = audit(
+        tmp_path,
+        a=flow(PUSH, go=job(login(), run("quill go"), **OIDC)),
+        ci=flow("pull_request", test=job(login(), run("npx vitest run"), **OIDC)),
+        cd=SHIP,
+    )
+
+    assert status(report, GATED, "a.yml/go") == "unknown"
+    assert status(report, REQUESTS, "ci.yml/test") == "unknown"
+
+
+def test_the_key_of_a_copy_to_staging_casts_no_doubt_on_pull_requests(tmp_path):
+    copy = job(run("node tasks/rows.js", A="PROD_DB_URL", B="BUCKET_AWS_SECRET"))
+    tests = job(run("npx vitest run", B="BUCKET_AWS_SECRET"))
+    report = audit(
+        tmp_path, cd=SHIP, a=flow(SCHEDULE, **{"refresh-staging": copy}), ci=flow("pull_request", test=tests)
+    )
+
+    assert status(report, REQUESTS, "ci.yml/test") == "pass"
+
+
+GPG = {"uses": "crazy-max/ghaction-import-gpg@v6", "with": {"gpg_private_key": secret("GPG_PRIVATE_KEY")}}
+
+
+@pytest.mark.parametrize(
+    ("steps", "deploys"),
+    [
+        ([GPG, run("quill redeploy --environment=production")], True),
+        ([run("quill deploy", KEY="PGP_KEY")], True),
+        ([run("quill go --stage production", KEY="GPG_PASSPHRASE")], True),
+        ([run("quill deploy", KEY="SOPS_AGE_KEY")], True),
+        ([run("quill deploy", KEY="GIT_CRYPT_KEY")], True),
+        ([run("quill deploy", KEY="DEPLOY_BOT_TOKEN")], True),
+        ([run("quill deploy", KEY="SIGNING_KEY")], True),
+        ([run("quill deploy", KEY="NPM_TOKEN")], False),
+        ([run("quill deploy", KEY="GH_PAT")], False),
+        ([GPG, run("quill deploy", KEY="SONATYPE_PASSWORD")], False),
+        ([GPG, run("quill deploy", KEY="GH_PAT")], False),
+        ([GPG, run("quill lint")], False),
+    ],
+)
+def test_a_key_without_a_service_deploys_in_a_job_for_production_deployments(tmp_path, steps, deploys):
+    report = audit(tmp_path, cd=flow(PUSH, redeploy=job(*steps, **PRODUCTION)))
+
+    assert any(item.what.startswith("deployment in") for item in report.assumed) == deploys
+
+
+def test_a_pull_request_must_not_have_the_key_that_unlocks_a_deployment(tmp_path):
+    deploy = job(GPG, run("quill deploy"), **PRODUCTION)
+    report = audit(tmp_path, cd=flow(PUSH, deploy=deploy), ci=flow("pull_request", test=job(GPG, run("npx vitest"))))
+
+    assert status(report, REQUESTS, "ci.yml/test") == "fail"
+
+
+@pytest.mark.parametrize(
+    ("command", "key", "keys", "expected"),
+    [
+        ("heroku run rails totals --app ${{ secrets.APP }}", "HEROKU_KEY", {}, "fail"),
+        ("heroku run rails totals -a $APP", "HEROKU_KEY", {"env": {"APP": secret("APP")}}, "fail"),
+        ("heroku restart --app=${{ secrets.APP }}", "HEROKU_KEY", {}, "fail"),
+        ("heroku run rails totals --app ${{ secrets.OTHER_APP }}", "HEROKU_KEY", {}, "unknown"),
+        ("heroku run rails totals --app ${{ secrets.APP }}", "OTHER_KEY", {}, "unknown"),
+        ("heroku run rails totals --app ${{ secrets.APP }}", "HEROKU_KEY", {"environment": "staging"}, None),
+        ("heroku logs --app ${{ secrets.APP }}", "HEROKU_KEY", {}, None),
+    ],
+)
+def test_a_change_with_the_target_and_key_of_production_changes_production(tmp_path, command, key, keys, expected):
+    inputs = {"heroku_api_key": secret("HEROKU_KEY"), "heroku_app_name": secret("APP")}
+    report = audit(
+        tmp_path,
+        cd=flow(PUSH, deploy=job({"uses": "akhileshns/heroku-deploy@v3", "with": inputs})),
+        a=flow(SCHEDULE, totals=job(run(command, HEROKU_API_KEY=key), **keys)),
+    )
+
+    assert status(report, GATED, "a.yml/totals") == expected
+
+
+TASK = run("node tasks/totals.js", A="PROD_DB_URL", B="STAGING_DB_URL")
+
+
+@pytest.mark.parametrize(
+    ("name", "gate", "scoped"),
+    [
+        ("totals-staging", None, "fail"),
+        ("product-dev", None, "fail"),
+        ("totals-preprod", None, "fail"),
+        ("totals", "unknown", "pass"),
+        ("totals-test", "unknown", "unknown"),
+        ("refresh-staging", "unknown", "pass"),
+    ],
+)
+def test_a_task_for_another_stage_must_not_have_a_production_secret(tmp_path, name, gate, scoped):
+    report = audit(tmp_path, cd=SHIP, a=flow(SCHEDULE, **{name: job(TASK)}))
+
+    assert (status(report, GATED, "a.yml"), status(report, SCOPED, "a.yml")) == (gate, scoped)
+
+
+def test_a_matrix_value_shows_the_stage_of_a_task(tmp_path):
+    task = job(TASK, strategy={"matrix": {"env": ["staging", "production"]}}, env={"ENV": "${{ matrix.env }}"})
+    report = audit(tmp_path, cd=SHIP, a=flow(SCHEDULE, totals=task))
+
+    assert status(report, GATED, "a.yml/totals (staging)") is None
+    assert status(report, SCOPED, "a.yml/totals (staging)") == "fail"
+    assert status(report, SCOPED, "a.yml/totals#") == "pass"
+
+
+@pytest.mark.parametrize(
+    ("file", "parameter", "name", "expected"),
+    [
+        ("update-manifest", "APP_PRIVATE_KEY", "KEY", "fail"),
+        ("gitops", "token", "GH_PAT", "fail"),
+        ("deploy-argocd", "github-token", "BOT", "fail"),
+        ("deploy", "token", "GH_PAT", "pass"),
+        ("gitops", "password", "BASIC_PASSWORD", "unknown"),
+    ],
+)
+def test_an_oidc_token_does_not_replace_the_key_for_a_gitops_repository(tmp_path, file, parameter, name, expected):
+    call = {"uses": f"acme/ci/.github/workflows/{file}.yml@v1", "secrets": {parameter: secret(name)}, **OIDC}
+    report = audit(
+        tmp_path,
+        cd=flow(PUSH, production={**call, "with": {"environment": "production"}}),
+        ci=flow("pull_request", test=job(run("npx vitest run", TOKEN=name))),
+    )
+
+    assert status(report, REQUESTS, "ci.yml/test") == expected
+
+
+@pytest.mark.parametrize(
+    ("trigger", "expected"),
+    [
+        ({"branches-ignore": ["main"]}, None),
+        ({"branches": ["**", "!main"]}, None),
+        ({"branches": ["feature/**"]}, None),
+        ({"branches": ["**"]}, "unknown"),
+        ({"branches": ["release/*"]}, "unknown"),
+        ({"branches-ignore": ["main"], "tags": ["v*"]}, "unknown"),
+    ],
+)
+def test_an_unread_build_for_side_branches_is_no_release(tmp_path, trigger, expected):
+    call = {"uses": "acme/ci/.github/workflows/build-image.yml@v1", "with": {"image_name": "shop"}, **OIDC}
+    report = audit(tmp_path, cd=SHIP, a=flow({"push": trigger}, build=call))
+
+    assert status(report, GATED, "a.yml") == expected
+    assert status(report, "attestations.sbom_attested", "a.yml") == expected
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [
+        ("staging-${{ github.event.number || github.event.client_payload.pull_request.number }}", "fail"),
+        ("preview-${{ github.head_ref }}", "fail"),
+        ("${{ github.ref_name == 'main' && 'staging' || format('preview-{0}', github.ref_name) }}", "fail"),
+        ("review/${{ github.sha }}", "fail"),
+        ("staging-${{ vars.REGION }}", "unknown"),
+        ("${{ vars.STAGE }}", "unknown"),
+    ],
+)
+def test_an_environment_for_each_pull_request_has_no_reviewers(tmp_path, name, expected):
+    preview = job(run("flyctl deploy --app shop-preview", FLY_API_TOKEN="SHIP"), environment=name)
+    report = audit(tmp_path, cd=SHIP, a=flow({"pull_request": None, "workflow_dispatch": None}, preview=preview))
+
+    assert status(report, REQUESTS, "a.yml") == expected
+
+
+@pytest.mark.parametrize(
+    ("repository", "head", "expected"),
+    [("web", "client", "pass"), ("web", "another", "unknown"), ("gitops", "client", "unknown")],
+)
+def test_a_script_can_open_the_pull_request_for_a_pushed_branch(tmp_path, repository, head, expected):
+    inputs = {"repository": f"acme/{repository}", "path": "other", "token": secret("GH_PAT")}
+    push = run("cd other && git checkout -b client && git commit -am x && git push origin client")
+    script = f"await github.rest.pulls.create({{owner: 'acme', repo: '{repository}', head: '{head}', base: 'main'}})"
+    request = {"uses": "actions/github-script@v7", "with": {"script": script}}
+    report = audit(
+        tmp_path, cd=SHIP, a=flow(PUSH, client=job({"uses": "actions/checkout@v4", "with": inputs}, push, request))
+    )
+
+    assert (status(report, GATED, "a.yml") or "pass") == expected
