@@ -66,6 +66,14 @@ def test_gate_covers_each_job_and_secret(tmp_path):
     assert "`CLOUDFLARE_API_TOKEN`" in advice.fix
 
 
+def test_gate_names_each_user_of_a_secret_once(tmp_path):
+    write(tmp_path, {"api": SHIP, "edge": SHIP, "web": SHIP})
+    write(tmp_path, {"plan": SHIP}, "pull_request", file="other")
+    fix = entry(auditing.audit(tmp_path), GATED).fix
+    assert fix.count("`other.yml/plan`") == 1
+    assert " For `" not in fix
+
+
 @pytest.mark.parametrize("text", ["fail_on: high", "scope: {}", "scope: {hotfix_labels: [urgent]}"])
 def test_answers_do_not_repeat_scope(tmp_path, text):
     write(tmp_path, {"ship": SHIP, "odd": job(step("zork sync", "ZORK_TOKEN"))})

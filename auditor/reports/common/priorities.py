@@ -25,6 +25,8 @@ FIRST = 3
 """Number of entries that a first screen shows with their fixes."""
 _MOST_NAMED = 3
 _SENTENCE_END = compile_lazily(r"\.(?= [A-Z`]|$)")
+_LIST = compile_lazily(r"`[^`]*`(?:,| and)? ?")
+_EVENTS = compile_lazily(r" \([^/]*\)")
 _PLACES = compile_lazily(r" \(here and in [\d,]+ more places?\)")
 _ONE_JOB = compile_lazily(r"jobs:\n(  [\w-]+:)((?:\n    .*)+)\n?")
 _OTHER = 5
@@ -184,17 +186,25 @@ def _with_other_jobs(report: Report, example: str, at: At, group: same_fix.Group
 
 
 def _other_steps(group: same_fix.Group) -> str:
-    """Return the steps that only the approval gates of the other jobs need, such as moving their secrets."""
+    """Return the steps that only the approval gates of the other jobs need, such as moving their secrets. A step is not
+    repeated for jobs and secrets that the fix already names."""
     first, text = group.results[0], ""
     if first.control != same_fix.GATED:
         return ""
-    shown = {step for each in first.findings for step in _SENTENCE_END.split(one_line(each.fix))}
+    shown = {part for each in first.findings for part in _list_parts(one_line(each.fix))}
+    jobs = {_EVENTS.sub("", _Names.within(each)) for each in (first, *group.repeats)}
     for other in (other for other in group.repeats if other.container == first.container):
         steps = (step for each in other.findings for step in _SENTENCE_END.split(one_line(each.fix))[1:])
-        if new := [step for step in steps if step not in shown]:
+        if new := [step for step in steps if any(part[1] not in jobs for part in _list_parts(step) - shown)]:
             text += f" For `{_Names.within(other)}`:{'.'.join(new)}."
-            shown.update(new)
+            shown.update(*map(_list_parts, new))
     return text
+
+
+def _list_parts(fix: str) -> set[tuple[str, str]]:
+    """Return each sentence of a fix without its lists of names, once with each of these names."""
+    steps = _SENTENCE_END.split(fix)
+    return {(_LIST.sub("", step), name) for step in steps for name in step.split("`")[1::2] or [""]}
 
 
 def without_count(fix: str) -> str:
