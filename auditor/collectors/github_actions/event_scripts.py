@@ -5,7 +5,8 @@ This gives the outputs that conditions and environments depend on, and shows whi
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from functools import cache
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -90,9 +91,10 @@ class EventScripts(Struct):
         `only_jobs`: skip the steps of jobs without outputs."""
         outputs, summaries = dict[str, Values](), dict[str, Summary]()
         context = replace(context, events=(replace(context.events[0], outputs=outputs),))
+        list_outputs = cache(lambda name: list(_list_job_outputs(nodes[name], context, nodes)))
         for node in sort_jobs(nodes):
             lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
-            outputs.update(_list_needed_outputs(lookup, nodes))
+            outputs.update(_list_needed_outputs(lookup, nodes, list_outputs))
             steps = node.job.steps if node.job.outputs or not only_jobs else ()
             if self.has_several_events or any(step.id and step.run and "OUTPUT" in step.run.text for step in steps):
                 self.files.clear()
@@ -270,7 +272,9 @@ def _may_release(command: Command) -> bool:
     return names_deployment(text) or names_publication(text) or not (command.nested or names_other_work(text))
 
 
-def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterator[tuple[str, Values]]:
+def _list_needed_outputs(
+    lookup: Lookup, nodes: Mapping[str, JobNode], list_outputs: Callable[[str], list[tuple[str, tuple[str, ...]]]]
+) -> Iterator[tuple[str, Values]]:
     """Yield the known outputs of the jobs that a job needs. They are unknown if it can start without them."""
     node, condition = lookup.node, lookup.node.job.condition
     ignores_status = condition is not None and _STATUS.search(condition.text) is not None
@@ -278,7 +282,7 @@ def _list_needed_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> Iterat
     required = list_required_successes(condition) if condition is not None and ignores_status else set()
     for need in (nodes[name] for name in node.needs):
         may_be_missing = can_follow_failure or (ignores_status and (need.needs or need.job.condition or need.is_call))
-        for name, texts in _list_job_outputs(need, lookup.run, nodes):
+        for name, texts in list_outputs(need.id):
             key = output_key(node, "needs", need.job.id, name)
             if not may_be_missing or need.job.id.lower() in required:
                 yield key, known(*texts)

@@ -381,7 +381,7 @@ def _build_job(
     can_avoid_gate = (  # free text can be the name of an environment without reviewers
         authentication == "identity" and changes_production and is_free_text(Lookup(run=pipeline.graph.run, node=node))
     )
-    required = list_required_jobs(job, [other for other in preceding if len(by_node[other.node.id]) == 1], pipeline)
+    required = [other for other in list_required_jobs(job, preceding, pipeline) if len(by_node[other.node.id]) == 1]
     gates = find_gates(
         job, lists["touches"] or [], required, repository, has_own_gate=not (is_preview or can_avoid_gate)
     )
