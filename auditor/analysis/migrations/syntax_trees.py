@@ -50,8 +50,8 @@ def parse(text: str, grammar: object) -> Node:
         while inner := next((child for child in node.children if child.has_error), None):
             node = inner
         raise InvalidCode(line_of(node))
-    tree = tree_sitter.Parser(language).parse(data)  # the nodes of the first tree would call `read` for their text
-    return tree.root_node
+    # The nodes of the first tree would call `read` for their text. The second tree reuses them.
+    return tree_sitter.Parser(language).parse(data, tree).root_node
 
 
 def source_of(node: Node | None) -> str:
