@@ -41,14 +41,20 @@ class Finder:
         if not path or not name.startswith(self._prefix):
             return None
         stem = name.rpartition(".")[2]
-        source, cached = f"{path[0]}/{stem}.py", f"{path[0]}/__pycache__/{stem}.{sys.implementation.cache_tag}.pyc"
-        loader = _Loader(name, source)
-        loader.code = _read_code(source, cached)
-        if loader.code is None:
-            return None
-        spec = ModuleSpec(name, loader, origin=source)
-        spec.has_location, spec.cached = True, cached
-        return spec
+        return _create_spec(name, path[0], stem) or _create_spec(name, f"{path[0]}/{stem}", "__init__")
+
+
+def _create_spec(name: str, folder: str, stem: str) -> ModuleSpec | None:
+    """Return the specification of a module or package, None if its file has no current byte code."""
+    source, cached = f"{folder}/{stem}.py", f"{folder}/__pycache__/{stem}.{sys.implementation.cache_tag}.pyc"
+    if (code := _read_code(source, cached)) is None:
+        return None
+    loader = _Loader(name, source)
+    loader.code = code
+    spec = ModuleSpec(name, loader, origin=source)
+    spec.has_location, spec.cached = True, cached
+    spec.submodule_search_locations = [folder] if stem == "__init__" else None
+    return spec
 
 
 def _read_code(source: str, cached: str) -> CodeType | None:

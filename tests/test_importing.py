@@ -33,6 +33,13 @@ def test_module_has_its_code_file_and_source(source):
     assert spec.loader.get_source(spec.name) == "VALUE = 1\n"
 
 
+def test_package_has_its_folder(source):
+    file = source.rename(source.with_name("__init__.py"))
+    py_compile.compile(str(file), invalidation_mode=py_compile.PycInvalidationMode.TIMESTAMP)
+    spec = find(file.parent, "package.package")
+    assert (spec.origin, spec.submodule_search_locations) == (str(file), [str(file.parent)])
+
+
 def test_python_imports_other_packages(source):
     assert find(source, "other.module") is None
 
