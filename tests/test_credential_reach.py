@@ -24,7 +24,8 @@ def status(report, control: str, subject: str) -> str | None:
     [
         ([login(), AGENT, KAMAL], ROLE, "fail"),
         ([login(secret("ROLE")), AGENT, KAMAL], secret("ROLE"), "fail"),
-        ([login(), FLY], ROLE, "fail"),
+        ([login(f"{ROLE}-prod"), FLY], f"{ROLE}-prod", "fail"),
+        ([login(), FLY], ROLE, "unknown"),
         ([login(), AGENT, KAMAL], f"{ROLE}-web", "pass"),
         ([login(f"{ROLE}-readonly"), AGENT, KAMAL], f"{ROLE}-readonly", "pass"),
         ([login(f"{ROLE}-cache"), FLY], f"{ROLE}-cache", "pass"),
@@ -123,34 +124,48 @@ def test_the_key_of_a_copy_to_staging_casts_no_doubt_on_pull_requests(tmp_path):
 GPG = {"uses": "crazy-max/ghaction-import-gpg@v6", "with": {"gpg_private_key": secret("GPG_PRIVATE_KEY")}}
 
 
-@pytest.mark.parametrize(
-    ("steps", "deploys"),
-    [
-        ([GPG, run("quill redeploy --environment=production")], True),
-        ([run("quill deploy", KEY="PGP_KEY")], True),
-        ([run("quill go --stage production", KEY="GPG_PASSPHRASE")], True),
-        ([run("quill deploy", KEY="SOPS_AGE_KEY")], True),
-        ([run("quill deploy", KEY="GIT_CRYPT_KEY")], True),
-        ([run("quill deploy", KEY="DEPLOY_BOT_TOKEN")], True),
-        ([run("quill deploy", KEY="SIGNING_KEY")], True),
-        ([run("quill deploy", KEY="NPM_TOKEN")], False),
-        ([run("quill deploy", KEY="GH_PAT")], False),
-        ([GPG, run("quill deploy", KEY="SONATYPE_PASSWORD")], False),
-        ([GPG, run("quill deploy", KEY="GH_PAT")], False),
-        ([GPG, run("quill lint")], False),
-    ],
-)
-def test_a_key_without_a_service_deploys_in_a_job_for_production_deployments(tmp_path, steps, deploys):
-    report = audit(tmp_path, cd=flow(PUSH, redeploy=job(*steps, **PRODUCTION)))
-
-    assert any(item.what.startswith("deployment in") for item in report.assumed) == deploys
-
-
-def test_a_pull_request_must_not_have_the_key_that_unlocks_a_deployment(tmp_path):
-    deploy = job(GPG, run("quill deploy"), **PRODUCTION)
+@pytest.mark.parametrize(("key", "expected"), [("GITHUB_TOKEN", "unknown"), ("SONATYPE_PASSWORD", "pass")])
+def test_a_gpg_key_may_decrypt_the_credentials_of_a_deployment(tmp_path, key, expected):
+    deploy = job(GPG, run("quill deploy", KEY=key), **PRODUCTION)
     report = audit(tmp_path, cd=flow(PUSH, deploy=deploy), ci=flow("pull_request", test=job(GPG, run("npx vitest"))))
 
-    assert status(report, REQUESTS, "ci.yml/test") == "fail"
+    assert status(report, REQUESTS, "ci.yml/test") == expected
+    assert status(report, SCOPED, "ci.yml/test") == ("unknown" if expected == "unknown" else None)
+
+
+@pytest.mark.parametrize("key", ["GPG_PASSPHRASE", "SIGNING_KEY"])
+def test_a_signing_key_does_not_prove_a_deployment(tmp_path, key):
+    report = audit(tmp_path, cd=flow(PUSH, deploy=job(run("bun run tools/redeploy", KEY=key), **PRODUCTION)))
+
+    assert status(report, "rollouts.smoke_and_rollback", "cd.yml") == "unknown"
+
+
+def test_stages_may_share_a_role_that_their_deployment_tool_does_not_use(tmp_path):
+    staging = job(login(), run("flyctl deploy --app shop-staging", FLY_API_TOKEN="OTHER"), **OIDC)
+    report = audit(tmp_path, cd=flow(PUSH, deploy=job(login(), FLY, **OIDC)), a=flow(PUSH, staging=staging))
+
+    assert status(report, SCOPED, "a.yml") is None
+
+
+@pytest.mark.parametrize(
+    ("inputs", "expected"),
+    [
+        ({"pr_number": {"required": True}}, (None, "pass")),
+        ({"pr_number": {"required": False}}, ("unknown", "unknown")),
+        ({"pr_number": {"required": True}, "server": {"required": True}}, ("unknown", "unknown")),
+        ({}, ("unknown", "unknown")),
+    ],
+)
+def test_a_manual_teardown_for_one_pull_request_removes_a_preview(tmp_path, inputs, expected):
+    teardown = job({"uses": "acme/vm-action@v1", "with": {"action": "destroy", "key": secret("VM_SSH_KEY")}})
+    report = audit(
+        tmp_path,
+        cd=SHIP,
+        a=flow({"workflow_dispatch": {"inputs": inputs}}, teardown=teardown),
+        ci=flow({"pull_request": {"types": ["closed"]}}, teardown=teardown),
+    )
+
+    assert (status(report, GATED, "a.yml"), status(report, REQUESTS, "ci.yml")) == expected
 
 
 @pytest.mark.parametrize(
@@ -159,6 +174,8 @@ def test_a_pull_request_must_not_have_the_key_that_unlocks_a_deployment(tmp_path
         ("heroku run rails totals --app ${{ secrets.APP }}", "HEROKU_KEY", {}, "fail"),
         ("heroku run rails totals -a $APP", "HEROKU_KEY", {"env": {"APP": secret("APP")}}, "fail"),
         ("heroku restart --app=${{ secrets.APP }}", "HEROKU_KEY", {}, "fail"),
+        ("heroku restart --app ${{ secrets.APP }}-two", "HEROKU_KEY", {}, "unknown"),
+        ("heroku restart --app two-${{ secrets.APP }}", "HEROKU_KEY", {}, "unknown"),
         ("heroku run rails totals --app ${{ secrets.OTHER_APP }}", "HEROKU_KEY", {}, "unknown"),
         ("heroku run rails totals --app ${{ secrets.APP }}", "OTHER_KEY", {}, "unknown"),
         ("heroku run rails totals --app ${{ secrets.APP }}", "HEROKU_KEY", {"environment": "staging"}, None),
@@ -179,30 +196,24 @@ def test_a_change_with_the_target_and_key_of_production_changes_production(tmp_p
 TASK = run("node tasks/totals.js", A="PROD_DB_URL", B="STAGING_DB_URL")
 
 
-@pytest.mark.parametrize(
-    ("name", "gate", "scoped"),
-    [
-        ("totals-staging", None, "fail"),
-        ("product-dev", None, "fail"),
-        ("totals-preprod", None, "fail"),
-        ("totals", "unknown", "pass"),
-        ("totals-test", "unknown", "unknown"),
-        ("refresh-staging", "unknown", "pass"),
-    ],
-)
-def test_a_task_for_another_stage_must_not_have_a_production_secret(tmp_path, name, gate, scoped):
+@pytest.mark.parametrize("name", ["totals", "purge-dev-accounts", "import-to-staging", "async-jobs-staging"])
+def test_the_name_of_a_task_does_not_show_whether_it_needs_a_production_secret(tmp_path, name):
     report = audit(tmp_path, cd=SHIP, a=flow(SCHEDULE, **{name: job(TASK)}))
 
-    assert (status(report, GATED, "a.yml"), status(report, SCOPED, "a.yml")) == (gate, scoped)
+    assert (status(report, GATED, "a.yml"), status(report, SCOPED, "a.yml")) == ("unknown", "unknown")
 
 
-def test_a_matrix_value_shows_the_stage_of_a_task(tmp_path):
-    task = job(TASK, strategy={"matrix": {"env": ["staging", "production"]}}, env={"ENV": "${{ matrix.env }}"})
+def test_a_task_in_another_environment_must_not_have_a_production_secret(tmp_path):
+    report = audit(tmp_path, cd=SHIP, a=flow(SCHEDULE, **{"async-jobs-staging": job(TASK, environment="staging")}))
+
+    assert status(report, SCOPED, "a.yml") == "fail"
+
+
+def test_a_matrix_value_does_not_answer_the_question_about_a_task(tmp_path):
+    task = job(TASK, strategy={"matrix": {"env": ["demo", "production"]}}, env={"ENV": "${{ matrix.env }}"})
     report = audit(tmp_path, cd=SHIP, a=flow(SCHEDULE, totals=task))
 
-    assert status(report, GATED, "a.yml/totals (staging)") is None
-    assert status(report, SCOPED, "a.yml/totals (staging)") == "fail"
-    assert status(report, SCOPED, "a.yml/totals#") == "pass"
+    assert {result.status for result in results(report, SCOPED).values() if "a.yml" in result.subject} == {"unknown"}
 
 
 @pytest.mark.parametrize(
@@ -212,6 +223,7 @@ def test_a_matrix_value_shows_the_stage_of_a_task(tmp_path):
         ("gitops", "token", "GH_PAT", "fail"),
         ("deploy-argocd", "github-token", "BOT", "fail"),
         ("deploy", "token", "GH_PAT", "pass"),
+        ("docker-manifest-deploy", "token", "GH_PAT", "pass"),
         ("gitops", "password", "BASIC_PASSWORD", "unknown"),
     ],
 )
@@ -246,6 +258,16 @@ def test_an_unread_build_for_side_branches_is_no_release(tmp_path, trigger, expe
 
 
 @pytest.mark.parametrize(
+    "keys", [{"secrets": "inherit"}, {"secrets": {"key": secret("PROD_KEY")}}, {"with": {"tag": "latest"}}]
+)
+def test_an_unread_build_for_side_branches_may_reach_production(tmp_path, keys):
+    call = {"uses": "acme/ci/.github/workflows/build-image.yml@v1", **OIDC, **keys}
+    report = audit(tmp_path, cd=SHIP, a=flow({"push": {"branches-ignore": ["main"]}}, build=call))
+
+    assert status(report, GATED, "a.yml") == "unknown"
+
+
+@pytest.mark.parametrize(
     ("name", "expected"),
     [
         ("staging-${{ github.event.number || github.event.client_payload.pull_request.number }}", "fail"),
@@ -264,14 +286,20 @@ def test_an_environment_for_each_pull_request_has_no_reviewers(tmp_path, name, e
 
 
 @pytest.mark.parametrize(
-    ("repository", "head", "expected"),
-    [("web", "client", "pass"), ("web", "another", "unknown"), ("gitops", "client", "unknown")],
+    ("repository", "head", "then", "expected"),
+    [
+        ("web", "client", "", "pass"),
+        ("web", "another", "", "unknown"),
+        ("gitops", "client", "", "unknown"),
+        ("web", "client", "; await github.rest.pulls.merge({pull_number: 1})", "unknown"),
+        ("web", "client", "; await github.graphql(enableAutoMerge)", "unknown"),
+    ],
 )
-def test_a_script_can_open_the_pull_request_for_a_pushed_branch(tmp_path, repository, head, expected):
+def test_a_script_can_open_the_pull_request_for_a_pushed_branch(tmp_path, repository, head, then, expected):
     inputs = {"repository": f"acme/{repository}", "path": "other", "token": secret("GH_PAT")}
     push = run("cd other && git checkout -b client && git commit -am x && git push origin client")
     script = f"await github.rest.pulls.create({{owner: 'acme', repo: '{repository}', head: '{head}', base: 'main'}})"
-    request = {"uses": "actions/github-script@v7", "with": {"script": script}}
+    request = {"uses": "actions/github-script@v7", "with": {"script": script + then}}
     report = audit(
         tmp_path, cd=SHIP, a=flow(PUSH, client=job({"uses": "actions/checkout@v4", "with": inputs}, push, request))
     )

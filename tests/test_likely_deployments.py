@@ -191,10 +191,10 @@ def test_an_action_pushes_to_the_repository_of_production(tmp_path):
     assert statuses(tmp_path) == {"go": "scope"}
 
 
-def test_an_open_question_has_no_further_result_for_the_secret_of_its_task(tmp_path):
+def test_an_open_question_does_not_explain_a_production_secret(tmp_path):
     write(tmp_path, {"ship": PRODUCTION})
     write(tmp_path, {"other": job(step("transfer", "PROD_KEY"))}, MANUAL, "extra")
-    assert unknown_controls(tmp_path, "/other") == {"duties.production_gated"}
+    assert "credentials.scoped" in unknown_controls(tmp_path, "/other")
 
 
 def test_a_production_job_that_passes_an_image_to_a_deployment_action_deploys(tmp_path):

@@ -27,7 +27,7 @@ _PUBLISHING = compile_lazily(
     r"|SONATYPE|ARTIFACTORY|NEXUS|HEX_|VSCE|OVSX|HOMEBREW|CHOCO|WINGET|SNAPCRAFT|GPG|PGP(?!ASS|ORT)|SIGNING|KEYSTORE|NOTARI|APPLE_"
     r"|^(?:ASC|CSC|FASTLANE|MATCH|TAURI)_|APP_?STORE"
 )
-_WITHOUT_SERVICE = compile_lazily(r"(?i)GPG|PGP(?!ASS|ORT)|SIGNING")
+_GPG = compile_lazily(r"(?i)GPG|PGP(?!ASS|ORT)")
 _MODELS_AND_MAIL = compile_lazily(
     r"(?i)(?:ANTHROPIC|CLAUDE(?:_CODE)?|DEEPSEEK|GEMINI|GROQ|MISTRAL|OPEN_?AI|OPENROUTER|MAILGUN|POSTMARK|RESEND|SENDGRID)"
     r"_(?:API_KEY|BASE_URL|DEPLOYMENT(?:_ID|_NAME)?|ENDPOINT|KEY|OAUTH_TOKEN)$"
@@ -77,12 +77,13 @@ def may_deploy_with(secret: str) -> bool:
     return not is_limited and (not is_for_other_use or _SERVER.search(secret) is not None)
 
 
-def list_unlocking_keys(secrets: Collection[str]) -> list[str]:
-    """Return the keys that can decrypt or sign for any purpose. Beside a token for a registry or for GitHub, they
-    sign packages or commits."""
-    keys = sorted(name for name in secrets if _WITHOUT_SERVICE.search(name) and not is_harmless(name))
-    others = (_WITHOUT_SERVICE.sub("", name) for name in secrets if keys and name != "GITHUB_TOKEN")
-    return [] if any(_PUBLISHING.search(name) or is_for_git_host(name) for name in others) else keys
+def list_decryption_keys(secrets: Collection[str]) -> list[str]:
+    """Return the GPG keys that may decrypt other credentials. Beside a token for a registry or for GitHub, they sign
+    packages or commits."""
+    others = (_GPG.sub("", name) for name in secrets if name != "GITHUB_TOKEN")
+    if any(_PUBLISHING.search(name) or is_for_git_host(name) for name in others):
+        return []
+    return sorted(name for name in secrets if _GPG.search(name) and not is_harmless(name))
 
 
 def is_for_hosting(secret: str) -> bool:

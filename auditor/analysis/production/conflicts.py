@@ -84,5 +84,5 @@ def _may_write(effect: UnknownCommand, secret: str, job: JobSigns) -> bool:
         return False
     if stages := stages_of_secret(secret):
         is_task = _SCRIPT.search(effect.command) is not None or not names_other_work(effect.command)
-        return stages == {"production"} and is_task and not job.is_for_other_stage
+        return stages == {"production"} and is_task
     return "schedule" in job.causes and not (job.is_elsewhere(effect.at) or any(map(names_other_work, names)))

@@ -40,13 +40,11 @@ def is_side_job(job: JobSigns) -> bool:
     """Return whether a job publishes documentation or tests, or runs for an early stage or only for branches of
     developers. Such a job is production only if no other one is."""
     names = [job.context.environment] if job.context.environment else [*job.branches, *job.pipeline_names]
-    has_patterns = has_only_side_branches(job) and all("*" in name for name in job.branches)
-    is_for_features = job.is_for_feature_branches or has_patterns
     return (
         any(map(_EARLY_STAGE.search, names))
         or publishes_documentation(job)
         or (all(map(names_test_suite, job.names)) and not job.has_gate)
-        or (is_for_features and not job.has_gate)
+        or (is_for_developer_branches(job) and not job.has_gate)
         or (not job.context.environment and names_other_environment(job.default_branch))
     )
 
@@ -82,6 +80,11 @@ def has_early_branches(job: JobSigns) -> bool:
 def has_only_side_branches(job: JobSigns) -> bool:
     """Return whether only pushes start a job, and only to branches whose names suggest no release."""
     return set(job.causes) == {"push"} and bool(job.branches) and not any(map(_LASTING_BRANCH.search, job.branches))
+
+
+def is_for_developer_branches(job: JobSigns) -> bool:
+    """Return whether a job runs for all branches except the default one, or for patterns such as `feature/**`."""
+    return job.is_for_feature_branches or (has_only_side_branches(job) and all("*" in name for name in job.branches))
 
 
 def are_side_branches(branches: Collection[str]) -> bool:

@@ -8,9 +8,10 @@ from auditor.analysis.production.changes import Change, list_credentials
 from auditor.readers.text.regex import compile_lazily
 
 _TARGET = compile_lazily(
-    r"(?:secrets|vars)\.((?:\w+_)?(?:APP|APPLICATION|FUNCTION|SERVICE|SITE|STACK|WEBAPP)(?:_ID|_NAME)?)(?![\w-])"
+    r"(?<![^\s=])\$\{\{ *(?:secrets|vars)\."
+    r"((?:\w+_)?(?:APP|APPLICATION|FUNCTION|SERVICE|SITE|STACK|WEBAPP)(?:_ID|_NAME)?) *\}\}(?!\S)"
 )
-"""A stored value that selects one application. A server, cluster or cloud project can contain several stages."""
+"""An argument that is only the stored name of an application. A server or cloud project can contain several stages."""
 _VARIABLE = compile_lazily(r"\$\{(\w+)\}")
 
 Target = tuple[str, str, frozenset[str]]

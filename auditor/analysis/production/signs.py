@@ -18,7 +18,6 @@ from auditor.analysis.production.purposes import (
     names_manual,
     names_other_work,
     stages_of_arguments,
-    stages_of_copy,
     stages_of_name,
     stages_of_secret,
     stages_of_title,
@@ -102,7 +101,7 @@ class JobSigns(Struct, kw_only=True):
     runs_for_pushes: bool = False
     """Whether a push starts the job. The values of a pull request are then empty."""
     removes_previews: bool = False
-    """Whether the job is named after a cleanup, and runs only for pull requests or deleted branches."""
+    """Whether the job is named after a cleanup, and runs only for one pull request or a deleted branch."""
     choices: Collection[str] = ()
     """The targets from which the person who starts the job can choose."""
     offers_all_environments: bool = False
@@ -232,14 +231,6 @@ class JobSigns(Struct, kw_only=True):
     def named_stages(self) -> set[Stage]:
         """The kinds of environments that the names of the job indicate, or else those of its pipeline."""
         return _unite(map(stages_of_title, self.names)) or _unite(map(stages_of_title, self.pipeline_names))
-
-    @property
-    def is_for_other_stage(self) -> bool:
-        """Whether the environment of the job, or else its name or matrix value, indicates another stage. The name of a
-        copy does not count, because its source can be production."""
-        if stages := stages_of_name(self.context.environment):
-            return stages == {"other"}
-        return _unite(map(stages_of_title, self.names)) == {"other"} and not any(map(stages_of_copy, self.names))
 
     def _may_remove(self, at: At) -> bool:
         """Return whether the command at a location removes something, or is not understood."""

@@ -9,7 +9,6 @@ from auditor.analysis.production.access import (
     is_for_hosting,
     is_for_infrastructure,
     is_harmless,
-    list_unlocking_keys,
     may_be_deploy_hook,
     may_deploy_with,
 )
@@ -372,9 +371,6 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         return None
     is_named = _is_named_deployment(effect, job)
     names_production = _names_production(effect, job)
-    if not credentials and (is_named or names_production) and not context.actions.uploads:
-        keys = list_unlocking_keys(context.secrets)  # an earlier step can import them
-        credentials = keys if keys and is_production_deployment(job) else []
     if _prepares_image(effect, job) and not (is_named or names_production or effect.runs or declared):
         return None
     is_explained = any(map(names_other_work, clues.titles[:1])) or _builds_for_neighbor(job)
@@ -405,7 +401,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         return UnreadStep(effect, credentials, not (clues.is_possible or is_check or is_source))
     if _removes_other_stage(effect, job) and not any(map(is_for_infrastructure, declared)):
         return None
-    if declared and not job.is_for_other_stage and not names_other_work(effect.command):
+    if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):
         return None

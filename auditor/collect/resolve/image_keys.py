@@ -17,7 +17,7 @@ from auditor.readers.text.images import split
 
 def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, Literal["secret", "role"], str]]:
     """Yield each job of a repository that publishes a release, or an image before a production deployment, with the
-    password or role for the registry. The latter are first. Yield nothing if no production deployment can run an image."""
+    password or role for the registry. Jobs before a deployment are first. Yield nothing if production runs no image."""
     before_production = {
         earlier
         for identity, job in jobs.items()

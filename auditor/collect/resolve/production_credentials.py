@@ -14,7 +14,7 @@ from typing import Literal
 from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import is_for_infrastructure, may_deploy_with
+from auditor.analysis.production.access import is_for_infrastructure, list_decryption_keys, may_deploy_with
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.mentions import stages_of_job
 from auditor.analysis.production.names import names_other_environment, names_production, names_reader
@@ -23,7 +23,7 @@ from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.analysis.steps.secret_names import APPLICATION, POSSIBLE_KEY, SECRET_MANAGER
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys
-from auditor.collect.resolve.production_roles import list_session_roles
+from auditor.collect.resolve.production_roles import is_deployment_role, list_session_roles
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Credential, ProductionCredential
@@ -126,7 +126,9 @@ def _explain_doubt(name: str, user: Job, job: Job, uses: list[_Use]) -> tuple[st
     """Return why it is unknown whether a job receives a credential of the production job `user`, and what to do."""
     if not uses[0].has_known_target:
         reason = f"The job receives `{name}`, with which job `{user.name}` may change production."
-        return reason, f"Answer the question about job `{user.name}`, or give this job a separate {uses[0].kind}."
+        if uses[0].kind == "role":
+            return reason, "Give this job a separate role."
+        return reason, f"Answer the question about job `{user.name}`, or give this job a separate secret."
     if any(use.job is user and not use.is_certain for use in uses):
         reason = (
             f"The job receives `{name}`. Production job `{user.name}` passes it to a workflow that was not read, which "
@@ -160,7 +162,8 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
             if touch.commits[0].way == "push" and touch.credential.upper() not in {"", "GITHUB_TOKEN"}:
                 yield _Use("secret", touch.credential, identity, job, authenticates=False)
         elif isinstance(touch.access, list):
-            yield from (_Use("role", role, identity, job) for role in list_session_roles(job, touch))
+            roles = list_session_roles(job, touch)
+            yield from (_Use("role", role, identity, job) for role in roles if is_deployment_role(role, touch))
             skipped = ignored | _list_other_stage_roles(touch.access)
             for credential in (item for item in touch.access if item.name not in skipped):
                 if credential.kind == "secret" and credential.name in unused:
@@ -190,6 +193,7 @@ def _list_possible_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]
     is_question = job.touches is None or (job.possible_changes and all(each.verb == "observe" for each in job.touches))
     if is_question and not job.runs_request_code and stages_of_job(job) != {"other"}:
         names = [each.name for each in job.secrets if each.named and not each.setting and may_deploy_with(each.name)]
+        names = names or list_decryption_keys([each.name for each in job.secrets if each.named])
         roles = [login.role for login in job.cloud_logins if job.id_tokens and login.role]
         for name in list(filter(is_for_infrastructure, names)) or ([] if roles else names):
             if not names_other_environment(name):
@@ -198,6 +202,8 @@ def _list_possible_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]
             if not (names_other_environment(role) or names_reader(role)):
                 yield _Use("role", role, identity, job, is_certain=False, has_known_target=False)
     for touch in job.touches or ():
+        for role in list_session_roles(job, touch) if on_production(touch, scope) else ():
+            yield _Use("role", role, identity, job, is_certain=False, has_known_target=False)
         is_open = touch.namespace is None or touch.verb in (job.possible_changes or ())
         is_possible = is_open and touch.verb in {"deploy", "migrate"} and not touch.commits
         if is_possible and touch.credential and not (is_public_name(touch.credential) or on_production(touch, scope)):

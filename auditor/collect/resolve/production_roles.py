@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from auditor.analysis.production.names import names_other_environment, names_reader
+from auditor.analysis.production.names import names_other_environment, names_production, names_reader
 from auditor.model.facts.actions import Publish, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.model.place import At
@@ -15,10 +15,16 @@ _REGISTRIES = {"aws": (".amazonaws.com",), "azure": (".azurecr.io",), "gcp": ("g
 
 
 def list_session_roles(job: Job, touch: Touch) -> Iterator[str]:
-    """Yield the roles that are in effect for a deployment with another key. Its hooks and settings can use them."""
+    """Yield the roles that are in effect for a deployment with another key."""
     if touch.verb == "deploy" and not any(item.kind == "role" for item in touch.access or ()):
         clouds = {login.cloud for login in job.cloud_logins}
         yield from (role for role in _list_roles(job, touch.at, clouds) if not names_other_environment(role))
+
+
+def is_deployment_role(role: str, touch: Touch) -> bool:
+    """Return whether a role is named after production, or the deployment runs commands that can use it. Beside other
+    tools, the role may have another purpose, such as an upload of source maps."""
+    return names_production(role) or bool(touch.unread) or touch.tool == "kamal"
 
 
 def find_push_role(job: Job, image: Publish) -> str:

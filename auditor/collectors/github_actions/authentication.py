@@ -3,19 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
 from typing import Literal
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import (
-    is_for_git_host,
-    is_for_infrastructure,
-    is_harmless,
-    list_unlocking_keys,
-    may_be_deploy_hook,
-)
+from auditor.analysis.production.access import is_for_git_host, is_for_infrastructure, is_harmless, may_be_deploy_hook
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_secret_reading
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
@@ -52,8 +45,8 @@ _SERVER_LOGIN = compile_lazily(r"(?i)BECOME|ROOT_PASS|SUDO")
 """Passwords with which a script gains privileges on a server."""
 _PLATFORM = compile_lazily(r"(?i)CAPROVER|CLUSTER|DIGITALOCEAN|DOKKU|FIREBASE|HELM|PULUMI|RAILWAY|SERVER|TERRAFORM|VPS")
 """Targets of deployments for which `secret_names.yaml` has no words."""
-_GITOPS = compile_lazily(r"(?i)gitops|manifest|(?<![a-z])(?:argo|flux)")
-"""Workflows that commit to another repository, which accepts no OIDC token."""
+_GITOPS = compile_lazily(r"(?i)gitops|(?<![a-z])(?:argo|flux)|^(?!.*(?:arch|docker|lint|validat)).*manifest")
+"""Workflows that commit to another repository, which accepts no OIDC token. Images also have manifests."""
 _VALUE = r"""[= ]+["']?(\$\{\{[^}]*|\$\{?\w+)"""
 _DETACHED = compile_lazily(r"\s*(?:sudo )?(?:docker|podman) run\b[^;|&]*\s(?:-d|--detach)\s")
 _TOKEN_OPTION = compile_lazily(rf" --(?:(?:access|api|auth|deploy|deployment|kube)-)?token{_VALUE}")
@@ -79,17 +72,15 @@ class Runner(Struct, frozen=True):
     """The secrets that an unread workflow may not need for its login, because it can request OIDC tokens."""
     gitops_keys: tuple[str, ...] = ()
     """The secrets with which an unread workflow commits manifests."""
-    unlocking_keys: Collection[str] = ()
-    """The keys of the job that can decrypt its other credentials."""
 
 
-def describe_runner(lookup: Lookup, secrets: Collection[str] = (), *, has_identity: bool) -> Runner:
+def describe_runner(lookup: Lookup, *, has_identity: bool) -> Runner:
     """Return what a job can authenticate with, apart from secrets."""
     labels = [lookup.fill(text.text) for text in lookup.node.job.runs_on]
     possible_keys = _list_possible_keys(lookup) if has_identity and lookup.node.problem else frozenset()
     gitops_keys = _list_gitops_keys(lookup) if lookup.node.problem else ()
     possible_keys = possible_keys.difference(gitops_keys)
-    return Runner(has_identity, all(map(is_hosted, labels)), possible_keys, gitops_keys, list_unlocking_keys(secrets))
+    return Runner(has_identity, all(map(is_hosted, labels)), possible_keys, gitops_keys)
 
 
 def _list_gitops_keys(lookup: Lookup) -> tuple[str, ...]:
@@ -144,8 +135,6 @@ def add_access(touch: Touch, steps: StepCredentials, runner: Runner) -> Touch:
     is_key = touch.tool == PULLED_IMAGE or (touch.unread and not secret_names.gives_no_access(touch.credential))
     if not reaches and touch.credential and is_key:
         credentials = [_as_key(Received(touch.credential, "", "job", "", touch.at))]  # for a workflow that was not read
-    elif touch.unread and touch.credential in runner.unlocking_keys:  # an earlier step has imported it
-        credentials.append(Credential(kind="key", name=touch.credential, at=touch.at))
     credentials += [Credential(kind="key", name=name, platform="github", at=touch.at) for name in runner.gitops_keys]
     for credential in sorted(credentials, key=lambda item: item.kind != "key"):
         if credential.name in runner.possible_keys:

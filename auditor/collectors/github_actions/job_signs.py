@@ -11,6 +11,7 @@ from auditor.analysis.production.purposes import names_cleanup, names_deployment
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.clues import MAX_ARGUMENTS, list_settings
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
+from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.permissions import permissions_of
@@ -43,6 +44,7 @@ _TEXT_INPUTS = frozenset(
 _CAUSES = {"deployment": "dispatch", "registry_package": "upstream", "release": "release"}
 """Events that start a release, although their general cause does not show this."""
 _BRANCH_ENDS = frozenset({"delete", "pull_request", "pull_request_target"})
+_REQUEST_NUMBER = compile_lazily(r"(?i)(?:pr|pull[-_]?request)(?:[-_]?(?:id|num|number))?")
 _VERSION = compile_lazily(r"v?(?:[\d.*+]|\[0-9\])+")
 _PREFIXED_VERSION = compile_lazily(rf"([a-z]+)[-_/]{_VERSION.pattern}")
 """A pattern such as `staging-v*`. With more words, as in `dev-portal-v*`, it names a component."""
@@ -79,8 +81,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         is_for_feature_branches=_is_for_feature_branches(pipeline),
         is_for_final_releases=_is_for_final_releases(pipeline) and all(node.job.condition is None for node in nodes),
         runs_for_pushes=any(event.name == "push" for event in pipeline.events),
-        removes_previews=all(event.name in _BRANCH_ENDS for event in pipeline.events)
-        and all(map(names_cleanup, titles[0])),
+        removes_previews=all(map(_is_for_one_branch, pipeline.events)) and all(map(names_cleanup, titles[0])),
         choices=[target] if target else _list_choices(lookup),
         condition=lookup.node.job.condition.text if lookup.node.job.condition is not None else "",
         has_gate=lookup.node.job.environment is not None,
@@ -92,6 +93,13 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         has_identity=permissions_of(lookup.node).allows_write("id-token"),
         git_tokens=list_git_tokens(lookup) if context.secrets else (),
     )
+
+
+def _is_for_one_branch(event: Event) -> bool:
+    """Return whether an event concerns a deleted branch or a pull request. A person can also enter its number."""
+    inputs = event.trigger.inputs.items() if event.cause == "manual" else ()
+    has_number = bool(inputs) and all(each.required and _REQUEST_NUMBER.fullmatch(name) for name, each in inputs)
+    return event.name in _BRANCH_ENDS or has_number
 
 
 def _names_deployment(node: JobNode) -> bool:

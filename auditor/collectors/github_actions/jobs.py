@@ -355,7 +355,7 @@ def _build_job(
     publication: Publication,
 ) -> Iterator[tuple[str, Fact] | Gap]:
     node, actions, at = job.node, job.actions, job.node.job.at
-    runner = describe_runner(job.lookup, job.signs.context.secrets, has_identity=job.has_identity)
+    runner = describe_runner(job.lookup, has_identity=job.has_identity)
     _add_credentials(job, runner)
     if repository.scope is not UNDECLARED:  # the scope is not assumed from inputs
         actions.inputs = list(list_job_inputs(job, by_node, pipeline, repository))

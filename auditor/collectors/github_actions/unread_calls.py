@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_for_infrastructure, is_harmless, may_deploy_with
 from auditor.analysis.production.names import resembles_production
-from auditor.analysis.production.other_stages import has_only_side_branches
+from auditor.analysis.production.other_stages import is_for_developer_branches
 from auditor.analysis.production.purposes import (
     names_database,
     names_deployment,
@@ -60,6 +60,7 @@ _CONTAINERS = compile_lazily(
 )
 _BESIDE_DEPLOYMENT = compile_lazily(r"(?i)(?<![a-z])(?:pre|post|before|after)[ _-]deploy")
 _TARGET_INPUT = compile_lazily(r"(?i)(?:app|application|cluster|namespace|service)(?:[_-]?name)?")
+_LATEST = compile_lazily(r"(?<![\w-])latest(?![\w-])")
 _IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
 _TEXT_CHECK = compile_lazily(
     r"(?i)(?<![a-z])titles?(?![a-z])|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
@@ -120,12 +121,15 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
 
 
 def _builds_side_branches(file_name: str, node: JobNode, job: JobSigns) -> bool:
-    """Return whether a call only builds the branches of developers, and nothing suggests a deployment or production."""
-    has_patterns = has_only_side_branches(job) and all("*" in name for name in job.branches)
-    if set(job.causes) != {"push"} or not (job.is_for_feature_branches or has_patterns):
+    """Return whether a call only builds the branches of developers, and no name or secret suggests a deployment or
+    production."""
+    if set(job.causes) != {"push"} or not is_for_developer_branches(job) or node.job.inherits_secrets:
         return False
-    words = [*job.branches, *job.choices, *(text.text for text in node.job.inputs.values())]
+    if job.context.production_secrets & job.context.secrets or any(map(is_for_infrastructure, job.context.secrets)):
+        return False
+    words = [*job.branches, *job.choices, *job.context.secrets, *(text.text for text in node.job.inputs.values())]
     is_production = "production" in job.named_stages or any(map(resembles_production, words))
+    is_production = is_production or any(_LATEST.search(word) for word in words)
     return "build" in file_name and not (is_production or _is_for_deployment(file_name, node, job))
 
 

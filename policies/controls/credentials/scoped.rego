@@ -6,8 +6,8 @@
 #   - A job can read the secrets of an environment only if it uses that environment, and only after the
 #     approval.
 #   - Other jobs in a production pipeline may also receive a production secret, but only if they use it.
-#   - A job may pass a production secret to an unread task, unless its name or matrix value shows another
-#     environment. A copy to that environment is allowed.
+#   - A job whose name and environment show another stage must not get a production secret, except to copy
+#     data or to sign.
 #   - A job that deploys to one platform, such as Vercel, must not inherit the production key of another.
 #   - Jobs of other pipelines must not get a key with which production logs in, unless they publish a
 #     release or use the production environment.
@@ -16,7 +16,8 @@
 #     not count either.
 #   - The token of a secret manager counts as a key if its values can reach such a step. The password or role
 #     that publishes an image for production is a production credential too. So is the last role that a job
-#     assumes before it deploys, unless its name shows read access, a cache or packages.
+#     assumes before it deploys with Kamal or an unread command, unless its name shows read access, a cache
+#     or packages. With other tools, the name of this role must show production.
 #   - Pipelines for other environments must not push their images or manifests with a production credential.
 #     The same applies to jobs for other environments or side branches, and to jobs that only deployments to
 #     other environments wait for.
@@ -156,6 +157,7 @@ failures contains {
 	some id, held in _held
 	held.job.unread != []
 	data.lib.stages.is_other(held.job.name)
+	data.lib.stages.is_other(held.job.environment)
 	_apart_from_production(held.job)
 	not data.lib.pipelines.unreviewed[held.job_id]
 	not data.lib.scope.production_environment(held.job.environment)
@@ -172,20 +174,15 @@ failures contains {"subject": id, "message": message, "at": held.secret.at, "abs
 	some id, held in _held
 	held.job.possible_changes
 	held.job.touches == []
-	not _passes_to_task(held)
 	message := sprintf("Job `%v` can read `%v`, and may not need it.", [held.job_name, held.secret.name])
-}
-
-# A task needs the secret, whether it changes production or only reads it.
-_passes_to_task(held) if {
-	held.secret.named == true
-	not _has_checks(held.job)
 }
 
 # An unread command can sign artifacts, or copy the data of production.
 _may_serve_other_stage(held) if startswith(held.secret.name, "COSIGN_")
 
-_may_serve_other_stage(held) if regex.match(`(?i)clone|copy|refresh|restore|seed|sync`, held.job.name)
+_may_serve_other_stage(held) if {
+	regex.match(`(^|[^a-z])(clone|copy|refresh|restore|seed|sync)($|[^a-z])`, lower(held.job.name))
+}
 
 _held[id] := {"job": job, "job_id": job_id, "job_name": data.lib.fixes.name(job_id), "secret": secret} if {
 	some job_id, job in data.lib.jobs.with_secrets
@@ -241,6 +238,7 @@ _possible_keys contains [[credential.used_by, credential.name], id] if {
 	some id, job in data.lib.pipelines.unreviewed
 	some credential in data.lib.credentials.of(job)
 	credential.same == null
+	is_array(input.job[credential.used_by].touches)
 	some touch in input.job[credential.used_by].touches
 	some access in touch.access
 	[access.name, access.platform] == [credential.name, "possible key"]
@@ -329,6 +327,7 @@ _only_holds_key(held) if {
 # A token for GitHub that pushes to a production branch also creates tags and releases.
 _creates_release(held) if {
 	count(held.job.tag_creations) > 0
+	is_array(input.job[held.credential.used_by].touches)
 	some touch in input.job[held.credential.used_by].touches
 	some key in touch.access
 	[key.name, key.platform] == [held.credential.name, "github"]
@@ -510,6 +509,7 @@ _replaces_image(held) if held.credential.authenticates == true
 _replaces_image(held) if {
 	held.credential.indirect == "image"
 	held.credential.used_by != held.job_id
+	is_array(input.job[held.credential.used_by].publishes)
 	some image in input.job[held.credential.used_by].publishes
 	image.by == "build"
 }

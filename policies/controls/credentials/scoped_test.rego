@@ -343,13 +343,14 @@ test_a_production_job_does_not_need_an_inherited_key if {
 
 _for_stage(name, secret) := _said(_with("main/build", {
 	"name": name,
+	"environment": "staging",
 	"secrets": [{"name": secret, "named": true, "at": data.lib.sample_test.at}],
 	"touches": [],
 	"unread": [{"message": "m", "at": data.lib.sample_test.at}],
 }))
 
 test_a_job_for_another_environment_does_not_need_a_production_secret if {
-	every name in ["totals (staging)", "product-dev", "totalsPreProd", "pre-production"] {
+	every name in ["totals (staging)", "product-dev", "asyncPreProd", "pre-production"] {
 		_for_stage(name, "PROD_KEY") == {"Job `build` works for another environment, but can read `PROD_KEY`."}
 	}
 }
@@ -361,14 +362,8 @@ test_a_copy_or_signature_can_need_a_production_secret if {
 	_for_stage("sign-staging", "COSIGN_KEY") == set()
 }
 
-test_a_task_with_an_open_question_needs_its_secret if {
-	job := {"name": "totals", "secrets": [_named], "touches": [], "possible_changes": ["change"], "checks": []}
-	data.controls.credentials.scoped._passes_to_task({"job": job, "secret": _named})
-	not data.controls.credentials.scoped._passes_to_task({"job": {"name": "tests"}, "secret": _named})
-}
-
 test_an_open_question_leaves_the_need_unknown if {
-	secret := {"name": "PROD_KEY", "named": false, "at": data.lib.sample_test.at}
+	secret := {"name": "PROD_KEY", "named": true, "at": data.lib.sample_test.at}
 	job := {"secrets": [secret], "touches": [], "possible_changes": ["change"]}
 	doc := data.lib.sample_test.with_job("main/build", job)
 	some failure in data.controls.credentials.scoped.failures with input as doc

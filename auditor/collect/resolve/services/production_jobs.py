@@ -121,7 +121,7 @@ def _select_holders(others: Mapping[str, Job], jobs: Mapping[str, Job], audit: A
             continue
         # The publishers of an image count only if it is an input of a production job.
         held = (item for item in job.production_credentials or () if item.indirect != "image")
-        held = (item for item in held if item.same or not _is_open_question(jobs.get(item.used_by, job)))
+        held = (item for item in held if item.same or not _has_no_known_change(jobs.get(item.used_by, job)))
         found = [_select_holder(identity, job, item, jobs, audit) for item in held]
         found += [
             SelectedJob(identity, job, secret=secret, unread=_doubt_secret(identity, job, secret, audit))
@@ -134,8 +134,8 @@ def _select_holders(others: Mapping[str, Job], jobs: Mapping[str, Job], audit: A
             yield from sorted(of_kind, key=lambda item: bool(item.unread))[:1]
 
 
-def _is_open_question(job: Job) -> bool:
-    """Return whether a job has no known change, so that its credentials do not widen the number of people."""
+def _has_no_known_change(job: Job) -> bool:
+    """Return whether a job has no known change. Its open question already makes the number of people uncertain."""
     return all(touch.verb == "observe" for touch in job.touches or ())
 
 

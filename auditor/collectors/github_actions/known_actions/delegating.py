@@ -206,7 +206,7 @@ def run_github_script(step: ActionStep) -> None:
     for group, call in dict.fromkeys(_CALL.findall(script)):
         if group == "pulls" and (call == "merge" or (call == "createReview" and "APPROVE" in script)):
             repositories.record_merge(step.context, at, "bypass" if call == "merge" else "approval")
-        if (group, call) == ("pulls", "create"):
+        if (group, call) == ("pulls", "create") and "merge" not in script.lower():
             _record_script_request(step, at)
         if (group in _HARMLESS_GROUPS and call != "merge") or call in _HARMLESS_CALLS or _READS.fullmatch(call):
             continue
