@@ -203,8 +203,9 @@ def test_the_name_of_a_task_does_not_show_whether_it_needs_a_production_secret(t
     assert (status(report, GATED, "a.yml"), status(report, SCOPED, "a.yml")) == ("unknown", "unknown")
 
 
-def test_a_task_in_another_environment_must_not_have_a_production_secret(tmp_path):
-    report = audit(tmp_path, cd=SHIP, a=flow(SCHEDULE, **{"async-jobs-staging": job(TASK, environment="staging")}))
+def test_a_build_in_another_environment_must_not_have_a_production_secret(tmp_path):
+    build = job(run("npm run build", A="PROD_DB_URL"), environment="staging")
+    report = audit(tmp_path, cd=SHIP, a=flow(SCHEDULE, **{"build-async-staging": build}))
 
     assert status(report, SCOPED, "a.yml") == "fail"
 
