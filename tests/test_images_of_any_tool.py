@@ -12,6 +12,7 @@ from tests.test_ordinary_deployments import over_ssh, results
 from tests.test_production_jobs import job, step, write
 
 ECR = "123456789012.dkr.ecr.eu-west-1.amazonaws.com/shop"
+PIN = "@sha256:" + "a" * 64
 KEY = "AWS_SECRET_ACCESS_KEY"
 MANUAL = {"workflow_dispatch": {"inputs": {name: {} for name in ("image", "image_tag", "image-tag", "digest", "tag")}}}
 
@@ -44,6 +45,8 @@ def service(image: str, rest: str = "") -> str:
         (service("var.image") + 'module "m" {\n  image = "grafana/grafana:11.0.0"\n}\n', None),
         (service("var.image") + 'variable "image" {\n  default = "grafana/grafana:11"\n}\n', None),
         (service('"nginx:1.27"'), None),
+        ("/*\n" + service(f'"{ECR}:latest"') + '*/\nresource "aws_vpc" "main" {}\n', None),
+        (service(f'"{ECR}/grafana/grafana:11.0.0"'), None),
         (service('"grafana/grafana:${var.release}"'), None),
         (service('"${var.mirror}/grafana:${var.release}"'), None),
         (service('"602401143452.dkr.ecr.eu-west-1.amazonaws.com/amazon/aws-for-fluent-bit:2"'), None),
@@ -79,6 +82,7 @@ FARGATE = 'new awsx.ecs.FargateService("shop", {\n  image: %s,\n});\n'
         ({"index.ts": FARGATE % "settings.image"}, "", "unknown"),
         ({"index.ts": FARGATE % "settings.image", "Pulumi.prod.yaml": f"config:\n  shop:app: {ECR}:v1\n"}, "", "fail"),
         ({"index.ts": FARGATE % "settings.digest", "Pulumi.prod.yaml": f"config:\n  a: {ECR}:v1\n"}, "", "unknown"),
+        ({"index.ts": FARGATE % f"`{ECR}:${{v}}`", "Pulumi.prod.yaml": f"config:\n  v: 1{PIN}\n"}, "", "unknown"),
         ({"index.ts": 'new aws.s3.Bucket("images", {\n  image: name,\n});\n'}, "", None),
     ],
 )
@@ -192,6 +196,7 @@ def test_a_script_in_javascript_pushes_an_image(tmp_path, command, name, text, e
         ("validate-contributors.yml", "fail"),
         ("cla.yml", "fail"),
         ("e2e-and-security.yml", "unknown"),
+        ("external-contributor.yml", "unknown"),
         ("ci.yml", "unknown"),
         ("classes.yml", "unknown"),
     ],
@@ -226,3 +231,13 @@ def test_pulumi_deploys_the_image_that_a_gocdnext_pipeline_pushes(tmp_path):
     pipeline = {"name": "main", "when": {"event": ["push"]}, "stages": ["last"], "jobs": jobs}
     write_files(tmp_path, {".gocdnext/main.yaml": json.dumps(pipeline), "index.ts": FARGATE % "settings.image"})
     assert results(tmp_path, DIGEST) == {"deploy": "fail"}
+
+
+@pytest.mark.parametrize(
+    ("default", "value", "expected"),
+    [(f"{ECR}:latest", ECR + PIN, "unknown"), ("nginx:1", f"{ECR}:v1", "fail"), (f"{ECR}:latest", "nginx:1", None)],
+)
+def test_a_variable_file_replaces_the_default_image(tmp_path, default, value, expected):
+    module = service("var.image") + f'variable "image" {{\n  default = "{default}"\n}}\n'
+    write_files(tmp_path, {"main.tf": module, "prod.tfvars": f'image = "{value}"\n'})
+    assert deploy(tmp_path, step("terraform apply -var-file=prod.tfvars", KEY)) == expected

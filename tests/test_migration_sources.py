@@ -128,7 +128,8 @@ UP = definition("goose", "up")
         ("migrate", {"ecs/task.json": definition("goose", "up", name="web")}, "unknown"),
         ("migrate", {"ecs/task.json": definition("/shop", "--migrate")}, "unknown"),
         ("migrate", {"a/task.json": UP, "b/task.json": definition("goose", "down")}, "unknown"),
-        ("migrate", {"a/task.json": UP, "b/task.json": definition("goose", "down", name="migrate-down")}, "pass"),
+        ("migrate", {"a/task.json": UP, "b/task.json": definition("goose", "down", name="migrate-down")}, "unknown"),
+        ("migrate --cli-input-json file://run.json", {"ecs/task.json": UP}, "unknown"),
         ("migrate", {"migrate.yaml": STACK + "          Command: [alembic, upgrade, head]\n"}, "pass"),
         ("migrate", {"migrate.yaml": STACK + "          Command: !Ref C\n"}, "unknown"),
         ("migrate", {"ecs.tf": RESOURCE % ("migrate", '["goose", "up",]') + RESOURCE % ("web", '["shop"]')}, "pass"),
@@ -170,3 +171,35 @@ def test_a_cloud_job_keeps_the_options_of_an_earlier_command(tmp_path, flags, ex
 def test_a_cloud_task_runs_the_image_for_migrations_that_the_job_pushes(tmp_path):
     script = "docker push ghcr.io/my-org/migrate:1\naws ecs run-task --task-definition migrate"
     assert status(tmp_path, [step(script)], {"Dockerfile.migrate": "FROM a\nCMD goose up"}) == "pass"
+
+
+RUN_TASK = step("aws ecs run-task --task-definition migrate")
+UPDATE = "gcloud run jobs update migrate --command=goose --args="
+OVERRIDES = {"task-definition": "migrate.json", "run-task": True, "run-task-container-overrides": "${{ vars.A }}"}
+
+
+@pytest.mark.parametrize(
+    "steps",
+    [
+        [step("jq '.containerDefinitions[0].command = $c' --argjson c \"$C\" task.json > new.json"), RUN_TASK],
+        [step("aws ecs register-task-definition --container-definitions name=a,command=goose,down"), RUN_TASK],
+        [step("aws-actions/amazon-ecs-render-task-definition@v1", **{"with": {"command": "goose down"}}), RUN_TASK],
+        [step("aws-actions/amazon-ecs-deploy-task-definition@v2", **{"with": OVERRIDES})],
+        [step(f"if [ -f back ]; then {UPDATE}down; else {UPDATE}up; fi\ngcloud run jobs execute migrate --wait")],
+        [step("aws ecs run-task --task-definition tools", name="Run migrations")],
+        [step("az containerapp job start -n migrate --yaml run.yaml")],
+        [step("cf run-task shop --name migrate --wait")],
+    ],
+)
+def test_a_definition_does_not_show_a_command_that_the_run_replaces(tmp_path, steps):
+    assert status(tmp_path, steps, {"task.json": UP}) == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("container", "expected"),
+    [('{ image = "a" }', "pass"), ('{ image = "a", command = ["goose", "reset"] }', "fail"), ("local.a", "unknown")],
+)
+def test_a_container_in_terraform_can_replace_the_command_of_its_image(tmp_path, container, expected):
+    module = f'resource "aws_ecs_task_definition" "migrate" {{\n  container_definitions = jsonencode([{container}])\n}}'
+    files = {"ecs.tf": module, "Dockerfile.migrate": "FROM a\nCMD goose up"}
+    assert status(tmp_path, [step("docker push ghcr.io/my-org/migrate:1"), RUN_TASK], files) == expected

@@ -42,6 +42,9 @@ UNSOUND = [
     FOR % ("""echo "$S" | jq -e '.state == "STATE" or .state == "FAILED"' && exit 0""", "exit 1"),
     FOR % ("""echo "$S" | jq -e 'any(.all[]; .state == "STATE")' && exit 0""", "exit 1"),
     FOR % ("""D=$(echo "$S" | jq '.state == "STATE"')\n[ "$D" = false ] && exit 0""", "exit 1"),
+    FOR % ('[[ "$S" =~ COMPLETE ]] && exit 0', "exit 1"),
+    FOR % ('if [ "$S" = STATE ] || [ -z "$S" ]; then exit 0; fi', "exit 1"),
+    FOR % ('[ "$S" = STATE ] && exit 0\nif [ $i -eq 30 ]; then exit 0; fi', "exit 1"),
     f"if [ -f wait ]; then\n{REQUIRED}\nfi",
     f"(\n{REQUIRED}\n) || true",
     f"(\n{REQUIRED}\n) &",
@@ -71,6 +74,14 @@ def test_loop_must_require_success(tmp_path, loop):
         (HOOK, f"{API}/backups/$ID | jq -r .status", "finished", False),
         (HOOK, f"{API}/builds/$ID | jq -r .status", "finished", False),
         (HOOK, "curl -s https://other.example/deploys/1 | jq -r .status", "finished", False),
+        (HOOK, f"{API}/apps/shop-staging/deploys/1 | jq -r .status", "live", False),
+        (HOOK, f"{API}/deploys/1 | jq -r .status".replace(".example", ".dev"), "live", True),
+        (
+            step("az containerapp update -n shop --image shop:1 --no-wait"),
+            "az containerapp env show",
+            "Succeeded",
+            False,
+        ),
         (step("zork deploy --prod"), "zork deployments get $ID", "succeeded", True),
         (step("zork deploy --prod"), "quux deployments get $ID", "succeeded", False),
         (step("zork deploy --prod", "ZORK_TOKEN"), "flyctl status", "deployed", False),
@@ -161,3 +172,21 @@ def test_loop_does_not_wait_for_another_client(tmp_path):
 def test_loop_waits_for_an_action_with_its_secret(tmp_path):
     poll = step(fill(REQUIRED, f"{API}/deploys/1 | jq -r .status", "live"))
     assert evaluate(tmp_path, {"deploy": job(step("someone/deploy-site@v1"), poll)})[0] == "pass"
+
+
+def test_request_loop_does_not_wait_for_a_request_with_another_secret(tmp_path):
+    other = step(HOOK["run"].replace("API_TOKEN", "B_TOKEN").replace("paas", "b"), name="Deploy to production")
+    poll = step(fill(REQUIRED, f"{API}/deploys/1 | jq -r .status", "live"))
+    steps = job(HOOK, other, poll, env={"B_TOKEN": "${{ secrets.B_TOKEN }}"})
+    assert evaluate(tmp_path, {"deploy": steps})[0] == "fail"
+
+
+def test_request_loop_needs_only_one_secret_of_the_deployment(tmp_path):
+    hook = step(HOOK["run"].replace("shop", "${{ secrets.APP_ID }}"), name="Deploy to production")
+    poll = step(fill(REQUIRED, f"{API}/deploys/1 | jq -r .status", "live"))
+    assert evaluate(tmp_path, {"deploy": job(hook, poll)})[0] == "pass"
+
+
+def test_function_that_waits_before_each_deployment_misses_the_last(tmp_path):
+    script = f"ship() {{\naws ecs wait services-stable\n{DEPLOY['run']}\n}}\nship\nship"
+    assert evaluate(tmp_path, {"deploy": job(step(script, "AWS_SECRET_ACCESS_KEY"))})[0] == "fail"

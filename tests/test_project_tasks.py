@@ -41,6 +41,11 @@ def mix(aliases: str) -> dict[str, str]:
         ("nx run-many -t go -c a", project(go={"command": BY_TAG, "configurations": {"a": {"command": "ls"}}}), False),
         ("nx run-many -t go", project(go={"command": BY_TAG}) | {"nx.json": '{"plugins": ["a"]}'}, False),
         ("nx run-many -t go", project(go={"command": BY_TAG}) | {"b/package.json": '{"scripts": {"go": "a"}}'}, False),
+        (
+            "nx go shop",
+            project(go={"command": "ls", "dependsOn": ["^up"]}, up={"command": BY_TAG}) | {"nx.json": "{}"},
+            False,
+        ),
         ("nx go blog", project(go={"command": BY_TAG}), False),
         ("nx go shop", project(go=commands(commands=3)), False),
         ("nx go shop", project(go={"command": "ls", "dependsOn": ["go"]}), False),

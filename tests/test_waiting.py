@@ -314,7 +314,7 @@ def test_each_branch_deploys_and_waits(tmp_path, other, waits):
     ("change", "waits"),
     [
         ("aws s3 rm s3://shop/old.js", "pass"),
-        ('curl -H "X-Key: $API_TOKEN" -d hash=1 https://shop.example/api/assets', "pass"),
+        ('curl -H "X-Key: $API_TOKEN" -d hash=1 https://shop.example/v1/update', "unknown"),
         ('curl -H "X-Key: $API_TOKEN" -d hash=1 https://shop.example/api/restart', "unknown"),
         ('curl -H "X-Key: $API_TOKEN" -d hash=1 "$URL"', "unknown"),
         ("aws ec2 reboot-instances --instance-ids 1", "unknown"),

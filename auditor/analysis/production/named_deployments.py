@@ -30,7 +30,6 @@ _STORAGE = frozenset({"gsutil", "s3", "storage"})
 _FOLDER_COPIES = frozenset({"--recursive", "-r", "rsync", "sync", "upload-batch"})
 _SERVED_FILE = compile_lazily(r"\.(?:css|html?|pdf|php|png|svg|wasm)$|(?:dist|html|public|site|www)/\*$")
 _KEEPS_FILES = compile_lazily(r"(?i)invalidat|purge|^put-(?:bucket|object)-")
-_STARTS_ROLLOUT = compile_lazily(r"(?i)activat|build|deploy|hook|install|re(?:lease|load|start)|rollout|start|trigger")
 _PIPELINE = compile_lazily(
     r"\b(?:builds triggers run|pipelines (?:release create|run)|ssm send-command|start-pipeline-execution)\b"
 )
@@ -167,14 +166,9 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
 
 def _keeps_served_files(touch: Touch, job: JobSigns, *, in_bucket: bool) -> bool:
     """Return whether a change after an upload starts no process. After an upload to a bucket, this includes changes of
-    other files, and requests that are not named like a rollout."""
-    clues = job.clues(touch.at)
-    if any(map(_KEEPS_FILES.search, clues.arguments)):
-        return True
-    if touch.tool == "curl":
-        urls = [word for word in clues.arguments if "://" in word]
-        return in_bucket and bool(urls) and not any(map(_STARTS_ROLLOUT.search, [*clues.titles[:1], *clues.arguments]))
-    return in_bucket and not {*_STORAGE, "s3api"}.isdisjoint(clues.arguments[:2])
+    other files."""
+    words = job.clues(touch.at).arguments
+    return any(map(_KEEPS_FILES.search, words)) or (in_bucket and not {*_STORAGE, "s3api"}.isdisjoint(words[:2]))
 
 
 def _starts_version(command: Command) -> bool:

@@ -353,6 +353,8 @@ class Actions(Struct):
     """Change of infrastructure that also updates code -> what it waits for."""
     services: dict[At, Services] = {}
     """Change of infrastructure -> the services or tasks that it updates."""
+    sets_task_command: bool = False
+    """Whether the job replaces the command of a cloud task."""
     has_unlikely_push: bool = False
     """Whether only a word such as `publish` suggests a push, and other jobs push the images of the repository."""
     possible_pushes: list[At] = []

@@ -87,17 +87,26 @@ def record_touch(
             program=program or UNSET,
             at=at,
         )
-        if verb == "rollback" or not _is_recorded(
-            touch, context.actions.touches
-        ):  # several steps can run the same script
+        if verb == "deploy":
+            _discard_repeated_waits(touch, context.actions.touches)
+        if verb == "rollback" or not _is_recorded(touch, context.actions.touches):
             context.actions.touches.append(touch)
             if verb == "deploy" and not unread:
                 probes = context.actions.probes
                 probes[:] = [replace(probe, precedes=[*(probe.precedes or ()), at]) for probe in probes]
 
 
+def _discard_repeated_waits(deployment: Touch, touches: list[Touch]) -> None:
+    """If a deployment runs again, ignore the waiting commands that precede both of its runs."""
+    first = touches.index(deployment) if deployment in touches else len(touches)
+    for index in range(first + 1, len(touches)):
+        if touches[index].verb == "observe" and touches[index].waits and touches[index] in touches[:first]:
+            touches[index] = replace(touches[index], waits="")
+
+
 def _is_recorded(touch: Touch, touches: list[Touch]) -> bool:
-    """Return whether a command has run before. A command that waits counts again after each deployment."""
+    """Return whether a command has run before, for example in a script that several steps run. A command that waits
+    counts again after each deployment."""
     if touch.verb == "observe" and touch.waits:
         return touch in takewhile(lambda each: each.verb != "deploy", reversed(touches))
     return touch in touches

@@ -50,7 +50,7 @@ def note_program_images(folder: str, targets: list[str], at: At, context: JobCon
     context.actions.services[at] = Services(
         images=[("image", image) for image in dict.fromkeys(images)],
         waits="unknown",
-        has_digest=names_digest([code]) or _LOOKUP.search(code) is not None,
+        has_digest=names_digest([code]) or "@sha256:" in settings or _LOOKUP.search(code) is not None,
         needs_image=True,
         builds_image=_BUILD.search(code) is not None,
     )

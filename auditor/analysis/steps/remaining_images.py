@@ -86,7 +86,8 @@ def _is_own(reference: str, pushed: set[str], owner: str, scope: Scope) -> bool:
         return True
     if ("/" in image and name in pushed) or matches_any(scope.production.images, image):
         return True
-    if name in official_images() or is_well_known(image):
+    mirrored = "/".join(image.split("/")[-2:])  # in a pull-through cache
+    if name in official_images() or is_well_known(image) or is_well_known(mirrored):
         return False
     return bool(_OWN_REGISTRY.search(image)) or ("/" in image and bool(is_first_party(image, owner)))
 

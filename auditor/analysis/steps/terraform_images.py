@@ -8,6 +8,7 @@ from auditor.analysis.steps.context import JobContext, Services
 from auditor.analysis.steps.digest_access import names_digest
 from auditor.analysis.steps.digest_origin import exports_digest
 from auditor.analysis.steps.terraform_modules import Module
+from auditor.analysis.steps.terraform_variables import find_values
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
@@ -38,21 +39,26 @@ _CONTAINERS = compile_lazily(
     r'(?m)^resource "(?:aws_apprunner_service|aws_ecs_task_definition|azurerm_container_(?:app|group)|google_cloud_run_'
     r'(?:v2_)?(?:job|service)|kubernetes_deployment(?:_v1)?)"'
 )
+_COMMENT = compile_lazily(r"(?ms)^[ \t]{0,80}/\*.*?(?:\*/|\Z)")
 _DEFAULT = compile_lazily(r'(?m)^variable "(\w+)" \{\n(?:[ \t].*\n|\n){0,9}?[ \t]+default {0,40}= "([^"\n]+)"')
 _VARIABLE = compile_lazily(r"^(?:\$\{var\.(\w+)\}|var\.(\w+)$)")
 
 
-def find_module_images(module: Module, command: Command, context: JobContext) -> list[ImageSetting]:
+def find_module_images(module: Module, folder: str, command: Command, context: JobContext) -> list[ImageSetting]:
     """Return the images that a module computes or takes from a private registry, if the run or the module may push one."""
     jobs = [*context.earlier_jobs.values(), context.actions]
     has_pushed = any(job.publishes or job.possible_pushes for job in jobs)
-    texts = module.texts
+    texts = [_COMMENT.sub("", text) for text in module.texts]
     if any(_IGNORED.search(text) and _SERVICE.search(text) for text in texts):  # another tool deploys the image
         return []
     settings = list(dict.fromkeys(pair for text in texts if _SERVICE.search(text) for pair in _IMAGE.findall(text)))
     has_digest = bool(settings) and (names_digest(texts) or any(map(_RESOLVES.search, texts)))
+    values = find_values(folder, command, context) if settings else {}
     context.actions.services[command.at] = Services(
-        _fill_defaults(settings, texts), module.find_waiting(), has_digest, any(map(_CONTAINERS.search, texts))
+        images=_fill_variables(settings, texts, values),
+        waits=module.find_waiting(),
+        has_digest=has_digest or any("@sha256:" in value for value in values.values()),
+        needs_image=any(map(_CONTAINERS.search, texts)),
     )
     if not has_pushed and not any(map(_BUILDS.search, texts)):
         return []
@@ -77,12 +83,13 @@ def find_module_images(module: Module, command: Command, context: JobContext) ->
     return images
 
 
-def _fill_defaults(settings: list[tuple[str, str]], texts: list[str]) -> list[tuple[str, str]]:
-    """Replace each variable for the name of an image by its default, which shows the publisher."""
-    defaults = dict(pair for text in texts for pair in _DEFAULT.findall(text)) if settings else {}
+def _fill_variables(settings: list[tuple[str, str]], texts: list[str], values: dict[str, str]) -> list[tuple[str, str]]:
+    """Replace each variable for the name of an image by its literal value or default, which shows the publisher.
+    `values`: the result of `find_values`."""
+    defaults = dict(pair for text in texts for pair in _DEFAULT.findall(text)) if settings and "" not in values else {}
+    known = {name: value for name, value in (defaults | values).items() if value and "$" not in value}
     return [
-        (key, _VARIABLE.sub(lambda match: defaults.get(match[1] or match[2], match[0]), value))
-        for key, value in settings
+        (key, _VARIABLE.sub(lambda match: known.get(match[1] or match[2], match[0]), value)) for key, value in settings
     ]
 
 

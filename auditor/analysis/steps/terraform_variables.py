@@ -105,6 +105,16 @@ def _effective_images(folder: str, command: Command, context: JobContext) -> lis
     return [image for name, image in images.items() if declared is None or name in declared]
 
 
+def find_values(folder: str, command: Command, context: JobContext) -> dict[str, str]:
+    """Return the variables that `terraform apply` receives. The name "" stands for unknown ones, as in a saved plan."""
+    words = options.parse(command.words[1:], _OPTIONS, single_dash=True).positional
+    try:
+        values = {value.name: value.text for value in _list_values(folder, command, context)}
+    except Unreadable:
+        return {"": ""}
+    return values if words[-1:] == ["apply"] else values | {"": ""}
+
+
 def _make_unknown(image: ImageSetting) -> ImageSetting:
     return replace(image, trace=replace(image.trace, kind="unknown", job=""))
 

@@ -128,6 +128,7 @@ def combine_variants(node: JobNode, identity: str, jobs: Sequence[tuple[Actions,
     for actions, _ in jobs:
         combined.possible_pushes += [*actions.possible_pushes, *(publish.at for publish in actions.publishes)]
         combined.changed_services |= actions.changed_services
+        combined.sets_task_command |= actions.sets_task_command
         combined.pushed_images += [publish.image for publish in actions.publishes]
     files = combined.storage
     files.artifacts = [

@@ -61,7 +61,7 @@ _TARGET_INPUT = compile_lazily(r"(?i)(?:app|application|cluster|namespace|servic
 _IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
 _TEXT_CHECK = compile_lazily(
     r"(?i)(?<![a-z])titles?(?![a-z])|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
-    r"|(?<![a-z])(?:cla|dco|contributors?|spell(?:ing|check)?|branch[_-]name)(?![a-z])"
+    r"|(?<![a-z])(?:cla|dco|(?:all|existing|validate|verify)[_-]contributors?|spell(?:ing|check)?|branch[_-]name)(?![a-z])"
 )
 _SERVICE_TEST = compile_lazily(
     r"(?i)(?:(?:_|call|reusable|run|shared)[_-]?)?(?:(?:acceptance|cypress|e2e|end-to-end|lighthouse|playwright|smoke)"
@@ -138,8 +138,8 @@ def _has_known_purpose(file_name: str, job: JobSigns) -> bool:
 
 
 def _checks_text(file_name: str) -> bool:
-    """Return whether a workflow is named after one linter, documentation, titles, commit messages or contributors, and
-    not after other checks."""
+    """Return whether a workflow is named after one linter, documentation, titles, commit messages or the list of
+    contributors, and not after other checks."""
     is_named = _TEXT_CHECK.search(file_name) or _LINTER.fullmatch(file_name) or names_documentation_site(file_name)
     return bool(is_named) and not _CODE_CHECK.search(file_name)
 

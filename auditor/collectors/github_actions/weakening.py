@@ -29,7 +29,7 @@ def weaken(actions: Actions, counts: Mapping[str, int], why: str) -> None:
 
 
 def ignore_tests(actions: Actions, counts: Mapping[str, int]) -> None:
-    """Let nothing that was added after `counts` test or wait for a deployment, because it runs only after a failure."""
+    """Ignore the tests and waiting commands that were added after `counts`, because they run only after a failure."""
     del actions.probes[counts["probes"] :]
     for index, touch in enumerate(actions.touches[counts["touches"] :], counts["touches"]):
         if touch.verb == "observe" and touch.waits:

@@ -19,7 +19,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps.options import Options
 from auditor.collectors.helm.action_charts import find_action_arguments
-from auditor.collectors.helm.defaults import NOT_VALUES, has_own_image, is_production_name
+from auditor.collectors.helm.defaults import NOT_VALUES, has_image_name, is_production_name
 from auditor.collectors.helm.gitops import Delivery
 from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST, POST_RENDERED, UNREAD_VALUES
 from auditor.discovery.base import File
@@ -190,7 +190,7 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
     for part in (part for text in options.all("--set", "--set-string") for part in helm_settings.split_settings(text)):
         key, _, value = part.partition("=")
         if _REPOSITORY_KEY.search(key) and _REFERENCE.search(value):
-            if _IMAGE_NAME_KEY.search(key) and not has_own_image(key.strip(), [chart / "values.yaml", *files]):
+            if _IMAGE_NAME_KEY.search(key) and not has_image_name(key.strip(), [chart / "values.yaml", *files]):
                 settings[key.strip()] = "IMAGE"  # a valid name could count as that of another publisher
             continue  # otherwise, the repository of the chart's own values stands for it
         known = _known_value(key, value)

@@ -146,7 +146,7 @@ def find_production_values(chart: Path, root: Path) -> list[Path]:
     return files
 
 
-def has_own_image(key: str, values_files: Iterable[Path]) -> bool:
+def has_image_name(key: str, values_files: Iterable[Path]) -> bool:
     """Return whether the last of these files with a key, such as `image.repository`, gives it a value. Official images and
     example domains are placeholders, such as `nginx` from `helm create`."""
     found = [document.get(*key.split(".")) for file in values_files for document in _parse_file(file)[:1]]

@@ -114,22 +114,25 @@ def mark_branch(branch: Branch, other_commands: Sequence[Command], other_flags: 
                 tested.on_failure.update(branch.body, other_commands)
 
 
-def count_exits(items: tuple[Item, ...]) -> int:
+def count_exits(items: tuple[Item, ...], *, with_break: bool = True) -> int:
     """Return the number of commands that leave a loop with success."""
     count = 0
     for node in (part.node for item in items for pipe in item.pipes for part in pipe.parts):
         if isinstance(node, SimpleCommand):
             words = [word.raw for word in node.words[:2]]
-            count += words[:1] == ["break"] or words in (["exit"], ["exit", "0"], ["return"], ["return", "0"])
+            count += with_break and words[:1] == ["break"]
+            count += words in (["exit"], ["exit", "0"], ["return"], ["return", "0"])
         else:
-            count += sum(map(count_exits, find_bodies(node)))
+            count += sum(count_exits(body, with_break=with_break) for body in find_bodies(node))
     return count
 
 
-def mark_polling(commands: Sequence[Command]) -> None:
+def mark_polling(commands: Sequence[Command], body: tuple[Item, ...]) -> None:
     """Mark the commands of a loop if it sleeps between its rounds."""
-    for command in commands if any(command.name == "sleep" for command in commands) else ():
-        command.is_polled = True
+    if any(command.name == "sleep" for command in commands):
+        has_several_exits = count_exits(body, with_break=False) > 1
+        for command in commands:
+            command.is_polled, command.has_several_exits = True, has_several_exits
 
 
 def mark_script_end(state: State) -> None:

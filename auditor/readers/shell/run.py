@@ -362,7 +362,7 @@ def _run_compound(node: If | Loop | Case | Group | Function, context: Context, s
             state.left += [] if state.has_failed else [(state.ended, dict(state.certain))]
             state.ended = ""
     branches.rejoin(state, "break", first=first)
-    outcome.mark_polling(state.commands[start:])
+    outcome.mark_polling(state.commands[start:], node.body)
     state.is_in_rounds = outer
     return printed
 

@@ -82,6 +82,8 @@ class Command(Struct, eq=False, dict=True):
     """Whether a shell runs its output or a program unpacks it, as in `curl URL | sh`."""
     is_polled: bool = False
     """Whether it runs in a loop that sleeps."""
+    has_several_exits: bool = False
+    """Whether this loop has more than one `exit` or `return` with success."""
     is_expanded: bool = False
     """Whether the commands that it runs are also recorded, as for `make`."""
     started_count: int = 0

@@ -74,7 +74,8 @@ def ignore_partial_tests(tests: list[Command]) -> bool:
     """Ignore the tests of a compound condition if another of its parts can keep the script from failing. Return
     whether they are ignored."""
     is_partial = any(
-        test.words[0] in TESTS and (not test.sources or any(map(_BAD_STATE.fullmatch, test.words[3:])))
+        test.words[0] in TESTS
+        and (not test.sources or "-z" in test.words or any(map(_BAD_STATE.fullmatch, test.words[3:])))
         for test in tests
     )
     for test in tests if is_partial else ():

@@ -9,7 +9,8 @@
 #   - Down sections of migration files are allowed if no job runs them. Comments are ignored.
 #   - A script or task on a server or in a container is assumed to be that of the repository.
 #     An image for migrations is assumed to run the command of the only Dockerfile or stage for migrations.
-#     A cloud task is assumed to run its `--command`, or else that of the only task definition for migrations.
+#     A cloud task is assumed to run its `--command`, or else that of the only task definition for migrations,
+#     unless the run replaces this command.
 #   - The result is unknown for a migration script in a programming language, unless a script in Python,
 #     JavaScript or TypeScript only calls the forward function of a library. If a production job runs the same
 #     line, the jobs outside of production do not repeat this result.

@@ -10,8 +10,8 @@
 #     a command such as `aws ecs wait services-stable` must follow. For an unknown tool, the result is
 #     unknown, unless an input such as `wait` or `atomic` decides it.
 #   - A push to Heroku does not wait, because it also succeeds if the new version crashes.
-#   - A loop counts if it reads the state of the deployment with the same client or secret, and fails unless
-#     this state is a success, such as `COMPLETED`. `running` and `active` also describe the previous version.
+#   - A loop counts if it reads the deployment with the same client (for `curl`, the same secret), and fails
+#     unless the state is a success, such as `COMPLETED`. `running` and `active` do not count.
 #   - After a restart on a server, a smoke test that can fail its job also counts. On other platforms
 #     except Kubernetes, it must require the new commit or version in the response.
 #   - `systemctl is-active` and `status` count only after the restart of their unit and a pause.
@@ -308,6 +308,7 @@ _is_sufficient(touch, deployment) if {
 
 _has_same_client(touch, deployed) if {
 	startswith(deployed.tool, touch.tool)
+	not _is_request_loop(touch)
 } else if {
 	touch.tool == "aws"
 	regex.match(`(?i)(^|[^0-9A-Za-z_])(aws|ecs|lambda)($|[^0-9A-Za-z_])`, deployed.tool)
@@ -319,6 +320,9 @@ _has_same_client(touch, deployed) if {
 	not touch.command == "poll"
 	data.lib.platforms.of(deployed) == "other"
 }
+
+# Requests can go to any service, so only their secret identifies the deployment.
+_is_request_loop(touch) if [touch.command, touch.tool] == ["poll", "curl"]
 
 # The chart was read, and the job deploys no Rollout or Canary with it.
 _has_plain_chart(deployment) if {

@@ -256,7 +256,7 @@ test_fail_status_of_another_workload if {
 
 _polling(credential) := data.lib.github_sample_test.deploying({"touches": [touch, poll]}) if {
 	deploy := data.lib.sample_test.deploy("prod", data.lib.sample_test.built)
-	touch := object.union(deploy, {"tool": "zork", "platform": "other", "waits": "", "credential": "KEY"})
+	touch := object.union(deploy, {"tool": "curl", "platform": "other", "waits": "", "credential": "KEY"})
 	poll := object.union(touch, {
 		"verb": "observe", "tool": "curl", "command": "poll", "waits": "deployment", "fails": true,
 		"credential": credential,

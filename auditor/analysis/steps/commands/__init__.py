@@ -144,6 +144,7 @@ def interpret(command: Command, context: JobContext) -> None:
     context.actions.has_tunnel |= smoke_targets.opens_tunnel(command.words)
     local_databases.note_start(command, context)
     checks.note_staging(command, context)
+    indirect_migrations.note_task_command(command, context)
     checks.record_format_comparison(command, context)
     if record_manifest_command(command, context):
         return

@@ -23,6 +23,9 @@ _MODULE = compile_lazily(r"(?:\w+\.)+(\w*migrat\w+)")
 _BACKWARD = frozenset({"down", "revert", "rollback", "undo"})
 """Operands that leave a script a migration, although it does not apply one."""
 _JOB_OPTIONS = frozenset({"--image", "--name", "--profile", "--project", "--region", "--task-definition", "-n"})
+_MAX_TASK_WORDS = 500
+_DEFINES_TASK = compile_lazily(r"(?i)container_?definitions|containerapp job|register-task-definition|run jobs")
+_TASK_COMMAND = compile_lazily(r"(?i)(?<![\w /])(?:args|command|entrypoint)\b| (?:command|entrypoint) ?[:=]")
 _WRAPPED_TOOLS = frozenset({*migrations.CHANGES, "prisma"}) - {"migrate"}
 _SEARCH_TOOLS = frozenset({"ack", "ag", "ast-grep", "rg", "ugrep"})
 _COMMAND_START = compile_lazily(
@@ -170,13 +173,23 @@ def _find_task_weakness(command: Command) -> str | None:
     return None
 
 
+def note_task_command(command: Command, context: JobContext) -> None:
+    """Note whether a command gives a cloud task another command than its definition in the repository."""
+    if command.name in {"aws", "az", "gcloud", "jq", "yq"} and _DEFINES_TASK.search(text := " ".join(command.words)):
+        context.actions.sets_task_command |= _TASK_COMMAND.search(text) is not None
+
+
 def _record_cloud_job(command: Command, context: JobContext) -> None:
     """Record the start of a task that migrates according to its name, its command or its step. A migration tool in its
     command takes precedence."""
     why, name = _find_task_weakness(command), find_cloud_job(command)
-    key = f"options of task {name}"
+    words = command.words
     if name and command.name != "aws":  # a later command can start the job
-        context.actions.current[key] = "\0".join([context.actions.current.get(key, ""), *command.words])
+        key = f"options of task {name}"
+        earlier = context.actions.current.get(key, "")
+        words = [*earlier.split("\0"), *words]
+        is_optional = command.conditional and why is None and _TASK_COMMAND.search(" ".join(command.words))
+        context.actions.current[key] = "\0".join([*words[-_MAX_TASK_WORDS:], *(["--command="] if is_optional else [])])
     if why is None or any(each.verb == "migrate" and each.at == command.at for each in context.actions.touches):
         return
     inner = [launchers.started_program(each) or each for each in nested.nested_commands(command, context)]
@@ -189,9 +202,8 @@ def _record_cloud_job(command: Command, context: JobContext) -> None:
         else:
             from auditor.analysis.steps.commands import migration_tasks
 
-            words = context.actions.current[key].split("\0") if key in context.actions.current else command.words
             settings = options.parse(words, _JOB_OPTIONS | {"--args", "--command"})
-            verbs = migration_tasks.find_direction(f"{name} {title}", settings, command, context)
+            verbs = migration_tasks.find_direction(name, settings, command, context)
         migrations.record_change(command.name, command, context, " ".join(command.words), verbs)
 
 

@@ -43,13 +43,13 @@ def find_direction(command: Command, context: JobContext) -> str | None:
 
 
 def find_text_direction(text: str, client: Command, context: JobContext) -> str | None:
-    """Return the same for a shell command that a client starts."""
+    """Return the subcommands of the migration tools in a shell command, None if they are unknown."""
     return _Sources(client, context).read(text)
 
 
 def find_image_direction(image: str, command: Command, context: JobContext) -> str | None:
-    """Return the same for the default command of an image. The image must be named after migrations, like exactly one
-    Dockerfile or stage in the repository."""
+    """Return the subcommands in the default command of an image. The image must be named after migrations, like exactly
+    one Dockerfile or stage in the repository."""
     name = split(image)[0]
     if not migration_names.mentions_migration(name.rpartition("/")[2]) or name.endswith("migrate/migrate"):
         return None

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.steps.commands import migration_sources
 from auditor.analysis.steps.commands.migration_names import mentions_migration
+from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.workspace import Workspace
@@ -23,19 +24,27 @@ _BLOCK = compile_lazily(r"(?m)^(?=(?:data|locals|module|output|resource|variable
 _TASK_RESOURCE = compile_lazily(
     r'resource +"(?:aws_ecs_task_definition|azurerm_container_app_job|google_cloud_run_v2_job)" +"([\w-]+)"'
 )
-_ARGUMENTS = compile_lazily(r'(?m)^[ \t]*"?(entryPoint|command|args)"?[ \t]*[=:][ \t]*(\[[^]]*\]|.*)')
+_ARGUMENTS = compile_lazily(r'\b(entryPoint|command|args)"?[ \t]*[=:][ \t]*(\[[^][]*\]|.*)')
+_INLINE_CONTAINER = compile_lazily(r'\bimage"?[ \t]*[=:]')
+_OVERRIDES = ("--args", "--cli-input-json", "--cli-input-yaml", "--command", "--overrides", "--yaml")
+_LITERAL_NAME = compile_lazily(r"[\w:-]+")
 _LAST_COMMA = compile_lazily(r",\s*\]$")
 
 
 def find_direction(name: str, settings: Options, command: Command, context: JobContext) -> str | None:
-    """Return the subcommands of the migration tools that a task runs, None if they are unknown. `name`: that of the task
-    and its step. `settings`: the options with which the job has defined or started the task."""
-    if settings.has("--args", "--command", "--overrides"):
+    """Return the subcommands of the migration tools that a task runs, None if they are unknown. `settings`: the options
+    with which the job has defined or started the task."""
+    if settings.has(*_OVERRIDES):
         words = ",".join([settings.last("--command"), *settings.all("--args")[-1:]]).split(",")
         is_complete = command.name == "gcloud" and settings.has("--command")
         return migration_sources.find_text_direction(shlex.join(words), command, context) if is_complete else None
-    if migration_sources.REVERTS.search(name):
+    title = context.actions.current.get(STEP_NAME, "")
+    if command.name == "cf" or migration_sources.REVERTS.search(f"{name} {title}"):
         return None
+    if any(job.sets_task_command for job in (context.actions, *context.earlier_jobs.values())):
+        return None
+    if _LITERAL_NAME.fullmatch(name) and not mentions_migration(name):  # the definitions belong to other tasks
+        return migration_sources.find_image_direction(settings.last("--image"), command, context)
     try:
         texts = set(_list_commands(context.workspace))
     except (Unreadable, TextError, ValueError, TypeError, RecursionError):
@@ -54,8 +63,11 @@ def _find_image(context: JobContext) -> str:
     return next((image for image in images if mentions_migration(image.rpartition("/")[2])), "")
 
 
-def _is_forward(name: str) -> bool:
-    return mentions_migration(name) and not migration_sources.REVERTS.search(name)
+def _is_migration(name: str) -> bool:
+    """Return whether a task is named after migrations. Raises ValueError if it reverts them."""
+    if mentions_migration(name) and migration_sources.REVERTS.search(name):
+        raise ValueError(name)
+    return mentions_migration(name)
 
 
 def _list_commands(workspace: Workspace) -> Iterator[str]:
@@ -70,7 +82,7 @@ def _list_commands(workspace: Workspace) -> Iterator[str]:
             continue
         if path.endswith(".tf"):
             tasks = (
-                each for each in _BLOCK.split(text) if (head := _TASK_RESOURCE.match(each)) and _is_forward(head[1])
+                each for each in _BLOCK.split(text) if (head := _TASK_RESOURCE.match(each)) and _is_migration(head[1])
             )
             yield from map(_read_resource, tasks)
         elif any(key in text for key in _CONTAINERS):
@@ -81,7 +93,8 @@ def _read_resource(block: str) -> str:
     """Return the command in a resource of Terraform. Raises ValueError or TypeError if it is not a literal list."""
     found = _ARGUMENTS.findall(block)
     lists = {key: json.loads(_LAST_COMMA.sub("]", value)) for key, value in found}
-    if len(lists) != len(found) or "file(" in block or list(lists) == ["args"]:
+    is_elsewhere = "file(" in block or (not found and ("merge(" in block or not _INLINE_CONTAINER.search(block)))
+    if len(lists) != len(found) or is_elsewhere or list(lists) == ["args"]:
         raise ValueError(block)
     return shlex.join(word for key in ("entryPoint", "command", "args") for word in lists.get(key, ()))
 
@@ -96,5 +109,5 @@ def _read_containers(node: Node) -> Iterator[str]:
         containers = [{name.lower(): value.plain() for name, value in each.pairs()} for each in child.children()]
         for container in containers:
             name = f"{family if len(containers) == 1 else ''} {container.get('name')}"
-            if _is_forward(name):
+            if _is_migration(name):
                 yield shlex.join([*container.get("entrypoint", []), *container.get("command", [])])

@@ -5,24 +5,27 @@ from __future__ import annotations
 import re
 from itertools import pairwise, takewhile
 
+from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.steps.commands import smoke_tests, triggers
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.options import HTTP_CLIENTS
+from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.shell.tested_output import SUCCESS
 from auditor.readers.text.regex import compile_lazily
 
-_COMPARISONS = frozenset({"!=", "-eq", "-ne", "=", "==", "=~"})
+_COMPARISONS = frozenset({"!=", "-eq", "-ne", "=", "=="})
 _COUNTS_DEPLOYMENTS = compile_lazily(r"length\(services\[0\]\.deployments\)|\.deployments ?\| ?length")
 _ONE = compile_lazily("1")
 _SELECTION = compile_lazily(r"select\([^()]*\)")
 _LENIENT_FILTER = compile_lazily(r"\b(?:any|if|not|or|select)\b")
 _FILTER_VALUE = compile_lazily(r'== ?"([^"]*)"')
 _OTHER_WORK = compile_lazily(
-    r"(?i)\b(?:(?:backup|build|change-set|check|execution|image|invalidation|(?<!get-)job|migration|pipeline|scan"
-    r"|snapshot|task|test|upload|workflow)s?|runs)\b"
+    r"(?i)\b(?:(?:backup|build|certificate|change-set|check|domain|env(?= )|execution|image|invalidation"
+    r"|(?<!get-)job|migration|pipeline|scan|snapshot|task|test|upload|workflow)s?|runs)\b"
 )
+_HOST = compile_lazily(r"https?://[^/ ]*")
 _NAMES_DEPLOYMENT = compile_lazily(r"(?i)deploy|release|rollout")
 _READS = compile_lazily(r"\b(?:describe|get|info|inspect|list|show|status|view)\b")
 _CLIENTS_WITH_SERVICES = frozenset({"aws", "az", "gcloud"})
@@ -31,7 +34,7 @@ _CLIENTS_WITH_SERVICES = frozenset({"aws", "az", "gcloud"})
 def requires_state(read: Command, state: re.Pattern[str] = SUCCESS) -> bool:
     """Return whether a loop repeats a command, and the script succeeds only if the command prints this state. The
     default is a state that only a finished operation has, unlike `running` or `active`."""
-    if not (read.is_polled and read.is_output_tested):
+    if not (read.is_polled and read.is_output_tested) or read.has_several_exits:
         return False
     values = {test: _list_values(test) for test in read.output_tests}
     others = (value for each in values.values() for value in each if not state.fullmatch(value))
@@ -42,6 +45,8 @@ def requires_state(read: Command, state: re.Pattern[str] = SUCCESS) -> bool:
 
 def _list_values(test: Command) -> list[str]:
     """Return the values that a test accepts, also through a condition of `jq`. An empty one stands for any value."""
+    if "=~" in test.words:  # `COMPLETE` also matches `UPDATE_ROLLBACK_COMPLETE`
+        return [""]
     values = [value for operator, value in pairwise(test.words) if operator in _COMPARISONS]
     if values and values != ["true"]:
         return values
@@ -97,11 +102,20 @@ def record_poll(read: Command, context: JobContext) -> bool:
         is_read = bool(secrets and _NAMES_DEPLOYMENT.search(resource)) and not smoke_tests.sends_data(read)
     else:
         is_read = resource == "status" or bool(_READS.search(resource) and _NAMES_DEPLOYMENT.search(resource))
+    if not is_read or names_other_environment(_HOST.sub("", resource)):
+        return False
     changes = [(each.tool, each.at) for each in actions.touches if each.verb in {"change", "deploy"}]
     changes += [(each.command.partition(" ")[0], each.at) for each in actions.unknown_effects]
-    if not is_read or not any(
-        tool == read.name or not actions.clues.get(at, Clues()).credentials.isdisjoint(secrets) for tool, at in changes
-    ):
+    client = None if read.name in HTTP_CLIENTS else read.name  # requests can go to any service
+    awaited = {at for tool, at in changes if tool == client or not _list_secrets(tool, at, context).isdisjoint(secrets)}
+    if not awaited:
         return False
+    secrets += [each.credential for each in actions.touches if each.at in awaited and each.tool in HTTP_CLIENTS]
     record_touch(context, read.at, "observe", read.name, credentials=secrets, command="poll", waits="deployment")
     return True
+
+
+def _list_secrets(tool: str, at: At, context: JobContext) -> set[str]:
+    """Return the secrets of the command or action at a location. A request uses only those in its arguments."""
+    clues = context.actions.clues.get(at, Clues())
+    return set(context.secrets_in(" ".join(clues.arguments)) if tool in HTTP_CLIENTS else clues.credentials)

@@ -152,7 +152,7 @@ def terraform(command: Command, context: JobContext) -> None:
         and not arguments.has("-destroy", "-refresh-only", "-target")
         and "-target" not in command.variable("TF_CLI_ARGS_apply")
     ):
-        images = terraform_images.find_module_images(module, command, context)
+        images = terraform_images.find_module_images(module, folder, command, context)
         note_package(module, command.at, context)
     if command.name == "pulumi" and {"up", "update"} & set(words[:1]):
         from auditor.analysis.steps.pulumi_images import note_program_images

@@ -71,6 +71,7 @@ def render_task_definition(step: ActionStep) -> None:
         images = [container["image"] for container in json.loads(previous)["containerDefinitions"]] + images
     text = json.dumps({"containerDefinitions": [{"image": image} for image in images]}, ensure_ascii=False)
     step.context.actions.files = {**step.context.actions.files, path: text}
+    step.context.actions.sets_task_command |= bool(step.value("command"))
     step.values["task-definition"] = path
 
 
@@ -83,6 +84,7 @@ def deploy_to_ecs(step: ActionStep) -> None:
     if step.may_be_enabled("run-task"):  # the task starts before the service is updated
         words = ["aws", "ecs", "run-task", "--task-definition", step.value("task-definition")]
         words += ["--wait"] if step.may_be_enabled("wait-for-task-stopped") else []
+        words += ["--overrides", overrides] if (overrides := step.value("run-task-container-overrides")) else []
         record_named_migration(step.command(words), step.context)
     if service := step.value("service"):
         record_change(
@@ -291,9 +293,10 @@ def run_terraform(verb: str) -> Callable[[ActionStep], None]:
         words += [f"-var={name}={value}" for name, value in values.items()]
         command = step.command(words, at=step.input_location("variables"))
         images = terraform_variables.find_images(command, step.context) if step.tool.endswith("-apply") else []
-        module = terraform_modules.read_module(step.value("path", "."), step.context.workspace)
+        folder = step.value("path", ".")
+        module = terraform_modules.read_module(folder, step.context.workspace)
         if step.tool.endswith("-apply") and not (images or step.value("target") or step.is_enabled("destroy")):
-            images = terraform_images.find_module_images(module, step.command(words, at=step.at), step.context)
+            images = terraform_images.find_module_images(module, folder, step.command(words, at=step.at), step.context)
             terraform_modules.note_package(module, step.at, step.context)
         record_change(
             step,

@@ -58,7 +58,11 @@ def read_tasks(call: Call) -> list[Task] | None:
     defaults = file.text.partition('"targetDefaults"')[2] if (file := call.read(call.folder, ["nx.json"])) else ""
     if (run.parallel and len(lines) > 1) or any(text in defaults for text in (f'"{key}"', "run-commands", '*":')):
         return None
-    needs = (f"nx run-many -t {each[1:]}" if "^" in each else f"nx run {name}:{each}" for each in target.depends_on)
+    # `^` selects the dependencies of the project, which are unknown. The option keeps this command unread.
+    needs = (
+        f"nx run-many -t {each[1:]} --with-deps" if "^" in each else f"nx run {name}:{each}"
+        for each in target.depends_on
+    )
     tasks = [Task(project.locate(key, line), call.folder) for line in needs]
     root = project.folder.removeprefix(call.folder).lstrip("/") or "."
     folder, *lines = (text.replace("{projectRoot}", root).replace("{workspaceRoot}", ".") for text in (run.cwd, *lines))
