@@ -59,6 +59,13 @@ def test_terraform_deploys_a_first_party_image_that_no_workflow_pushes(tmp_path,
     assert deploy(tmp_path, step("terraform apply -auto-approve", KEY)) == expected
 
 
+@pytest.mark.parametrize(("source", "expected"), [("./app", "fail"), ("./network", None)])
+def test_terraform_applies_only_the_subfolders_that_it_calls(tmp_path, source, expected):
+    files = {"app/main.tf": service(f'"{ECR}:latest"'), "network/main.tf": 'resource "aws_vpc" "main" {}\n'}
+    write_files(tmp_path, files | {"main.tf": f'module "part" {{\n  source = "{source}"\n}}\n'})
+    assert deploy(tmp_path, step("terraform apply -auto-approve", KEY)) == expected
+
+
 @pytest.mark.parametrize(
     ("source", "expected"),
     [("../..//app", "fail"), ("${get_repo_root()}/app", "fail"), ("../..//network", None)],

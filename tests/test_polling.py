@@ -42,6 +42,7 @@ UNSOUND = [
     FOR % ("""echo "$S" | jq -e '.state == "STATE" or .state == "FAILED"' && exit 0""", "exit 1"),
     FOR % ("""echo "$S" | jq -e 'any(.all[]; .state == "STATE")' && exit 0""", "exit 1"),
     FOR % ("""D=$(echo "$S" | jq '.state == "STATE"')\n[ "$D" = false ] && exit 0""", "exit 1"),
+    FOR % ('if [ "$S" = STATE ] || [ "$S" = "$OTHER" ]; then exit 0; fi', "exit 1"),
     FOR % ('[[ "$S" =~ COMPLETE ]] && exit 0', "exit 1"),
     FOR % ('if [ "$S" = STATE ] || [ -z "$S" ]; then exit 0; fi', "exit 1"),
     FOR % ('[ "$S" = STATE ] && exit 0\nif [ $i -eq 30 ]; then exit 0; fi', "exit 1"),

@@ -92,7 +92,7 @@ def note_package(module: Module, at: At, context: JobContext) -> None:
 
 
 def read_module(folder: str, workspace: Workspace) -> Module:
-    """Return the files in a folder and its subfolders, and those of the local modules outside of it."""
+    """Return the files of the module in a folder, or else of its subfolders, and those of the local modules."""
     try:
         only_module = _find_only_module(workspace) if "$" in folder else ""
         return _read_folders(only_module or folder, workspace)
@@ -106,6 +106,8 @@ def _read_folders(root: str, workspace: Workspace) -> Module:
     for folder in folders:  # the loop appends the called modules
         names = [name for name in workspace.files(folder) if _FILE.search(name) and not _EXAMPLE.search(name)]
         has_own_files = any(name.endswith(".tf") and "/" not in name for name in names)
+        if has_own_files:  # Terraform reads a subfolder only if a module calls it
+            names = [name for name in names if "/" not in name or not name.endswith(".tf")]
         for path in (path for name in names if (path := join_path(folder, name)) not in texts):
             if max(len(texts), len(folders)) >= MAX_FILES:
                 return Module(list(texts.values()), is_complete=False)

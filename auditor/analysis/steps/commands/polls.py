@@ -37,10 +37,12 @@ def requires_state(read: Command, state: re.Pattern[str] = SUCCESS) -> bool:
     if not (read.is_polled and read.is_output_tested) or read.has_several_exits:
         return False
     values = {test: _list_values(test) for test in read.output_tests}
-    others = (value for each in values.values() for value in each if not state.fullmatch(value))
-    if not all(value.isdigit() or value.startswith("$") for value in others):
-        return False
-    return any(any(map(state.fullmatch, values[test])) and _always_follows(test, read) for test in values)
+    tests = [test for test in values if any(map(state.fullmatch, values[test]))]
+    for test, accepted in values.items():
+        is_count = all(test.words[:2] != other.words[:2] for other in tests)  # it reads another part of the output
+        if not all(state.fullmatch(each) or (is_count and (each.isdigit() or each[:1] == "$")) for each in accepted):
+            return False
+    return any(_always_follows(test, read) for test in tests)
 
 
 def _list_values(test: Command) -> list[str]:
