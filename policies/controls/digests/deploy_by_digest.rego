@@ -52,6 +52,7 @@
 #     - absent job.digest_checks
 #     - absent job.after
 #     - absent chart
+#     - absent pipeline.starts
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.8, CC8.1]
