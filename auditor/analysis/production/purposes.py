@@ -98,6 +98,7 @@ _IGNORED_OPTION = compile_lazily(
 _SETTINGS_OPTION = compile_lazily(r"--(?:set-|update-)?(?:env-vars|secrets)")
 """Options with the settings of an application. Production can also use a database named `test`."""
 _SETS_STAGE = compile_lazily(r"(?:ENV|ENVIRONMENT|PROFILES_ACTIVE|STAGE)=")
+_SENTENCE = compile_lazily(r"(?::\w{1,40}:)?[^\w$/.-]{0,9}[A-Z][a-z]+[*:,!]{0,3} [a-z]\S* \S")
 _ASSIGNED_NAME = compile_lazily(r"(?<![^,=\s])[\w.\[\]-]+=(?!=)")
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
 _SEPARATOR = compile_lazily(r"[\s:=,'\"]+")
@@ -222,6 +223,11 @@ def names_backup(text: str) -> bool:
 def names_manual(text: str) -> bool:
     """Return whether a command or title names documentation, and not only a report that any build can create."""
     return not (_DOCUMENTATION - _OTHER_WORK).isdisjoint(_words(text))
+
+
+def is_sentence(argument: str) -> bool:
+    """Return whether an argument is text for people, such as a message. Its words show no purpose."""
+    return _SENTENCE.match(argument) is not None
 
 
 def names_pull_request(value: str) -> bool:

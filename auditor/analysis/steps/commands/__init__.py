@@ -5,11 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from importlib import import_module
+from itertools import filterfalse
 
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import may_be_deploy_hook
-from auditor.analysis.production.purposes import names_deployment
+from auditor.analysis.production.purposes import is_sentence, names_deployment
 from auditor.analysis.steps import file_text, messages, sboms, smoke_targets, tasks, uploading
 from auditor.analysis.steps.commands import (
     authorized_requests,
@@ -300,7 +301,7 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
 
 def _run_other_program(command: Command, context: JobContext) -> None:
     """Record a request, a smoke test, or a program whose effect is unknown."""
-    name, text = command.name, clip(" ".join(command.words))
+    name, text = command.name, clip(" ".join([command.words[0], *filterfalse(is_sentence, command.words[1:])]))
     if messages.is_deployment_marker(command.words) or local_commands.is_local(command, context):
         return
     if command.is_expanded or (name == "docker-compose" and _run_compose(command, context)):

@@ -58,6 +58,7 @@ quiet_actions:
   - coverallsapp/github-action
   - crate-ci/typos
   - crazy-max/ghaction-github-runtime
+  - crazy-max/ghaction-import-gpg
   - crowdin/github-action
   - daun/playwright-report-summary
   - dependabot/fetch-metadata
