@@ -114,6 +114,7 @@ def test_an_expression_can_select_latest(tmp_path, tags, status):
         ("build", "./gradlew build", "pass"),
         ("test", "zork start", "pass"),
         ("build", "docker pull a/tools:1\nzork build", "pass"),
+        ("build", "docker compose run site build", "pass"),
     ],
 )
 def test_a_build_after_an_unexplained_login_may_push_an_image(tmp_path, name, commands, status):

@@ -60,10 +60,10 @@ _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package
 """The subcommand with which tools such as Chalice build for a stage."""
 _DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
 _CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
-_DEPLOY_KEY = compile_lazily(
-    r"(?i)(?:(?<=[/-])|(?<=add )|(?<=ssh ))deploy(?:ment)?[ _-](?:keys?|token)(?:-action)?(?=@|$)"
+_SETUP = compile_lazily(
+    r"(?i)^set up(?= )|(?:(?<=[/-])|(?<=add )|(?<=ssh ))deploy(?:ment)?[ _-](?:keys?|token)(?:-action)?(?=@|$)"
 )
-"""The end of a name for a step that only provides a key."""
+"""Other words for `setup`, and the end of a name for a step that only provides a key."""
 _HASH = compile_lazily(r"\b[0-9a-f]{12,}\b")
 """A commit or digest. Its letters can form words such as `cd`."""
 _ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
@@ -111,7 +111,7 @@ _PULL_REQUEST = compile_lazily(
 @partial(cache_short_texts, entries=4096, length=200)
 def _words(text: str) -> list[str]:
     """Return the words of a text, without `deployment` where it only describes another noun: "deployment status"."""
-    text = _DEPLOY_KEY.sub("setup", _CHANGELOG.sub("changelog", translate(text)))
+    text = _SETUP.sub("setup", _CHANGELOG.sub("changelog", translate(text)))
     words = [word.lower() for word in _WORD.findall(_HASH.sub("", text))]
     pairs = zip_longest(words, words[1:])
     return [word for word, following in pairs if word != "deployment" or following not in _AROUND_DEPLOYMENTS]

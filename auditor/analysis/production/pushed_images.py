@@ -32,19 +32,22 @@ def record_pushed_image(job: JobSigns, scope: Scope) -> range:
     repository without other deployments. Return the positions of the new changes."""
     context = job.context
     touches, first = context.actions.touches, len(context.actions.touches)
-    named = [image for image in context.actions.publishes if _can_be_production(image.tag)]
-    image = next(iter(named or [image for image in context.actions.publishes if image.tag_kind == "moving"]), None)
+    images = context.actions.publishes
+    named = [image for image in images if _can_be_production(image.tag)]
+    is_named = any(map(names_deployment, [*job.names, *job.pipeline_names]))
+    is_aimed = is_named and job.named_stages == {"production"}  # a controller can select the newest tag
+    moving = [image for image in images if image.tag_kind == "moving"]
+    image = next(iter(named or moving or (images if is_aimed else ())), None)
     if image is None or not job.is_releasing or job.declaration(scope) or job.is_elsewhere(image.at):
         return range(0)
     is_for_registry = names_publication(context.environment) or "docker" in context.environment.lower()
-    is_named = any(map(names_deployment, [*job.names, *job.pipeline_names]))
     is_production = job.named_stages == {"production"} or (is_named and job.find_stage(image.at) == "production")
     if named or is_production or (job.has_gate and not is_for_registry) or _is_watched(image.image, job):
         trace = Trace(kind="tag", text=image.tag)
-        images = [ImageSetting(key=image.image or "image", form="tag", trace=trace, at=image.at)]
+        setting = ImageSetting(key=image.image or "image", form="tag", trace=trace, at=image.at)
         credentials = context.login_credentials() or [login.secret for login in context.actions.logins][-1:]
         record_touch(
-            context, image.at, "deploy", PULLED_IMAGE, credentials=credentials, images=images, platform="containers"
+            context, image.at, "deploy", PULLED_IMAGE, credentials=credentials, images=[setting], platform="containers"
         )
     return range(first, len(touches))
 

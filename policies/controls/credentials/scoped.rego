@@ -326,7 +326,7 @@ _only_holds_key(held) if {
 
 # A token for GitHub that pushes to a production branch also creates tags and releases.
 _creates_release(held) if {
-	count(held.job.tag_creations) > 0
+	data.lib.jobs.with_tag_creations[held.job_id]
 	is_array(input.job[held.credential.used_by].touches)
 	some touch in input.job[held.credential.used_by].touches
 	some key in touch.access
@@ -428,7 +428,7 @@ _does_not_need(held) if {
 _does_not_need(held) if {
 	held.credential.authenticates == true
 	not data.lib.scope.production_environment(held.job.environment)
-	count(held.job.publishes) > 0
+	data.lib.jobs.with_publishes[held.job_id]
 	later := {one | some one, job in data.lib.pipelines.jobs(held.job.pipeline); held.job_id in _earlier(job)}
 	every other in later { not _may_change_production(other) }
 	not data.lib.credentials.image_keys(held.job_id)
@@ -448,7 +448,7 @@ _does_not_need(held) if {
 	held.credential.indirect == "image"
 	held.job.pipeline in _other_deployments
 	held.job.pipeline != input.job[held.credential.used_by].pipeline
-	count(held.job.publishes) > 0
+	data.lib.jobs.with_publishes[held.job_id]
 }
 
 # A job for another environment publishes an image, and production builds a separate one.
@@ -456,7 +456,7 @@ _does_not_need(held) if {
 	held.credential.indirect == "image"
 	_replaces_image(held)
 	not data.lib.credentials.image_keys(held.job_id)
-	count(held.job.publishes) > 0
+	data.lib.jobs.with_publishes[held.job_id]
 	data.lib.stages.is_other(concat(" ", [held.job.name, held.job.environment]))
 }
 
@@ -479,7 +479,7 @@ _does_not_need(held) if {
 	not held.job.pipeline in _reaching_production
 	not data.lib.scope.production_environment(held.job.environment)
 	is_array(held.job.publishes)
-	count(held.job.publishes) > 0
+	data.lib.jobs.with_publishes[held.job_id]
 	every image in held.job.publishes { _is_for_stage(image) }
 }
 

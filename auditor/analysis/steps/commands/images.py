@@ -164,6 +164,7 @@ def run_service(command: Command, words: list[str], context: JobContext, run_too
     """Record `run` or `exec` of Compose. `words` start with the subcommand. Return whether it is one of these."""
     start = parse_start(words[0], words[1:]) if words[:1] in (["exec"], ["run"]) else None
     if start is not None:
+        context.actions.current[PULLED] = words[0]
         record_container(command, start, context, run_tool)
     return start is not None
 

@@ -55,6 +55,7 @@ quiet_actions:
   - clowdhaus/terraform-composite-actions/*
   - clowdhaus/terraform-min-max
   - codecov/codecov-action
+  - contributor-assistant/github-action
   - coverallsapp/github-action
   - crate-ci/typos
   - crazy-max/ghaction-github-runtime
