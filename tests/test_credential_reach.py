@@ -306,3 +306,14 @@ def test_a_script_can_open_the_pull_request_for_a_pushed_branch(tmp_path, reposi
     )
 
     assert (status(report, GATED, "a.yml") or "pass") == expected
+
+
+@pytest.mark.parametrize("secrets", ["inherit", {"KEY": secret("DEPLOY_KEY")}])
+@pytest.mark.parametrize("name", ["build-image", "zork"])
+def test_an_unread_workflow_beside_production_causes_no_error(tmp_path, name, secrets):
+    call = {"uses": f"acme/flows/.github/workflows/{name}.yml@main", "secrets": secrets}
+    deploy = job(run("zork deploy --env production", KEY="DEPLOY_KEY"))
+    report = audit(tmp_path, cd=flow("workflow_dispatch", deploy=deploy), ci=flow(PUSH, build=call))
+
+    assert status(report, GATED, "cd.yml/deploy") == "fail"
+    assert [result.control for result in report.results if result.status == "error"] == []

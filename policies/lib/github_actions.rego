@@ -236,7 +236,7 @@ _suits_environment(name) if {
 
 # Servers that commands name. They count as environments, but are no names for an environment of GitHub.
 _hosts contains name if {
-	some job in input.job
+	some job in data.lib.jobs.with_touches
 	some touch in job.touches
 	some key in ["environment", "cluster"]
 	name := touch[key]

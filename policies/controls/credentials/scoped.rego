@@ -326,7 +326,7 @@ _only_holds_key(held) if {
 
 # A token for GitHub that pushes to a production branch also creates tags and releases.
 _creates_release(held) if {
-	data.lib.jobs.with_tag_creations[held.job_id]
+	not held.job.tag_creations in [null, []]
 	is_array(input.job[held.credential.used_by].touches)
 	some touch in input.job[held.credential.used_by].touches
 	some key in touch.access
@@ -428,7 +428,7 @@ _does_not_need(held) if {
 _does_not_need(held) if {
 	held.credential.authenticates == true
 	not data.lib.scope.production_environment(held.job.environment)
-	data.lib.jobs.with_publishes[held.job_id]
+	not held.job.publishes in [null, []]
 	later := {one | some one, job in data.lib.pipelines.jobs(held.job.pipeline); held.job_id in _earlier(job)}
 	every other in later { not _may_change_production(other) }
 	not data.lib.credentials.image_keys(held.job_id)
@@ -441,6 +441,7 @@ _does_not_need(held) if {
 # The password of a registry can also replace the production image.
 _does_not_need(held) if {
 	held.credential.indirect == "image"
+	not held.job.publishes in [null, []]
 	{object.get(image, "for_stage", false) | some image in held.job.publishes} == {true}
 }
 
@@ -448,7 +449,7 @@ _does_not_need(held) if {
 	held.credential.indirect == "image"
 	held.job.pipeline in _other_deployments
 	held.job.pipeline != input.job[held.credential.used_by].pipeline
-	data.lib.jobs.with_publishes[held.job_id]
+	not held.job.publishes in [null, []]
 }
 
 # A job for another environment publishes an image, and production builds a separate one.
@@ -456,7 +457,7 @@ _does_not_need(held) if {
 	held.credential.indirect == "image"
 	_replaces_image(held)
 	not data.lib.credentials.image_keys(held.job_id)
-	data.lib.jobs.with_publishes[held.job_id]
+	not held.job.publishes in [null, []]
 	data.lib.stages.is_other(concat(" ", [held.job.name, held.job.environment]))
 }
 
@@ -466,6 +467,7 @@ _does_not_need(held) if {
 	held.job.pipeline in _other_deployments
 	publishers := {id |
 		some id, job in data.lib.pipelines.jobs(held.job.pipeline)
+		is_array(job.publishes)
 		some image in job.publishes
 		image.credential == held.credential.name
 	}
@@ -479,7 +481,7 @@ _does_not_need(held) if {
 	not held.job.pipeline in _reaching_production
 	not data.lib.scope.production_environment(held.job.environment)
 	is_array(held.job.publishes)
-	data.lib.jobs.with_publishes[held.job_id]
+	not held.job.publishes in [null, []]
 	every image in held.job.publishes { _is_for_stage(image) }
 }
 
@@ -584,6 +586,7 @@ _has_checks(job) if {
 }
 
 _runs_tests(job) if {
+	is_array(job.checks)
 	some check in job.checks
 	check.of == "tests"
 }

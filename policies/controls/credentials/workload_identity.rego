@@ -173,7 +173,7 @@ _image_keys[id] := keys if {
 _awaited contains id if {
 	some job in data.lib.jobs.production
 	some id in job.after
-	count(input.job[id].publishes) > 0
+	data.lib.jobs.with_publishes[id]
 }
 
 _publishers[id] := keys if {
