@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.lookup import STORED, Lookup
 from auditor.readers.github_expressions import Prefix, find_expressions
 from auditor.readers.github_expressions.values import to_text
 from auditor.readers.shell import constants
@@ -37,21 +37,26 @@ class CertainValues(Struct):
     def list_constants(self, script: Text, lookup: Lookup, *, may_be_replaced: bool) -> Constants:
         """Return the values that a script receives. `may_be_replaced`: whether an earlier step may have written other
         variables to GITHUB_ENV, which replaces all values except those in `env` of this step."""
-        reads_results = _reads_results(lookup)
+        reads_results: bool | None = None  # few scripts need it
 
         def evaluate(text: Text, position: Lookup) -> Options:
+            nonlocal reads_results
             lowered = text.text.lower()
-            may_be_result = reads_results and any(context in lowered for context in ("env.", "inputs.", "matrix."))
-            if "${{" in lowered and ("result" in lowered or may_be_result):
+            if "${{" in lowered and "result" in lowered:
                 return UNKNOWN
+            if "${{" in lowered and ("env." in lowered or "inputs." in lowered or "matrix." in lowered):
+                reads_results = _reads_results(lookup) if reads_results is None else reads_results
+                if reads_results:
+                    return UNKNOWN
             return UNKNOWN if may_be_replaced and "env." in lowered else _list_options(text, position)
 
         environment: dict[str, Options] = {}
         for depth, layer in reversed(list(enumerate(lookup.env))):
             if depth == 0:
                 environment = self._add_written(environment) if not may_be_replaced else {}
-            outer = replace(lookup, env=lookup.env[depth + 1 :])
-            environment |= {name: evaluate(text, outer) for name, text in layer.items()}
+            if layer:
+                outer = replace(lookup, env=lookup.env[depth + 1 :])
+                environment |= {name: evaluate(text, outer) for name, text in layer.items()}
         expressions, guesses = dict[str, Options](), set[str]()
         for written in dict.fromkeys(script.text[start:end] for start, end, _ in find_expressions(script.text)):
             filled, options = lookup.fill(written), evaluate(Text(written, script.at), lookup)
@@ -129,6 +134,8 @@ def _list_options(text: Text, lookup: Lookup) -> Options:
     """Return the values of a text, with marks for their unknown parts."""
     if "${{" not in text.text:
         return (text.text,)
+    if STORED.fullmatch(text.text):
+        return (ANY,)
     texts = [to_text(option) for option in lookup.value_of(text).options]
     is_partial = any(isinstance(value, Prefix) for value in texts)
     mark = ANY if is_partial and _HIDDEN.search(lookup.fill(text.text)) else OPEN

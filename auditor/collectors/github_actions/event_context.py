@@ -19,7 +19,7 @@ def github_context(
     `host`: the host of its remote. Both are "" if they are unknown."""
 
     def look_up(path: tuple[str, ...]) -> Values:
-        names = tuple(part.lower() for part in path)
+        names = tuple(map(str.lower, path))
         if names[:1] == ("event",):
             return _event_value(event, names[1:], repository, default_branch)
         return _run_value(names[0], event, repository, host) if len(names) == 1 else UNKNOWN

@@ -175,7 +175,8 @@ def note_step(
 ) -> None:
     """Add the name, inputs and secrets of a step to the clues of its effects, which are at `places`. `stored`: the secrets
     that earlier steps kept, such as an SSH key."""
-    actions, secrets, places = context.actions, available_secrets(step, lookup), set(places)
+    actions, places = context.actions, set(places)
+    secrets = available_secrets(step, lookup) if places else set()
     for at in places:
         clues = actions.clues.setdefault(at, Clues())
         clues.credentials |= secrets | stored

@@ -41,6 +41,8 @@ PATH = compile_lazily(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 """An expression that only reads a context value, such as `needs.build.outputs.digest`."""
 _STEP_OUTPUT = compile_lazily(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
 _ANY_RESULT = known("success", "failure", "cancelled", "skipped")
+STORED = compile_lazily(r"\$\{\{ *(secrets|vars)\.(?a:([A-Za-z_]\w{0,200})) *\}\}")
+"""A text that is only a secret or a variable, as most values in `env` are."""
 _SECRET_INDEX = compile_lazily(r"secrets\[([^\[\]]+)\]")
 
 
@@ -104,7 +106,7 @@ def leg_key(node: JobNode) -> str:
 
 def unite(several: Iterable[Values]) -> Values:
     """Return all values that any of several can have."""
-    return known(*(option for values in several for option in values.options))
+    return known(*[option for values in several for option in values.options])
 
 
 class ActionCall(Struct, frozen=True):
@@ -223,10 +225,9 @@ class Lookup(Struct, frozen=True, kw_only=True):
 
     def _is_event_input(self, path: Path) -> bool:
         """Return whether a path in `github` is an input of `workflow_dispatch`, as in `github.event.inputs.NAME`."""
-        names = [part.lower() for part in path[:2]]
         return (
             len(path) == 3
-            and names == ["event", "inputs"]
+            and (path[0].lower(), path[1].lower()) == ("event", "inputs")
             and all(event.name == "workflow_dispatch" for event in self.run.events)
         )
 
@@ -280,6 +281,9 @@ class Lookup(Struct, frozen=True, kw_only=True):
             return known(literals.get(text.text.lower(), text.text))
         if self.level > MAX_LEVELS:
             return UNKNOWN
+        if STORED.fullmatch(text.text):
+            self.run.budget.spend(1)
+            return ANY_TEXT
         stripped = text.text.strip()
         expressions = find_expressions(stripped)
         if len(expressions) == 1 and expressions[0][:2] == (0, len(stripped)):
@@ -306,7 +310,12 @@ class Lookup(Struct, frozen=True, kw_only=True):
         meaning in all workflows and actions of the run (`_globalize`)."""
         if "${{" not in text:
             return text
+        if self.level <= MAX_LEVELS and (stored := STORED.fullmatch(text)):
+            self.run.budget.spend(2)
+            return f"${{{{ {stored[1]}.{self.secret_name(stored[2]) if stored[1] == 'secrets' else stored[2]} }}}}"
         text = fill(text, self)
+        if "${{" not in text:
+            return text
         parts, position, filled = list[str](), 0, dict[str, str]()
         for start, end, body in find_expressions(text):
             if body not in filled:

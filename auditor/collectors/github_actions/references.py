@@ -35,7 +35,9 @@ def reference_finder(pipeline: str, context: JobContext) -> Callable[[str], list
     its job or step ran earlier."""
 
     def find(text: str) -> list[Reference]:
-        expressions = find_expressions(text) if "${{" in text else []
+        if "${{" not in text:
+            return find_variables(text)
+        expressions = find_expressions(text)
         expression_references = [
             reference
             for start, end, body in expressions

@@ -42,6 +42,7 @@ from auditor.readers.github_expressions import (
     parse,
     references,
 )
+from auditor.readers.github_expressions.parse import Access
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
@@ -68,7 +69,7 @@ def list_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Action 
     of the job. Steps that never run for its events receive nothing."""
     secrets: dict[str, Secret] = {}
     values: set[str] = set()
-    for text, lookup in _texts_with_secrets(lookups, find_action):
+    for text, lookup in _select_texts(lookups, find_action, _may_have_secrets):
         for name in find_secrets(text.text, lookup):
             if _NAME.fullmatch(name):
                 secrets.setdefault(name, Secret(name=name, renamed=_is_renamed(name, lookup) or UNSET, at=text.at))
@@ -126,7 +127,7 @@ def find_all_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Act
         return UNSET
     if node.job.inherits_secrets:
         return Secret(name="secrets: inherit", at=node.job.at)
-    texts = (text for text, _ in _texts_with_secrets(lookups, find_action) if _WHOLE_CONTEXT.search(text.text))
+    texts = (text for text, _ in _select_texts(lookups, find_action, _WHOLE_CONTEXT.search))
     return next((Secret(name="toJSON(secrets)", at=text.at) for text in texts), UNSET)
 
 
@@ -152,9 +153,9 @@ def _list_only_in(lookups: Sequence[Lookup], matches: Callable[[str], object]) -
 def find_secrets(text: str, lookup: Lookup) -> list[str]:
     """Return the secrets whose values a text can contain, by their names in the repository. For a secret whose name is
     computed from unknown values, return the expression."""
-    if "${{" not in text or lookup.level > MAX_LOOKUP_LEVELS:
+    if "${{" not in text or lookup.level > MAX_LOOKUP_LEVELS or not (bodies := _list_bodies(text)):
         return []
-    names = [name for body in _list_bodies(text) for name in _evaluate_secrets(body, lookup)]
+    names = [name for body in bodies for name in _evaluate_secrets(body, lookup)]
     return [name for name in dict.fromkeys(names) if name.upper() != AUTOMATIC]
 
 
@@ -169,16 +170,22 @@ def _evaluate_secrets(body: str, lookup: Lookup) -> list[str]:
     `secrets.A != ''` contains none."""
     seen: list[str] = []
 
-    def read_context(path: tuple[str, ...]) -> Values:
+    def list_names(path: tuple[str, ...]) -> list[str]:
         if path[0].lower() == "secrets" and len(path) == 1 and "[" in body:
             seen.append(" ".join(body.split())[:120])
         names = _resolve(path[0].lower(), path[1], lookup) if len(path) == 2 else _list_encoded(path, lookup)
         names = [" ".join(body.split())[:120] if _MARK in name else name for name in names]  # a secret selects it
         seen.extend(names)
+        return names
+
+    def read_context(path: tuple[str, ...]) -> Values:
+        names = list_names(path)
         return known(*(f"{_MARK}{name}{_MARK}" for name in names)) if names else lookup(path)
 
     try:
-        options = evaluate(parse(body), read_context).options
+        if isinstance(expression := parse(body), Access) and len(expression.path) > 1:
+            return list_names(expression.path)
+        options = evaluate(expression, read_context).options
     except ExpressionError:
         return []
     if any(isinstance(option, Anything | Prefix) for option in options):
@@ -219,10 +226,14 @@ def _list_encoded(path: tuple[str, ...], lookup: Lookup) -> list[str]:
     return [lookup.secret_name(name) for text in texts for name in secret_names(text)]
 
 
-def _texts_with_secrets(
-    lookups: Sequence[Lookup], find_action: Callable[[str], Action | None]
+def _may_have_secrets(text: str) -> bool:
+    return "secrets" in text.lower() or "needs." in text
+
+
+def _select_texts(
+    lookups: Sequence[Lookup], find_action: Callable[[str], Action | None], matches: Callable[[str], object]
 ) -> Iterator[tuple[Text, Lookup]]:
-    """Yield the texts that mention `secrets`, for each variant of the job in which they are used."""
+    """Yield the matching texts, for each variant of the job in which they are used."""
     node = lookups[0].node
     job = node.job
     shared = [text for name, text in node.inherited_env.items() if name not in job.env]
@@ -231,7 +242,7 @@ def _texts_with_secrets(
         *((step, _step_texts((step,), find_action, set(), 0)) for step in job.steps),
     ]
     for step, all_texts in parts:
-        texts = [text for text in all_texts if "secrets" in text.text.lower() or "needs." in text.text]
+        texts = [text for text in all_texts if matches(text.text)]
         for lookup in lookups if texts else ():
             inner = lookup if step is None else replace(lookup, env=(step.env, *lookup.env))
             if step is None or may_run(step, inner):

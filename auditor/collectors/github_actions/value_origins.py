@@ -55,10 +55,11 @@ def trace(text: Text, lookup: Lookup, run: RunContext | None = None) -> Traced:
     """Return the values of a text for all events of the job. `run`: the runs that decide `&&` and `||`."""
     if "${{" not in text.text:
         return plain(text.text)
-    value = either(_Tracer(run).trace_text(text, single) for single in split_events(lookup))
-    checked = lookup.traced.get(f"{lookup.node.id}#checked", {})
+    value = either([_Tracer(run).trace_text(text, single) for single in split_events(lookup)])
+    if not (value.origins and (checked := lookup.traced.get(f"{lookup.node.id}#checked"))):
+        return value
     origins = (replace(origin, form="word") if origin.name in checked else origin for origin in value.origins)
-    return Traced(value.texts, tuple(origins)) if checked else value
+    return Traced(value.texts, tuple(origins))
 
 
 def split_events(lookup: Lookup) -> list[Lookup]:
@@ -80,7 +81,10 @@ class _Tracer:
             if lookup.level > MAX_LEVELS or self._steps > MAX_STEPS:
                 return chosen(ValueOrigin(clip(body.strip()), "unknown", "It has too many levels.", text.at))
             try:
-                parts += [plain(text.text[position:start]), self._trace(parse(body), lookup, text.at)]
+                value = self._trace(parse(body), lookup, text.at)
+                if end - start == len(text.text):
+                    return value
+                parts += [plain(text.text[position:start]), value]
             except ExpressionError:
                 parts.append(OTHER)
             position = end

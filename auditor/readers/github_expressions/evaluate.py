@@ -20,7 +20,6 @@ from auditor.readers.github_expressions.parse import (
     Expression,
     Literal,
     Logical,
-    Not,
 )
 from auditor.readers.github_expressions.values import (
     ANYTHING,
@@ -75,10 +74,8 @@ ANY_RESULT = Result((ANYTHING,), EITHER)
 
 def evaluate(expression: Expression, read_context: ReadContext, status: Status = ANY_STATUS) -> Values:
     """Return all values that the expression can have."""
-    if isinstance(expression, Access) and isinstance(expression.root, str):
-        names = [key for key in expression.keys if isinstance(key, str)]
-        if len(names) == len(expression.keys):  # most expressions only read a value
-            return known(*read_context((expression.root, *names)).options)
+    if isinstance(expression, Access) and expression.path:  # most expressions only read a value
+        return known(*read_context(expression.path).options)
     return combine(get_result(expression, read_context, status).options)
 
 
@@ -93,6 +90,8 @@ def get_result(expression: Expression, read_context: ReadContext, status: Status
         {("success()",): status.success, ("failure()",): status.failure, ("cancelled()",): status.cancelled},
     )
     result = evaluation.evaluate(expression)
+    if max(evaluation.reads.values(), default=0) < 2:
+        return result
     repeated = {path: evaluation.found[path].options for path, count in evaluation.reads.items() if count > 1}
     varying = {path: options for path, options in repeated.items() if len(options) > 1}
     count = math.prod(len(options) for options in varying.values())
@@ -136,20 +135,18 @@ class _Evaluation:
     def evaluate(self, expression: Expression) -> Result:
         """Return the possible values of an expression."""
         self.steps += 1
-        match expression:
-            case Literal(value=value):
-                return Result((value,), get_truth(value))
-            case Access():
-                return self._access(expression)
-            case Not(operand=operand):
-                return _to_boolean(frozenset(not truth for truth in self.evaluate(operand).truth))
-            case Comparison(operator=operator, left=left, right=right):
-                test = COMPARISONS[operator]
-                return _to_boolean(_test(test, self.evaluate(left).options, self.evaluate(right).options))
-            case Logical():
-                return self._join(expression)
-            case Call():
-                return self._call(expression)
+        if isinstance(expression, Access):
+            return _to_result(self._find(expression.path).options) if expression.path else self._access(expression)
+        if isinstance(expression, Literal):
+            return Result((expression.value,), get_truth(expression.value))
+        if isinstance(expression, Logical):
+            return self._join(expression)
+        if isinstance(expression, Call):
+            return self._call(expression)
+        if isinstance(expression, Comparison):
+            left, right = self.evaluate(expression.left), self.evaluate(expression.right)
+            return _to_boolean(_test(COMPARISONS[expression.operator], left.options, right.options))
+        return _to_boolean(frozenset(not truth for truth in self.evaluate(expression.operand).truth))
 
     def _find(self, path: Path) -> Values:
         """Return the possible values of a context member."""

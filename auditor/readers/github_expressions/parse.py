@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterable, Iterator
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from typing import Literal as OneOf
 from typing import cast
 
@@ -34,13 +34,19 @@ class Literal(Struct, frozen=True):
     value: bool | float | str | None
 
 
-class Access(Struct, frozen=True):
+class Access(Struct, frozen=True, dict=True):
     """A context such as `github`, or a member of a context or of another value."""
 
     root: str | Expression
     """The name of the context, or the expression whose member is read."""
     keys: tuple[str | Expression | None, ...] = ()
     """The name or index of each member. None for the filter `.*`."""
+
+    @cached_property
+    def path(self) -> tuple[str, ...]:
+        """The names of the context and its members, () if a part is computed or a filter."""
+        names = tuple(part for part in (self.root, *self.keys) if isinstance(part, str))
+        return names if len(names) > len(self.keys) else ()
 
 
 class Not(Struct, frozen=True):

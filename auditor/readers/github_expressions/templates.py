@@ -78,6 +78,7 @@ def evaluate_condition(condition: Condition, read_context: ReadContext, status: 
     return known(*sorted(get_result(condition.expression, read_context, status).truth, reverse=True))
 
 
+@partial(cache_short_texts, entries=1024, length=1000)
 def _parse_template(text: str) -> Expression:
     """Return an expression for the whole text. Like GitHub, use `format` if there is text outside of `${{ }}`."""
     template: list[str] = []
@@ -132,6 +133,12 @@ def _fill_expression(body: str, read_context: ReadContext) -> str:
         texts = None
     if texts and len(texts) == 1 and "\n" not in texts[0]:
         return texts[0]
+    return _format_expression(body)
+
+
+@partial(cache_short_texts, entries=2048, length=1000)
+def _format_expression(body: str) -> str:
+    """Return an expression with its braces, and with single spaces outside of strings."""
     return f"${{{{ {_BLANK.sub(lambda match: match[0] if match[0][0] == _QUOTE else ' ', body.strip())} }}}}"
 
 

@@ -35,6 +35,8 @@ class Values(Struct, frozen=True):
     @property
     def texts(self) -> tuple[str, ...] | None:
         """Return all values as GitHub prints them. None if any value is not fully known, or is no scalar."""
+        if len(self.options) == 1 and not isinstance(self.options[0], (list, dict)):
+            return (text,) if isinstance(text := to_text(self.options[0]), str) else None
         texts = [to_text(option) for option in self.options if not isinstance(option, (list, dict))]
         known_texts = tuple(text for text in texts if isinstance(text, str))
         return tuple(dict.fromkeys(known_texts)) if len(known_texts) == len(self.options) else None
