@@ -206,8 +206,9 @@ class CheckedOutCode(Struct):
 
     def note_command(self, folder: str | None, paths: Iterable[str] = ()) -> None:
         """Record a later command. `folder`: where it runs, None if it only edits files. `paths`: those that it names."""
-        used = {self.find_root(path) for path in (*paths, folder) if path is not None} if self._code else ()
-        for code in self._code:
+        unused = [code for code in self._code if not (code.is_used and code.is_available)]
+        used = {self.find_root(path) for path in (*paths, folder) if path is not None} if unused else ()
+        for code in unused:
             code.is_available, code.is_used = True, code.is_used or code.folder in used
 
     def note_commit(self, folder: str) -> None:

@@ -81,9 +81,9 @@ def find_form(fields: str) -> Form:
 def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, head: Traced, look_up: LookUp) -> Traced:
     """Return the output of a program. That of an unknown program can select code, but does not contain its arguments.
     `head`: the commit in the current folder."""
-    texts = [argument.text for argument in arguments]
     if name == "echo":
-        return join((word for word in arguments if word.text not in {"-e", "-n"}), " ")
+        return join([word for word in arguments if word.text not in {"-e", "-n"}], " ")
+    texts = [argument.text for argument in arguments]
     if name == "printf" and arguments:
         return _format(arguments[0], arguments[1:])
     if name in {"cat", "tee"} and stdin != EMPTY:

@@ -350,7 +350,9 @@ class ScriptInputs(Struct, kw_only=True):
                 words.append(plain(word.raw))
                 continue
             pieces = [self._expand_piece(piece) for piece in word.pieces]
-            unquoted += [value for piece, value in zip(word.pieces, pieces, strict=True) if not piece.quoted]
+            for piece, value in zip(word.pieces, pieces, strict=True):
+                if value.origins and not piece.quoted:
+                    unquoted.append(value)
             value = join(pieces)
             unquoted += [value] if "[@]" in word.raw and value.text.startswith(CHOSEN) else []
             is_split = (
@@ -359,21 +361,26 @@ class ScriptInputs(Struct, kw_only=True):
             words += map(plain, value.text.split()) if is_split else [value]
         texts = [word.text for word in words]
         remaining, prefix = unwrap(texts, {})
-        assigned = {name: self._expand(word) for name, word in node.assigns}
-        assigned |= {name: join(words).part(text) for name, text in prefix.items()}
-        saved = {name: self._read(name) for name in assigned} if words else {}
+        assigned = {name: self._expand(word) for name, word in node.assigns} if node.assigns else {}
+        for name, text in prefix.items():
+            assigned[name] = join(words).part(text)
+        saved = {name: self._read(name) for name in assigned} if words and assigned else {}
         for name, value in assigned.items():
             self._assign(name, value, at)
         words = words[len(texts) - len(remaining) :]
-        names = [
-            word.text.rpartition("/")[2] for word in words[: 3 if words and words[0].text in self._functions else 1]
-        ]
-        is_deploying = _DEPLOYING.intersection(names) or (names == ["npx"] and _DEPLOYING.intersection(texts))
-        if is_deploying and " ".join(word.text for word in words[:3]) not in _IDENTIFYING:
+        if unquoted and self._is_deploying(words, texts):
             self.record((value.only("lines", "line") for value in unquoted), at, is_whole=False)
         output = self._run_command(words, stdin, at) if words else [stdin] if not assigned else []
         self._variables |= saved
         return output
+
+    def _is_deploying(self, words: Sequence[Traced], texts: list[str]) -> bool:
+        """Return whether a command deploys. `texts`: its words with those of wrappers such as `sudo`."""
+        names = [
+            word.text.rpartition("/")[2] for word in words[: 3 if words and words[0].text in self._functions else 1]
+        ]
+        is_deploying = _DEPLOYING.intersection(names) or (names == ["npx"] and _DEPLOYING.intersection(texts))
+        return bool(is_deploying) and " ".join(word.text for word in words[:3]) not in _IDENTIFYING
 
     def _run_command(self, words: Sequence[Traced], stdin: Traced, at: At) -> Output:
         program, arguments = words[0], words[1:]
@@ -479,18 +486,18 @@ class ScriptInputs(Struct, kw_only=True):
                 query = next((text for text in texts if text[:1] in ".[(" and len(text) > 1), ".")
                 value = self.look_up(query if query[0] == "." else ".", "lines", at)
                 return value if query[0] == "." and "|" not in query else value.limit(find_form(query))
-        head = self.code.find_head(self.folder)
+        head = self.code.find_head(self.folder) if name == "git" else EMPTY
         return trace_output(name, arguments, stdin, head, lambda command, form: self.look_up(command, form, at))
 
     def _note_use(self, name: str, texts: list[str]) -> None:
-        paths = [
+        paths = (
             self.code.resolve_path(self.folder, text.rpartition("=")[2])
             for text in texts
             if text[:1] != "-" or "=" in text
-        ]
+        )
         if name in _EDITING or texts[:2] == ["kustomize", "edit"]:
-            is_copy = name in {"cp", "mv"} and len({self.code.find_root(path) for path in paths[1:]}) > 1
-            self.code.note_command(None, paths[1:-1] if is_copy else ())
+            copied = list(paths)[1:] if name in {"cp", "mv"} else []
+            self.code.note_command(None, copied[:-1] if len(set(map(self.code.find_root, copied))) > 1 else ())
         else:
             self.code.note_command(self.folder, paths)
 

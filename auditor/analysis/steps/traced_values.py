@@ -151,11 +151,14 @@ def join(values: Iterable[Traced], separator: str = "") -> Traced:
     values = list(values)
     if len(values) < 2:
         return values[0] if values else EMPTY
-    if math.prod(len(value.texts) for value in values) > MAX_TEXTS:
+    parts = [value.texts for value in values]
+    if math.prod(map(len, parts)) > MAX_TEXTS:
         values = [blend([value]) if len(value.texts) > 1 else value for value in values]
-    texts = tuple(map(separator.join, itertools.product(*(value.texts for value in values))))
+        parts = [value.texts for value in values]
+    texts = tuple(map(separator.join, itertools.product(*parts)))
     return Traced(texts, _unite_origins(values)) if max(map(len, texts)) <= MAX_LENGTH else blend(values)
 
 
 def _unite_origins(values: Iterable[Traced]) -> tuple[ValueOrigin, ...]:
-    return tuple(dict.fromkeys(origin for value in values for origin in value.origins))
+    origins = [origin for value in values for origin in value.origins]
+    return tuple(dict.fromkeys(origins) if len(origins) > 1 else origins)

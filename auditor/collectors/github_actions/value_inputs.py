@@ -132,7 +132,7 @@ class ValueInputs(Struct):
             unread = lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: chosen(*doubts)}
         if is_shell and not (has_files or _RELEVANT.search(script.text)):
             self.code.note_command(
-                reader.folder, [self.code.resolve_path(reader.folder, w) for w in script.text.split()]
+                reader.folder, (self.code.resolve_path(reader.folder, w) for w in script.text.split())
             )
             return
         parts, position, values = list[str](), 0, list[Traced]()
@@ -194,7 +194,7 @@ class ValueInputs(Struct):
             self.code.note_commit(folder)
         words = [uses.text, *(word for value in values.values() for word in value.text.split()[:50])]
         is_passive = _COMMITS.search(name) or (_RUNS_NO_FILES.search(name) and not name.startswith("."))
-        paths = () if is_passive else [self.code.resolve_path(".", word) for word in words]
+        paths = () if is_passive else (self.code.resolve_path(".", word) for word in words)
         self.code.note_command(None if is_passive else ".", paths)
         if name == "actions/github-script":
             for path in _LOADED.findall(values.get("script", EMPTY).text):
