@@ -41,6 +41,8 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
             actions.clues.setdefault(command.at, Clues()).local_script = commands
             if name == "docker":
                 note_containers(command, commands[max(number - MAX_ARGUMENTS, 0) : number], context)
+    if not (actions.local_changes or actions.unknown_effects or actions.touches):
+        return
     places = {effect.at for effect in (*actions.local_changes, *actions.unknown_effects)}
     unknown = {(each.at, each.command.partition(" ")[0].rpartition("/")[2]) for each in actions.unknown_effects}
     places.update(touch.at for touch in actions.touches)

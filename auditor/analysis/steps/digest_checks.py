@@ -62,6 +62,8 @@ def _compared_values(command: Command) -> tuple[str, str, bool] | None:
                 has_prefix = left[:1] == right[:1] == "x"  # `[ "x$a" = "x$b" ]`, which old shells require
                 return left[has_prefix:], right[has_prefix:], equal != negated
         return None
+    if command.name not in {"cmp", "diff", "egrep", "fgrep", "grep"}:
+        return None
     arguments = [word for word in words[1:] if not word.startswith("-")]
     if command.name in {"cmp", "diff"} and len(arguments) == 2:
         return _file_text(arguments[0], command), _file_text(arguments[1], command), True

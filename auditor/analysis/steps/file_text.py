@@ -137,7 +137,7 @@ def _substitute_variable(match: re.Match[str], command: Command, variables: set[
 
 def record_edit(command: Command, context: JobContext) -> bool:
     """Record how `sed -i` or `yq -i` changes a file. Returns False for other commands."""
-    words = [str(word) for word in command.words]
+    words = list(map(str, command.words)) if command.name in {"sed", "yq"} else []
     for path in command.writes:
         context.actions.file_writers.pop(path, None)
         if command.name == "envsubst":

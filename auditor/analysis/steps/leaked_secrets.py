@@ -181,7 +181,9 @@ def record_disclosures(state: State, context: JobContext) -> None:
 
 
 def _record_fetched_passwords(state: State, context: JobContext) -> None:
-    for command in (each for each in state.commands if each.name not in BUILTINS):
+    for command in state.commands:
+        if command.name in BUILTINS or not ("--password" in command.words or "-p" in command.words):
+            continue
         for option, word in pairwise(command.words):
             is_password = option == "--password" or (option == "-p" and _LOGIN.match(" ".join(command.words[:3])))
             if is_password and _FETCHED_PASSWORD.match(word[:MAX_WORD]):
@@ -374,9 +376,9 @@ def _shorten(command: str, secret: str, exposure: str) -> str:
 
 
 def record_disclosure(secret: str, exposure: str, text: str, at: At, context: JobContext) -> None:
-    command = _shorten(remove_marks(text), secret, exposure)
-    new_disclosure = Disclosure(secret=secret, where=exposure, command=command, at=at)  # type: ignore[arg-type]
     if len(context.actions.disclosures) < MAX_DISCLOSURES and not any(
         (disclosure.secret, disclosure.at) == (secret, at) for disclosure in context.actions.disclosures
     ):
+        command = _shorten(remove_marks(text), secret, exposure)
+        new_disclosure = Disclosure(secret=secret, where=exposure, command=command, at=at)  # type: ignore[arg-type]
         context.actions.disclosures.append(new_disclosure)

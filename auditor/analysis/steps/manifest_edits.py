@@ -61,7 +61,8 @@ def record_manifest_command(command: Command, context: JobContext) -> bool:
 
 def _list_replaced_manifests(command: Command, context: JobContext) -> list[str]:
     """Return the YAML files that a command copies or writes, if the job has checked out another repository."""
-    if not any(checkout.repository for checkout in context.actions.checkouts.values()):
+    may_write = command.writes or command.name in _COPYING or command.name == "tee"
+    if not (may_write and any(checkout.repository for checkout in context.actions.checkouts.values())):
         return []
     files = list(command.writes)
     operands = [word for word in command.words[1:] if not word.startswith("-")]

@@ -7,6 +7,7 @@ depends on an ordinary check, such as whether a file exists, keeps its effects.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from operator import attrgetter
 
 from msgspec.structs import replace
 
@@ -19,6 +20,7 @@ from auditor.model.place import At
 from auditor.readers.shell.state import SOMETIMES, Arm, Choice, Command
 
 LISTS = ("touches", "publishes", "uploads", "tag_creations")
+_get_lists = attrgetter(*LISTS)
 Added = Mapping[Command, Mapping[str, Sequence[int]]]
 """Command -> list of actions -> the indexes of the items that the command added."""
 NO_EFFECTS: Mapping[str, Sequence[int]] = dict.fromkeys(LISTS, ())
@@ -26,17 +28,17 @@ _REASON = "a value that the files do not contain selects the branch of the scrip
 _HINT = "Select the branch by the event or by a value in the pipeline file."
 
 
-def count_effects(actions: Actions) -> dict[str, int]:
+def count_effects(actions: Actions) -> list[int]:
     """Return the length of each list of actions that a branch can make unknown."""
-    return {name: len(getattr(actions, name)) for name in LISTS}
+    return list(map(len, _get_lists(actions)))
 
 
-def list_added(command: Command, counts: Mapping[str, int], actions: Actions) -> dict[str, Sequence[int]]:
+def list_added(command: Command, counts: list[int], actions: Actions) -> Mapping[str, Sequence[int]]:
     """Return the indexes of the effects of a command. `counts`: the lengths before it. If a function runs twice, its
     effects are recorded only once."""
-    added: dict[str, Sequence[int]] = {
-        name: range(count, len(getattr(actions, name))) for name, count in counts.items()
-    }
+    if not actions.touches and count_effects(actions) == counts:
+        return NO_EFFECTS
+    added: dict[str, Sequence[int]] = dict(zip(LISTS, map(range, counts, count_effects(actions)), strict=True))
     added["touches"] = added["touches"] or [
         index
         for index, touch in enumerate(actions.touches)

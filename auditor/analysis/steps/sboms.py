@@ -107,7 +107,8 @@ def update_written_sboms(context: JobContext, files: Mapping[str, str]) -> None:
 def record_sboms(command: Command, context: JobContext) -> None:
     """Record the SBOMs that a command creates, copies or changes."""
     name = command.name
-    sboms, plain = context.actions.sboms, [word for word in command.words[1:] if not word.startswith("-")]
+    sboms = context.actions.sboms
+    plain = [word for word in command.words[1:] if not word.startswith("-")] if name in {"cp", "mv", "sed"} else []
     if name == "sed" and any(word.startswith(("-i", "--in-place")) for word in command.words):
         for file in plain:
             sboms.pop(file, None)

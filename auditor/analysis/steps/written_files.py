@@ -17,6 +17,8 @@ from auditor.model.facts.actions import Trace
 from auditor.readers.shell.state import Command
 
 MAX_FILES = 500
+_WITH_FILES = frozenset({"cd", "cp", "docker", "mv", "podman", "touch"})
+"""Programs whose operands are evaluated here."""
 _STREAMS = ("/dev/", "${GITHUB_OUTPUT}", "${GITHUB_ENV}", "${GITHUB_STEP_SUMMARY}", "${GITHUB_PATH}")
 
 
@@ -24,17 +26,19 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
     """Record the effects of a command, and the files that it writes."""
     actions, files = context.actions, context.actions.storage
     sboms, digest_files, setting_count = dict(actions.sboms), actions.digest_files, len(actions.image_settings)
-    operands = [word for word in command.words[1:] if not word.startswith("-")]
+    operands = [word for word in command.words[1:] if not word.startswith("-")] if command.name in _WITH_FILES else []
     if command.name == "cd" and operands and (files.outside_folder or _is_outside(operands[0])):
         files.outside_folder = locate_file(operands[0], context)
     if command.name in {"docker", "podman"}:
         _note_archives(operands, context)
     actions.digest_files = {}  # to see the files of this command, which can have the names of earlier ones
     interpret(command, context)
-    names = [name for name in command.writes if not name.startswith(_STREAMS) and name != context.output_file]
+    written: dict[str, JobFile] = {}
+    for name in command.writes:
+        if not name.startswith(_STREAMS) and name != context.output_file:
+            written[name] = JobFile(name=name)
     if actions.sboms:
-        names += [name for name, sbom in actions.sboms.items() if sboms.get(name) is not sbom]
-    written = {name: JobFile(name=name) for name in names}
+        written |= {name: JobFile(name=name) for name, sbom in actions.sboms.items() if sboms.get(name) is not sbom}
     for name, kind in actions.digest_files.items():
         written[name] = JobFile(origin=written_origin(kind, command, context))
     actions.digest_files = digest_files | actions.digest_files
@@ -45,8 +49,8 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
     elif command.words[1:4] == ["edit", "set", "image"]:
         for setting in actions.image_settings[setting_count:]:
             files.edited_kustomizations[setting.at] = locate_file(".", context)
-    rendered = manifests.rendered_images(command, context, helm_images.template_images)
-    written |= {name: JobFile(images=images) for name, images in rendered.items()}
+    for name, images in manifests.rendered_images(command, context, helm_images.template_images).items():
+        written[name] = JobFile(images=images)
     if written and len(files.by_path) < MAX_FILES:
         files.by_path |= {locate_file(name, context): file for name, file in written.items()}
 

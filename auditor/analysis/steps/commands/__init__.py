@@ -114,6 +114,7 @@ TOOLS: dict[str, Handler] = {
 }
 
 HARMLESS = _LISTS.words("harmless")
+_BASIC = _LISTS.words("basic")
 _INTERPRETERS = _LISTS.words("interpreters")
 _PREPARES = compile_lazily(r"(?:cd|set|(?:bun|bundle|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|install|sync))(?: |$)")
 _AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
@@ -153,6 +154,8 @@ def interpret(command: Command, context: JobContext) -> None:
         record_image_edit(command, context)
         return
     if record_run_check(command, context) or record_comparison(command, context):
+        return
+    if name in _BASIC and name == command.words[0]:
         return
     if name == "docker" and command.words[1:2] == ["scout"]:
         scanning.docker_scout(command, context)

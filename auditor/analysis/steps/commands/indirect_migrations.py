@@ -120,7 +120,11 @@ def _record_possible_script(command: Command, context: JobContext) -> None:
 def _names_migration(command: Command) -> bool:
     """Return whether the name and the arguments of a script indicate that it applies migrations."""
     name = _find_script_name(command)
-    return migration_names.names_migration(name) and not any(map(migrations.names_reverting_script, name.split()[:1]))
+    return (
+        bool(name)
+        and migration_names.names_migration(name)
+        and not any(map(migrations.names_reverting_script, name.split()[:1]))
+    )
 
 
 def _find_script_name(command: Command) -> str:

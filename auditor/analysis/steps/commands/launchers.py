@@ -82,9 +82,9 @@ def _is_binstub(words: list[str]) -> bool:
 
 def _launched_words(name: str, words: list[str]) -> list[str]:
     words = _skip_options(name, words)
-    for program, *verbs in _LAUNCHERS:
-        if program == name and words[: len(verbs)] == verbs:
-            return _skip_options(name, words[len(verbs) :])
+    for launcher in _LAUNCHERS:
+        if launcher[0] == name and words[: len(launcher) - 1] == launcher[1:]:
+            return _skip_options(name, words[len(launcher) - 1 :])
     if name not in _PACKAGE_MANAGERS:
         return []
     words = _skip_options(name, words[1:]) if words[:1] == ["run"] else words if name != "npm" else []

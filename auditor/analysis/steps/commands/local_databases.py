@@ -38,7 +38,9 @@ def note_start(command: Command, context: JobContext) -> None:
 
 def _starts_service(command: Command, context: JobContext) -> bool:
     """Return whether Compose starts a database and no proxy."""
-    images = " ".join(compose.list_started_images(command, context)) if command.name in _CONTAINER_TOOLS else ""
+    if command.name not in _CONTAINER_TOOLS:
+        return False
+    images = " ".join(compose.list_started_images(command, context))
     return _ENGINE.search(images) is not None and _PROXY.search(images) is None
 
 

@@ -58,6 +58,7 @@ def requests_migration(arguments: list[str]) -> bool:
     return is_named and not any(map(names_deployment, names))
 
 
+@partial(cache_short_texts, entries=1024, length=200)
 def is_migration_title(title: str) -> bool:
     """Return whether a part of the name of a step indicates a migration, as in "Back up and migrate"."""
     return any(map(names_migration, _CONJUNCTION.split(title[:MAX_NAME])))

@@ -98,7 +98,7 @@ def nested_commands(command: Command, context: JobContext) -> Iterator[Command]:
 
 def container_command(command: Command) -> Command | None:
     """Return the command of `docker run`, `docker exec` or their forms for Compose, if its exit code is the result."""
-    if command.name not in _CONTAINERS - {"kubectl", "oc"}:
+    if command.name not in _CONTAINERS or command.name in {"kubectl", "oc"}:
         return None
     words = skip_options(command.words[1:])
     words = skip_options(words[1:]) if words[:1] == ["compose"] else words

@@ -275,3 +275,28 @@ scanners:
   - semgrep
   - terrascan
   - tfsec
+
+# Frequent harmless programs, for which `auditor` skips the search for tools, checks and migrations. Add a program only
+# if it is in no other list.
+basic:
+  - ((
+  - ":"
+  - "["
+  - "[["
+  - cat
+  - cp
+  - echo
+  - "false"
+  - grep
+  - id
+  - jq
+  - let
+  - mkdir
+  - mktemp
+  - mv
+  - printf
+  - rm
+  - sleep
+  - "true"
+  - uname
+  - wait

@@ -190,8 +190,8 @@ def record_unread_test(command: Command, context: JobContext, inputs: Iterable[s
 
 def record_named_step(effects: list[UnknownCommand], context: JobContext) -> None:
     """Record a step without a recognized test as a possible one, if it has unknown `effects` and is named like a test."""
-    name = _name_step(context)
-    if effects and (_SERVICE_TEST.search(name) or "wait for deployment" in name) and not _AROUND_TESTS.search(name):
+    name = _name_step(context) if effects else ""
+    if (_SERVICE_TEST.search(name) or "wait for deployment" in name) and not _AROUND_TESTS.search(name):
         words, at = effects[-1].command.removeprefix("& ").removeprefix(". ").split()[:1], effects[-1].at
         command = Command(words, at, True, "", stops=False, conditional=False, variables={}, files={}, prefix={})
         record_probe(command, context, command.name, calls_service=True, is_possible=True)

@@ -156,7 +156,7 @@ def _is_named(download: Download, texts: list[str], *, is_applied: bool) -> bool
     if not download.paths:
         address = download.input.name.partition("?")[0].split("://", 1)[-1].removeprefix("api.github.com/")
         return any("$(" in text and address in remove_marks(text) for text in texts)
-    words = {word for text in texts for word in (text, *_SEPARATOR.split(text)) if word.strip("/")}
+    words = {word for word in (*texts, *_SEPARATOR.split(" ".join(texts))) if word.strip("/")}
     names, folders = {split_path(word)[-1] for word in words}, {word.removeprefix("./").rstrip("/") for word in words}
     return any(
         posixpath.dirname(path.removeprefix("./")) in folders or any(fnmatchcase(name, last) for name in names)
