@@ -91,6 +91,7 @@ def is_for_hosting(secret: str) -> bool:
     return _HOSTING_KEY.search(secret) is not None
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def is_for_infrastructure(secret: str) -> bool:
     """Return whether a secret is named after a server, cluster or cloud."""
     return _INFRASTRUCTURE.search(secret) is not None and may_deploy_with(secret)

@@ -147,6 +147,7 @@ def names_other_work(text: str) -> bool:
     return any(first) and not any(map(_is_deployment_word, first))
 
 
+@partial(cache_short_texts, entries=4096, length=200)
 def names_secret_reading(command: str) -> bool:
     """Return whether a command or action only reads from a secret manager, as `doppler secrets` does."""
     words = _words(" ".join(takewhile(lambda word: not word.startswith("-"), command.partition("@")[0].split())))

@@ -272,6 +272,8 @@ def _may_start_image(touch: Touch, clues: Clues, *, has_only_mutable_tags: bool)
 
 def note_digests(actions: Actions, outputs: Collection[Trace], texts: Iterable[str]) -> None:
     """Note whether a job refers to a digest, or can export one from an unread program. `texts`: its definition."""
+    if actions.may_have_digest:
+        return
     written = filter(None, (*actions.files.values(), *actions.edited_texts.values()))
     has_output = any(origin.kind in {*SOUND, "unknown"} for origin in outputs)
     has_files = bool(actions.unknown_effects) and not all(each.precedes_pushes for each in actions.storage.artifacts)

@@ -29,6 +29,8 @@ _VARIABLE = compile_lazily(r"\$\{?(\w+)|\benv\.(\w+)")
 _GIT_LOGIN = compile_lazily(r"@github\.com[/:]|x-access-token|extraheader|git.*(?:credential|remote|insteadOf)|\.netrc")
 _SSH_LOGIN = compile_lazily(r"ssh-add|\.ssh/(?!known_hosts)")
 _API_LOGIN = compile_lazily(r"(?i)authorization:|\b(?:GH|GITHUB)_TOKEN=|gh auth login|curl.* (?:-u|--user) ")
+_MAY_LOG_IN = compile_lazily(r"git|ssh|gh auth|GITHUB_ENV|x-access-token|extraheader|\.netrc")
+"""Matches at least the scripts that store a credential for later steps."""
 _READ = compile_lazily(r"\bGET /\S*")
 _HOSTED_APPS = {
     "anomalyco/opencode/github": "opencode-agent",
@@ -64,7 +66,7 @@ class AccountUses(Struct):
     def add(self, step: Step, lookup: Lookup, context: JobContext) -> None:
         """Record an evaluated step. This empties `Actions.github_writes`."""
         writes, context.actions.github_writes = context.actions.github_writes, []
-        inputs = {re.sub("[-_]", "", key.lower()): value.text for key, value in step.inputs.items()}
+        inputs = {key.lower().replace("-", "").replace("_", ""): value.text for key, value in step.inputs.items()}
         name = step.uses.text.partition("@")[0].lower() if step.uses is not None else ""
         script = step.run.text.replace("\\\n", " ") if step.run is not None else ""
         self._note_app(step, name, inputs, script, lookup, context)
@@ -116,7 +118,7 @@ class AccountUses(Struct):
     def _find(self, texts: Iterable[str], lookup: Lookup, at: At, kind: CredentialType = "token") -> list[AccountUse]:
         """Return the credentials in texts, and in the variables that these mention."""
         found = list[AccountUse]()
-        for written in texts:
+        for written in filter(None, texts):
             sources = (lookup.find_source("env", first or second) for first, second in _VARIABLE.findall(written))
             for text, inner in [(written, lookup), *((source[0].text, source[1]) for source in sources if source)]:
                 found += [AccountUse(type=kind, secret=name, at=at) for name in find_secrets(text, inner)]
@@ -129,9 +131,9 @@ class AccountUses(Struct):
         self, step: Step, name: str, inputs: dict[str, str], script: str, lookup: Lookup, context: JobContext
     ) -> None:
         """Record a step that creates a token with the key of an App."""
-        ids = [key for key in inputs if _APP_ID.fullmatch(key)]
+        ids = list(filter(_APP_ID.fullmatch, inputs))
         keys = [text for key, text in inputs.items() if _APP_KEY.fullmatch(key)]
-        named = [key for key in inputs if key in ids or _APP_KEY.fullmatch(key)]
+        named = (key for key in inputs if key in ids or _APP_KEY.fullmatch(key))
         if "/access_tokens" in script or "gh token generate" in script:
             keys = re.findall(r"\$\{\{[^{}]*(?:KEY|PEM)[^{}]*\}\}|\$\{?\w*(?:KEY|PEM)\w*", script, re.IGNORECASE)
         elif not (keys and (re.search("token|github-app", name) or any("app" in key for key in named))):
@@ -159,6 +161,8 @@ class AccountUses(Struct):
             self._record(replace(key, repository=target) for key in keys)
             is_kept = inputs.get("persistcredentials", "").lower() != "false"
             self._git[target] = (keys or self._find([inputs.get("token", "")], lookup, at)) if is_kept else []
+        if "ssh" not in name and not _MAY_LOG_IN.search(script):
+            return
         ssh = (
             [inputs.get("sshprivatekey", inputs.get("key", ""))] if "ssh" in name else filter(_SSH_LOGIN.search, lines)
         )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import groupby
 from typing import Literal
 
 from msgspec import Struct
@@ -130,7 +131,7 @@ def add_access(touch: Touch, steps: StepCredentials, runner: Runner) -> Touch:
     if touch.commits:
         return touch
     access: dict[str, Credential] = {}
-    reaches = steps.find(touch)
+    reaches = [reach for reach, _ in groupby(steps.find(touch))]  # most variants of a job are equal in this
     credentials = [item for reach in reaches for item in _list_credentials(touch, reach, runner)]
     is_key = touch.tool == PULLED_IMAGE or (touch.unread and not secret_names.gives_no_access(touch.credential))
     if not reaches and touch.credential and is_key:

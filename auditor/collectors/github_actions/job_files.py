@@ -83,4 +83,4 @@ class JobFiles(Struct, kw_only=True):
         return self._folders[folder], path[len(folder) + 1 :] or "."
 
     def _absolute(self, name: str) -> str:
-        return posixpath.normpath(posixpath.join(self.workspace.mount, name))
+        return posixpath.normpath(name if name.startswith("/") else f"{self.workspace.mount}/{name}")

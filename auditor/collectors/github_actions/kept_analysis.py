@@ -139,6 +139,8 @@ def _apply_scope(job: AnalyzedJob, scope: Scope) -> bool:
     )
     if signs.declaration(scope) or (context.production_secrets and context.uses_production_secrets):
         return False
+    if not (context.production_secrets or job.known_touches):  # the scope applies only to these
+        return True
     touches, job.actions.touches = job.actions.touches, job.known_touches
     steps = find_unread_steps(signs, scope)
     job.actions.touches = touches

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from auditor.collectors.github_actions.conditions import SUCCEEDED, is_possible
 from auditor.collectors.github_actions.lookup import Lookup
@@ -23,9 +23,9 @@ _THROWS = compile_lazily(r"\b(?:assert|exit|exitCode|parse|reject|require|setFai
 _REPORTS = compile_lazily(r"(?i)comment|discord|notif|sentry|slack|status|summary|teams|telegram|upload-artifact")
 
 
-def find_tested_commands(script: str, commands: Iterable[Command]) -> set[At]:
+def find_tested_commands(script: str, commands: Sequence[Command]) -> set[At]:
     """Return the locations of the commands whose output can fail their own script."""
-    exits = _EXITS.search(script) is not None
+    exits = any(each.output_use == "decisive" for each in commands) and _EXITS.search(script) is not None
     return {each.at for each in commands if each.is_output_tested or (exits and each.output_use == "decisive")}
 
 

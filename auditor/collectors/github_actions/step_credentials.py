@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from functools import partial
 from typing import Literal
 
 from msgspec import Struct
@@ -26,6 +27,7 @@ from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
 from auditor.readers.text.memo import remember
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 # Commands that keep a value for later steps: in a file, an agent or the configuration of a tool.
 _STORES = compile_lazily(r">\s*(?!&|/dev/null)\S|\b(?:tee|ssh-add|log-?in|auth|config|configure)\b")
@@ -48,6 +50,7 @@ _REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
 _SSH_LOGIN = compile_lazily(r"(?i)(?:ssh[_-]?)?(?:(?:private[_-]?)?key|pass(?:word)?)")
 _REMOTE_INPUTS = frozenset({"command", "envs", "script"})
 _VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
+_VARIABLE_NAME = compile_lazily(r"\$\{?(\w+)")
 _SELECTOR = compile_lazily(r"secrets\[\s*env\.(\w+)")
 """A variable that contains only the name of a secret."""
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
@@ -124,8 +127,7 @@ class StepCredentials(Struct):
         """Record an evaluated step. `before`: the result of `count_effects` before the step."""
         touches, unknown = actions.touches[before[0] :], actions.unknown_effects[before[1] :]
         text = step.run.text if step.run is not None else step.uses.text.partition("@")[0] if step.uses else ""
-        may_store = (_STORES if step.run is not None else _STORING_ACTION).search(text) is not None
-        may_store = may_store or _DECRYPTS.search(text) is not None or names_secret_manager(text if step.uses else "")
+        may_store = (_is_storing_script if step.run is not None else _is_storing_action)(text)
         may_store = may_store or _installs_tool(step, text)
         if "gh pr merge" in text and "--auto" not in text:
             received = _list_received(step, lookup, text)
@@ -189,6 +191,16 @@ def count_effects(actions: Actions) -> tuple[int, int, int]:
     return len(actions.touches), len(actions.unknown_effects), len(actions.logins)
 
 
+@partial(cache_short_texts, entries=1024, length=5000)
+def _is_storing_script(script: str) -> bool:
+    return bool(_STORES.search(script) or _DECRYPTS.search(script))
+
+
+@partial(cache_short_texts, entries=1024, length=200)
+def _is_storing_action(name: str) -> bool:
+    return bool(_STORING_ACTION.search(name) or _DECRYPTS.search(name) or names_secret_manager(name))
+
+
 def _installs_tool(step: Step, action: str) -> bool:
     """Return whether an action has an input such as `TOOL-version` for the tool in its name. It then also logs in."""
     return any(key.endswith(("-version", "_version")) and key[: -len("-version")] in action for key in step.inputs)
@@ -214,7 +226,7 @@ def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
             for name in find_secrets(line if "}}" in line else value.text if "${{" in line else "", lookup):
                 yield Received(name, variable[1] if variable else key, "step", text, value.at, not variable)
     lines = text.replace("\\\n", " ").splitlines() if step.run is not None else []
-    for line in lines:
+    for line in lines if "${{" in text else ():
         for match in _EXPRESSION.finditer(line):
             variable = re.search(r"([\w-]+)=[\"']?$", line[: match.start()][-100:])
             for name in find_secrets(match[0], lookup):
@@ -225,14 +237,20 @@ def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
         outer = replace(lookup, env=lookup.env[depth + 1 :])
         for key, value in layer.items():
             for name in find_secrets(value.text, outer) if key not in seen else ():
-                pattern = rf"\$\{{?{re.escape(key)}\b"
-                usage = "\n".join(line for line in lines if key in line and re.search(pattern, line))
+                usage = "\n".join(line for line in lines if key in line and _uses_variable(line, key))
                 levels = len(lookup.env) - depth
                 origin: Literal["step", "job", "workflow"] = (
                     "step" if usage or levels > 2 else "job" if levels == 2 else "workflow"
                 )
                 yield Received(name, key, origin, usage or ("" if lines or origin != "step" else text), value.at)
         seen.update(layer)
+
+
+def _uses_variable(line: str, name: str) -> bool:
+    """Return whether a line contains `$NAME` or `${NAME`."""
+    if name.isidentifier():  # this avoids a pattern for each name
+        return name in _VARIABLE_NAME.findall(line)
+    return re.search(rf"\$\{{?{re.escape(name)}\b", line) is not None
 
 
 def _mark_forwarded(secrets: list[Received], step: Step, action: str) -> list[Received]:

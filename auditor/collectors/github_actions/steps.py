@@ -75,6 +75,7 @@ from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Scri
 from auditor.model.facts.actions import JobImage, Trace
 from auditor.model.facts.pipelines import Notification
 from auditor.readers.github_expressions import Prefix
+from auditor.readers.shell.state import State
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
@@ -160,7 +161,9 @@ class StepReader(Struct, kw_only=True):
         written, budget = self.values.written, lookup.run.budget
         ordered = _order(tuple(steps))
         for position, step in enumerate(ordered):
-            outer = [{name: text for name, text in layer.items() if name not in written} for layer in lookup.env]
+            outer = lookup.env
+            if written:
+                outer = tuple({name: text for name, text in layer.items() if name not in written} for layer in outer)
             inner = replace(lookup, env=(step.env, *outer))
             spent = budget.operations
             if may_run(step, inner):
@@ -257,7 +260,7 @@ class StepReader(Struct, kw_only=True):
             return
         self._has_other_code |= is_checkout and "repository" in step.inputs
         is_own = not may_use_folders(step, lookup, self._other_folders)
-        if is_checkout or (step.run is not None and _CHANGES_COMMIT.search(step.run.text)):
+        if is_checkout or (step.run is not None and "git " in step.run.text and _CHANGES_COMMIT.search(step.run.text)):
             for tests in self._tests:
                 tests.clear()
         if self._tests[-1].protects(step, lookup, self.values.written) and is_own:
@@ -338,15 +341,19 @@ class StepReader(Struct, kw_only=True):
             at, command = actions.unreadable_at or script.at, actions.unreadable_script or "run"
             self.context.add_unknown_effect(actions.unreadable_reason, at, command)
             actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
-        origins = {name: origin for name, (_, origin) in read_outputs(self.context, OUTPUTS).items()}
-        kept = self._set_outputs(
-            step, lookup, origins, has_unknown_outputs=has_plugin_build(state.commands, self.context)
-        )
-        self.values.record_tags(kept, state)
-        if step.id and len(actions.unknown_effects) == unknown_count:
-            self.values.record_outputs(step.id, script.text, state, origins, lookup, is_optional=is_optional)
+        if step.id:
+            origins = self._set_script_outputs(step, state, lookup)
+            if len(actions.unknown_effects) == unknown_count:
+                self.values.record_outputs(step.id, script.text, state, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
         self.values.record_variables(script.text, state, is_optional=is_optional)
+
+    def _set_script_outputs(self, step: Step, state: State, lookup: Lookup) -> dict[str, Trace]:
+        """Keep the outputs of the last script with their tags. Return their origins."""
+        origins = {name: origin for name, (_, origin) in read_outputs(self.context, OUTPUTS).items()}
+        has_plugin = has_plugin_build(state.commands, self.context)
+        self.values.record_tags(self._set_outputs(step, lookup, origins, has_unknown_outputs=has_plugin), state)
+        return origins
 
     def _set_outputs(
         self, step: Step, lookup: Lookup, outputs: dict[str, Trace], *, has_unknown_outputs: bool = False
@@ -460,7 +467,8 @@ class StepReader(Struct, kw_only=True):
             self._note_scan(uses)
         if level == 0 and "digest" in action.outputs and action.outputs["digest"].kind == "build":
             builds[earlier_builds:] = [replace(build, step=step.id) for build in builds[earlier_builds:]]
-        self._set_outputs(step, lookup, action.outputs, has_unknown_outputs=not action.outputs)
+        if step.id:
+            self._set_outputs(step, lookup, action.outputs, has_unknown_outputs=not action.outputs)
         for output, text in action.values.items():
             lookup.step_outputs[f"{lookup.step_prefix}{step.id}.{output}"] = text
         return hint

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from operator import attrgetter
 
 import msgspec
 
@@ -10,10 +11,13 @@ from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.model.facts.actions import Touch
 
+_COUNTED = (*ACTIONS, "probes")
+_get_counted = attrgetter(*_COUNTED)
+
 
 def count_actions(actions: Actions) -> dict[str, int]:
     """Return the number of actions of each kind."""
-    return {name: len(getattr(actions, name)) for name in (*ACTIONS, "probes")}
+    return dict(zip(_COUNTED, map(len, _get_counted(actions)), strict=True))
 
 
 def weaken(actions: Actions, counts: Mapping[str, int], why: str) -> None:

@@ -81,6 +81,8 @@ class Builder:
         if node is None or text is None:
             return None
         locate = _ScriptLines(text.at, self._find_lines(node.line, node.column))
+        if "set-" not in text.text:
+            return Script(text.text, text.at, locate)
         script = _SET_OUTPUT.sub(r"echo >> $GITHUB_OUTPUT \1\2\3=", text.text)
         return Script(_SET_VARIABLE.sub(r"echo >> $GITHUB_ENV \1\2=", script), text.at, locate)
 
