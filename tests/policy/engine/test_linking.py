@@ -12,7 +12,7 @@ import regorus
 from auditor.errors import CompileError
 from auditor.policy import testing
 from auditor.policy.engine import QueryFailure, Value, open_engine, worker
-from auditor.policy.engine.linking import ANSWERS, Linker
+from auditor.policy.engine.linking import ANSWERS, PACKAGE, Linker
 from auditor.policy.engine.process import Process
 from auditor.policy.engine.queries import control_query
 from auditor.policy.lint.tree import parse
@@ -64,11 +64,24 @@ def shape(node, rename):
         return [shape(start, rename), *fields]
     if "line" in node:  # a position
         return None
-    return {key: shape(value, rename) for key, value in node.items() if key not in {"eidx", "sidx", "qidx"}}
+    kept = {key: shape(value, rename) for key, value in node.items() if key not in {"eidx", "sidx", "qidx"}}
+    return restore_type_check(kept)
+
+
+def restore_type_check(node):
+    """Return the call of `is_array` or `is_string` that a node replaces, or the same node."""
+    match node.get("BoolExpr"):
+        case {
+            "op": "Eq",
+            "lhs": {"BoolExpr": {"op": "Lt", "lhs": value, "rhs": end}},
+            "rhs": {"BoolExpr": {"op": "Ge", "lhs": same}},
+        } if value == same:
+            return {"Call": {"span": None, "fcn": ["is_array" if "Set" in end else "is_string"], "params": [value]}}
+    return node
 
 
 @pytest.mark.slow
-def test_linking_changes_only_the_names_in_the_syntax_tree():
+def test_linking_changes_only_names_and_type_checks_in_the_syntax_tree():
     """The parser of the engine finds the same definitions of each rule, with the same references."""
     library = auditing.library()
     linker = Linker(library.modules, library.ours)
@@ -105,7 +118,7 @@ def test_the_policy_tests_pass_in_linked_modules():
         package = re.search(r"^package (\S+)", source, re.MULTILINE)[1]
         tests = [(package, name) for name in re.findall(r"^test_\w+", source, re.MULTILINE)]
         engine = engine_with({"linked.rego": linker.module(tests)}, testing.data_for(library.controls))
-        failed += [test for test in tests if engine.eval_rule(f"data.linked.{linker.name(*test)}") is not True]
+        failed += [test for test in tests if engine.eval_rule(f"data.{PACKAGE}.{linker.name(*test)}") is not True]
         total += len(tests)
     assert (failed, total > len(library.controls)) == ([], True)
 
@@ -225,6 +238,25 @@ failures contains [name, text, f(1), f(2), {"name": 3}.name, [5, 6][data.lib.a.l
     assert linked == original
     engine = engine_with({"linked.rego": Linker(modules, modules).link(["t.names"])})
     assert outcome(engine, ANSWERS, "{}")["t.names"]["failures"] == original["t.names"].failures != []
+
+
+@pytest.mark.parametrize("check", ["is_array", "is_string"])
+def test_type_checks_give_the_same_answers_for_each_type(check):
+    values = ["null", "false", "true", "-1", "1.5", '""', '"ä"', "[]", "[{}]", "set()", "{[]}", "{}", '{"": []}']
+    facts = ", ".join(["{}", *(f'{{"value": {value}}}' for value in values)])
+    rules = f"""facts := [{facts}]
+
+failures contains [`\t{check}(fact);`, number] if {{
+	some number, fact in facts
+	{check}(fact.value)
+}}
+
+failures contains [number | some number, fact in facts; not {check}(fact.value)] if true"""
+    modules = {"types.rego": control("types", rules)}
+    module = Linker(modules, modules).link(["t.types"])
+    original = outcome(engine_with(modules), control_query(["t.types"]), "{}")
+    assert outcome(engine_with({"linked.rego": module}), ANSWERS, "{}") == original
+    assert (module.count(check), len(original["t.types"]["failures"])) == (1, 3)
 
 
 @pytest.mark.parametrize(
