@@ -10,8 +10,7 @@ images contains object.union(image, {"absent": []}) if some image in _deployed
 images contains object.union(image, {"absent": _doubt(image)}) if some image in (_of_others - _deployed)
 
 images contains object.union(image, {"absent": ["job.touches"]}) if {
-	some id, job in input.job
-	job.touches == null
+	some id, _ in data.lib.jobs.with_unread_touches
 	data.lib.scope.production_repository(id)
 	some image in pushed_before(id)
 	not image in (_deployed | _of_others)

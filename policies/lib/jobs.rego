@@ -9,7 +9,11 @@ with_builds := {id: job | some id, job in input.job; job.builds != []; is_array(
 
 with_publishes := {id: job | some id, job in input.job; job.publishes != []; is_array(job.publishes)}
 
+with_scans := {id: job | some id, job in input.job; job.scans != []; is_array(job.scans)}
+
 with_secrets := {id: job | some id, job in input.job; job.secrets != []; is_array(job.secrets)}
+
+with_signs := {id: job | some id, job in input.job; job.signs != []; is_array(job.signs)}
 
 with_tag_creations := {id: job |
 	some id, job in input.job
@@ -18,6 +22,9 @@ with_tag_creations := {id: job |
 }
 
 with_touches := {id: job | some id, job in input.job; job.touches != []; is_array(job.touches)}
+
+# The jobs whose actions are unknown: id -> job.
+with_unread_touches := {id: job | some id, job in input.job; job.touches == null}
 
 # Production jobs: id -> job.  They change something in a production namespace, environment or cluster, or use
 # production credentials to do so.
@@ -41,8 +48,7 @@ undecided[effect] contains id if {
 }
 
 undecided[effect] contains id if {
-	some id, job in input.job
-	job.touches == null
+	some id, job in with_unread_touches
 	data.lib.scope.production_repository(id)
 	some effect in _possible_effects(job)
 }
@@ -186,9 +192,7 @@ up_to(id) := {id} | {earlier | is_array(input.job[id].after); some earlier in in
 
 # Jobs that sign or attest: id -> job.
 signing[id] := job if {
-	some id, job in input.job
-	job.signs != []
-	is_array(job.signs)
+	some id, job in with_signs
 	data.lib.scope.production_repository(id)
 }
 

@@ -95,7 +95,10 @@ released(publish) if {
 # The jobs of a pipeline: id -> job.
 jobs(pipeline) := {id: input.job[id] | some id in _job_ids[pipeline]}
 
-_job_ids[job.pipeline] contains id if some id, job in input.job
+_job_ids[pipeline] contains id if {
+	some id, job in input.job
+	pipeline := job.pipeline
+}
 
 # Those of them whose `attests`, `publishes`, `scans` or `signs` has entries or is unknown.
 jobs_with(pipeline, field) := {id: input.job[id] | some id in _job_ids_with[[pipeline, field]]}
@@ -118,14 +121,14 @@ to_production[id] := pipeline if some id, pipeline in prod
 # Jobs that can run code from a pull request before anyone has reviewed it: id -> job.  `unreviewed_unless`
 # contains what could disprove this.
 unreviewed[id] := job if {
-	some id, job in input.job
-	pr[job.pipeline]
+	some pipeline, _ in pr
+	some id, job in jobs(pipeline)
 	not data.lib.ci.is_github(job)
 }
 
 unreviewed[id] := job if {
-	some id, job in input.job
-	requests[job.pipeline]
+	some pipeline, _ in requests
+	some id, job in jobs(pipeline)
 	data.lib.ci.is_github(job)
 	object.get(job, "runs_request_code", true) != false
 	not data.lib.gates.approved(job)
@@ -194,6 +197,19 @@ entries(job) := {min({item | some item in found; item.at == first.at}) | some fi
 		item.outsiders == true
 		not _reviewed(job, item)
 	}
+}
+
+# The jobs that can have `entries`: id -> job.
+with_outsider_inputs[id] := job if {
+	some id, job in input.job
+	some item in job.inputs
+	item.outsiders == true
+}
+
+with_outsider_inputs[id] := job if {
+	some pipeline, _ in requests
+	some id, job in jobs(pipeline)
+	not job.inputs
 }
 
 # Evidence of earlier versions has neither runners nor inputs.

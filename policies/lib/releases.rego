@@ -23,7 +23,13 @@ building[id] := job if {
 }
 
 # What happens before a publication: ID -> job.  The job that publishes the image has only its earlier steps.
-earlier(publication) := object.union(
+earlier(publication) := jobs if {
+	jobs := _earlier_of[publication]
+} else := _earlier(publication)
+
+_earlier_of := {publication: _earlier(publication) | some publication in publications}
+
+_earlier(publication) := object.union(
 	data.lib.jobs.before(publication.job),
 	{publication.id: object.union(publication.job, {field: done |
 		some field in ["scans", "signs", "attests"]
@@ -80,10 +86,12 @@ provers(pipeline, field, build) := jobs if {
 } else := data.lib.pipelines.jobs_with(pipeline, field)
 
 _provers[key] contains id if {
-	some field in ["attests", "scans", "signs"]
-	some id, job in input.job
-	job[field] != []
-	is_array(job[field])
+	some field, jobs in {
+		"attests": data.lib.jobs.with_attests,
+		"scans": data.lib.jobs.with_scans,
+		"signs": data.lib.jobs.with_signs,
+	}
+	some id, job in jobs
 	some proof in job[field]
 	key := [job.pipeline, field, _builder(proof)]
 }

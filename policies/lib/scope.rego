@@ -10,15 +10,27 @@ named(patterns, name) if _matches(_divide(patterns), name)
 _matches(patterns, name) if {
 	patterns.names[name]
 } else if {
+	some prefix in patterns.prefixes
+	is_string(name)
+	startswith(name, prefix)
+} else if {
 	some pattern in patterns.globs
 	name != ""
 	is_string(name)
 	glob.match(pattern, null, name)
 }
 
-# Most patterns are names, which need no slow call of `glob.match`.
-_divide(patterns) := {"globs": globs, "names": ({name | some name in patterns} - globs) - {""}} if {
-	globs := {pattern | some pattern in patterns; _is_glob(pattern)}
+# Most patterns are names, or prefixes such as `PROD_*`, which need no slow call of `glob.match`.
+_divide(patterns) := {"globs": globs, "names": names, "prefixes": prefixes} if {
+	wildcards := {pattern | some pattern in patterns; _is_glob(pattern)}
+	names := ({name | some name in patterns} - wildcards) - {""}
+	prefixes := {pattern: prefix |
+		some pattern in wildcards
+		prefix := trim_suffix(pattern, "*")
+		prefix != ""
+		not _is_glob(prefix)
+	}
+	globs := {pattern | some pattern in wildcards; not prefixes[pattern]}
 }
 
 # An assumed name can contain a variable, such as `prod-${{ inputs.region }}`.  It is not a glob.

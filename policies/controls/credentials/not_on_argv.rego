@@ -68,14 +68,29 @@ package controls.credentials.not_on_argv
 
 import future.keywords.not
 
-subjects contains id if some id, _ in _jobs
+subjects contains id if {
+	some id, _ in data.lib.jobs.with_secrets
+	data.lib.scope.production_repository(id)
+}
+
+# A workflow that was not read inherits all secrets.
+subjects contains id if {
+	some id, job in _disclosing
+	job.disclosures == null
+	job.all_secrets.name
+}
+
+# `toJSON(secrets)` and fetched passwords name no secret.
+subjects contains id if {
+	some id, job in _disclosing
+	is_array(job.disclosures)
+}
 
 failures contains {
 	"subject": id, "message": message, "at": disclosure.at,
 	"fix": advice[0], "example": advice[1],
 } if {
-	some id, job in _jobs
-	job.disclosures != []
+	some id, job in _disclosing
 	is_array(job.disclosures)
 	some disclosure in job.disclosures
 	not _allowed(disclosure)
@@ -104,24 +119,10 @@ _where := {
 	"webhook": "as a webhook URL",
 }
 
-_jobs[id] := job if {
-	some id, job in data.lib.jobs.with_secrets
-	data.lib.scope.production_repository(id)
-}
-
-# A workflow that was not read inherits all secrets.
-_jobs[id] := job if {
-	some id, job in input.job
-	job.disclosures == null
-	job.all_secrets.name
-	data.lib.scope.production_repository(id)
-}
-
-# `toJSON(secrets)` and fetched passwords name no secret.
-_jobs[id] := job if {
+# Jobs whose `disclosures` has entries or is unknown: id -> job.
+_disclosing[id] := job if {
 	some id, job in input.job
 	job.disclosures != []
-	is_array(job.disclosures)
 	data.lib.scope.production_repository(id)
 }
 

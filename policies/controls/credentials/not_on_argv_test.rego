@@ -70,6 +70,8 @@ test_fail_all_secrets_without_a_named_one if {
 	disclosure := {"secret": "toJSON(secrets)", "where": "argument", "command": "jq", "at": at}
 	doc := data.lib.sample_test.with_job("main/build", {"secrets": [], "disclosures": [disclosure]})
 	count(_said(doc)) == 1
+	some id in data.controls.credentials.not_on_argv.subjects with input as doc
+	endswith(id, "main/build")
 }
 
 test_an_unread_workflow_with_all_secrets_is_a_resource if {

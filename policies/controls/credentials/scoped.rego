@@ -133,7 +133,7 @@ failures contains {
 	absent := data.lib.pipelines.unreviewed_unless(held.job)
 	message := sprintf(
 		"Job `%v` runs for pull requests, so unreviewed code can read `%v`.",
-		[held.job_name, held.secret.name],
+		[data.lib.fixes.name(held.job_id), held.secret.name],
 	)
 }
 
@@ -141,12 +141,10 @@ failures contains {
 	"subject": id, "message": message, "at": held.secret.at, "absent": ["job.touches"],
 	"fix": _fix(held),
 } if {
-	some id, held in _held
-	_idle(held.job)
-	not _used(held)
+	some id, held in _unneeded
 	message := sprintf(
 		"Job `%v` can read `%v`, but neither changes production nor signs artifacts.",
-		[held.job_name, held.secret.name],
+		[data.lib.fixes.name(held.job_id), held.secret.name],
 	)
 }
 
@@ -164,7 +162,7 @@ failures contains {
 	not _used(held)
 	not _may_serve_other_stage(held)
 	message := sprintf("Job `%v` works for another environment, but can read `%v`.", [
-		held.job_name, held.secret.name,
+		data.lib.fixes.name(held.job_id), held.secret.name,
 	])
 }
 
@@ -174,7 +172,9 @@ failures contains {"subject": id, "message": message, "at": held.secret.at, "abs
 	some id, held in _held
 	held.job.possible_changes
 	held.job.touches == []
-	message := sprintf("Job `%v` can read `%v`, and may not need it.", [held.job_name, held.secret.name])
+	message := sprintf("Job `%v` can read `%v`, and may not need it.", [
+		data.lib.fixes.name(held.job_id), held.secret.name,
+	])
 }
 
 # An unread command can sign artifacts, or copy the data of production.
@@ -184,7 +184,7 @@ _may_serve_other_stage(held) if {
 	regex.match(`(^|[^a-z])(clone|copy|refresh|restore|seed|sync)($|[^a-z])`, lower(held.job.name))
 }
 
-_held[id] := {"job": job, "job_id": job_id, "job_name": data.lib.fixes.name(job_id), "secret": secret} if {
+_held[id] := {"job": job, "job_id": job_id, "secret": secret} if {
 	some job_id, job in data.lib.jobs.with_secrets
 	some secret in job.secrets
 	secret.name in _production_secrets
@@ -262,10 +262,7 @@ _key(credential) := replace(credential.name, "/", ":")
 
 _declared_failure(id) if data.lib.pipelines.unreviewed[_held[id].job_id]
 
-_declared_failure(id) if {
-	_idle(_held[id].job)
-	not _used(_held[id])
-}
+_declared_failure(id) if _unneeded[id]
 
 # Why a job must not have a credential, and what could disprove this. An approval does not create a need.
 _misuses(held) := [_in_request(held)] if {
@@ -600,22 +597,24 @@ _secret_names := {secret.name |
 	some secret in job.secrets
 }
 
-# All actions of the job are known, and none of them needs a production secret.
-_idle(job) if {
-	job.unread == []
-	_apart_from_production(job)
+# All actions of the job are known, and none of them needs the production secret.
+_unneeded[id] := held if {
+	some id, held in _held
+	held.job.unread == []
+	_apart_from_production(held.job)
+	not _used(held)
 }
 
 _apart_from_production(job) if {
 	job.signs == []
 	job.attests == []
 	is_array(job.touches)
-	count([touch | some touch in job.touches; _concerns(touch)]) == 0
+	every touch in job.touches { not _concerns(touch) }
 }
 
-_concerns(touch) if data.lib.jobs.on_production(touch)
-
-_concerns(touch) if not is_string(touch.namespace)
+_concerns(touch) if {
+	data.lib.jobs.on_production(touch)
+} else if not is_string(touch.namespace)
 
 _used(held) if {
 	held.secret.named == true
@@ -630,7 +629,7 @@ _fix(held) := sprintf("%v %v", [
 } else := sprintf(
 	"Remove `%v` from the `secrets` list of job `%v`, or from the job's template. %v %v",
 	[
-		held.secret.name, held.job_name,
+		held.secret.name, data.lib.fixes.name(held.job_id),
 		"If a step needs the secret, move it to a job that changes production or signs artifacts.",
 		"That job must not run for pull requests.",
 	],

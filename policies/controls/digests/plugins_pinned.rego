@@ -121,7 +121,7 @@ _more(number) := sprintf(" and %v more", [number]) if number > 0
 
 _more(number) := "" if number <= 0
 
-_jobs[id] := job if {
+_jobs := {id: job |
 	some id, job in input.job
 	data.lib.pipelines.to_production[job.pipeline]
 	is_array(job.images)

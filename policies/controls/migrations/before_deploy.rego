@@ -168,8 +168,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ["
 	some id, job in data.lib.migrations.production
 	is_string(job.pipeline)
 	not _deploys(job.pipeline)
-	some other_id, other in input.job
-	other.touches == null
+	some other_id, other in data.lib.jobs.with_unread_touches
 	message := sprintf(
 		"Job `%v` may deploy to production without waiting for the migration job `%v`.",
 		[data.lib.fixes.name(other_id), job.name],

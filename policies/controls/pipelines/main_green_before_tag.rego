@@ -95,9 +95,9 @@ failures contains {
 	"subject": cut.pipeline, "message": message, "at": cut.at, "absent": _absent_before(cut),
 	"fix": fix, "example": example,
 } if {
-	some cut in _cuts
+	some cut, checks in _checks
+	checks == []
 	is_array(cut.job.after)
-	count(_checks(cut)) == 0
 	not _tests_first(cut)
 	message := sprintf(
 		"Pipeline `%v` %v without checking that the main branch pipeline passed for this commit.",
@@ -110,8 +110,8 @@ failures contains {
 	"subject": cut.pipeline, "message": message, "at": check.at, "absent": _absent,
 	"fix": fix, "example": example,
 } if {
-	some cut in _cuts
-	checks := _checks(cut)
+	some cut, checks in _checks
+	checks != []
 	sound := [candidate | some candidate in checks; count(_shortcomings(cut, candidate)) == 0; _read(candidate)]
 	count(sound) == 0
 	not _tests_first(cut)
@@ -210,7 +210,7 @@ _tagging contains data.lib.scope.repository_of(job.pipeline) if {
 }
 
 # The checks of other runs before the release: in earlier jobs, and earlier in the same job.
-_checks(cut) := array.concat(_earlier(cut), _above(cut))
+_checks[cut] := array.concat(_earlier(cut), _above(cut)) if some cut in _cuts
 
 _earlier(cut) := [check |
 	some job in data.lib.jobs.before(cut.job)

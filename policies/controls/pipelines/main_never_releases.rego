@@ -195,8 +195,8 @@ _events(job) := sprintf("after job `%v`, which a push starts,", [data.lib.fixes.
 } else := "on pushes"
 
 _jobs[id] := job if {
-	some id, job in input.job
-	job.pipeline in subjects
+	some pipeline in subjects
+	some id, job in data.lib.pipelines.jobs(pipeline)
 	not _approved(id, job)
 }
 

@@ -111,15 +111,15 @@ subjects contains id if {
 }
 
 subjects contains id if {
-	some id, job in input.job
-	data.lib.pipelines.requests[job.pipeline]
+	some pipeline, _ in data.lib.pipelines.requests
+	some id, job in data.lib.pipelines.jobs(pipeline)
 	data.lib.ci.is_github(job)
 }
 
 subjects contains id if {
-	some id, job in input.job
-	data.lib.pipelines.open_to_outsiders[job.pipeline]
-	not _only_follows_members(job.pipeline)
+	some pipeline in data.lib.pipelines.open_to_outsiders
+	not _only_follows_members(pipeline)
+	some id, _ in data.lib.pipelines.jobs(pipeline)
 }
 
 # No pull request starts the workflows that a pipeline follows.  A fork can add one with such a name, which
@@ -135,7 +135,7 @@ subjects contains id if some id, _ in _entries
 subjects contains id if some id, _ in data.lib.pipelines.dispatched_requests
 
 _entries[id] contains entry if {
-	some id, job in input.job
+	some id, job in data.lib.pipelines.with_outsider_inputs
 	some entry in data.lib.pipelines.entries(job)
 	data.lib.pipelines.judged[job.pipeline]
 }
@@ -250,9 +250,10 @@ failures contains {
 	"subject": id, "message": message, "at": credential.at, "absent": absent,
 	"fix": data.lib.credentials.withhold(id, job, credential),
 } if {
-	some id, job in input.job
+	some pipeline, events in data.lib.pipelines.requests
+	"workflow_run" in events
+	some id, job in data.lib.pipelines.jobs(pipeline)
 	job.has_upstream_files == true
-	"workflow_run" in data.lib.pipelines.requests[job.pipeline]
 	not data.lib.pipelines.unreviewed[id]
 	count(data.lib.pipelines.entries(job)) == 0
 	not data.lib.gates.approved(job)

@@ -258,9 +258,8 @@ _paths(start) := data.lib.words.code([path | some path in start.paths; not start
 _checks := {check | some checks in _checks_of; some check in checks}
 
 _checks_of[id] contains check if {
-	some job in input.job
-	id := job.pipeline
-	data.lib.pipelines.validating[id]
+	some id, _ in data.lib.pipelines.validating
+	some job in data.lib.pipelines.jobs(id)
 	is_array(job.checks)
 	some check in job.checks
 }

@@ -92,8 +92,9 @@ failures contains {
 } if {
 	some id, repository in _repositories
 	not id in _using_github
-	some name, role in _roles
+	some name in ["pr", "main", "release", "prod"]
 	not _played(name, id)
+	role := _roles[name]
 	advice := _advice(id, role)
 }
 

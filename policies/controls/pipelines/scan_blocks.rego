@@ -200,9 +200,7 @@ _is_complemented(job, scan) if {
 }
 
 _jobs[id] := job if {
-	some id, job in input.job
-	job.scans != []
-	is_array(job.scans)
+	some id, job in data.lib.jobs.with_scans
 	data.lib.scope.production_repository(id)
 }
 

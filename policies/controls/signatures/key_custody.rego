@@ -75,7 +75,7 @@ subjects contains id if some id, _ in data.lib.jobs.signing
 
 failures contains {"subject": id, "message": message, "at": use.at, "risk": risk} if {
 	some id, job in data.lib.jobs.signing
-	some use in _uses(job)
+	some use in _uses[id]
 	use.key == "file"
 	message := sprintf("Job `%v` reads the signing key from a file, not from a secret.", [job.name])
 	risk := "Other programs and jobs can copy the signing key"
@@ -83,7 +83,7 @@ failures contains {"subject": id, "message": message, "at": use.at, "risk": risk
 
 failures contains {"subject": id, "message": message, "at": use.at, "risk": risk, "fix": fix} if {
 	some id, job in data.lib.jobs.signing
-	some use in _uses(job)
+	some use in _uses[id]
 	use.key == "written"
 	message := sprintf("The signing key of job `%v` is written in the pipeline file.", [job.name])
 	risk := "Everyone who can read the repository can copy the signing key"
@@ -100,7 +100,7 @@ failures contains {
 	not data.lib.pipelines.release[job.pipeline]
 	some cause, how in {"push": "Pushes", "pull_request": "Pull requests"}
 	data.lib.pipelines.starts_by(pipeline, cause)
-	some use in _uses(job)
+	some use in _uses[id]
 	is_string(use.secret)
 	use.secret != ""
 	use.secret in _of_releases
@@ -113,7 +113,7 @@ failures contains {"subject": id, "message": message, "at": use.at, "absent": ["
 	not data.lib.pipelines.release[job.pipeline]
 	some cause in ["push", "pull_request"]
 	data.lib.pipelines.starts_by(input.pipeline[job.pipeline], cause)
-	some use in _uses(job)
+	some use in _uses[id]
 	is_string(use.secret)
 	use.secret != ""
 	not use.secret in _of_releases
@@ -135,9 +135,9 @@ _untested := "Images that were not released can receive the signature of a relea
 _other_key := "Remove the signing job from this pipeline, or use a key that production does not trust."
 
 _of_releases contains use.secret if {
-	some job in data.lib.jobs.signing
+	some id, job in data.lib.jobs.signing
 	data.lib.pipelines.release[job.pipeline]
-	some use in _uses(job)
+	some use in _uses[id]
 	is_string(use.secret)
 }
 
@@ -163,16 +163,15 @@ failures contains {"subject": id, "message": message, "at": secret.at, "risk": r
 
 # The name of a secret -> the IDs of the jobs that sign with it.
 _signers_by_key[key] contains id if {
-	some id, job in data.lib.jobs.signing
-	some use in _uses(job)
+	some id, uses in _uses
+	some use in uses
 	key := use.secret
 }
 
-_uses(job) := [use |
-	some field in ["signs", "attests"]
-	is_array(job[field])
-	some use in job[field]
-]
+_uses[id] := uses if {
+	some id, job in data.lib.jobs.signing
+	uses := [use | some field in ["signs", "attests"]; is_array(job[field]); some use in job[field]]
+}
 
 _new_key(job) := "Sign without a key (`id-token: write`), and do not trust the old key anymore." if {
 	data.lib.ci.is_github(job)
