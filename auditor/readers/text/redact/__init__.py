@@ -20,6 +20,7 @@ from auditor.readers.text.redact import assignments, commands, encoded, formats,
 from auditor.readers.text.redact.known import KnownValues
 from auditor.readers.text.redact.values import MARK, Span, is_distinctive, literal_parts
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 __all__ = [
     "MARK",
@@ -63,7 +64,12 @@ def _to_lower_ascii(text: str) -> str:
 
 def remove_secrets(text: str) -> str:
     """Replace the secrets in a text, and keep its line breaks."""
+    if "#" in text and _NAME.fullmatch(text):  # many IDs share each part, and no token contains `#`
+        return "#".join(map(_redact_part, text.split("#")))
     return replace_spans(text, find_secrets(text))
+
+
+_redact_part = cache_short_texts(remove_secrets, entries=1024, length=256)
 
 
 def is_secret_entry(key: str, value: str) -> bool:

@@ -43,6 +43,10 @@ _FURTHER_WORDS = compile_lazily(r"(?: [^\s\"'=$]+){1,10}(?=[\"'])")
 _DECLARATION = compile_lazily(
     r"\b(?:(?:name|key|variable)[\"']?[ \t]*[:= ][ \t]*[\"']?|path[\"']?: *[\"']?/(?:\S*/)?)$", re.IGNORECASE
 )
+_WITHOUT_LITERAL = compile_lazily(
+    r"\n ++[\w.-]++: (?:\$\{\{ [\w.-]{1,200}+ \}\}|\[[A-Z_]{1,50}+(?>, [A-Z_]{1,50}+){0,15}+\])(?=\n)", re.ASCII
+)
+"""A line whose value is one reference or a list of variables. Most names of secrets in a pipeline are in such lines."""
 _MAX_OVERLAPS = 20
 """A value with more names of secrets in it is redacted as a whole, because reading each of them takes quadratic time."""
 _SQL = compile_lazily(r"(?:identified (?:with \w+ )?by |password for \S{1,200} = |password e)(?=['\"])")
@@ -57,11 +61,16 @@ class _Value(Struct, frozen=True):
 
 def find(text: str, lower: str, lines: str) -> Iterator[Span]:
     """Yield the secret values. `lower`: the text in lower case. `lines`: the distinct lines of `lower`."""
-    nested_until = read_until = overlaps = 0
+    nested_until = read_until = skipped_until = overlaps = 0
     for match in _NAME_END.finditer(lower) if len(lower) < _LONG else _find_name_ends(lower, lines):
-        end = match.end()
-        before = text[max(0, match.start() - _LONGEST_NAME) : match.start()]
-        start = match.start() - len(before) + len(before.rstrip(_NAME_CHARACTERS))
+        stem, end = match.span()
+        if stem < skipped_until:
+            continue
+        first = max(0, stem - _LONGEST_NAME)
+        if (line := text.rfind("\n", first, stem)) >= read_until and (skipped := _WITHOUT_LITERAL.match(text, line)):
+            skipped_until = skipped.end()
+            continue
+        start = first + len(text[first:stem].rstrip(_NAME_CHARACTERS))
         secrecy = keys.classify(text[max(start, end - _LONGEST_NAME) : end])
         if not secrecy:
             continue

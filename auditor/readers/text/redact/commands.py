@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from functools import partial
+from operator import contains
 
 from auditor.readers.text.redact.scalars import read_word
 from auditor.readers.text.redact.values import Span, literal_parts
@@ -53,10 +55,8 @@ def find(text: str, lines: str) -> Iterator[Span]:
         pipe = text.rfind("|", line, option.start())
         if source := _HERE_STRING.match(text, option.end()) or (pipe > 0 and _PIPED.search(text, line, pipe)):
             yield from literal_parts(text, *read_word(text, source.end()), is_certain=True)
-    for part, pattern in _POSITIONS.items():
-        if part not in lines:
-            continue
-        for match in pattern.finditer(text):
+    for part in filter(partial(contains, lines), _POSITIONS):
+        for match in _POSITIONS[part].finditer(text):
             value = match.span("value") if match.lastgroup else read_word(text, match.end())
             yield from literal_parts(text, *value, is_certain=True)
 

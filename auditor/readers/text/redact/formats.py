@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from bisect import bisect
 from collections.abc import Iterator
+from functools import partial
+from operator import contains
 
 from auditor.readers.text.redact.values import Span, literal_parts
 from auditor.readers.text.regex import compile_lazily
@@ -49,7 +51,7 @@ _TOKENS = {
     "api.telegram.org": r"/bot\d{6,12}:[\w-]{30,}",
 }
 """Text that a token contains -> its pattern. Searching for the text first is much faster."""
-_PATTERNS = [(text, compile_lazily(pattern)) for text, pattern in _TOKENS.items()]
+_PATTERNS = {text: compile_lazily(pattern) for text, pattern in _TOKENS.items()}
 _SHORTEST_TOKEN = 14
 _PRIVATE_KEY = compile_lazily(
     r"-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----"
@@ -80,9 +82,9 @@ def find(text: str, lower: str, lines: str, lower_lines: str) -> Iterator[Span]:
             yield from _find_in_login(text, *match.span("login"))
     if len(text) < _SHORTEST_TOKEN:
         return
-    for part, pattern in _PATTERNS:
-        if part in lines and pattern.search(lines):
-            yield from (match.span() for match in pattern.finditer(text))
+    for part in filter(partial(contains, lines), _PATTERNS):
+        if _PATTERNS[part].search(lines):
+            yield from (match.span() for match in _PATTERNS[part].finditer(text))
     if "PRIVATE KEY" in lines:
         yield from (match.span() for match in _PRIVATE_KEY.finditer(text))
     for part, pattern in _IN_LOWER_CASE:
