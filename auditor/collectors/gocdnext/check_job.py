@@ -21,6 +21,7 @@ VARIABLE = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
 _ALLOWED_REFERENCE = compile_lazily(r"needs\.[A-Za-z0-9_-]+\.outputs\.[a-z][a-zA-Z0-9_-]*|CI_[A-Z0-9_]+")
 _KEY_EXPRESSION = compile_lazily(r'\{\{\s*(\w+)\s+"([^"]*)"\s*\}\}', re.ASCII)
 _KEY_LITERAL = compile_lazily(r"[a-zA-Z0-9\-_.]*")
+_SPACE = compile_lazily(r"[ \t\n]")
 _RESERVED_PREFIXES = ("CI_", "GOCDNEXT_")
 _MAX_OUTPUTS, _MAX_TOKENS, _MAX_KEY_LENGTH = 64, 16, 1024
 CLUSTER_VARIABLE = "PLUGIN_KUBECONFIG"
@@ -161,6 +162,8 @@ def _check_outputs(checker: _JobChecker) -> None:
 
 def _check_id_tokens(checker: _JobChecker) -> None:
     job = checker.job
+    if not job.id_tokens:
+        return
     tokens = [token for token in job.id_tokens if token.name]
     if len(tokens) > _MAX_TOKENS:
         checker.refuse("too-many", f"more than {_MAX_TOKENS} entries in `id_tokens`", checker.key_position("id_tokens"))
@@ -186,7 +189,7 @@ def _check_plugin(checker: _JobChecker) -> None:
         checker.refuse("conflict", "`uses` and `image` cannot be used together", job.uses.at)
     reference = job.uses.text.strip()
     base, at, suffix = reference.partition("@")
-    if not reference or any(space in reference for space in " \t\n") or (at and not (base and suffix)):
+    if not reference or _SPACE.search(reference) or (at and not (base and suffix)):
         checker.refuse("invalid-value", f'"{clip(reference)}" is not a valid plugin reference', job.uses.at)
 
 

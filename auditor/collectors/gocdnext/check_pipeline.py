@@ -183,7 +183,9 @@ def _check_notifications(pipeline: Pipeline) -> Iterator[Diagnostic]:
 def _check_order(pipeline: Pipeline) -> Iterator[Diagnostic]:
     """Check stages and `needs`: missing or undeclared stages, unknown jobs, jobs of later stages, and cycles."""
     position = {stage.text: index for index, stage in enumerate(pipeline.stages)}
+    earlier, may_have_cycle = set[str](), False  # a cycle has a job that needs a later one in the file
     for job in pipeline.jobs.values():
+        earlier.add(job.name)
         stage_name = job.stage.text if job.stage is not None else ""
         if stage_name not in position:
             at: At = job.stage.at if job.stage is not None else job.at
@@ -194,7 +196,7 @@ def _check_order(pipeline: Pipeline) -> Iterator[Diagnostic]:
             )
             yield Diagnostic("unknown-stage", problem, at)
         for need in job.needs:
-            other = pipeline.jobs.get(need.text)
+            other, may_have_cycle = pipeline.jobs.get(need.text), may_have_cycle or need.text not in earlier
             if need.text == job.name:
                 yield Diagnostic("needs-itself", f'job "{job.name}" needs itself', need.at)
             elif other is None:
@@ -211,11 +213,8 @@ def _check_order(pipeline: Pipeline) -> Iterator[Diagnostic]:
                 yield Diagnostic(
                     "needs-later", f'job "{job.name}" needs "{need.text}", which is in a later stage', need.at
                 )
-    circle = [
-        name
-        for name in JobOrder(pipeline).jobs_in_cycles()
-        if name not in {need.text for need in pipeline.jobs[name].needs}
-    ]
+    in_cycles = JobOrder(pipeline).jobs_in_cycles() if may_have_cycle else ()
+    circle = [name for name in in_cycles if name not in {need.text for need in pipeline.jobs[name].needs}]
     yield from (
         Diagnostic("needs-cycle", f'job "{name}" needs itself through other jobs', pipeline.jobs[name].at)
         for name in circle

@@ -35,8 +35,8 @@ class PipelineContext(Struct, dict=True):
     """The ID of each pipeline of the repository, by name."""
     locate: Callable[[At], At]
     """Converts a position in the file to a location of the evidence."""
-    line_positions: Callable[[Text], Callable[[int], At]]
-    """Returns, for a text of the file, a function from the number of a line (from 0) to its position."""
+    locate_lines: Callable[[Text], Callable[[int], At]]
+    """Returns, for a text of the file, a function from the number of a line (from 0) to its location."""
     find_script: Callable[[str], Script | None]
     """Returns a parsed script of the repository by its path."""
     trusted_projects: frozenset[str]
@@ -55,6 +55,34 @@ class PipelineContext(Struct, dict=True):
         """The order of the jobs."""
         return JobOrder(self.pipeline)
 
+    @cached_property
+    def tag_variables(self) -> dict[str, TagKind]:
+        """Which kind of tag the built-in variables produce. `CI_BRANCH` contains the tag if only tags start the
+        pipeline, and otherwise a branch."""
+        # upstream: klinux/gocdnext server/internal/webhook/tag_push.go, up to 0.93
+        causes = {start.cause for start in self.pipeline.starts}
+        by_tags = "tag" in causes and causes.isdisjoint({"push", "pull_request", "poll"})
+        return {"CI_PULL_REQUEST": "pull_request", "CI_BRANCH": "release" if by_tags else "moving"}
+
+    @cached_property
+    def production_secrets(self) -> frozenset[str]:
+        """The secrets of the jobs and notifications that `scope.production.secrets` selects."""
+        holders = (*self.pipeline.jobs.values(), *(self.pipeline.notifications or ()))
+        names = {secret.text for holder in holders for secret in holder.secrets}
+        return frozenset(name for name in names if matches_any(self.scope.production.secrets, name))
+
+    @cached_property
+    def causes(self) -> set[str]:
+        """The causes that start the pipeline automatically, or `manual`."""
+        return {start.cause for start in self.pipeline.starts if start.cause != "manual"} or {"manual"}
+
+    @cached_property
+    def branches(self) -> list[str]:
+        """The branches whose pushes start the pipeline, if nothing else starts it automatically."""
+        automatic = [start for start in self.pipeline.starts if start.cause != "manual"]
+        has_branches = all(start.cause == "push" and start.branches for start in automatic)
+        return [branch for start in automatic for branch in start.branches or ()] if has_branches else []
+
     def job_id(self, name: str) -> str:
         """Return the ID of a job."""
         return f"{self.identity}/{name}"
@@ -65,8 +93,7 @@ class PipelineContext(Struct, dict=True):
         # upstream: klinux/gocdnext server/pkg/parser/parse_job.go, up to 0.93
         places: list[At] = []
         for entry in script:
-            of_line = self.line_positions(entry)
-            places += [self.locate(of_line(number)) for number in range(entry.text.count("\n") + 1)]
+            places += map(self.locate_lines(entry), range(entry.text.count("\n") + 1))
         return "\n".join(entry.text for entry in script), lambda line: places[min(line, len(places) - 1)]
 
 
@@ -86,16 +113,14 @@ def job_variables(pipeline: Pipeline, job: Job) -> dict[str, tuple[str, ...]]:
 def job_context(job: Job, pipeline_context: PipelineContext, done: Mapping[str, Actions]) -> JobContext:
     """Build the context in which the steps of a job are analyzed. `done` contains the actions of other jobs by job
     ID."""
-    secrets = frozenset(secret.text for secret in job.secrets)
+    secrets = frozenset([secret.text for secret in job.secrets])
     marked = (job.deploy.environment if job.deploy is not None else None) or job.environment
     context = JobContext(
         identity=pipeline_context.job_id(job.name),
         variables=job_variables(pipeline_context.pipeline, job),
         workspace=pipeline_context.workspace,
         secrets=secrets,
-        production_secrets=frozenset(
-            name for name in secrets if matches_any(pipeline_context.scope.production.secrets, name)
-        ),
+        production_secrets=secrets & pipeline_context.production_secrets,
         identity_tokens=tuple(token.name for token in job.id_tokens),
         environment=marked.text.strip() if marked is not None else "",
         cluster=job.cluster.text if job.cluster is not None else None,
@@ -104,7 +129,7 @@ def job_context(job: Job, pipeline_context: PipelineContext, done: Mapping[str, 
         artifacts=_artifacts(job, pipeline_context),
         has_cache=bool(job.cache),
         earlier_jobs=done,
-        tag_variables=_tag_variables(pipeline_context.pipeline),
+        tag_variables=pipeline_context.tag_variables,
         references=_references(job, pipeline_context),
         resolves_in_scripts=pipeline_context.version == "documented",
         find_script=pipeline_context.find_script,
@@ -144,15 +169,6 @@ def _artifacts(job: Job, pipeline_context: PipelineContext) -> tuple[Artifacts, 
             )
         )
     return tuple(artifacts)
-
-
-def _tag_variables(pipeline: Pipeline) -> dict[str, TagKind]:
-    """Return which kind of tag the built-in variables produce. `CI_BRANCH` contains the tag if only tags start the
-    pipeline, and otherwise a branch."""
-    # upstream: klinux/gocdnext server/internal/webhook/tag_push.go, up to 0.93
-    causes = {start.cause for start in pipeline.starts}
-    by_tags = "tag" in causes and causes.isdisjoint({"push", "pull_request", "poll"})
-    return {"CI_PULL_REQUEST": "pull_request", "CI_BRANCH": "release" if by_tags else "moving"}
 
 
 def _references(job: Job, pipeline_context: PipelineContext) -> Callable[[str], list[Reference]]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 import string
 from collections.abc import Callable, Iterable
 from typing import Literal
@@ -13,6 +12,7 @@ from auditor.collectors.gocdnext.expressions import job_texts
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
+from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
@@ -68,17 +68,17 @@ def find_authentication(
 
 def is_secret_used(job: Job, pipeline: Pipeline, secret: str) -> bool:
     """Return whether a text of the job, or a variable of its pipeline, contains the name of the secret."""
-    return _is_name_used(job, secret, (value.text for value in pipeline.variables.values()))
+    return _is_name_used(job, secret, pipeline.variables.values())
 
 
-def _is_name_used(job: Job, secret: str, other_texts: Iterable[str] = ()) -> bool:
+def _is_name_used(job: Job, secret: str, other_texts: Iterable[Text] = ()) -> bool:
     if not secret:
         return False
-    for text in job.inputs.values():  # the usual place
+    for text in job.script or job.inputs.values():  # the usual places
         if secret in text.text and _contains_name(text.text, secret):
             return True
-    texts = [use.text.text for use in job_texts(job, containing=secret)]
-    return any(_contains_name(text, secret) for text in itertools.chain(texts, other_texts))
+    texts = [use.text for use in job_texts(job, containing=secret)]
+    return any(_contains_name(text.text, secret) for text in (*texts, *other_texts))
 
 
 def _contains_name(text: str, name: str) -> bool:

@@ -14,7 +14,7 @@ from auditor.model.place import At
 from auditor.readers.text import block_lines
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.located import Diagnostic, Text, position
+from auditor.readers.text.located import Diagnostic, Text
 
 
 class PipelineFiles(Struct):
@@ -83,11 +83,16 @@ def _read_document(path: Path, root: Path, context: CollectContext) -> Document 
 
 
 def line_finder(document: Document) -> Callable[[Text], Callable[[int], At]]:
-    """Return a function that returns, for a text of the file, the position of each line (from 0)."""
+    """Return a function that returns, for a text of the file, the location of each line (from 0)."""
     find_lines = block_lines.line_finder(document.data)
 
-    def find_positions(text: Text) -> Callable[[int], At]:
+    def locate_lines(text: Text) -> Callable[[int], At]:
         position_of_line = find_lines(text.at.line, text.at.column)
-        return lambda number: position(*position_of_line(number), text.at.pointer)
 
-    return find_positions
+        def locate(number: int) -> At:
+            line, column = position_of_line(number)
+            return At(source=document.source, line=line, column=column, pointer=text.at.pointer)
+
+        return locate
+
+    return locate_lines

@@ -50,9 +50,9 @@ def analyze_jobs(pipeline_context: PipelineContext) -> dict[str, JobSigns]:
     needs = {name: _referenced_jobs(job, pipeline) for name, job in pipeline.jobs.items()}
     deploying = set(filter(names_deployment, pipeline.jobs))
     for name in sort_by_needs(needs):
-        analyzed[name] = _analyze_job(pipeline.jobs[name], pipeline_context, done, deploying)
-        analyzed[name].has_gate = any(order.precedes(gate, name) for gate in gates)
-        done[pipeline_context.job_id(name)] = analyzed[name].context.actions
+        signs = analyzed[name] = _analyze_job(pipeline.jobs[name], pipeline_context, done, deploying)
+        signs.has_gate = bool(gates) and any(order.precedes(gate, name) for gate in gates)
+        done[signs.identity] = signs.context.actions
     for job in notification_jobs(pipeline, pipeline_context.version):
         analyzed[f"{NOTIFICATION_STAGE}/{job.name}"] = _analyze_job(job, pipeline_context, {}, deploying)
     return analyzed
@@ -64,25 +64,26 @@ def job_facts(pipeline_context: PipelineContext, analyzed: Mapping[str, JobSigns
     by_name = {name: analyzed[name].context.actions for name in pipeline.jobs}
     across_jobs.mark_released(by_name.values(), [start.cause for start in pipeline.starts], pipeline_context.scope)
     first_executable = next((name for name, job in pipeline.jobs.items() if job.is_executable), "")
+    gate_ids = [analyzed[name].identity for name, job in pipeline.jobs.items() if job.is_gate]
     by_tag = any(pipeline.find_starts("tag"))
     for name, job in pipeline.jobs.items():
-        jobs_before = order.jobs_before(name)
-        actions, earlier_actions = by_name[name], [by_name[other.name] for other in jobs_before]
+        signs, before = analyzed[name], [analyzed[other.name] for other in order.jobs_before(name)]
+        earlier = {other.identity: other.context for other in before}
+        actions, earlier_actions = by_name[name], [other.actions for other in earlier.values()]
+        gates = [identity for identity in gate_ids if identity in earlier]
         add_pushed_images(actions, earlier_actions)
         if actions.services and actions.follows_push:
             pushed = find_pushed_images([("", [*earlier_actions, actions])])
             add_remaining_images([actions], pushed, "", pipeline_context.scope)
         across_jobs.add_smoke_tests(actions, earlier_actions, pipeline_context.scope)
         across_jobs.resolve_release_tags(actions, earlier_actions, by_tag=by_tag)
-        earlier = {analyzed[other.name].identity: analyzed[other.name].context for other in (*jobs_before, job)}
-        actions.inputs += list_job_inputs(job, earlier, pipeline_context)
+        actions.inputs += list_job_inputs(job, earlier | {signs.identity: signs.context}, pipeline_context)
         yield from _build_job(
-            job, analyzed[name], pipeline_context, preceding=jobs_before, services=name == first_executable
+            job, signs, pipeline_context, after=list(earlier), gates=gates, services=name == first_executable
         )
     for job in notification_jobs(pipeline, pipeline_context.version):
-        yield from _build_job(
-            job, analyzed[f"{NOTIFICATION_STAGE}/{job.name}"], pipeline_context, preceding=[], services=False
-        )
+        signs = analyzed[f"{NOTIFICATION_STAGE}/{job.name}"]
+        yield from _build_job(job, signs, pipeline_context, after=[], gates=[], services=False)
 
 
 def _referenced_jobs(job: Job, pipeline: Pipeline) -> list[str]:
@@ -142,20 +143,18 @@ def _analyze_job(
 
 def _describe_job(job: Job, context: JobContext, pipeline_context: PipelineContext, deploying: set[str]) -> JobSigns:
     """Return what shows whether a job changes production. Each of its commands can use all of its secrets."""
-    actions, starts = context.actions, pipeline_context.pipeline.starts
+    actions = context.actions
     for at in {touch.at for touch in actions.touches} | {effect.at for effect in actions.unknown_effects}:
         clues = actions.clues.setdefault(at, Clues())
         clues.credentials |= context.secrets
         clues.arguments = clues.arguments or [context.fill(text.text) for text in job.inputs.values()]
-    automatic = [start for start in starts if start.cause != "manual"]
-    has_branches = all(start.cause == "push" and start.branches for start in automatic)
     return JobSigns(
-        identity=pipeline_context.job_id(job.name),
+        identity=context.identity,
         context=context,
         names=[job.name],
         pipeline_names=[pipeline_context.pipeline.name],
-        causes={start.cause for start in automatic} or {"manual"},
-        branches=[branch for start in automatic for branch in start.branches or ()] if has_branches else [],
+        causes=pipeline_context.causes,
+        branches=pipeline_context.branches,
         has_deploying_neighbor=bool(deploying - {job.name}),
         has_own_runner=not job.secrets and not job.id_tokens and (job.profile is not None or job.cluster is not None),
     )
@@ -188,27 +187,27 @@ def _analyze_plugin(plugin: Plugin, context: JobContext, pipeline_context: Pipel
 
 
 def _build_job(
-    job: Job, signs: JobSigns, pipeline_context: PipelineContext, *, preceding: list[Job], services: bool
+    job: Job, signs: JobSigns, pipeline_context: PipelineContext, *, after: list[str], gates: list[str], services: bool
 ) -> Iterator[tuple[str, Fact] | Gap]:
-    """Yield the fact of a job, with the gaps of unknown values."""
-    identity = f"{pipeline_context.identity}/{job.name}"
-    locate, actions = pipeline_context.locate, signs.context.actions
+    """Yield the fact of a job, with the gaps of unknown values. `after`, `gates`: the IDs of the earlier jobs and gates."""
+    identity, locate, actions = signs.identity, pipeline_context.locate, signs.context.actions
+    at = locate(job.at)
     if actions.checks:
         actions.checks = across_jobs.limit_to_paths(actions.checks, _trigger_paths(pipeline_context.pipeline))
-    lists, gaps = action_fields(actions, identity, locate(job.at), [secret.text for secret in job.secrets])
+    lists, gaps = action_fields(actions, identity, at, [secret.text for secret in job.secrets])
     yield from gaps
     if signs.question is not None and lists["touches"] is not None:
         yield job_gap(identity, "touches.namespace", *signs.question)
     authentication, (reason, hint) = find_authentication(job, lists["touches"], actions.used_tokens)
     if authentication is None:
         reason, hint = actions.unreadable_reason or reason, actions.unreadable_hint or hint
-        yield job_gap(identity, "authentication", reason, hint, actions.unreadable_at or locate(job.at))
+        yield job_gap(identity, "authentication", reason, hint, actions.unreadable_at or at)
     plugin = job.plugin
     environment = (job.deploy.environment if job.deploy is not None else None) or job.environment
     yield (
         identity,
         facts.Job(
-            at=locate(job.at),
+            at=at,
             pipeline=pipeline_context.identity,
             name=job.name,
             stage=job.stage.text if job.stage is not None else "",
@@ -217,8 +216,8 @@ def _build_job(
                 for need in job.needs
                 if need.text in pipeline_context.pipeline.jobs
             ],
-            after=[f"{pipeline_context.identity}/{before.name}" for before in preceding],
-            gates=[f"{pipeline_context.identity}/{before.name}" for before in preceding if before.is_gate],
+            after=after,
+            gates=gates,
             notification=job.stage is not None
             and job.stage.text == NOTIFICATION_STAGE
             and job.name.startswith("_notify_"),

@@ -117,7 +117,7 @@ class _Validator:
                 correction = f"; use `{shape.corrections[key]}`" if key in shape.corrections else ""
                 message = f"unknown key `{clip(key)}`{yaml_mistakes.odd_character_hint(key)} in {_describe_value(path, job)}{correction}"
                 self.refused.append(_diagnostic("unknown-key", job, message, key_position(node, key)))
-            else:
+            elif not (shape.keys[key] == "text" and value.tag == "str" and value.text):
                 self.value(value, shape.keys[key], f"{path}.{key}" if path else key, job)
 
     def is_map(self, node: Node, path: str, job: str) -> bool:

@@ -134,6 +134,8 @@ def select_branches(node: If, state: State) -> tuple[If, list[bool]]:
 def shorten_chain(item: Item, state: State, *, is_condition: bool = False) -> Item | None:
     """Return a chain without the tests at its beginning whose result is certain, and without the commands that they
     skip. Return None if nothing remains."""
+    if not item.operators and not is_condition:
+        return item
     pipes, operators = list(item.pipes), list(item.operators)
     while (operators or is_condition) and (result := conditions.evaluate_pipe(pipes[0], state).result) is not None:
         runs_next = "&&" if result else "||"

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import partial
 
 from auditor.readers.shell.bash import parse_array, parse_test
-from auditor.readers.shell.spacing import keyword_at, skip_blank, skip_separators, take_redirect
+from auditor.readers.shell.spacing import KEYWORD_END, keyword_at, skip_blank, skip_separators, take_redirect
 from auditor.readers.shell.tree import (
     Case,
     Function,
@@ -29,6 +29,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 
 _CLOSING = frozenset({"then", "else", "elif", "fi", "do", "done", "esac", "}"})
+_BLOCK_END = compile_lazily(rf"\)|;[;&]|(?:{'|'.join(sorted(_CLOSING))}){KEYWORD_END}")
 _ASSIGN = compile_lazily(r"([A-Za-z_][A-Za-z0-9_]*)(?:\[[^\]\n]{0,200}\])?\+?=")
 _PLAIN_ARGUMENT = compile_lazily(r"""(?>(?:[ \t]|\\\n)+)([^ \t\n;&|<>()\\'"$`#\[]++)(?![^ \t\n;])""")
 """Blanks and a word without special characters, as most arguments are."""
@@ -75,25 +76,21 @@ def parse_items(cursor: Cursor, until: frozenset[str]) -> list[Item]:
 
 def _find_closing(cursor: Cursor) -> str:
     """Return the keyword or bracket at the cursor if it ends a block, otherwise ""."""
-    if cursor.peek() == ")":
-        return ")"
-    if cursor.peek(2) in {";;", ";&"}:
-        return ";;"
-    keyword = keyword_at(cursor)
-    return keyword if keyword in _CLOSING else ""
+    match = _BLOCK_END.match(cursor.text, cursor.pos)
+    return match[0].replace(";&", ";;") if match else ""
 
 
 def _parse_item(cursor: Cursor) -> Item:
     pipes, operators = [_parse_pipe(cursor)], []
     while True:
-        if cursor.peek(2) in {"&&", "||"}:
-            operators.append(cursor.peek(2))
+        if (following := cursor.peek(2)) in {"&&", "||"}:
+            operators.append(following)
             cursor.pos += 2
             skip_separators(cursor)
             pipes.append(_parse_pipe(cursor))
             continue
-        background = cursor.skip("&")
-        if not background and cursor.peek() not in {"", "\n", ";", ")"}:
+        background = following[:1] not in {"", "\n", ";", ")"}
+        if background and not cursor.skip("&"):
             raise cursor.fail(f"unexpected `{cursor.peek()}`")
         return Item(tuple(pipes), tuple(operators), background)
 
@@ -104,21 +101,21 @@ def _parse_pipe(cursor: Cursor) -> Pipe:
         negated ^= keyword == "!"
         cursor.pos += len(keyword)
         skip_blank(cursor)
-    parts = [_parse_part(cursor)]
+    parts = [_parse_part(cursor, keyword)]
     while True:
         skip_blank(cursor)
         if cursor.peek() != "|" or cursor.peek(2) == "||":
             return Pipe(tuple(parts), negated)
         cursor.pos += 2 if cursor.peek(2) == "|&" else 1
         skip_separators(cursor)
-        parts.append(_parse_part(cursor))
+        parts.append(_parse_part(cursor, keyword_at(cursor)))
 
 
-def _parse_part(cursor: Cursor) -> Part:
+def _parse_part(cursor: Cursor, keyword: str) -> Part:
     cursor.step()
     cursor.enter()
     redirects: list[Redirect] = []
-    node = _parse_compound(cursor)
+    node = _parse_compound(cursor, keyword)
     if node is None:
         node = _parse_simple(cursor, redirects)
     else:
@@ -130,13 +127,14 @@ def _parse_part(cursor: Cursor) -> Part:
     return Part(node, tuple(redirects))
 
 
-def _parse_compound(cursor: Cursor) -> Node | None:
-    keyword = keyword_at(cursor)
-    if cursor.peek(2) == "((" and (end := cursor.text.find("))", cursor.pos)) >= 0:
+def _parse_compound(cursor: Cursor, keyword: str) -> Node | None:
+    """Parse a compound command, or return None. `keyword`: the result of `keyword_at`."""
+    start = "" if keyword else cursor.peek(2)
+    if start == "((" and (end := cursor.text.find("))", cursor.pos)) >= 0:
         at = cursor.line()
         raw, cursor.pos = cursor.text[cursor.pos : end + 2], end + 2
         return SimpleCommand((), (Word((Piece("text", "(("),), raw, at),), at)
-    if cursor.peek() == "(" or keyword == "{":
+    if start[:1] == "(" or keyword == "{":
         cursor.pos += 1
         return Group(_parse_block(cursor, "}" if keyword == "{" else ")"), subshell=keyword != "{")
     if keyword in _CLOSING:
@@ -260,7 +258,7 @@ def _parse_function(cursor: Cursor) -> Function:
 
 def _parse_function_body(cursor: Cursor, name: str) -> Function:
     skip_separators(cursor)
-    node = _parse_compound(cursor)
+    node = _parse_compound(cursor, keyword_at(cursor))
     if node is None:
         raise cursor.fail("missing function body")
     return Function(name, node.body if isinstance(node, Group) else (Item((Pipe((Part(node),)),)),))
@@ -301,8 +299,8 @@ def _parse_simple(cursor: Cursor, redirects: list[Redirect]) -> Node:
     words: list[Word] = []
     while True:
         while words and (plain := _PLAIN_ARGUMENT.match(cursor.text, cursor.pos)):
-            cursor.pos = plain.end()
-            words.append(Word((Piece("text", plain[1]),), plain[1], cursor.line()))
+            cursor.pos, text = plain.end(), plain[1]
+            words.append(Word((Piece("text", text),), text, cursor.line()))
         skip_blank(cursor)
         if words and cursor.peek() in {"", "\n", ";", "|"}:
             break

@@ -125,7 +125,7 @@ def _run_items(items: tuple[Item, ...], context: Context, state: State) -> str:
     printed, guards, outer = [], [], state.failing_assignments
     if failing := find_failing_assignments(items, state.functions):
         state.failing_assignments |= failing
-    inner = replace(context, status=False, stops=False)
+    inner = replace(context, status=False, stops=False) if len(items) > 1 else context
     for index, item in enumerate(items):
         if state.ended:
             break
@@ -307,10 +307,10 @@ def _run_part(part: Part, context: Context, state: State, stdin: str) -> str:
         raise ShellError(f"the script has more than {MAX_COMMANDS} commands", 0)
     node = part.node
     if isinstance(node, SimpleCommand):
-        inputs = [
-            text for redirect in part.redirects if redirect.operator[0] == "<" for text in _read_input(redirect, state)
-        ]
-        printed = _run_simple(node, part.redirects, context, state, inputs[-1] if inputs else stdin)
+        for redirect in part.redirects:
+            if redirect.operator[0] == "<" and (texts := _read_input(redirect, state)):
+                stdin = texts[-1]
+        printed = _run_simple(node, part.redirects, context, state, stdin)
         state.certain_outputs = {}
         return printed
     for redirect in part.redirects:

@@ -601,9 +601,11 @@ def _reason_without_effect(context: Context) -> str:
 
 def _write_files(command: Command, state: State) -> None:
     """Record the files that `cp`, `mv` and `tee` write."""
+    if command.words[0] not in {"cp", "mv", "tee"}:
+        return
     name, *arguments = command.words
     paths = [word for word in arguments if not word.startswith("-")]
-    if name in {"cp", "mv"} and len(paths) == 2 and paths[0] in state.files:
+    if name != "tee" and len(paths) == 2 and paths[0] in state.files:
         source, target = paths
         file = target + source.rsplit("/", 1)[-1] if target.endswith("/") else target
         state.write(file, state.files[source], append=False)

@@ -6,7 +6,8 @@ from auditor.readers.shell.tree import Piece, Redirect, ShellError, Word
 from auditor.readers.shell.words import Cursor, HereDocument, parse_quoted, parse_word
 from auditor.readers.text.regex import compile_lazily
 
-_KEYWORD = compile_lazily(r"(?:[A-Za-z]+|\[\[|[{}!])(?=[\s;&|()<>]|$)")
+KEYWORD_END = r"(?=[\s;&|()<>]|$)"
+_KEYWORD = compile_lazily(r"(?:[A-Za-z]++|\[\[|[{}!])" + KEYWORD_END)
 _BLANK = compile_lazily(r"(?:[ \t]+|\\\n|#[^\n]*)+")
 _REDIRECT = compile_lazily(r"([0-9]*)(&>>|&>|<<<|<<-|<<|<>|<&|>>|>&|>\||>|<)(?!\()")
 

@@ -19,7 +19,10 @@ MAX_STEPS = 20_000
 BREAKS = frozenset(" \t\n;&|<>()")
 _NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*|[0-9]+|[@*#?$!-]")
 _PLAIN_WORD = compile_lazily(r"""[^ \t\n;&|<>()\\'"$`]++(?![\\'"$`])""")
+_PLAIN_TEXT = compile_lazily(r"""[^ \t\n;&|<>()\\'"$`]++""")
+_QUOTED_VARIABLE = compile_lazily(r'"\$([A-Za-z_][A-Za-z0-9_]*+)"(?![^ \t\n;&|<>()])')
 _QUOTED_TEXT = compile_lazily(r"""[^\\'"$`}]+""")
+_LINE_END = compile_lazily("\n")
 _OPERATORS = frozenset({":-", ":=", ":?", ":+", "##", "%%", "//", "^^", ",,", *"-=?+#%/:^,@["})
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "\\": "\\", "'": "'", '"': '"'}
 
@@ -49,7 +52,7 @@ class Cursor(Struct):
     def __post_init__(self) -> None:
         if len(self.text) > MAX_TEXT:
             raise ShellError(f"the script is larger than {MAX_TEXT // 1024} KiB", 0)
-        self._lines = [match.end() for match in re.finditer("\n", self.text)]
+        self._lines = [match.end() for match in _LINE_END.finditer(self.text)]
 
     def line(self, pos: int | None = None) -> int:
         return self.first + bisect_right(self._lines, self.pos if pos is None else pos)
@@ -84,6 +87,9 @@ def parse_word(cursor: Cursor, *, breaks: frozenset[str] = BREAKS) -> Word | Non
     if breaks is BREAKS and (word := _PLAIN_WORD.match(cursor.text, start)):
         cursor.pos = word.end()
         return Word((Piece("text", word[0]),), word[0], cursor.line(start))
+    if breaks is BREAKS and (word := _QUOTED_VARIABLE.match(cursor.text, start)):
+        cursor.pos = word.end()
+        return Word((Piece("variable", word[1], quoted=True),), word[0], cursor.line(start))
     pieces: list[Piece] = []
     plain: list[str] = []
     while cursor.pos < len(cursor.text):
@@ -95,7 +101,10 @@ def parse_word(cursor: Cursor, *, breaks: frozenset[str] = BREAKS) -> Word | Non
             continue
         if char in breaks:
             break
-        if not _parse_special(cursor, char, plain, pieces):
+        if breaks is BREAKS and (text := _PLAIN_TEXT.match(cursor.text, cursor.pos)):
+            plain.append(text[0])
+            cursor.pos = text.end()
+        elif not _parse_special(cursor, char, plain, pieces):
             plain.append(char)
             cursor.pos += 1
     _end_text(plain, pieces)
@@ -183,19 +192,21 @@ def parse_quoted(cursor: Cursor, close: str) -> list[Piece]:
 def parse_dollar(cursor: Cursor, *, quoted: bool) -> Piece | None:
     """Parse the variable, substitution or expression at the cursor. Returns None if `$` is an ordinary character."""
     start = cursor.pos
-    if cursor.peek(3) == "${{":
+    opening = cursor.peek(3)
+    if opening == "${{":
         end = cursor.text.find("}}", start)
         if end >= 0:
             cursor.pos = end + 2
             return Piece("other", cursor.text[start : cursor.pos], quoted)
-    if cursor.peek(3) == "$((" and (end := _find_arithmetic_end(cursor.text, start + 3)) >= 0:
+    if opening == "$((" and (end := _find_arithmetic_end(cursor.text, start + 3)) >= 0:
         cursor.pos = end
         return Piece("other", cursor.text[start:end], quoted)
-    if cursor.skip("$("):
+    if opening[:2] == "$(":
+        cursor.pos += 2
         return _parse_substitution(cursor, start, quoted=quoted)
-    if cursor.peek(2) == "${":
+    if opening[:2] == "${":
         return _parse_parameter(cursor, quoted)
-    if cursor.peek(2) == "$'" and not quoted:
+    if opening[:2] == "$'" and not quoted:
         return _parse_ansi_string(cursor)
     name = _NAME.match(cursor.text, start + 1)
     if name is None:
@@ -255,6 +266,8 @@ def _parse_parameter(cursor: Cursor, quoted: bool) -> Piece:
     if name is None:
         raise cursor.fail("missing name in `${`")
     cursor.pos = name.end()
+    if not operator and cursor.depth < MAX_DEPTH and cursor.skip("}"):
+        return Piece("variable", name[0], quoted)
     modifier = next((text for text in (cursor.peek(2), cursor.peek()) if text in _OPERATORS), "")
     cursor.pos += len(modifier)
     line = cursor.line()

@@ -37,12 +37,14 @@ class Step(Struct):
 
     def is_enabled(self, name: str, *words: str) -> bool:
         """Return whether an input is `true`. `words` are other values that the entry point accepts, in lowercase."""
-        return self.value(name) == "true" or self.value(name).lower() in words
+        return (value := self.value(name)) == "true" or value.lower() in words
 
     def input_location(self, *names: str) -> At:
         """Return the location of the first of these inputs that is set, otherwise the location of the plugin."""
-        inputs = self.plugin.inputs
-        return next((self.pipeline_context.locate(inputs[name].at) for name in names if name in inputs), self.at)
+        for name in names:
+            if name in self.plugin.inputs:
+                return self.pipeline_context.locate(self.plugin.inputs[name].at)
+        return self.at
 
     def command(
         self,
@@ -71,11 +73,7 @@ class Step(Struct):
         """Build the command `PROGRAM BEFORE... COMMAND`. Like the entry points, it splits `command` at blanks, keeps
         quotes, and uses no shell."""
         text = self.plugin.inputs.get("command") or Text(self.plugin.value("command"), self.plugin.reference.at)
-        line_position = self.pipeline_context.line_positions(text)
-
-        def locate_line(line: int) -> At:
-            return self.pipeline_context.locate(line_position(line))
-
+        locate_line = self.pipeline_context.locate_lines(text)
         words = []
         for number, line in enumerate(text.text.split("\n")):
             words += [create_field(self.context.fill(word), number) for word in split_words(line)]
