@@ -219,7 +219,7 @@ class PackedRecords(Mapping[str, R]):
         if number == len(self._blocks) or number in self._opened:
             return marks
         data = self._kept_json.get(number) or self._read_block(number)
-        found = [mark for mark in marks if data.rfind(mark) >= 0]  # faster than `in`
+        found = [mark for mark in marks if data.find(mark) >= 0]  # faster than `in` and `rfind`
         if number not in self._kept and (found or len(data) <= self._room):
             self._open(number, data)
         return found

@@ -216,25 +216,25 @@ class Values(msgspec.Struct):
 def list_values(fact: Fact) -> Values:
     """Return the values in a fact, in the order of the fields."""
     values = Values()
-    _collect_values(fact, values)
+    _collect_values(fact, values.texts, values.places, values.others)
     return values
 
 
-def _collect_values(record: msgspec.Struct, values: Values) -> None:
+def _collect_values(record: msgspec.Struct, texts: list[str], places: list[At], others: list[object]) -> None:
     for field in filter(None, astuple(record)):
         kind = type(field)
         if kind is str:
-            values.texts.append(field)
+            texts.append(field)
         elif kind is At:
-            values.places.append(field)
+            places.append(field)
         elif kind is not bool:
             for item in field if isinstance(field, list) else (field,):
                 if type(item) is str:
-                    values.texts.append(item)
+                    texts.append(item)
                 elif isinstance(item, msgspec.Struct):
-                    _collect_values(item, values)
+                    _collect_values(item, texts, places, others)
                 else:
-                    values.others.append(item)
+                    others.append(item)
 
 
 def _collect_nulls_and_locations(value: Any, path: str, nulls: set[str], places: list[At]) -> None:

@@ -19,7 +19,8 @@ from auditor.readers.text import redact
 
 T = TypeVar("T")
 
-_remove_secrets = lru_cache(maxsize=16_384)(redact.remove_secrets)
+_MAX_TEXTS = 16_384
+_remove_secrets = lru_cache(maxsize=_MAX_TEXTS)(redact.remove_secrets)
 
 
 class Redactor:
@@ -38,6 +39,8 @@ class Redactor:
         """Redacted ID -> the IDs that it stands for, with a number."""
         self._repositories: dict[str, str] = {}
         """The URI of a source -> its repository."""
+        self._clean: set[str] = set()
+        """Texts in which `redact` finds no secret."""
         context.ledger.take_secrets()
 
     def record(self, record: T, sources: Iterable[str] = ()) -> T:
@@ -48,8 +51,11 @@ class Redactor:
     def fact(self, identity: str, fact: Fact) -> tuple[str, Fact, list[At]]:
         """Return the ID and the fact without secrets, and its locations. IDs that differ only in a secret get a number."""
         values = list_values(fact)
-        texts, sources = [identity, *values.texts], {at.source for at in values.places}
-        is_clean = list(map(_remove_secrets, texts)) == texts and without_secrets(values.others) is values.others
+        texts, sources = list({identity, *values.texts} - self._clean), {at.source for at in values.places}
+        is_clean = list(map(_remove_secrets, texts)) == texts
+        is_clean = is_clean and (not values.others or without_secrets(values.others) is values.others)
+        if is_clean and len(self._clean) < _MAX_TEXTS:
+            self._clean.update(texts)
         if is_clean and not self._known_values(sources):
             return identity, fact, values.places
         redacted, fact = self.record(identity, sources), self.record(fact, sources)

@@ -17,20 +17,22 @@ MAX_DEPTH = 64
 _ESCAPE = compile_lazily(rb'\\[\\"]')
 _FOLD = bytes.maketrans(b"{}", b"[]")
 _DROP = bytes(code for code in range(256) if code not in b'[]{}"')
-_NUMBERS = bytes.maketrans(b"123456789E]}", b"000000000e,,")
-_HUGE = compile_lazily(rb"0e0000*,")  # an exponent with three digits or more, in a document translated with `_NUMBERS`
+_NUMBERS = bytes.maketrans(b"123456789E}{", b"000000000e][")
+_TEXT = bytes(code for code in range(256) if code not in b'[]{}",0123456789eE- ')
+_HUGE = compile_lazily(rb"0e0000*+ *+[,\]]")  # an exponent with three digits or more, in an outline
 
 
 def check(document: bytes) -> None:
     """Raise EvidenceError unless the document is a JSON object in UTF-8 with finite numbers and at most MAX_DEPTH
     nested levels."""
-    if depth(document) > MAX_DEPTH:
+    outline = _remove_escapes(document).translate(_NUMBERS, _TEXT)  # only the structure and the shape of numbers
+    if depth(outline) > MAX_DEPTH:
         raise EvidenceError(f"the document is nested deeper than {MAX_DEPTH} levels")
     try:
         if not document.isascii():
             document.decode()
         msgspec.json.decode(document, type=msgspec.Raw)
-        if _HUGE.search(document.translate(_NUMBERS, b"+ \t\r\n")):
+        if _HUGE.search(outline):
             json.loads(document, parse_float=_finite)
     except (UnicodeDecodeError, RecursionError, ValueError, msgspec.DecodeError) as error:
         raise EvidenceError(f"the document is not JSON: {error}") from None
@@ -45,9 +47,7 @@ def depth(document: bytes) -> int:
     The function removes everything except quotes and brackets, then pairs of quotes, then strings. After that, it
     removes empty brackets, which is one level each time.
     """
-    brackets = (
-        (_ESCAPE.sub(b"", document) if b"\\" in document else document).translate(_FOLD, _DROP).replace(b'""', b"")
-    )
+    brackets = _remove_escapes(document).translate(_FOLD, _DROP).replace(b'""', b"")
     if b'"' in brackets:
         brackets = b"".join(brackets.split(b'"')[::2])
     rounds = 0
@@ -57,6 +57,11 @@ def depth(document: bytes) -> int:
             return min(rounds + brackets.count(b"["), MAX_DEPTH + 1)
         brackets, rounds = outer, rounds + 1
     return rounds
+
+
+def _remove_escapes(document: bytes) -> bytes:
+    """Return a document without escaped quotes and backslashes."""
+    return _ESCAPE.sub(b"", document) if b"\\" in document else document
 
 
 def _finite(text: str) -> float:

@@ -49,9 +49,6 @@ _NO_KEYS: dict[str, tuple[int, int]] = {}
 _NO_DUPLICATES: list[tuple[str, int, int]] = []
 """All scalars share these two, which saves a third of their memory."""
 
-_Key = tuple[str, int, int]
-"""The text, line and column of a key."""
-
 
 class TextError(Exception):
     """The text cannot be parsed. `line` and `column` begin at 1, and 0 means unknown.
@@ -282,8 +279,8 @@ def _build_document(events: Iterator[Any]) -> tuple[Node, int]:  # noqa: PLR0915
     """Build the tree of one document from parser events, and count its keys and values. It is a single loop without
     recursion, because calls for each value would take most of the time."""
     parent = root = Node(0, 0, "", "")  # the open collection, which is `root` outside of the document
-    key: _Key | None = None  # in a mapping: the key without a value yet
-    stack: list[tuple[Node, _Key | None, str | None, int]] = []  # of each open collection: parent, key, anchor, `count`
+    key: str | None = None  # in a mapping: the key without a value yet
+    stack: list[tuple[Node, str | None, str | None, int]] = []  # of each open collection: parent, key, anchor, `count`
     anchors: dict[str, tuple[Node, int]] = {}  # a value and the number of values in it, 0 if it is still open
     count = repeated = 0  # the number of values with aliases expanded, and of those that aliases repeat
     for event in events:
@@ -309,8 +306,8 @@ def _build_document(events: Iterator[Any]) -> tuple[Node, int]:  # noqa: PLR0915
                 raise _too_many_values(line, column)
             if kind is ScalarEvent:
                 text = event.value
-                if key is None and parent.entries is not None and not anchor:
-                    key = text, line, column
+                if key is None and parent.entries is not None and not anchor and text not in parent.entries:
+                    key, parent.keys[text] = text, (line, column)
                     continue
                 if event.tag:
                     tag = event.tag.removeprefix(_PREFIX)
@@ -331,19 +328,18 @@ def _build_document(events: Iterator[Any]) -> tuple[Node, int]:  # noqa: PLR0915
                 continue
         # `node` is complete.
         if key is not None and parent.entries is not None:
-            name = key[0]
-            node.pointer = node.pointer or _extend_pointer(parent.pointer, name)
-            if name in parent.entries:
-                parent.duplicates.append(key)
-            parent.entries[name], parent.keys[name], key = node, key[1:], None
+            node.pointer = node.pointer or _extend_pointer(parent.pointer, key)
+            parent.entries[key], key = node, None
         elif parent.items is not None:
             node.pointer = node.pointer or _extend_pointer(parent.pointer, str(len(parent.items)))
             parent.items.append(node)
         elif parent is root:
             root = node
             break
-        elif node.kind == "scalar":
-            key = node.text, node.line, node.column
+        elif node.kind == "scalar":  # a repeated key, or one with an anchor or alias
+            key, parent.keys[node.text] = node.text, (node.line, node.column)
+            if parent.entries and key in parent.entries:
+                parent.duplicates.append((key, node.line, node.column))
         else:
             raise TextError("a mapping key must be a scalar", line, column)
     next(events)  # the end of the document, unless invalid text follows
@@ -366,10 +362,10 @@ def _too_many_values(line: int, column: int) -> TextError:
     return TextError(f"more than {MAX_NODES} values after its aliases are expanded", line, column, limit=True)
 
 
-def _open_collection(event: yaml.CollectionStartEvent, parent: Node, key: _Key | None, line: int, column: int) -> Node:
+def _open_collection(event: yaml.CollectionStartEvent, parent: Node, key: str | None, line: int, column: int) -> Node:
     """Return an empty mapping or list that is the next value of `parent`."""
     if key is not None:
-        pointer = _extend_pointer(parent.pointer, key[0])
+        pointer = _extend_pointer(parent.pointer, key)
     elif parent.items is not None:
         pointer = _extend_pointer(parent.pointer, str(len(parent.items)))
     else:
