@@ -157,6 +157,17 @@ def test_only_the_secret_is_replaced(context):
         assert redact.remove_secrets(expected) == expected
 
 
+def test_secrets_beside_references_and_in_ids_are_replaced():
+    """Lines with only a reference are skipped, and the parts of an ID are searched separately."""
+    for text in (
+        "with:\n  token: ${{ TOKEN }}\n  secrets: [TOKEN, KEY]\n  password: §\n",
+        "with:\n  token: ${{ TOKEN }} --password §\n",
+        "my-org/shop#release/§",
+    ):
+        secret = "ghp_" + "a" * 36 if "#" in text else SECRET
+        assert redact.remove_secrets(text.replace("§", secret)) == text.replace("§", redact.MARK)
+
+
 def test_secrets_in_a_large_text_are_replaced():
     """The distinct lines of a large text are searched first."""
     filler = "  type: string\n" * 1500
