@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from auditor.analysis.people import controls
 from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
@@ -28,13 +29,14 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
             (path.type, path.route, target.at.source, _trigger(path), target.input) if isinstance(target, Job) else path
         )
         alike.setdefault(key, []).append(path)
-    described, entries = [], dict[int, object]()
+    described, entries, solved = [], dict[int, object](), dict[int, tuple[Path, Solution]]()
     for path, *others in alike.values():
         if possible := counter.possible(path.route):
             proven = counter.proven(path.route)
             names = {other.target.name for other in others} - {path.target.name}
             least = counter.least(path.route)
             described.append(_describe(path, len(names), least, proven or possible, bool(proven)))
+            solved[id(described[-1])] = path, proven or possible
             if path.route.outsiders:
                 entries[id(described[-1])] = path.route.machines[0].entry
             elif find_outsiders(path):
@@ -44,7 +46,7 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
         # Paths that are not proven can differ only in the evidence that they depend on.
         identity = id(entry) if entry.most else (entry.summary, entry.trigger, entry.at)
         distinct.setdefault(entries.get(id(entry), identity), entry)  # one path for each entry of outsiders
-    return list(distinct.values())
+    return [replace(entry, steps=list_steps(*solved[id(entry)])) for entry in distinct.values()]
 
 
 def _rank(path: ProductionPath) -> tuple[int, ...]:
@@ -64,6 +66,7 @@ def _trigger(path: Path) -> str:
 
 
 def _describe(path: Path, other_jobs: int, least: int, solution: Solution, proven: bool) -> ProductionPath:
+    """Return a path without its steps, because many paths are not kept."""
     target, change, plan = path.target, path.route.change, solution.plan
     summary, used = _summarize(path, plan, other_jobs), _input_of(path)
     machines = list_machines(solution)
@@ -91,7 +94,7 @@ def _describe(path: Path, other_jobs: int, least: int, solution: Solution, prove
         summary=capitalize(("" if proven else "not proven: ") + summary),
         least=least,
         most=size_of(solution) if proven else 0,
-        steps=list_steps(path, solution),
+        steps=[],
         closed_by=list(dict.fromkeys(filter(None, _list_controls(path, plan)))),
         at=target.at if isinstance(target, Job) else target.group.at,
     )

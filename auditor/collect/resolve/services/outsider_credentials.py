@@ -67,7 +67,8 @@ class OutsiderCredentials:
     ) -> None:
         """Add the paths on which outsiders act as machine accounts, or publish with the credential of another job."""
         entries = list(self._list_entries(jobs, own))
-        holders = [*entries, *(entry for entry in self._with_keys if entry.repository.name != own.name)]
+        with_keys = self._with_keys if self._key_holders != [own.name] else ()  # the own entries are not listed twice
+        holders = [*entries, *(entry for entry in with_keys if entry.repository.name != own.name)]
         existing = [job for job in paths.jobs if job.source.writers.repository and job.name != UNREAD_FILES]
         existing = [job for job in existing if not job.input or job.input.actor == "person"]
         for name in dict.fromkeys(job.source.writers.repository for job in existing):
@@ -81,8 +82,12 @@ class OutsiderCredentials:
         paths.jobs += [path for entry in entries for item in published for path in _publish(entry, item)]
 
     @cached_property
+    def _key_holders(self) -> list[str]:
+        return self._machines.list_key_holders()
+
+    @cached_property
     def _with_keys(self) -> list[_Entry]:
-        return [entry for name in self._machines.list_key_holders() for entry in self._entries(name)]
+        return [entry for name in self._key_holders for entry in self._entries(name)]
 
     def _read_entries(self, name: str) -> list[_Entry]:
         jobs = dict(self._audit.select("job", f"{name}#"))
