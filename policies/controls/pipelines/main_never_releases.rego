@@ -159,7 +159,8 @@ failures contains {
 	some job in _jobs
 	job.possible_release
 	job.publishes == []
-	message := sprintf("%v. In `%v`, %v.", [_runs(job), job.name, job.possible_release.message])
+	runs := trim_suffix(_runs(job), ",")
+	message := sprintf("%v. In `%v`, %v.", [runs, job.name, job.possible_release.message])
 }
 
 # Undefined if the image is no release.  The tag of a reference in a secret can be `latest`.

@@ -172,6 +172,10 @@ test_the_message_names_the_earlier_workflow if {
 	doc := data.lib.github_sample_test.started_by([object.union(start, {"follows_push": true, "source": "CI"})])
 	job := doc.job["o/r#deploy.yml/deploy"]
 	contains(data.controls.pipelines.main_never_releases._runs(job), "after workflow `CI`") with input as doc
+	remark := {"message": "it may push an image", "at": job.at}
+	unread := {"gates": [], "touches": [], "publishes": [], "possible_release": remark}
+	some message in _said(object.union(doc, {"job": {"o/r#deploy.yml/deploy": unread}}))
+	contains(message, "which a push starts. In")
 }
 
 test_a_workflow_that_a_push_dispatches_is_a_subject if {
