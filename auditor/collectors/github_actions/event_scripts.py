@@ -99,9 +99,7 @@ class EventScripts(Struct):
             if self.has_several_events or any(step.id and step.run and "OUTPUT" in step.run.text for step in steps):
                 self.files.clear()
                 job = _Job(self, outputs, set() if node.id in summarized else None)
-                job.run_steps(
-                    steps if job.summary is not None else steps[: _count_writing_steps(steps, self.files)], lookup, 0
-                )
+                job.run_steps(steps if job.summary is not None else steps[: _count_writing_steps(steps)], lookup, 0)
                 summaries[node.id] = frozenset(job.summary or ())
         return outputs, summaries
 
@@ -204,17 +202,11 @@ class _Job(Struct):
                     self.scripts.undecided.append(lookup)
 
 
-def _count_writing_steps(steps: Sequence[Step], files: JobFiles) -> int:
-    """Return the number of steps up to the last one that can write an output, also within a composite action."""
-    return next((count for count in range(len(steps), 0, -1) if _may_write_output(steps[count - 1], files)), 0)
-
-
-def _may_write_output(step: Step, files: JobFiles) -> bool:
-    """Return whether a step is a script with an ID, or a local action that can contain such a script."""
-    if step.uses is None or not (folder := local_path(step.uses.text)):
-        return step.uses is None and bool(step.id)
-    action = None if step.id else files.find_action(folder)
-    return action is None or any(local_path(each.uses.text) if each.uses else each.id for each in action.steps)
+def _count_writing_steps(steps: Sequence[Step]) -> int:
+    """Return the number of steps up to the last one that can write an output. Each local action counts, because the
+    earlier checkouts determine which file it is."""
+    writes = [bool(local_path(step.uses.text) if step.uses is not None else step.id) for step in steps]
+    return len(steps) - writes[::-1].index(True) if any(writes) else 0
 
 
 def _without(layer: Mapping[str, Text], names: Mapping[str, Options]) -> Mapping[str, Text]:

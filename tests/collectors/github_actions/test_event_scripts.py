@@ -151,3 +151,14 @@ UNDECIDED, ALWAYS = {"push": {"prod"}, "pull_request": {None}}, {"": {"prod"}}
 )
 def test_the_output_of_an_unread_program_may_exclude_pull_requests(targets, script, expected):
     assert targets({"ship": job(script)}, {"push": ON["push"], "pull_request": None}) == expected
+
+
+def test_a_checkout_replaces_the_action_in_its_folder(targets, tmp_path):
+    select = 'if [ "$GITHUB_EVENT_NAME" = push ]; then ns=stage; else ns=prod; fi\necho "ns=$ns" >> $GITHUB_OUTPUT'
+    deploy = [{"if": f"steps.s.outputs.ns == '{name}'", "run": f"{HELM} {name}"} for name in ("stage", "prod")]
+    for folder, steps in {"deploy": [{"id": "s", "run": select}, *deploy], "app/deploy": [{"run": "true"}]}.items():
+        action = {"runs": {"using": "composite", "steps": [{**step, "shell": "bash"} for step in steps]}}
+        (tmp_path / folder).mkdir(parents=True)
+        (tmp_path / folder / "action.yml").write_text(json.dumps(action))
+    steps = [{"uses": "actions/checkout@v4", "with": {"path": "app"}}, {"uses": "./app/deploy"}]
+    assert targets({"a": {"steps": steps}}) == BY_EVENT
