@@ -1,8 +1,8 @@
 """Link the rules of built-in controls into one module, which the embedded engine loads and evaluates faster.
 
 For each reference such as `data.lib.jobs.production[id]`, regorus compares the path with the package of every module.
-In one module, the same rule has a plain name. Linking only renames rules, omits unused ones, and replaces two type
-checks with comparisons. docs/contributing/engine.md describes the tests that prove that the results stay the same.
+In one module, the same rule has a plain name. Linking only renames rules and omits unused ones, so the same
+interpreter evaluates the same expressions. docs/contributing/engine.md describes the tests that prove it.
 """
 
 from __future__ import annotations
@@ -24,8 +24,6 @@ ANSWERS = f"data.{PACKAGE}.answers"
 """The rule of a linked module that has the same value as `queries.control_query`."""
 KEPT_MODULES = 64
 
-_TYPE_RANGES = {"is_array": ("[]", "set()"), "is_string": ('""', "[]")}
-"""The first value of a type and of the next type, in the order in which regorus compares values."""
 _OUTPUTS = ("subjects", "failures")
 _IMPORT = "import future.keywords.not"  # only for OPA; in regorus, an import slows down every call
 _STRING = r'"[^"\\\n]*(?:\\.[^"\\\n]*)*"|`[^`]*`'
@@ -33,8 +31,6 @@ _PACKAGE = compile_lazily(r"(?:\s|#.*\n)*package[ \t]+([\w.]+)[ \t]*\r?\n", re.A
 _STATEMENT = compile_lazily(rf"(?:[^\"`#\n]+|{_STRING}|#.*|\n(?![A-Za-z_])|\n(?=else\b))+")
 _HEAD = compile_lazily(r"(?:default\s+)?([A-Za-z_]\w*)", re.ASCII)
 _TOKEN = compile_lazily(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
-_CONDITION_START = r"(?:(?<=\t)|(?<=[;|] )|(?<= if )|(?<=not ))"
-_TYPE_CHECK = compile_lazily(rf"{_STRING}|{_CONDITION_START}(is_\w+)\(([\w.]+)\)(?=[\n;}}\]])", re.ASCII)
 
 Rule = tuple[str, str]
 """Package and name."""
@@ -150,7 +146,7 @@ class Linker:
             elif token[:5] in {"data", "data."} and not f"{token}.".startswith("data.parameters."):
                 rule, replacements[token] = self._resolved(token)
                 used.append(rule)
-        return _TYPE_CHECK.sub(_compare_with_range, "".join(map(replacements.get, parts, parts))), used
+        return "".join(map(replacements.get, parts, parts)), used
 
     def _resolve(self, reference: str) -> tuple[Rule, str]:
         """Return the rule in a reference that starts with `data`, and the same reference in linked modules."""
@@ -160,14 +156,6 @@ class Linker:
             if package in self._sources and path[end] in self._statements(package):
                 return (package, path[end]), ".".join([self.name(package, path[end]), *path[end + 1 :]])
         raise NotLinkable
-
-
-def _compare_with_range(check: re.Match[str]) -> str:
-    """Return a faster expression with the same value as a condition such as `is_array(job.secrets)`."""
-    if check[1] not in _TYPE_RANGES:
-        return check[0]
-    first, end = _TYPE_RANGES[check[1]]
-    return f"{check[2]} < {end} == ({check[2]} >= {first})"  # no value makes both sides false
 
 
 def _is_function(text: str) -> bool:

@@ -64,24 +64,11 @@ def shape(node, rename):
         return [shape(start, rename), *fields]
     if "line" in node:  # a position
         return None
-    kept = {key: shape(value, rename) for key, value in node.items() if key not in {"eidx", "sidx", "qidx"}}
-    return restore_type_check(kept)
-
-
-def restore_type_check(node):
-    """Return the call of `is_array` or `is_string` that a node replaces, or the same node."""
-    match node.get("BoolExpr"):
-        case {
-            "op": "Eq",
-            "lhs": {"BoolExpr": {"op": "Lt", "lhs": value, "rhs": end}},
-            "rhs": {"BoolExpr": {"op": "Ge", "lhs": same}},
-        } if value == same:
-            return {"Call": {"span": None, "fcn": ["is_array" if "Set" in end else "is_string"], "params": [value]}}
-    return node
+    return {key: shape(value, rename) for key, value in node.items() if key not in {"eidx", "sidx", "qidx"}}
 
 
 @pytest.mark.slow
-def test_linking_changes_only_names_and_type_checks_in_the_syntax_tree():
+def test_linking_changes_only_the_names_in_the_syntax_tree():
     """The parser of the engine finds the same definitions of each rule, with the same references."""
     library = auditing.library()
     linker = Linker(library.modules, library.ours)
@@ -238,25 +225,6 @@ failures contains [name, text, f(1), f(2), {"name": 3}.name, [5, 6][data.lib.a.l
     assert linked == original
     engine = engine_with({"linked.rego": Linker(modules, modules).link(["t.names"])})
     assert outcome(engine, ANSWERS, "{}")["t.names"]["failures"] == original["t.names"].failures != []
-
-
-@pytest.mark.parametrize("check", ["is_array", "is_string"])
-def test_type_checks_give_the_same_answers_for_each_type(check):
-    values = ["null", "false", "true", "-1", "1.5", '""', '"ä"', "[]", "[{}]", "set()", "{[]}", "{}", '{"": []}']
-    facts = ", ".join(["{}", *(f'{{"value": {value}}}' for value in values)])
-    rules = f"""facts := [{facts}]
-
-failures contains [`\t{check}(fact);`, number] if {{
-	some number, fact in facts
-	{check}(fact.value)
-}}
-
-failures contains [number | some number, fact in facts; not {check}(fact.value)] if true"""
-    modules = {"types.rego": control("types", rules)}
-    module = Linker(modules, modules).link(["t.types"])
-    original = outcome(engine_with(modules), control_query(["t.types"]), "{}")
-    assert outcome(engine_with({"linked.rego": module}), ANSWERS, "{}") == original
-    assert (module.count(check), len(original["t.types"]["failures"])) == (1, 3)
 
 
 @pytest.mark.parametrize(
