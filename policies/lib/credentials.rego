@@ -13,6 +13,7 @@ image_keys(id) := keys if {
 	keys := [key |
 		some key in of(input.job[id])
 		[key.indirect, key.used_by] == ["image", id]
+		is_array(input.job[id].publishes)
 		some image in input.job[id].publishes
 		image.credential == key.name
 	]

@@ -27,3 +27,9 @@ test_a_setting_counts_only_if_it_is_declared if {
 	data.lib.credentials.is_production({"name": "PROD_KEY"}) with input as guessed
 	data.lib.credentials.is_production(secret) with input as {"scope": {"production": {"secrets": ["PROD_*"]}}}
 }
+
+test_unread_publications_have_no_image_keys if {
+	key := {"name": "KEY", "indirect": "image", "used_by": "a"}
+	doc := {"job": {"a": {"production_credentials": [key], "publishes": null}}}
+	not data.lib.credentials.image_keys("a") with input as doc
+}

@@ -131,6 +131,7 @@ deploys_images(touch) if {
 
 # The deployments of a job.  The key `deploy` of gocdnext is none if a command deploys outside of Kubernetes.
 deployments(job) := [touch |
+	is_array(job.touches)
 	some touch in job.touches
 	touch.verb == "deploy"
 	not _is_replaced(touch, job)

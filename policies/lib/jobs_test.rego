@@ -50,3 +50,5 @@ test_an_unread_job_can_have_gates_and_charts if {
 	data.lib.jobs.possibly_gated == {"o/r#p/j"} with input as doc
 	data.controls.rollouts.deploy_uses_rollout.subjects == {"o/r#p/j"} with input as doc
 }
+
+test_unread_changes_are_no_deployments if data.lib.jobs.deployments({"touches": null}) == []

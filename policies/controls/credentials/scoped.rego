@@ -531,6 +531,7 @@ _tests_undeployed_code(held) if held.job_id in _before_production
 
 _tests_undeployed_code(held) if {
 	held.job.pipeline in _reaching_production
+	is_array(held.job.checks)
 	some check in held.job.checks
 	check.of == "build"
 }

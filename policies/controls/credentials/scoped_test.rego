@@ -402,3 +402,10 @@ test_a_build_for_another_environment_does_not_need_the_key if {
 	held := {"job": build, "job_id": "o/r#qa/build", "credential": {"name": "KEY", "authenticates": true}}
 	data.controls.credentials.scoped._does_not_need(held) with input as doc
 }
+
+test_unread_checks_do_not_show_tests_of_a_build if {
+	doc := data.lib.sample_test.sound
+	held := {"job_id": "o/r#prod/zork", "job": {"pipeline": "o/r#prod", "checks": null}}
+	held.job.pipeline in data.controls.credentials.scoped._reaching_production with input as doc
+	not data.controls.credentials.scoped._tests_undeployed_code(held) with input as doc
+}
