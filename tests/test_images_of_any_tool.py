@@ -248,3 +248,53 @@ def test_a_variable_file_replaces_the_default_image(tmp_path, default, value, ex
     module = service("var.image") + f'variable "image" {{\n  default = "{default}"\n}}\n'
     write_files(tmp_path, {"main.tf": module, "prod.tfvars": f'image = "{value}"\n'})
     assert deploy(tmp_path, step("terraform apply -var-file=prod.tfvars", KEY)) == expected
+
+
+PROGRAM = """runtime: yaml
+config:
+  release: {type: string}
+resources:
+  app:
+    type: kubernetes:apps/v1:Deployment
+    containers:
+      - image: %s
+"""
+BUILT, COMMIT = "${{ needs.build.outputs.digest }}", "${{ github.sha }}"
+
+
+@pytest.mark.parametrize("line_end", ["\r", "\r\n"])
+def test_line_ends_do_not_hide_the_image_of_pulumi(tmp_path, line_end):
+    write_files(tmp_path, {"Pulumi.yaml": ("# shop\n" + PROGRAM % f"{ECR}:latest").replace("\n", line_end)})
+    assert deploy(tmp_path, step("pulumi up", KEY)) == "fail"
+
+
+@pytest.mark.parametrize("is_action", [True, False])
+@pytest.mark.parametrize(
+    ("image", "value", "expected"),
+    [
+        (ECR + ":${release}", COMMIT, "fail"),
+        (ECR + "@${release}", BUILT, "pass"),
+        ("${release}", f"{ECR}@{BUILT}", "pass"),
+        ("${release}", f"{ECR}:{COMMIT}", "fail"),
+        (ECR + "@${other}", BUILT, "unknown"),
+        (ECR + "@${release}\nvariables:\n  release: a", BUILT, "unknown"),
+        (ECR + "@${release}\n      - image: ${other}", BUILT, "unknown"),
+        (ECR + "@${release}\n      - image:\n          fn::join: [a, b]", BUILT, "unknown"),
+    ],
+)
+def test_the_configuration_that_pulumi_receives_determines_its_image(tmp_path, image, value, expected, is_action):
+    write_files(tmp_path, {"Pulumi.yaml": PROGRAM % image})
+    pushing = {"uses": "docker/build-push-action@v6", "id": "push", "with": {"push": True, "tags": f"{ECR}:{COMMIT}"}}
+    action = {"uses": "pulumi/actions@v6", "with": {"command": "up", "config-map": f"{{release: {{value: {value}}}}}"}}
+    update = action if is_action else step(f'pulumi up -c "release={value}"', KEY)
+    build = job(pushing, outputs={"digest": "${{ steps.push.outputs.digest }}"})
+    write(tmp_path, {"build": build, "deploy": job(update, environment="production", needs="build")})
+    assert results(tmp_path, DIGEST) == {"deploy": expected}
+
+
+@pytest.mark.parametrize("edit", ["sed -i 's/@.*/:latest/' Pulumi.yaml", "cat other.yaml > Pulumi.yaml"])
+def test_a_program_of_pulumi_that_the_job_edits_does_not_pass(tmp_path, edit):
+    write_files(tmp_path, {"Pulumi.yaml": PROGRAM % (ECR + "@${release}")})
+    pushing = {"uses": "docker/build-push-action@v6", "id": "push", "with": {"push": True, "tags": f"{ECR}:{COMMIT}"}}
+    update = step('pulumi up -c "release=${{ steps.push.outputs.digest }}"', KEY)
+    assert deploy(tmp_path, pushing, step(edit), update) in {"fail", "unknown"}

@@ -238,6 +238,8 @@ class Services(Struct, frozen=True):
 
     images: list[tuple[str, str]]
     """The key and the value of each image."""
+    traces: dict[str, Trace] = {}
+    """Image -> its origin, if the values that the command receives determine it."""
     waits: Literal["", "deployment", "unknown"] = ""
     has_digest: bool = False
     """Whether the code refers to a digest or looks one up."""

@@ -49,6 +49,10 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
                 settings = _select_own_images(services, names, owner, scope)
                 is_pinned = has_digest or services.has_digest
                 images = [_describe(*each, touch, job, pushed, has_digest=is_pinned) for each in settings]
+                images = [
+                    replace(image, trace=services.traces.get(value, image.trace))
+                    for image, (_, value) in zip(images, settings, strict=True)
+                ]
                 job.touches[index] = _with_services(touch, images, services)
             elif images := list(_list_received_images(touch, job, has_push=bool(names), has_digest=has_digest))[:1]:
                 is_change = touch.verb == "change"
@@ -72,10 +76,17 @@ def _select_own_images(services: Services, pushed: set[str], owner: str, scope: 
     """Return the first-party images. Without one, return those that are a variable, unless it can pass on another image
     of the code."""
     settings = [(key, value) for key, value in services.images if not names_other_environment(split(value)[1])]
-    own = [(key, value) for key, value in settings if _is_own(value, pushed, owner, scope)]
+    own = [
+        (key, value) for key, value in settings if _is_own(value, pushed, owner, scope) or _is_given(value, services)
+    ]
     computed = [(key, value) for key, value in settings if _VARIABLE.search(split(value)[0].rpartition("/")[2])]
     is_open = services.needs_image and (len(computed) == len(settings) or bool(pushed))
     return own or [each for each in computed if is_open and not split(each[1])[1].lstrip("v")[:1].isdigit()]
+
+
+def _is_given(reference: str, services: Services) -> bool:
+    """Return whether the command receives the name of an image in a variable."""
+    return reference in services.traces and "$" in split(reference)[0].rpartition("/")[2]
 
 
 def _is_own(reference: str, pushed: set[str], owner: str, scope: Scope) -> bool:

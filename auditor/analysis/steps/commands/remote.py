@@ -157,9 +157,10 @@ def terraform(command: Command, context: JobContext) -> None:
     if command.name == "pulumi" and {"up", "update"} & set(words[:1]):
         from auditor.analysis.steps.pulumi_images import note_program_images
 
-        given = options.parse(command.words[1:], frozenset({"-C", "--cwd", "--target", "-t"}))
+        given = options.parse(command.words[1:], frozenset({"-C", "--cwd", "--config", "-c", "--target", "-t"}))
         program = locate_file(given.last("-C", "--cwd") or ".", context) or "."
-        note_program_images(program, given.all("--target", "-t"), command.at, context)
+        config = dict(each.partition("=")[::2] for each in given.all("--config", "-c"))
+        note_program_images(program, given.all("--target", "-t"), config, command.at, context)
     deploys = bool(images) and verb == "change"
     folder = f"{folder.removesuffix('.')}*" if command.name == "terragrunt" else folder
     if verb:

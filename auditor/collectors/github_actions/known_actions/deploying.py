@@ -316,9 +316,10 @@ def run_pulumi(step: ActionStep) -> None:
     if verb or "$" in step.value("command"):
         record_change(step, "pulumi", verb=verb or "change", environment=step.value("stack-name").rpartition("/")[2])
     if step.value("command") in {"up", "update"}:
-        from auditor.analysis.steps.pulumi_images import note_program_images
+        from auditor.analysis.steps.pulumi_images import note_program_images, parse_config_map
 
-        note_program_images(step.value("work-dir") or ".", step.items("target"), step.at, step.context)
+        config = parse_config_map(step.value("config-map"))
+        note_program_images(step.value("work-dir") or ".", step.items("target"), config, step.at, step.context)
 
 
 ACTIONS = {
