@@ -231,3 +231,33 @@ def test_a_secret_is_passed_without_an_argument(command, options, tmp_path):
     control, files = "credentials.not_on_argv", service(steps=[{"run": command.format("${{ secrets.API_TOKEN }}")}])
     example = finding(audit(tmp_path, files), control).example.replace("FILL_IN_OPTIONS", options)
     assert statuses(audit(tmp_path, service(steps=[yaml.safe_load(example)])), control) == {"pass"}
+
+
+@pytest.mark.parametrize(
+    ("registry", "destination", "image"),
+    [
+        ("\n  username: a\n\n  server: r.example.com # ours", "", "r.example.com/pay"),
+        (" {server: r.example.com, username: a}", "", "r.example.com/pay"),
+        ("\n  server: r.example.com", "registry:\n  server: eu.example.com\n", "eu.example.com/pay"),
+        ("\n  server: <%= ENV['REGISTRY'] %>", "", "FILL_IN_IMAGE"),
+        ("\n  username: a\nother:\n  server: r.example.com", "", "pay"),
+    ],
+)
+def test_the_image_of_kamal_includes_its_registry(tmp_path, registry, destination, image):
+    files = organization.workflow([{"run": "kamal deploy -d production"}], environment="production")
+    files["pay/config/deploy.yml"] = f"image: pay\nregistry:{registry}\n"
+    files["pay/config/deploy.production.yml"] = destination
+    assert f'sign --yes "{image}@' in finding(audit(tmp_path, files), "signatures.release_signs_digest").example
+
+
+def test_the_fix_for_a_mutable_tag_reads_the_digest_of_a_unique_tag(tmp_path):
+    control, latest = "digests.deploy_by_digest", "ghcr.io/my-org/pay:latest"
+    build = f"docker build -t {latest} .\ndocker push {latest}\n"
+    command = "kubectl set image deployment/pay -n prod pay="
+    files = organization.workflow([{"run": build}, {"run": command + latest}], environment="production")
+    advice = finding(audit(tmp_path, files), control)
+    assert "also push the tag `${{ github.sha }}`" in advice.fix
+    steps, reference = advice.example.split("# in the deployment:\n")
+    push = {"run": f"{build}docker tag {latest} {IMAGE}\ndocker push {IMAGE}"}
+    files[DEPLOY]["jobs"]["deploy"]["steps"] = [push, *yaml.safe_load(steps)["steps"], {"run": command + reference}]
+    assert statuses(audit(tmp_path, files), control) == {"pass"}

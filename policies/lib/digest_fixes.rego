@@ -39,6 +39,11 @@ is_implied(touch, setting) if {
 
 _pulled := "Turn off automatic deployments at the platform, and add a step that deploys the pushed digest."
 
+_configured := concat(" ", [
+	" Pass it as a configuration value, with `config-map` or `--config`.",
+	"In the program, use this value as the whole `image`.",
+])
+
 _keep := "Keep your own expressions for the repository and the tag."
 
 _next := "Then run the audit again to get the next fix, which deploys this digest."
@@ -93,6 +98,8 @@ _instead(touch, setting) := " Remove the option for the tag." if {
 	touch.tool == "helm"
 } else := " Pass it to the Compose file in a variable, with one variable for each image." if {
 	setting.in_compose_file == true
+} else := _configured if {
+	touch.tool == "pulumi"
 } else := " The command sets no image yet: put it in the manifest or task definition that you deploy." if {
 	setting.key == ""
 } else := " Pass it to the deployment, and use it there in place of the tag." if {

@@ -60,6 +60,7 @@ test_a_deployment_uses_the_step_that_builds_its_image if {
 	advice := _digest({"tool": "kubectl"}, {"step": "docker"}, _setting)
 	advice.example == "ghcr.io/my-org/my-app@${{ steps.docker.outputs.digest }}"
 	contains(_digest({"tool": "kubectl"}, {"step": ""}, _setting).fix, "Add `id: push`")
+	contains(_digest({"tool": "pulumi"}, {}, _setting).fix, "Pass it as a configuration value")
 	startswith(_digest({"tool": "kamal"}, {}, _setting).fix, "Kamal deploys tags, so make them immutable")
 }
 
@@ -257,4 +258,13 @@ test_a_host_is_no_name_for_an_environment if {
 	advice := data.lib.github_actions.approval_gate("o/r#a.yml/go", job) with input as doc
 	endswith(advice.example, "environment: production")
 	contains(advice.fix, "sets `scope.production.environments`, add `production`.")
+}
+
+test_steps_never_inspect_a_mutable_tag if {
+	latest := {"image": data.lib.sample_test.image, "tag": "latest", "tag_kind": "moving"}
+	advice := _sign({"tags": ["latest"]}, {"publishes": [latest]})
+	contains(advice.fix, "so also push the tag `${{ github.sha }}`")
+	contains(advice.example, `my-app:${{ github.sha }}"`)
+	version := object.union(latest, {"tag": "1.2.3", "tag_kind": "release"})
+	contains(_sign({"tags": ["latest"]}, {"publishes": [latest, version]}).example, `my-app:1.2.3"`)
 }

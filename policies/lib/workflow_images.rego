@@ -22,7 +22,7 @@ digest_of(job, build) := {"value": _output(build.step), "first": "", "steps": ""
 	build.step == ""
 	id := concat("", ["push", _suffix(job, build)])
 	first := sprintf(" Add `id: %v` to the step that pushes the image.", [id])
-} else := {"value": _output(id), "first": "", "steps": steps} if {
+} else := {"value": _output(id), "first": _unique_tag(job, build), "steps": steps} if {
 	id := concat("", ["pushed", _suffix(job, build)])
 	steps := sprintf(
 		`
@@ -30,7 +30,7 @@ digest_of(job, build) := {"value": _output(build.step), "first": "", "steps": ""
         run: |
           digest=$(docker buildx imagetools inspect "%v" --format '{{json .Manifest}}' | jq -er .digest)
           echo "digest=$digest" >> "$GITHUB_OUTPUT"`,
-		[id, _tagged(build)],
+		[id, _tagged(job, build)],
 	)
 }
 
@@ -53,12 +53,35 @@ name(build) := build.image if {
 } else := "FILL_IN_IMAGE"
 
 # A tag with the commit is preferred, because another run can move other tags.
-_tagged(build) := sprintf("%v:%v", [build.image, tags[0]]) if {
+_tagged(job, build) := concat(":", [name(build), "${{ github.sha }}"]) if {
+	_unique_tag(job, build) != ""
+} else := sprintf("%v:%v", [build.image, tags[0]]) if {
 	_is_portable(build.image)
-	portable := [tag | some tag in build.tags; _is_portable(tag)]
+	portable := [tag | some tag in _fixed_tags(job, build); _is_portable(tag)]
 	tags := array.concat([tag | some tag in portable; contains(lower(tag), "sha")], portable)
 	count(tags) > 0
 } else := concat(":", [name(build), "FILL_IN_TAG"])
+
+_unique_tag(job, build) := sentence if {
+	_fixed_tags(job, build) == []
+	sentence := sprintf(" Another run can move the tag `%v`, so also push the tag `${{ github.sha }}`.", [
+		_published(job, build, true)[0],
+	])
+} else := ""
+
+_fixed_tags(job, build) := array.concat(
+	[tag | some tag in build.tags; not tag in _published(job, build, true)],
+	_published(job, build, false),
+)
+
+# The mutable tags, or the other tags, under which the job pushes the image.
+_published(job, build, is_mutable) := [publish.tag |
+	is_array(job.publishes)
+	some publish in job.publishes
+	publish.image == build.image
+	publish.tag != ""
+	is_mutable == (publish.tag_kind == "moving")
+]
 
 _is_portable(text) if {
 	known := regex.replace(text, `\$\{\{ (github|vars|inputs|matrix|needs|secrets|steps)\.[^{}]*\}\}`, "x")
@@ -94,11 +117,16 @@ steps(job, image, purpose) := {"fix": fix, "example": ""} if {
 }
 
 # Steps after `kamal deploy` would run when the image is already in production.
-_before_deployment(job) := " Put the steps between `kamal build push` and `kamal deploy --skip-push`." if {
+_before_deployment(job) := _between if {
 	is_array(job.touches)
 	some touch in job.touches
 	touch.tool == "kamal"
 } else := ""
+
+_between := concat(" ", [
+	" Put the steps between `kamal build push` and `kamal deploy --skip-push`.",
+	"Keep options such as `-d` in both commands.",
+])
 
 _in_caller(job) := " The calling job needs the same permissions." if {
 	contains(split(job.name, " (")[0], "/")
