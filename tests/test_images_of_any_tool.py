@@ -298,3 +298,13 @@ def test_a_program_of_pulumi_that_the_job_edits_does_not_pass(tmp_path, edit):
     pushing = {"uses": "docker/build-push-action@v6", "id": "push", "with": {"push": True, "tags": f"{ECR}:{COMMIT}"}}
     update = step('pulumi up -c "release=${{ steps.push.outputs.digest }}"', KEY)
     assert deploy(tmp_path, pushing, step(edit), update) in {"fail", "unknown"}
+
+
+@pytest.mark.parametrize(("value", "expected"), [(COMMIT, "fail"), (f"1@{BUILT}", "unknown")])
+def test_a_digest_output_that_the_job_does_not_read_cannot_reach_pulumi(tmp_path, value, expected):
+    write_files(tmp_path, {"index.ts": FARGATE % f"`{ECR}:${{process.env.RELEASE}}`"})
+    pushing = {"uses": "docker/build-push-action@v6", "id": "push", "with": {"push": True, "tags": f"{ECR}:{COMMIT}"}}
+    build = job(pushing, outputs={"digest": "${{ steps.push.outputs.digest }}"})
+    update = step("pulumi up", env={"RELEASE": value})
+    write(tmp_path, {"build": build, "deploy": job(update, environment="production", needs="build")})
+    assert results(tmp_path, DIGEST) == {"deploy": expected}

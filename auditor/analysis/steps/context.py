@@ -341,6 +341,8 @@ class Actions(Struct):
     """The images in the last task definition of Amazon ECS that the job registered."""
     follows_push: bool = False
     """Whether the job changes something, and it or a job that it depends on pushes an image."""
+    may_read_values: bool = True
+    """Whether the definition of the job refers to a digest, or to values or files of other jobs."""
     may_have_digest: bool = False
     """Whether the definition, files or outputs of the job can contain the digest of an image."""
     tag_lists: dict[str, str] = {}

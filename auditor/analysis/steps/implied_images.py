@@ -38,6 +38,7 @@ _REGISTRY_INPUT = compile_lazily(r"ecr|passw|push|registry|role|token")
 _PUSH_SWITCH = compile_lazily(r"(?i)(?:publish|push)(?:[-_]?images?(?:_and_stages)?)?")
 _BUILD_INPUT = compile_lazily(r"(?:build|push)(?:[-_]images?)?|create[-_]tag")
 _SCANNER_INPUT = compile_lazily(r"(?:(?:enable|run)[-_])?(?:anchore|grype|scan|snyk|trivy)(?![a-z])")
+_OTHER_JOBS = compile_lazily(r"(?i)\b(?:env|inputs|needs|vars)[.\[]|github\.event\b|outputs|artifact|download|restore")
 _GITHUB_CLIENT = compile_lazily(r"\bgh (?:api|release|secret|variable|workflow) ")
 _LITERAL_IMAGE = compile_lazily(r"[\w.-]+/[\w./-]+:[\w.-]+")
 _OWN_MODULE = compile_lazily(r"""(?:from |require\()["']?\.|require_relative""")
@@ -272,6 +273,8 @@ def _may_start_image(touch: Touch, clues: Clues, *, has_only_mutable_tags: bool)
 
 def note_digests(actions: Actions, outputs: Collection[Trace], texts: Iterable[str]) -> None:
     """Note whether a job refers to a digest, or can export one from an unread program. `texts`: its definition."""
+    texts = list(texts)
+    actions.may_read_values = names_digest(texts) or any(map(_OTHER_JOBS.search, texts))
     if actions.may_have_digest:
         return
     written = filter(None, (*actions.files.values(), *actions.edited_texts.values()))

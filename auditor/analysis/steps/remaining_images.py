@@ -48,7 +48,10 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
             if touch.verb == "change" and (services := job.services.get(touch.at)):
                 settings = _select_own_images(services, names, owner, scope)
                 is_pinned = has_digest or services.has_digest
-                images = [_describe(*each, touch, job, pushed, has_digest=is_pinned) for each in settings]
+                reachable = pushed
+                if touch.tool == "pulumi" and job.follows_push and _is_without_digest(job):
+                    is_pinned, reachable = services.has_digest, replace(pushed, has_digest=False)
+                images = [_describe(*each, touch, job, reachable, has_digest=is_pinned) for each in settings]
                 images = [
                     replace(image, trace=services.traces.get(value, image.trace))
                     for image, (_, value) in zip(images, settings, strict=True)
@@ -60,6 +63,11 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
                 job.touches[index] = replace(deployment, images=images)
             if job.touches[index].verb != touch.verb:
                 mark_later_probes(touch.at, job)
+
+
+def _is_without_digest(job: Actions) -> bool:
+    """Return whether a job neither obtains a digest itself nor reads one that another job exports."""
+    return not (job.may_read_values or run_has_digest(job, ()) or may_look_up_digest(job))
 
 
 def _with_services(touch: Touch, images: list[ImageSetting], services: Services) -> Touch:
