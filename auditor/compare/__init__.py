@@ -24,7 +24,14 @@ from auditor.compare.fewer_people import find_fewer_people
 from auditor.compare.paths import find_opened_to_outsiders, find_service_changes, without_unproven_fixes
 from auditor.compare.removed_dangers import RemovedDangers
 from auditor.compare.removed_results import ExplainSource, RemovedResults
-from auditor.compare.still_unknown import REASON, UNEVALUATED, is_unevaluated, may_have_changed
+from auditor.compare.still_unknown import (
+    LOST_ENVIRONMENT,
+    REASON,
+    UNEVALUATED,
+    is_unevaluated,
+    loses_environment,
+    may_have_changed,
+)
 from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comparison, Difference, Side
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Aspect, Key, Status, worst_status
 from auditor.model.pipeline_ids import rename_in_message
@@ -195,7 +202,8 @@ def exit_code(differences: Iterable[Difference], report: Report) -> int:
 
     Only enforced controls with at least the severity `fail_on` count. Unknown results do not count if `allow_unknown`
     accepts them, or if they only need a source that is not configured. A finding that an unread approval gate
-    turns into an unknown result does count, because the line `environment` alone would otherwise remove it.
+    turns into an unknown result does count, because the line `environment` alone would otherwise remove it. So does
+    the removal of such a line.
     """
     unverified = {result.key for result in report.results if lacks_gate_settings(result, report.gaps)}
     unconfigured = {result.key for result in report.results if needs_unconfigured_source(result, report.gaps)}
@@ -207,7 +215,11 @@ def exit_code(differences: Iterable[Difference], report: Report) -> int:
         and report.controls[difference.control].enforced
         and SEVERITIES.index(report.controls[difference.control].severity) >= lowest_severity
         and not (difference.after == "unknown" and matches_any(difference.control, report.allow_unknown))
-        and (difference.key not in unconfigured or (difference.before == "fail" and difference.key in unverified))
+        and (
+            difference.key not in unconfigured
+            or (difference.before == "fail" and difference.key in unverified)
+            or difference.why == LOST_ENVIRONMENT
+        )
     }
     return 1 if changes & FAILING else 3 if changes & REGRESSIONS else 0
 
@@ -355,6 +367,8 @@ def _compare_results(
         change = "worse"
     if is_exposed and was and now and was.status == now.status == "fail":
         change = "worse"
+    if change is None and loses_environment(was, now, sides.new, sides.changes):
+        change, reason = "newly unknown", LOST_ENVIRONMENT
     if change is None and may_have_changed(now, sides.new, sides.changes):
         change, reason = "newly unknown", REASON
     if change is None and is_unevaluated(now, sides.new, sides.unevaluated):

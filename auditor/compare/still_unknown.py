@@ -1,16 +1,18 @@
-"""Find unknown results that the change may affect: the evidence of the live systems is too old to decide, or a changed
-file cannot be evaluated."""
+"""Find unknown results that the change may affect: the evidence of the live systems is too old to decide, a changed
+file cannot be evaluated, or a job loses an environment whose settings were not read."""
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 
 from auditor.compare.facts import Changes
+from auditor.model.facts.pipelines import Job
 from auditor.model.report import Report, Result
 from auditor.policy.selection import matches_any
 
 REASON = "its evidence changed, and the evidence of the live systems is missing"
 UNEVALUATED = "its files changed, but cannot be evaluated"
+LOST_ENVIRONMENT = "the job no longer uses an environment that may require an approval"
 
 
 def is_unevaluated(result: Result | None, report: Report, gaps: Collection[int]) -> bool:
@@ -32,3 +34,28 @@ def may_have_changed(result: Result | None, report: Report, changes: Changes | N
         return False
     reasons = {report.gaps[reason.gap].reason for reason in result.reasons if reason.gap is not None}
     return report.world.unread in reasons and bool(changes.relevant_changes(report.controls[result.control], result))
+
+
+def loses_environment(was: Result | None, now: Result | None, report: Report, changes: Changes | None) -> bool:
+    """Return whether the approval of a job is unknown, and the change removes or replaces the environment of this job."""
+    if now is None or changes is None or now.status != "unknown" or matches_any(now.control, report.allow_unknown):
+        return False
+    if not any(reason.gap is not None and report.gaps[reason.gap].kind == "job.gates" for reason in now.reasons):
+        return False
+    old, new = changes.old.job, changes.new.job
+    before, after = old.get((was or now).subject), new.get(now.subject)
+    if before is None or after is None:
+        return False
+    if own := _list_environments([before]):
+        return own != _list_environments([after])
+    return not _list_awaited(before, old) <= _list_awaited(after, new)
+
+
+def _list_awaited(job: Job, jobs: Mapping[str, Job]) -> set[str]:
+    """Return the environments of a job and of the jobs that it waits for."""
+    return _list_environments([job, *(jobs[name] for name in job.after if name in jobs)])
+
+
+def _list_environments(jobs: Collection[Job]) -> set[str]:
+    """Return the environments of jobs in lowercase, with "" for a name that the files do not show."""
+    return {job.environment.lower() for job in jobs if job.environment or job.unknown_environment}
