@@ -96,6 +96,14 @@ def test_the_printed_fixes_lead_to_two_people_and_no_critical_finding(tmp_path):
     assert [r.control for r in critical if r.status in {"fail", "unknown", "error"}] == []
 
 
+def test_a_job_that_lacks_the_trusted_environment_gets_it_back(tmp_path):
+    rejected = finding(audit(tmp_path, service() | trust("environment:production")), "credentials.trust_condition")
+    assert rejected.fix.startswith("Set `environment: production` in job `deploy.yml/deploy`")
+    answers = github(teams=TEAMS, environments={"production": environment(["sre"], self_review=False)})
+    report = audit(tmp_path, service(environment="production") | trust("environment:production"), answers)
+    assert statuses(report, "credentials.trust_condition") == {"pass"}
+
+
 @pytest.mark.parametrize("build", [ACTION | {"id": "docker"}, SCRIPT], ids=["action", "script"])
 def test_steps_for_signatures_and_attestations_use_the_digest_of_the_build(build, tmp_path):
     files = service(build)

@@ -54,6 +54,7 @@
 #     - federation_trust.pull_requests
 #     - federation_trust.unprotected
 #     - federation_trust.exposures
+#   looks_up: [job.environment]
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.1, CC6.3]
@@ -199,9 +200,32 @@ failures contains {
 	message := sprintf("Job `%v` logs in with the role of `%v`, which accepts none of its tokens.", [
 		data.lib.pipelines.name(user.job), trust.resource,
 	])
-	fix := sprintf("Accept the subject of the job in the trust policy of `%v`. %v", [
-		trust.resource, _needed(trust),
-	])
+	fix := _admit(trust, user.job)
+}
+
+# To trust the branch instead would remove the approval gate of the environment.
+_admit(trust, id) := concat(" ", [
+	sprintf("Set `environment: %v` in job `%v`,", [name, data.lib.pipelines.name(id)]),
+	"because the role trusts this environment. Do not trust the branch instead: jobs could then use the role",
+	"without the approval of the environment.",
+]) if {
+	input.job[id].environment == ""
+	names := _trusted_environments(trust, id)
+	production := {each | some each in names; contains(lower(each), "prod")}
+	name := array.concat(sort(production), sort(names))[0]
+} else := sprintf("Accept the subject of the job in the trust policy of `%v`. %v", [
+	trust.resource, _needed(trust),
+])
+
+_trusted_environments(trust, id) := {replace(name, "%3A", ":") |
+	some conditions in trust.accepts
+	some condition in conditions
+	condition.claim == "sub"
+	not condition.negated
+	some pattern in condition.patterns
+	[repository, name] := split(pattern, ":environment:")
+	repository == concat("", ["repo:", split(id, "#")[0]])
+	regex.match(`^[^*?$]+$`, name)
 }
 
 _needed(trust) := sprintf("Its production jobs need %v.", [data.lib.words.code(trust.job_subjects)]) if {

@@ -284,6 +284,19 @@ test_fail_role_rejects_its_production_job if {
 	endswith(exact, "Its production jobs need `repo:o/r:environment:prod`.")
 }
 
+test_fail_a_rejected_job_needs_the_trusted_environment if {
+	id := "o/r#deploy.yml/deploy"
+	subjects := ["repo:o/r:environment:dev", "repo:o/r:environment:production", "repo:o/s:environment:prod"]
+	trust := _trusting({
+		"product": "GitHub Actions", "resource": "role", "rejected": [_user(id, true)],
+		"accepts": [[{"claim": "sub", "patterns": subjects}]],
+	})
+	doc := object.union(trust, {"job": {id: {"environment": ""}}})
+	found := data.controls.credentials.trust_condition.failures with input as doc
+	some failure in found
+	startswith(failure.fix, "Set `environment: production` in job `deploy.yml/deploy`")
+}
+
 test_fail_the_fix_lists_the_subjects_of_production_jobs if {
 	fields := {
 		"job_subjects": ["repo:o/r:environment:prod", "repo:o/s:environment:prod"],
