@@ -283,6 +283,8 @@ class Actions(Struct):
     current: dict[str, str] = {}
     """The namespace, cluster, credential and folder that later commands use by default."""
 
+    identity_tools: set[str] = set()
+    """Tools that are logged in to their own service with an OIDC token. This login gives no access to other tools."""
     local_images: dict[str, str] = {}
     """Image on this machine -> its source image, or `(built)` if the job built it."""
     pushed_references: list[str] = []

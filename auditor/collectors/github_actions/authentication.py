@@ -448,6 +448,12 @@ def find_authentication(
     if runner.has_identity and (_has_role(actions, changes) or all(_requests_token(touch) for touch in changes)):
         doubt = _find_other_key(actions, changes)
         return (None, (doubt, _WITHOUT_KEY)) if doubt else ("identity", ("", ""))
+    if runner.has_identity and all(touch.tool in actions.identity_tools for touch in changes):
+        names = (item.name for touch in changes for item in touch.access or () if secret_names.names_key(item.name))
+        doubt = _find_other_key(actions, changes)
+        if not doubt and (name := next(names, "")):
+            doubt = f"The job logs in with an OIDC token, but it is unknown whether it also logs in with `{name}`."
+        return (None, (doubt, _WITHOUT_KEY)) if doubt else ("identity", ("", ""))
     if possible := [item.name for touch in changes for item in touch.access or () if item.name in runner.possible_keys]:
         reason = f"It is unknown whether the called workflow logs in with an OIDC role or with `{possible[0]}`."
         return None, (reason, "Add the repository of the called workflow to the audit.")

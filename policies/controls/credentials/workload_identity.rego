@@ -102,6 +102,15 @@ subjects contains id if {
 	touch.verb != "observe"
 }
 
+# The OIDC login at Pulumi Cloud names no role.
+subjects contains id if {
+	some id, job in data.lib.jobs.production
+	job.authentication == "identity"
+	some touch in job.touches
+	touch.tool == "pulumi"
+	touch.verb != "observe"
+}
+
 subjects contains id if some id, _ in _image_keys
 
 failures contains {"subject": id, "message": message, "at": key.at, "fix": fix} if {

@@ -81,6 +81,14 @@ test_unknown_login_of_terraform if {
 	"o/r#prod/deploy-prod" in data.controls.credentials.workload_identity.subjects with input as doc
 }
 
+test_pulumi_with_an_identity_is_evaluated if {
+	deploy := data.lib.sample_test.sound.job["o/r#prod/deploy-prod"].touches[0]
+	touch := object.union(deploy, {"tool": "pulumi", "verb": "change"})
+	job := {"authentication": "identity", "touches": [touch]}
+	doc := data.lib.sample_test.with_job("prod/deploy-prod", job)
+	"o/r#prod/deploy-prod" in data.controls.credentials.workload_identity.subjects with input as doc
+}
+
 test_a_call_gets_no_steps if {
 	key := {"name": "KEY", "platform": "aws"}
 	endswith(data.lib.stored_keys.advice("o/r#a/b", {"unknown_environment": true}, key).fix, "called workflow.")

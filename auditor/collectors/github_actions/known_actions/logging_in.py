@@ -101,6 +101,13 @@ def log_in_to_digital_ocean(step: ActionStep) -> None:
         run_program("doctl {args}")(step)
 
 
+def log_in_to_pulumi(step: ActionStep) -> None:
+    """Record the exchange of the OIDC token for a token of Pulumi Cloud, unless Pulumi has already made a change."""
+    actions = step.context.actions
+    if not any(touch.tool == "pulumi" and touch.verb != "observe" for touch in actions.touches):
+        actions.identity_tools.add("pulumi")
+
+
 def select_gke_cluster(step: ActionStep) -> None:
     """Record the cluster for later commands. Its name can be a path: `projects/P/locations/L/clusters/NAME`."""
     _record_login(step, "cluster", "credentials")
@@ -140,6 +147,7 @@ ACTIONS = {
     "google-github-actions/setup-gcloud": set_up_gcloud,
     "azure/login": log_in_to_azure,
     "digitalocean/action-doctl": log_in_to_digital_ocean,
+    "pulumi/auth-actions": log_in_to_pulumi,
     "google-github-actions/get-gke-credentials": select_gke_cluster,
     "azure/aks-set-context": select_aks_cluster,
     "azure/k8s-set-context": select_cluster,
