@@ -136,6 +136,10 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """Location of the rule that requires reviews. Without such a rule, the location of the branch."""
 
 
+UNNAMED_GATE = "an environment"
+"""Name of a gate whose environment is unknown."""
+
+
 class Gate(Struct, frozen=True, kw_only=True, cache_hash=True):
     """An approval gate before a job."""
 

@@ -7,7 +7,16 @@ from string import ascii_uppercase
 
 from auditor.analysis.people.accounts import ANYBODY, Accounts, Actor, unnamed
 from auditor.analysis.people.counter import Solution
-from auditor.analysis.people.permissions import OUTSIDER, Branch, DirectAccess, Group, Job, JobInput, Machine
+from auditor.analysis.people.permissions import (
+    OUTSIDER,
+    UNNAMED_GATE,
+    Branch,
+    DirectAccess,
+    Group,
+    Job,
+    JobInput,
+    Machine,
+)
 from auditor.analysis.people.plans import EDIT, MERGE, OWNER, REVIEW, START
 from auditor.analysis.people.reviews import eligible_owners
 from auditor.analysis.people.routes import Change, Path
@@ -184,7 +193,10 @@ class _Steps:
             return self.step("start", self.actors[START], f"start{{s}} {name}{receives}", job.at, starters)
         if self.path.type == "job":
             return PathStep(type="start", text=f"{name} starts {job.trigger}{receives}.", at=job.at)
-        removed = [quote(gate.name) for gate in job.gates if not gate.kept_by_server]
+        names = [gate.name for gate in job.gates if not gate.kept_by_server]
+        removed = [quote(name) for name in names if name != UNNAMED_GATE]
+        if UNNAMED_GATE in names:
+            removed.append("the approvals of earlier jobs")
         without = f", without {join_words(removed)}" if removed else ""
         return PathStep(type="start", text=f"The edited job {name} starts on the push{without}{receives}.", at=job.at)
 

@@ -7,7 +7,7 @@ from functools import lru_cache
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Branch, Gate, Group, Unread
+from auditor.analysis.people.permissions import UNNAMED_GATE, Branch, Gate, Group, Unread
 from auditor.analysis.production.names import names_other_environment
 from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.hosting import ENVIRONMENTS
@@ -80,7 +80,7 @@ class Handovers:
     def _list_environment_gates(self, identity: str, job: pipelines.Job, target: Repository) -> list[Gate]:
         if job.gates is None:
             unread = self._audit.gaps_around(identity, "job.gates")
-            return [target.environments.unread_gate("an environment", unread, job.at, kept_by_server=True)]
+            return [target.environments.unread_gate(UNNAMED_GATE, unread, job.at, kept_by_server=True)]
         names = [name for gate in job.gates if (name := gate.partition(ENVIRONMENTS)[2])]
         return [gate for name in names for gate in target.environments.find(name).gates]
 

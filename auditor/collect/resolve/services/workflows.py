@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Branch, Fix, Gate, Job, Unread
+from auditor.analysis.people.permissions import UNNAMED_GATE, Branch, Fix, Gate, Job, Unread
 from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.environments import Protection
@@ -108,7 +108,7 @@ def _list_needed_gates(item: SelectedJob, repository: Repository) -> list[Gate]:
     if job.gates is None:
         unread = repository.audit.gaps_around(item.identity, "job.gates")
         is_possible = job.after or job.unknown_environment
-        gate = repository.environments.unread_gate("an environment", unread, job.at, kept_by_server=False)
+        gate = repository.environments.unread_gate(UNNAMED_GATE, unread, job.at, kept_by_server=False)
         return [replace(gate, kept_by_server=job.unknown_environment)] if is_possible else []
     names = [name for gate in job.gates if (name := gate.partition(ENVIRONMENTS)[2])]
     return [

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import OUTSIDER, Branch, Gate, Group
+from auditor.analysis.people.permissions import OUTSIDER, UNNAMED_GATE, Branch, Gate, Group
 from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs.writes import Use, Write, name_of
@@ -122,7 +122,7 @@ def list_gates(job: pipelines.Job, repository: Repository) -> tuple[Gate, ...] |
         unread = repository.branches.unhosted or doubt(
             reason, "Write the name of its environment into the file.", job.at
         )
-        gates.append(environments.unread_gate("an environment", unread, job.at, kept_by_server=True))
+        gates.append(environments.unread_gate(UNNAMED_GATE, unread, job.at, kept_by_server=True))
     return tuple(gates)
 
 
