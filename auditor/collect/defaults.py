@@ -69,12 +69,13 @@ def assume_hosted(root: Path, answers: ResponseStore) -> Configuration:
 
 def with_detected_sources(configuration: Configuration) -> tuple[Configuration, list[Assumed]]:
     """Return a configuration and its assumptions. If `auditor.yaml` lacks the key `sources`, the files in its folder
-    are the sources."""
+    are the sources. If it also declares no scope, the default values of the scope are assumptions."""
     if not configuration.omits_sources:
         return configuration, []
     discovered = DiscoveryResult(configuration.root)
     detected = config.from_sources(configuration.root, sources(discovered), configuration.scope)
-    return replace(configuration, sources=detected.sources), notes(discovered)
+    defaults = [] if configuration.scope.places else _scope_assumptions(configuration.scope)
+    return replace(configuration, sources=detected.sources), [*defaults, *notes(discovered)]
 
 
 def omits_servers(configuration: Configuration, answers: ResponseStore) -> bool:

@@ -227,6 +227,17 @@ def test_doctor_reports_engines_and_sources(auditor, project):
     assert "sources repository" in got.out
 
 
+@pytest.mark.parametrize(
+    ("text", "is_assumed"), [("waivers: []", True), ("scope: {production: {secrets: [A]}}", False)]
+)
+def test_configuration_without_sources_and_scope_lists_the_default_scope(auditor, tmp_path, text, is_assumed):
+    (tmp_path / "auditor.yaml").write_text(text)
+    path = tmp_path / ".github/workflows/deploy.yml"
+    path.parent.mkdir(parents=True)
+    path.write_text("on: push\njobs: {a: {runs-on: ubuntu-24.04, steps: [{run: kubectl apply -f a -n prod}]}}\n")
+    assert ("Assumed: 3 settings" in auditor("audit", "--offline").out) == is_assumed
+
+
 def test_configuration_without_sources(auditor, tmp_path):
     """Nothing is read, so `audit` and `doctor` name the reason and the next step."""
     (tmp_path / "auditor.yaml").write_text("scope: {production: {namespaces: [shop]}}\n")
