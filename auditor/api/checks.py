@@ -92,8 +92,8 @@ def _compare(
                 progress("Reading the files before and after the change")
                 return checking.check(commits, change, folder.relative_to(top), Path(workspace).resolve(), evaluator)
         except Unreadable as error:
-            message = f"{os.path.relpath(top)}: cannot read the Git history: {error.reason}"
-            raise UsageError(message, error.hint) from None
+            place = "" if (path := os.path.relpath(top)) == "." else f" in `{path}`"
+            raise UsageError(f"Cannot read the Git history{place}: {error.reason}", error.hint) from None
         finally:
             progress("Removing temporary files")
 

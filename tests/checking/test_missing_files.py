@@ -90,7 +90,7 @@ def test_files_that_could_change_the_comparison_are_required(clone, capfd, befor
     clone(before, change)
     code, output = check(capfd, *ARGUMENTS)
     assert code == 2
-    assert f"this partial clone lacks `{name}`" in output.err
+    assert f"auditor: Cannot read the Git history: this partial clone lacks `{name}`" in output.err
     run_hint(output.err)
     assert check(capfd, *ARGUMENTS)[0] != 2
 
