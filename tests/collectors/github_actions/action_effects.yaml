@@ -444,7 +444,7 @@ rows:
     effects: &site-deployed {touches: [{verb: deploy, environment: production, credential: SHOP_KEY}]}
   - {uses: pulumi/actions@v6, with: {command: up, stack-name: my-org/prod}, effects: {touches: [{verb: change, environment: prod}]}}
   - {uses: pulumi/actions@v6, effects: {}}
-  - {uses: pulumi/auth-actions@v1, with: {organization: my-org}, effects: {}}
+  - {uses: pulumi/auth-actions@v1, with: {organization: my-org}, effects: {logins: [pulumi identity]}}
   - {uses: helmfile/helmfile-action@v2, with: {helmfile-args: apply -e production}, effects: {touches: [{verb: deploy, environment: production, images: [unknown], waits: unknown}]}}
   - {uses: dawidd6/action-ansible-playbook@v2, with: {playbook: site.yml, check_mode: true}, effects: {touches: [{verb: observe}]}}
   - {uses: serverless/github-action@v3, with: {args: deploy --stage prod}, effects: {touches: [{verb: deploy, namespace: null, waits: deployment}]}}

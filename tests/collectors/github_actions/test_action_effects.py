@@ -87,6 +87,7 @@ def collect_effects(collect_jobs, tmp_path, monkeypatch):
             earlier = len(step.context.actions.logins)
             record(step)
             logins[:] = [f"{login.target} {login.method}" for login in step.context.actions.logins[earlier:]]
+            logins.extend(f"{tool} identity" for tool in sorted(step.context.actions.identity_tools))
 
         monkeypatch.setitem(_ACTIONS, action_name(row), record_with_logins)
         job = msgspec.to_builtins(collect_jobs(workflow(row))[-1])
