@@ -95,18 +95,19 @@ def read_module(folder: str, workspace: Workspace) -> Module:
     """Return the files of the module in a folder, or else of its subfolders, and those of the local modules."""
     try:
         only_module = _find_only_module(workspace) if "$" in folder else ""
-        return _read_folders(only_module or folder, workspace)
+        return _read_folders(only_module or folder, workspace, is_exact=not only_module)
     except Unreadable:
         return Module([], is_complete=False)
 
 
-def _read_folders(root: str, workspace: Workspace) -> Module:
+def _read_folders(root: str, workspace: Workspace, *, is_exact: bool) -> Module:
+    """Read a module. Without `is_exact`, the command can also apply a subfolder of `root`."""
     texts: dict[str, str] = {}
     folders, is_complete, has_remote_modules = [root], True, False
     for folder in folders:  # the loop appends the called modules
         names = [name for name in workspace.files(folder) if _FILE.search(name) and not _EXAMPLE.search(name)]
         has_own_files = any(name.endswith(".tf") and "/" not in name for name in names)
-        if has_own_files:  # Terraform reads a subfolder only if a module calls it
+        if has_own_files and is_exact:  # Terraform reads a subfolder only if a module calls it
             names = [name for name in names if "/" not in name or not name.endswith(".tf")]
         for path in (path for name in names if (path := join_path(folder, name)) not in texts):
             if max(len(texts), len(folders)) >= MAX_FILES:
