@@ -20,7 +20,7 @@ OWN = "${azurerm_container_registry.main.login_server}/shop"
         (f"{OWN}:uat", "", None),
         ("${var.mirror}/redis:7", "", None),
         ("redis:${var.release}", "", None),
-        ("${var.image}", "", None),
+        ("${var.image}", "", "unknown"),
     ],
 )
 def test_a_module_deploys_the_image_of_its_repository(tmp_path, image, more, expected):
