@@ -80,7 +80,7 @@ _published(job, build, is_mutable) := [publish.tag |
 	some publish in job.publishes
 	publish.image == build.image
 	publish.tag != ""
-	is_mutable == (publish.tag_kind == "moving")
+	is_mutable == publish.tag_kind == "moving"
 ]
 
 _is_portable(text) if {
