@@ -80,7 +80,8 @@ _published(job, build, is_mutable) := [publish.tag |
 	some publish in job.publishes
 	publish.image == build.image
 	publish.tag != ""
-	is_mutable == publish.tag_kind == "moving"
+	is_moving := publish.tag_kind == "moving"
+	is_moving == is_mutable
 ]
 
 _is_portable(text) if {
