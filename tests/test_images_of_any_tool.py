@@ -308,3 +308,10 @@ def test_a_digest_output_that_the_job_does_not_read_cannot_reach_pulumi(tmp_path
     update = step("pulumi up", env={"RELEASE": value})
     write(tmp_path, {"build": build, "deploy": job(update, environment="production", needs="build")})
     assert results(tmp_path, DIGEST) == {"deploy": expected}
+
+
+def test_an_unreadable_pulumi_program_can_deploy_an_image(tmp_path):
+    (tmp_path / "Pulumi.yaml").write_text("name: shop\nruntime: python\n")
+    (tmp_path / "__main__.py").write_bytes(b"# caf\xe9\x00\xff\nservice = aws.ecs.Service('shop', image=image)\n")
+
+    assert deploy(tmp_path, step("pulumi up --yes", KEY)) == "unknown"

@@ -53,7 +53,10 @@ def note_program_images(
     try:
         names = list(filter(_FILE.fullmatch, context.workspace.files(folder)))[:MAX_MODULE_FILES]
         texts = {name: context.workspace.text(full_path(folder, name), {}) or "" for name in names}
-    except Unreadable:
+    except Unreadable:  # the program may deploy an image, by tag or by digest
+        context.actions.services[at] = Services(
+            images=[("image", _COMPUTED)], waits="unknown", has_digest=True, needs_image=True
+        )
         return
     texts = {name: "\n".join(yaml.split_lines(text)) for name, text in texts.items()}
     stacks = [name for name in names if name.endswith("ml") and name != "Pulumi.yaml"]

@@ -28,7 +28,7 @@ _WAITING_SERVICE = compile_lazily(
     r'|^[ \t]*source[ \t]*=[ \t]*"(?:terraform-aws-modules/lambda/aws|GoogleCloudPlatform/cloud-run/google)["/]'
 )
 _SKIPS_WAITING = compile_lazily(r"(?m)^[ \t]*wait(?:_for_rollout)?[ \t]*=(?![ \t]*true)[ \t]*(\w*)")
-_BLOCK = compile_lazily(r"(?m)^(?=(?:data|locals|module|output|resource|variable)\b)")
+BLOCK_START = compile_lazily(r"(?m)^(?=(?:data|locals|module|output|resource|variable)\b)")
 _REMOTE_SOURCE = compile_lazily(r'(?m)^[ \t]*source[ \t]*=[ \t]*"(?!\.)(?:app\.terraform\.io)?([^"\n]{0,300})')
 _SERVICE_NAME = compile_lazily(r"\b(?:app|application|ecs|fargate|service)(?![a-z]|-account|_(?!app|fargate|service))")
 _IMAGE_INPUT = compile_lazily(r"(?m)^[ \t]*(?:container_|docker_)?image(?:_tag|_uri)?[ \t]*=")
@@ -67,7 +67,7 @@ class Module(NamedTuple):
         services = len(_ECS_SERVICE.findall(text))
         if services > len(_STEADY_STATE.findall(text)):
             return ""
-        blocks = _BLOCK.split(text)
+        blocks = BLOCK_START.split(text)
         waiting = [block for block in blocks if _WAITING_SERVICE.search(block)]
         switches = [_SKIPS_WAITING.findall(block) for block in waiting]
         if waiting and not services and all("false" in values for values in switches):

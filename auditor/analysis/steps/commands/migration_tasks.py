@@ -11,6 +11,7 @@ from auditor.analysis.steps.commands.migration_names import mentions_migration
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import Options
+from auditor.analysis.steps.terraform_modules import BLOCK_START
 from auditor.analysis.steps.workspace import Workspace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -20,7 +21,6 @@ from auditor.readers.text.yaml import Node, TextError, parse
 _MAX_FILES = 400
 _DEFINITION_FILE = compile_lazily(r"(?i)\.tf$|(?:migrat|task)[^/]*\.(?:json|ya?ml)$")
 _CONTAINERS = frozenset({"ContainerDefinitions", "containerDefinitions"})
-_BLOCK = compile_lazily(r"(?m)^(?=(?:data|locals|module|output|resource|variable)\b)")
 _TASK_RESOURCE = compile_lazily(
     r'resource +"(?:aws_ecs_task_definition|azurerm_container_app_job|google_cloud_run_v2_job)" +"([\w-]+)"'
 )
@@ -82,7 +82,9 @@ def _list_commands(workspace: Workspace) -> Iterator[str]:
             continue
         if path.endswith(".tf"):
             tasks = (
-                each for each in _BLOCK.split(text) if (head := _TASK_RESOURCE.match(each)) and _is_migration(head[1])
+                each
+                for each in BLOCK_START.split(text)
+                if (head := _TASK_RESOURCE.match(each)) and _is_migration(head[1])
             )
             yield from map(_read_resource, tasks)
         elif any(key in text for key in _CONTAINERS):

@@ -255,7 +255,7 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
 
 
 def _read_kamal_settings(command: Command, context: JobContext) -> str:
-    """Return the configuration of Kamal, "" if it is unreadable. That of the destination comes first, as it overrides."""
+    """Return the configuration of Kamal, "" if it is unreadable. The file of the destination comes first."""
     arguments = options.parse(command.words[1:], _OPTIONS | {"-c", "-d", "--destination"})
     names = [arguments.last("-c", "--config-file") or "config/deploy.yml"]
     if destination := arguments.last("-d", "--destination"):
