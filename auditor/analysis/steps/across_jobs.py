@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
+from operator import attrgetter
 
 import msgspec
 
@@ -33,7 +34,8 @@ def add_smoke_tests(actions: Actions, earlier_jobs: Collection[Actions], scope: 
     """Record requests and tests after a deployment as smoke tests."""
     if not actions.probes:
         return
-    earlier_deployments = [touch for earlier in earlier_jobs for touch in earlier.touches if touch.verb == "deploy"]
+    changes = filter(None, map(attrgetter("touches"), earlier_jobs))
+    earlier_deployments = [touch for touches in changes for touch in touches if touch.verb == "deploy"]
     deployed = [*earlier_deployments, *(touch for touch in actions.touches if touch.verb == "deploy")]
     smoke_tests = [
         check_target(probe, deployed, scope, tunnelled=actions.has_tunnel)

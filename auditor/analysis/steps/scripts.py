@@ -5,6 +5,8 @@ from __future__ import annotations
 import itertools
 import re
 from collections.abc import Callable, Mapping, Sequence
+from itertools import chain
+from operator import attrgetter
 
 import msgspec
 
@@ -101,7 +103,7 @@ def describe_repository(workspace: Workspace, find_own_path: Callable[[str], str
 def _interpret_commands(state: State, context: JobContext) -> None:
     """Record the effects of all commands."""
     actions, added = context.actions, dict[Command, Mapping[str, Sequence[int]]]()
-    earlier = (touch for job in (actions, *context.earlier_jobs.values()) for touch in job.touches)
+    earlier = chain(actions.touches, *filter(None, map(attrgetter("touches"), context.earlier_jobs.values())))
     has_deployed = any(
         each.verb == "deploy" and (not context.environment or each.environment in {"", context.environment})
         for each in earlier

@@ -214,10 +214,11 @@ def _count_test_pairs(pipeline: Pipeline, jobs: list[AnalyzedJob]) -> int:
         deployments[job.node.id] = len({touch.at for touch in touches if touch.verb == "deploy"})
         tests[job.node.id] = len({touch.at for touch in waits} | {probe.at for probe in job.actions.probes})
         migrations[job.node.id] = len({touch.at for touch in touches if touch.verb == "migrate"})
+    deploying = set(+deployments)
     return deployments.total() * migrations.total() + sum(
         count * deployments[other]
         for name, count in (+tests).items()
-        for other in (name, *pipeline.graph.preceding_jobs(name))
+        for other in (name, *deploying & pipeline.graph.preceding_jobs(name))
     )
 
 

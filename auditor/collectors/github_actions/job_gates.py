@@ -5,7 +5,6 @@ from __future__ import annotations
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.steps.job_fields import job_gap
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
-from auditor.collectors.github_actions.pipelines import Pipeline
 from auditor.collectors.github_actions.preview_environments import has_preview_environment
 from auditor.model.facts.actions import Touch
 from auditor.model.gap import Gap
@@ -15,16 +14,9 @@ def is_preview_job(job: AnalyzedJob) -> bool:
     return job.environment is None and has_preview_environment(job.lookup)
 
 
-def list_required_jobs(job: AnalyzedJob, preceding: list[AnalyzedJob], pipeline: Pipeline) -> list[AnalyzedJob]:
-    """Return the preceding jobs that can have an environment, and without which a job does not start."""
-    graph = pipeline.graph
-    optional = {other.id for other in graph.select_jobs(graph.can_be_skipped)}
-    return [
-        other
-        for other in preceding
-        if (other.environment != "" or other.node.problem) and not is_preview_job(other)
-        if other.node.id not in optional or graph.is_required(other.node.id, job.node.id)
-    ]
+def may_have_gate(job: AnalyzedJob) -> bool:
+    """Return whether a job can have an environment with reviewers."""
+    return (job.environment != "" or bool(job.node.problem)) and not is_preview_job(job)
 
 
 def find_gates(

@@ -12,6 +12,7 @@ from auditor.analysis.steps.inputs.sources import describe_code, describe_job_re
 from auditor.analysis.steps.traced_values import ValueOrigin
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.artifact_inputs import list_artifact_inputs
+from auditor.collectors.github_actions.earlier_jobs import EarlierJobs
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.images import referenced_code
 from auditor.collectors.github_actions.pipelines import Pipeline
@@ -30,15 +31,12 @@ _INPUTS = compile_lazily(r"(?i)(?<![\w.-])inputs(?:\.([\w-]+)|(?=\s*[\[)]))")
 
 
 def list_job_inputs(
-    job: AnalyzedJob, by_node: Mapping[str, list[AnalyzedJob]], pipeline: Pipeline, repository: Repository
+    job: AnalyzedJob, others: EarlierJobs, pipeline: Pipeline, repository: Repository
 ) -> Iterator[Input]:
-    """Yield the inputs of the steps, and those that do not depend on their order. `by_node`: the jobs of the pipeline."""
-    graph, node = pipeline.graph, job.node
-    earlier = [other for name in sorted(graph.preceding_jobs(node.id)) for other in by_node.get(name, ())]
-    verifying = [other for other in earlier if other.actions.fetched.verifications]
-    required = [other.actions for other in verifying if graph.is_required(other.node.id, node.id)]
-    contexts = {other.id: other.signs.context for other in (*earlier, job)}
-    run = Run(job.id, contexts, partial(_list_origins, [job, *reversed(earlier)]))
+    """Yield the inputs of the steps, and those that do not depend on their order."""
+    graph, node, by_node = pipeline.graph, job.node, others.by_node
+    required = others.list_required_verifications(job)
+    run = Run(job.id, {}, partial(_list_origins, job, others))
     verified = [item.subject for actions in (*required, job.actions) for item in actions.fetched.verifications]
     yield from _refine(job.actions.inputs, run, verified)
     yield from _list_code_inputs(node, job.reader.images)
@@ -51,16 +49,17 @@ def list_job_inputs(
     fetched.containers += [(image.reference, image.at) for image in images]
     if not (job.actions.touches or fetched.containers or fetched.artifacts):
         return
+    run = replace(run, contexts={other.id: other.signs.context for other in (*others.list_preceding(job), job)})
     yield from list_image_inputs(run, required, repository.scope)
     yield from list_artifact_inputs(job, run, by_node, graph, repository.analyzed)
 
 
-def _list_origins(jobs: list[AnalyzedJob], text: str) -> Iterator[ValueOrigin]:
+def _list_origins(owner: AnalyzedJob, others: EarlierJobs, text: str) -> Iterator[ValueOrigin]:
     """Yield the origins of a text in which inputs and outputs are filled in, so that it can be one of a caller or of an
-    earlier job. `jobs`: the job, followed by the earlier ones."""
+    earlier job."""
     if "GITHUB_EVENT_PATH" in text and (field := _EVENT_FIELD.search(text)):
         text += f"${{{{ github.event{field[1]} }}}}"
-    for job in jobs[: None if "steps." in text else 1]:
+    for job in (owner, *reversed(others.list_preceding(owner) if "steps." in text else [])):
         node = job.node
         while node.caller is not None and "inputs." in text:
             node = node.caller

@@ -33,12 +33,13 @@ from auditor.collectors.github_actions.authentication import (
 from auditor.collectors.github_actions.caches import writes_cache
 from auditor.collectors.github_actions.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.cancellation import mark_cancelled_waiting
+from auditor.collectors.github_actions.earlier_jobs import EarlierJobs
 from auditor.collectors.github_actions.event_origins import list_source_branches
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.guards import Guards, Visit, list_closed_events, list_visits
 from auditor.collectors.github_actions.images import list_job_images
 from auditor.collectors.github_actions.job_files import JobFiles
-from auditor.collectors.github_actions.job_gates import find_gates, is_preview_job, list_required_jobs
+from auditor.collectors.github_actions.job_gates import find_gates, is_preview_job
 from auditor.collectors.github_actions.job_inputs import list_job_inputs
 from auditor.collectors.github_actions.job_outputs import (
     Variant,
@@ -98,6 +99,7 @@ _RESTORES = compile_lazily(
 def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> list[AnalyzedJob]:
     """Return the jobs of a pipeline with their effects. A job with several environments counts as several jobs."""
     done: dict[str, Actions] = {}  # by job ID
+    entries: dict[str, tuple[str, Actions]] = {}  # the items of `done`, by the name of the node
     jobs: list[AnalyzedJob] = []
     nodes, traced = pipeline.graph.nodes, dict[str, Any]()
     keys = {name: f"{identity}/{name}" for name in nodes}
@@ -108,15 +110,12 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
         if node.is_call and not node.problem:
             keep_call_outputs(lookup, nodes)
             done[keys[name]] = call_outputs(node, nodes, identity, done, repository.workspace)
+            entries[name] = keys[name], done[keys[name]]
             continue
         groups = divide_by_environment(lookup)
         if node.job.environment is None and not find_job_declaration(keys[name], repository.scope):
             groups = divide_by_stage(groups[0].lookups)
-        earlier = {
-            keys[other]: done[keys[other]]
-            for other in sorted(pipeline.graph.preceding_jobs(name))
-            if keys[other] in done
-        }
+        earlier = dict(filter(None, map(entries.get, sorted(pipeline.graph.preceding_jobs(name)))))
         earlier |= upstream_artifacts(pipeline.events, repository.finished)
         for legs in groups:
             job = _analyze(legs, lookup, pipeline, identity, repository, earlier, visits)
@@ -126,6 +125,7 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
             jobs.append(job)
         variants = [(job.actions, job.variants) for job in jobs[-len(groups) :]]
         done[keys[name]] = combine_variants(node, keys[name], variants)
+        entries[name] = keys[name], done[keys[name]]
     path = next((node.workflow.path for node in nodes.values() if node.caller is None), "")
     repository.analyzed.setdefault(path, []).extend(jobs)
     if any(event.cause != "pull_request" for event in pipeline.events):
@@ -262,22 +262,16 @@ def job_facts(
     for job in jobs:
         _convert_rollback_job(job, pipeline)
     across_jobs.mark_released([job.actions for job in jobs], causes, scope)
-    by_node: dict[str, list[AnalyzedJob]] = {}
-    for job in jobs:
-        by_node.setdefault(job.node.id, []).append(job)
-    preceding = {
-        name: [other for earlier in graph.stopping_jobs(name) for other in by_node.get(earlier, [])] for name in by_node
-    }
-    for job in jobs:
-        earlier = [other.actions for other in preceding[job.node.id]]
+    others = EarlierJobs(jobs, graph)
+    with_earlier = [(job, others.list_stopping_actions(job)) for job in jobs]
+    for job, earlier in with_earlier:
         note_unread_pushes(job.actions, earlier)
         add_pushed_images(job.actions, earlier)
     upstream = [workflow.path.rpartition("/")[2] for event in pipeline.events for workflow in event.earlier]
     add_repository_images([job.actions for job in jobs], pushed, identity.partition("#")[2], upstream)
     add_remaining_images([job.actions for job in jobs], pushed, identity.partition("/")[0], scope)
     across_jobs.mark_package_deployments([job.actions for job in jobs], scope)
-    for job in jobs:
-        earlier = [other.actions for other in preceding[job.node.id]]
+    for job, earlier in with_earlier:
         mark_cancelled_waiting(job.actions, job.lookup)
         mark_third_party(job.actions, earlier, identity.partition("/")[0], scope)
         across_jobs.note_pulled_branch(job.actions)
@@ -291,8 +285,7 @@ def job_facts(
     for job in jobs:
         job.has_undecided_start = job.node.id in undecided
         publication = _classify_publication(job, pipeline, has_production=has_production)
-        earlier_jobs = preceding[job.node.id]
-        yield from _build_job(job, earlier_jobs, by_node, pipeline, identity, repository, publication)
+        yield from _build_job(job, others, pipeline, identity, repository, publication)
     yield from call_facts(graph, identity)
 
 
@@ -347,18 +340,17 @@ def _find_handled_tests(jobs: list[AnalyzedJob], handlers: list[AnalyzedJob], pi
 
 def _build_job(
     job: AnalyzedJob,
-    preceding: list[AnalyzedJob],
-    by_node: Mapping[str, list[AnalyzedJob]],
+    others: EarlierJobs,
     pipeline: Pipeline,
     identity: str,
     repository: Repository,
     publication: Publication,
 ) -> Iterator[tuple[str, Fact] | Gap]:
-    node, actions, at = job.node, job.actions, job.node.job.at
+    node, actions, at, by_node = job.node, job.actions, job.node.job.at, others.by_node
     runner = describe_runner(job.lookup, has_identity=job.has_identity)
     _add_credentials(job, runner)
     if repository.scope is not UNDECLARED:  # the scope is not assumed from inputs
-        actions.inputs = list(list_job_inputs(job, by_node, pipeline, repository))
+        actions.inputs = list(list_job_inputs(job, others, pipeline, repository))
     releases = any(on_production(touch, repository.scope) for touch in actions.touches)
     releases |= any(upload.what != "layers" for upload in actions.uploads)
     actions.inputs = job.reader.outsiders.complete(actions.inputs, changes_production=releases)
@@ -381,7 +373,7 @@ def _build_job(
     can_avoid_gate = (  # free text can be the name of an environment without reviewers
         authentication == "identity" and changes_production and is_free_text(Lookup(run=pipeline.graph.run, node=node))
     )
-    required = [other for other in list_required_jobs(job, preceding, pipeline) if len(by_node[other.node.id]) == 1]
+    required = others.list_required_gates(job)
     gates = find_gates(
         job, lists["touches"] or [], required, repository, has_own_gate=not (is_preview or can_avoid_gate)
     )
@@ -416,7 +408,7 @@ def _build_job(
             token_writes=list_token_writes(node),
             stage="",
             needs=[f"{identity}/{name}" for name in node.needs if name in by_node],
-            after=[other.id for other in preceding],
+            after=others.list_stopping_ids(job),
             ignored_failures=[
                 other.id
                 for name in (() if actions.unknown_effects else list_ignored_failures(node.id, pipeline.graph))

@@ -39,7 +39,7 @@ class JobGraph(Struct, eq=False):
     _runs: dict[str, Runs] = {}
     _selected: dict[Callable[[JobNode], bool], list[JobNode]] = {}
     _skippable: dict[str, bool] = {}
-    _stopping: dict[str, dict[str, JobNode]] = {}
+    _stopping: dict[str, frozenset[str]] = {}
     _running: list[tuple[RunContext, dict[str, JobNode]]] = []
 
     def __post_init__(self) -> None:
@@ -141,14 +141,16 @@ class JobGraph(Struct, eq=False):
             )
         return self._skippable[node.id]
 
-    def stopping_jobs(self, identity: str) -> Mapping[str, JobNode]:
-        """Return the earlier jobs whose failure prevents a job from starting, in the order of the workflow."""
+    def stopping_jobs(self, identity: str) -> frozenset[str]:
+        """Return the earlier jobs whose failure prevents a job from starting."""
         if identity not in self._stopping:
             ignored = self._simulate("failure")[identity]
             for node in self.select_jobs(self._continues_on_error):
                 ignored |= self._runs[node.id]
-            earlier = sorted(self.preceding_jobs(identity), key=self._runs.__getitem__)
-            self._stopping[identity] = {name: self.nodes[name] for name in earlier if not ignored & self._runs[name]}
+            earlier = self.preceding_jobs(identity)
+            if ignored & sum(map(self._runs.__getitem__, earlier)):
+                earlier = frozenset(name for name in earlier if not ignored & self._runs[name])
+            self._stopping[identity] = earlier
         return self._stopping[identity]
 
     def stops(self, earlier: str, later: str) -> bool:
@@ -159,6 +161,11 @@ class JobGraph(Struct, eq=False):
         """Return whether GitHub treats a failure of the job as a success, also in `needs`."""
         setting = node.job.continue_on_error
         return setting is not None and Lookup(run=self.run, node=node).value_of(setting).options == (True,)
+
+    def required_jobs(self, identity: str) -> frozenset[str]:
+        """Return the earlier jobs for which `is_required` holds."""
+        optional = (node.id for node in self.select_jobs(self.can_be_skipped))
+        return self.stopping_jobs(identity) - {name for name in optional if not self.is_required(name, identity)}
 
     def is_required(self, earlier: str, later: str) -> bool:
         """Return whether a job starts only if an earlier one succeeded: neither a failure nor a skipped job lets it start."""
