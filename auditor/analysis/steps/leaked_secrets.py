@@ -369,6 +369,7 @@ def _shorten(command: str, secret: str, exposure: str) -> str:
         return command
     words = re.findall(r"(?:\$\{\{[^{}]*\}\}|\S)+", command[:MAX_WORD])
     indexes = [index for index, word in enumerate(words) if secret in word] or [0]
+    indexes = [index for index in indexes if f"{secret}_" not in words[index]] or indexes  # `KEY`, not `KEY_ID`
     index = next((index for index in indexes if ("://" in words[index]) == (exposure == "url")), indexes[0])
     kept = sorted({0, 1, 2, index - 1, index} & set(range(len(words))))
     parts = [words[number] if number + 1 in {*kept, len(words)} else f"{words[number]} ..." for number in kept]

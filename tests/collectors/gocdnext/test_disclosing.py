@@ -57,3 +57,10 @@ def test_secrets_that_others_can_read(runs, script, where):
 def test_ways_that_hide_them(runs, script):
     """Standard input, files, the environment and shell builtins do not leak them."""
     assert disclosed(runs(script, more="secrets: [TOKEN]")) == []
+
+
+def test_long_command_shows_the_argument_of_the_secret_and_not_of_a_longer_name(runs):
+    filler = " ".join(f"-var option_{number}=value" for number in range(20))
+    job = runs(f"foo {filler} -var id=$TOKEN_ID {filler} -var key=$TOKEN", more="secrets: [TOKEN, TOKEN_ID]")
+    [command] = [each.command for each in job.disclosures if each.secret == "TOKEN"]
+    assert "key=" in command and "TOKEN_ID" not in command
