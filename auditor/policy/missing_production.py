@@ -258,6 +258,8 @@ def _stands(row: SubjectResult, control: Control, missing: MissingProduction) ->
         return row.status != "unknown"  # without a configured scope, every chart counts as production
     if missing.only_namespaces and not _reads([*control.subjects, *control.reads], _FOR_NAMESPACES):
         return True
+    if row.failures and all("repository.default_branch" in failure.absent for failure in row.failures):
+        return True  # the default branch lacks a pipeline, whatever production is
     return row.status == "unknown" or (row.status == "fail" and not all(failure.absent for failure in row.failures))
 
 

@@ -61,7 +61,7 @@ _has_production_sibling(image) if {
 	data.lib.stages.is_mentioned(lower(input.job[image.job].name))
 	some id, job in data.lib.pipelines.jobs(image.pipeline)
 	not data.lib.stages.is_mentioned(lower(job.name))
-	image.image in {other.image | some other in _pushed_by[id]}
+	image.image in {other.image | some other in pushed_by[id]}
 }
 
 _may_be_for_production(image) if {
@@ -108,7 +108,7 @@ pushed_before(id) := {image |
 	own := {input.job[one].at | some one in jobs; environment != ""; input.job[one].environment == environment}
 	some job in jobs
 	not _is_other_variant(input.job[job], environment, own)
-	some image in _pushed_by[job]
+	some image in pushed_by[job]
 }
 
 # The same job also runs in the environment of the deployment.  `own`: the locations of such jobs.
@@ -119,7 +119,8 @@ _is_other_variant(job, environment, own) if {
 
 _pushing contains image.job if some image in _pushed
 
-_pushed_by[image.job] contains image if some image in _pushed
+# Job -> the images that it pushes first.
+pushed_by[image.job] contains image if some image in _pushed
 
 _deployed contains image if {
 	some deployment in _deployments

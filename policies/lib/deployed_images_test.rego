@@ -291,3 +291,18 @@ test_a_task_runs_its_image_by_tag if {
 	count(_digest_messages({"tool": "aws", "verb": "change", "platform": "task"}, [])) == 1
 	count(_digest_messages({"tool": "aws", "verb": "change"}, [])) == 0
 }
+
+test_a_released_image_from_an_archive_is_listed_once if {
+	_released_names([]) == ["r/app"]
+	_released_names([{"verb": "change", "tool": "ssh", "production": "named"}]) == ["r/app"]
+}
+
+_released_names(touches) := [image.name | some image in images] if {
+	publish := {"by": "build", "image": "r/app", "tag_kind": "release", "at": data.lib.sample_test.at}
+	job := {"pipeline": "o/r#cd", "builds": [], "publishes": [publish], "after": [], "touches": touches}
+	doc := {
+		"scope": data.lib.sample_test.sound.scope,
+		"pipeline": {"o/r#cd": {"starts": []}}, "job": {"o/r#cd/push": job},
+	}
+	images := data.lib.releases.images with input as doc
+}

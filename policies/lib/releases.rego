@@ -215,6 +215,26 @@ images contains image if {
 	}
 }
 
+# Images that a job loads from an archive of an earlier job, and releases.
+images contains image if {
+	some publication in publications
+	origin(publication) != ""
+	some pushed in data.lib.deployed_images.pushed_by[publication.id]
+	not building[publication.id]
+	not _is_listed_as_deployed(publication.id)
+	image := {
+		"resource": resource_of(publication.id, publication.job), "pipeline": publication.pipeline,
+		"origin": "", "image": pushed.image, "name": pushed.image, "at": pushed.at,
+	}
+}
+
+_is_listed_as_deployed(id) if {
+	id in _deployed_jobs
+	not id in _promoting
+}
+
+_deployed_jobs contains image.job if some image in data.lib.deployed_images.images
+
 # Images that are built for production without being released.
 images contains image if {
 	some deployed in data.lib.deployed_images.images

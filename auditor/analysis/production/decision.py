@@ -149,7 +149,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     if is_complete:
         assumptions |= {item.what: item for item in map(_assume_apart, _find_service_jobs(jobs, changes, scope))}
         _complete_jobs(jobs, changes, scope)
-    return list(assumptions.values())
+    return [*assumptions.values(), *(job.assumption for job in jobs if job.assumption is not None)]
 
 
 def _assume_apart(job: JobSigns) -> Assumed:

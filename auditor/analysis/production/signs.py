@@ -24,7 +24,7 @@ from auditor.analysis.production.purposes import (
 )
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.model.configuration import Scope
-from auditor.model.evidence import declare_job
+from auditor.model.evidence import Assumed, declare_job
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
@@ -128,6 +128,8 @@ class JobSigns(Struct, kw_only=True):
     """Whether the job calls a workflow that was not read, and is declared or named as a change of production."""
     has_credentials: bool = True
     """False for a call that passes none. The called workflow can still have its own runner or environment."""
+    assumption: Assumed | None = None
+    """Set if an unread call is assumed to change nothing."""
     pushed_branch: str = ""
     """A branch that the job pushes, if the only question about the job is who deploys this branch."""
     doubted: list[At] = []

@@ -16,6 +16,7 @@ from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues, Services
 from auditor.analysis.steps.digest_access import list_words, may_look_up_digest, run_has_digest
 from auditor.analysis.steps.implied_images import applies_template, is_opaque
+from auditor.analysis.steps.origins import SOUND
 from auditor.analysis.steps.repository_images import PushedImages
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Touch, Trace
@@ -56,6 +57,10 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
                     replace(image, trace=services.traces.get(value, image.trace))
                     for image, (_, value) in zip(images, settings, strict=True)
                 ]
+                kinds = {trace.kind for trace in services.traces.values()} or {"unknown"}
+                if services.is_task and job.follows_push and not images and "unknown" in kinds:
+                    trace = Trace(kind="unknown", text="task definition")
+                    images = [ImageSetting(key="image", form="reference", trace=trace, at=touch.at)]
                 job.touches[index] = _with_services(touch, images, services)
             elif images := list(_list_received_images(touch, job, has_push=bool(names), has_digest=has_digest))[:1]:
                 is_change = touch.verb == "change"
@@ -93,8 +98,9 @@ def _select_own_images(services: Services, pushed: set[str], owner: str, scope: 
 
 
 def _is_given(reference: str, services: Services) -> bool:
-    """Return whether the command receives the name of an image in a variable."""
-    return reference in services.traces and "$" in split(reference)[0].rpartition("/")[2]
+    """Return whether the command receives the name of an image in a variable, or the digest of a build."""
+    trace = services.traces.get(reference)
+    return trace is not None and (trace.kind in SOUND or "$" in split(reference)[0].rpartition("/")[2])
 
 
 def _is_own(reference: str, pushed: set[str], owner: str, scope: Scope) -> bool:

@@ -37,9 +37,9 @@ def find_images(path: str, command: Command, context: JobContext) -> list[ImageS
 
 
 def note_task(images: list[ImageSetting], at: At, context: JobContext) -> None:
-    """Note the images with a tag that the change at this location runs as a task."""
-    tagged = [(image.key, image.trace.text) for image in images if image.trace.kind == "tag"]
-    context.actions.services[at] = Services(tagged, is_task=True)
+    """Note the images that the change at this location runs as a task. The list is empty if they are unknown."""
+    traces = {image.trace.text: image.trace for image in images}
+    context.actions.services[at] = Services([("image", text) for text in traces], traces, is_task=True)
 
 
 def _list_complete(command: Command, references: list[str], context: JobContext) -> list[ImageSetting]:

@@ -26,7 +26,7 @@ from auditor.collect.resolve.image_keys import list_image_keys
 from auditor.collect.resolve.production_roles import is_deployment_role, list_session_roles
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Credential, ProductionCredential
+from auditor.model.facts.actions import Credential, ProductionCredential, Touch
 from auditor.model.facts.pipelines import Job, Pipeline
 from auditor.model.facts.settings import StoredNames, StoreLevel, names_id
 from auditor.model.gap import Gap
@@ -159,8 +159,7 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
         if touch.verb == "observe" or not on_production(touch, scope):
             continue
         if touch.commits:
-            if touch.commits[0].way == "push" and touch.credential.upper() not in {"", "GITHUB_TOKEN"}:
-                yield _Use("secret", touch.credential, identity, job, authenticates=False)
+            yield from (_Use("secret", name, identity, job, authenticates=False) for name in _list_push_keys(touch))
         elif isinstance(touch.access, list):
             roles = list_session_roles(job, touch)
             yield from (_Use("role", role, identity, job) for role in roles if is_deployment_role(role, touch))
@@ -204,10 +203,20 @@ def _list_possible_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]
     for touch in job.touches or ():
         for role in list_session_roles(job, touch) if on_production(touch, scope) else ():
             yield _Use("role", role, identity, job, is_certain=False, has_known_target=False)
+        for name in _list_push_keys(touch) if touch.namespace is None else ():
+            yield _Use("secret", name, identity, job, is_certain=False, has_known_target=False)
         is_open = touch.namespace is None or touch.verb in (job.possible_changes or ())
         is_possible = is_open and touch.verb in {"deploy", "migrate"} and not touch.commits
         if is_possible and touch.credential and not (is_public_name(touch.credential) or on_production(touch, scope)):
             yield _Use("secret", touch.credential, identity, job, is_certain=False, has_known_target=False)
+
+
+def _list_push_keys(touch: Touch) -> list[str]:
+    """Return the stored keys with which a change pushes a commit to a branch."""
+    if not touch.commits or touch.commits[0].way != "push":
+        return []
+    names = [touch.credential] if touch.credential else [item.name for item in touch.access or ()]
+    return [name for name in names if name.upper() != "GITHUB_TOKEN"]
 
 
 def _list_other_stage_twins(secrets: list[str]) -> set[str]:

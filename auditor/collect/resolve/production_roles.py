@@ -16,7 +16,10 @@ _REGISTRIES = {"aws": (".amazonaws.com",), "azure": (".azurecr.io",), "gcp": ("g
 
 def list_session_roles(job: Job, touch: Touch) -> Iterator[str]:
     """Yield the roles that are in effect for a deployment with another key."""
-    if touch.verb == "deploy" and not any(item.kind == "role" for item in touch.access or ()):
+    if touch.unread and "/.github/workflows/" in touch.tool:  # the roles are inputs of the call
+        roles = [login.role for login in job.cloud_logins if job.id_tokens and _may_deploy(login.role)]
+        yield from (role for role in roles if not names_other_environment(role))
+    elif touch.verb == "deploy" and not any(item.kind == "role" for item in touch.access or ()):
         clouds = {login.cloud for login in job.cloud_logins}
         yield from (role for role in _list_roles(job, touch.at, clouds) if not names_other_environment(role))
 
@@ -42,4 +45,8 @@ def _list_roles(job: Job, at: At, clouds: Iterable[str]) -> Iterator[str]:
         each.cloud: each.role for each in logins if each.at.source != at.source or each.at.line <= at.line
     }
     roles = (last.get(cloud, "") for cloud in sorted(clouds))
-    return (role for role in roles if role and not (names_reader(role) or _FOR_BUILDS.search(role)))
+    return filter(_may_deploy, roles)
+
+
+def _may_deploy(role: str) -> bool:
+    return bool(role) and not (names_reader(role) or _FOR_BUILDS.search(role))

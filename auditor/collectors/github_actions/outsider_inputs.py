@@ -18,6 +18,7 @@ from auditor.collectors.github_actions.guards import Guards, Visit
 from auditor.collectors.github_actions.job_signs import available_secrets
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.permissions import list_token_writes
 from auditor.collectors.github_actions.secrets import AUTOMATIC, list_git_tokens
 from auditor.collectors.github_actions.value_origins import trace
 from auditor.collectors.github_actions.workflow import Step
@@ -33,6 +34,11 @@ _OF_MEMBERS = compile_lazily(
 )
 _VERSION = compile_lazily(r"v?(\d{1,3})(?:\.(\d{1,3})[.\d]*)?")
 _READ_HINT = "Make the called workflow readable, or do not pass secrets to it for this event."
+_TOKEN_HINT = "Make the called workflow readable, or limit `permissions` of the job to reading and commenting."  # noqa: S105
+_COMMENTING = frozenset(
+    {"checks", "discussions", "issues", "pull-requests", "repository-projects", "security-events", "statuses"}
+)
+"""Permissions of the token that can neither change code nor publish anything."""
 _GUARD_HINT = "Pass the text in `env`, or exclude forks and outsiders in the `if` of the job."
 
 
@@ -59,8 +65,12 @@ class OutsiderInputs(Struct):
         self._first, self._forged = len(code.context.actions.inputs), []
         self._mark_texts(code)
         job = lookup.node.job
-        if lookup.node.problem and job.uses is not None and (job.secrets or job.inherits_secrets):
+        if not lookup.node.problem or job.uses is None:
+            return
+        if job.secrets or job.inherits_secrets:
             self._note_unread(job.uses.text, job.at, _READ_HINT, code.audience)
+        elif not _COMMENTING.issuperset(list_token_writes(lookup.node)):
+            self._note_unread(job.uses.text, job.at, _TOKEN_HINT, code.audience, "a token that may have write access")
 
     def enter_step(self, step: Step, lookup: Lookup, code: CheckedOutCode) -> Audience:
         """Limit the audience to that of a step. Return the previous one."""
@@ -168,10 +178,10 @@ class OutsiderInputs(Struct):
             (self.doubts if notes is None else notes).append((reason, _GUARD_HINT, item.at))
         return item
 
-    def _note_unread(self, name: str, at: At, hint: str, audience: Audience) -> None:
+    def _note_unread(self, name: str, at: At, hint: str, audience: Audience, held: str = "a secret") -> None:
         visits = [self.guards.visits[index] for index in _without_searches(audience)]
         if events := [v.event.name for v in visits if v.outsider.is_actor and not lacks_request_runs(v.event)]:
-            reason = f"`{name[:120]}` was not read. It receives a secret on `{events[0]}`, which outsiders can cause."
+            reason = f"`{name[:120]}` was not read. It receives {held} on `{events[0]}`, which outsiders can cause."
             self.doubts.append((reason, hint, at))
 
     def _note_unread_after_label(self, name: str, at: At, hint: str, code: CheckedOutCode) -> None:

@@ -39,6 +39,7 @@ from auditor.collectors.github_actions.permissions import permissions_of
 from auditor.collectors.github_actions.possible_releases import may_publish
 from auditor.collectors.github_actions.workflow import local_path
 from auditor.model.configuration import Scope
+from auditor.model.evidence import Assumed
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.model.place import At
 from auditor.model.record import Remark
@@ -94,15 +95,17 @@ def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str,
         return
     context.add_unknown_effect(node.problem, at, node.job.uses.text[:200])
     file_name = name.rpartition("/")[2]
-    if _only_reports(file_name, node, job):
-        return
     has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
     has_secrets = has_secrets or node.job.inherits_secrets
-    if (has_secrets or not skips_target_requests(lookup)) and not _has_known_purpose(file_name, job):
-        context.mark_unknown(("checks",), node.problem, at, node.hint)
     if has_secrets:
         context.mark_unknown(("disclosures",), node.problem, at, node.hint)
+    if _only_reports(file_name, node, job):
+        return
+    if (has_secrets or not skips_target_requests(lookup)) and not _has_known_purpose(file_name, job):
+        context.mark_unknown(("checks",), node.problem, at, node.hint)
     if _builds_side_branches(file_name, node, job) and not job.declaration(scope):
+        value = f"`{file_name}` was not read, and is assumed only to build branches under development"
+        job.assumption = Assumed(what=f"build in {job.identity}", value=value, line=job.setting("jobs"))
         return
     _record_possible_changes(name, node, job, scope, at)
     if disables_push(node.job.inputs):

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 
 from auditor.collectors.repository import codeowners, locations
 from auditor.collectors.repository.codeowners import Match, Note
+from auditor.collectors.repository.foreign_teams import find_foreign_teams
 from auditor.collectors.repository.owner_lookup import OwnerLookup, TooManyComparisons
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import At, Fact, Gap
@@ -150,6 +151,7 @@ def _read_file(
                 hint=_HINT_READABLE,
             )
         )
+    foreign, may_be_fork = find_foreign_teams(parsed, repository)
     return CodeOwners(
         at=document.at(),
         standing=standing,
@@ -159,6 +161,8 @@ def _read_file(
         invalid=invalid,
         unspecified=unspecified,
         idle=idle,
+        foreign_teams=list(_build_remarks(document, foreign)) or UNSET,
+        may_be_fork=may_be_fork or UNSET,
     )
 
 

@@ -16,7 +16,8 @@
 #   - `GITHUB_TOKEN` is not reported, because it expires when the job ends.
 #   - A password that the job fetches, such as that of Amazon ECR, must not follow `--password`.
 #     Variables such as `DB_PASSWORD` count as fetched if the job uses a secret manager or writes `.env`.
-#   - Only shell scripts and the programs that PowerShell starts are checked.
+#   - Only shell scripts and the programs that PowerShell starts are checked. The result is unknown if a
+#     workflow that was not read receives a secret.
 #   - GitHub Actions inserts `${{ secrets.NAME }}` into the command before it runs, so the secret is visible.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/secrets/

@@ -6,8 +6,8 @@
 #   - A job can read the secrets of an environment only if it uses that environment, and only after the
 #     approval.
 #   - Other jobs in a production pipeline may also receive a production secret, but only if they use it.
-#   - A job whose name and environment show another stage must not get a production secret, except to copy
-#     data or to sign.
+#   - A job whose name and environment show another stage must not get a production secret, except to sign.
+#     The result is unknown if an unread command may copy data or change production with the secret.
 #   - A job that deploys to one platform, such as Vercel, must not inherit the production key of another.
 #   - Jobs of other pipelines must not get a key with which production logs in, unless they publish a
 #     release or use the production environment.
@@ -149,18 +149,17 @@ failures contains {
 }
 
 failures contains {
-	"subject": id, "message": message, "at": held.secret.at, "absent": ["job.touches.production"],
+	"subject": id, "message": message, "at": held.secret.at, "absent": absent,
 	"fix": _fix(held),
 } if {
 	some id, held in _held
 	held.job.unread != []
 	data.lib.stages.is_other(held.job.name)
 	data.lib.stages.is_other(held.job.environment)
-	_apart_from_production(held.job)
 	not data.lib.pipelines.unreviewed[held.job_id]
 	not data.lib.scope.production_environment(held.job.environment)
-	not _used(held)
-	not _may_serve_other_stage(held)
+	not startswith(held.secret.name, "COSIGN_") # an unread command can sign artifacts
+	absent := array.concat(["job.touches.production"], _doubts_about_need(held))
 	message := sprintf("Job `%v` works for another environment, but can read `%v`.", [
 		data.lib.fixes.name(held.job_id), held.secret.name,
 	])
@@ -177,11 +176,24 @@ failures contains {"subject": id, "message": message, "at": held.secret.at, "abs
 	])
 }
 
-# An unread command can sign artifacts, or copy the data of production.
-_may_serve_other_stage(held) if startswith(held.secret.name, "COSIGN_")
+# An unread command may copy data from production.  Undefined if the job is known to need the secret.
+_doubts_about_need(held) := ["unread commands" | _may_copy_data(held.job)] if {
+	_apart_from_production(held.job)
+	not _used(held)
+} else := ["unread commands"] if {
+	is_array(held.job.touches)
+	changes := [touch | some touch in held.job.touches; _concerns(touch)]
+	count(changes) > 0
+	every touch in changes { _is_production_only_by_secret(touch) }
+}
 
-_may_serve_other_stage(held) if {
-	regex.match(`(^|[^a-z])(clone|copy|refresh|restore|seed|sync)($|[^a-z])`, lower(held.job.name))
+_is_production_only_by_secret(touch) if {
+	touch.unread == true
+	not data.lib.jobs.on_production(object.union(touch, {"credential": ""}))
+}
+
+_may_copy_data(job) if {
+	regex.match(`(^|[^a-z])(clone|copy|refresh|restore|seed|sync)($|[^a-z])`, lower(job.name))
 }
 
 _held[id] := {"job": job, "job_id": job_id, "secret": secret} if {

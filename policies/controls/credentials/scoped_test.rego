@@ -356,10 +356,23 @@ test_a_job_for_another_environment_does_not_need_a_production_secret if {
 }
 
 test_a_copy_or_signature_can_need_a_production_secret if {
-	every name in ["totals", "refresh-staging", "prod-to-staging", "staging-and-live"] {
+	every name in ["totals", "prod-to-staging", "staging-and-live"] {
 		_for_stage(name, "PROD_KEY") == set()
 	}
 	_for_stage("sign-staging", "COSIGN_KEY") == set()
+}
+
+test_an_unread_command_for_staging_may_need_a_production_secret if {
+	secret := {"name": "PROD_KEY", "named": true, "at": data.lib.sample_test.at}
+	touch := {"verb": "change", "namespace": "", "credential": "PROD_KEY", "unread": true}
+	every touches in [[], [touch]] {
+		doc := _with("main/build", {
+			"name": "refresh-staging", "environment": "staging", "secrets": [secret], "touches": touches,
+			"unread": [{"message": "m", "at": data.lib.sample_test.at}],
+		})
+		found := data.controls.credentials.scoped.failures with input as doc
+		{failure.absent | some failure in found} == {["job.touches.production", "unread commands"]}
+	}
 }
 
 test_an_open_question_leaves_the_need_unknown if {

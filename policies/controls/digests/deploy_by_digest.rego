@@ -19,7 +19,7 @@
 #   - In GitHub Actions, images of other publishers in manifests are not evaluated.
 #     The same applies to a Compose file that contains only such images.
 #   - Deployments of source code, files or templates without an image are not evaluated. However, if the run
-#     pushes an image first, a template might deploy that image. The result is then unknown.
+#     may push an image first, a template, script or task might run that image. The result is then unknown.
 #   - If an unread script, action, workflow or manifest deploys after an image is pushed, `auditor` assumes
 #     that it deploys this image. The control fails if no step obtains the digest or passes it on.
 #     Otherwise, the result is unknown. It is also unknown if the script is named after a static site.
@@ -202,7 +202,14 @@ _unclear contains {"job": id, "touch": touch} if {
 	some touch in data.lib.jobs.deployments(job)
 	data.lib.jobs.on_production(touch)
 	data.lib.platforms.may_run_images(touch)
+	_follows_image(id)
+}
+
+_follows_image(id) if {
 	count(data.lib.deployed_images.pushed_before(id)) > 0
+} else if {
+	some earlier in data.lib.jobs.up_to(id)
+	input.job[earlier].publishes == null
 }
 
 # The controls for releases assume that this request or unread script deploys the image of another pipeline.

@@ -7,7 +7,8 @@
 #   - GitHub reads UTF-8. A UTF-16 file has no effect, and a carriage return alone does not end a line.
 #   - A line with a typo can be valid but match no file. An example is `*@my-org/team`, which lacks a space.
 #     The control fails for such a line too.
-#   - GitHub also skips a line if its owner does not exist or has no write access.
+#   - GitHub also skips a line if its owner does not exist or has no write access. A team of another
+#     organization never has access. The result is unknown if the checkout may be a fork of that organization.
 #   - GitLab and other hosts have different rules. For repositories on those hosts, the result is unknown.
 # related_resources:
 #   - ref: https://docs.github.com/repositories/managing-your-repositorys-settings-and-features/customizing-your-repository/about-code-owners
@@ -112,6 +113,21 @@ failures contains {"subject": id, "message": message, "at": line.at, "risk": _sk
 	some line in file.idle
 	message := data.lib.reasons.added("This line of CODEOWNERS matches no file", line.message)
 	fix := "Write the line as a path, a space and its owners, such as `/charts/  @my-org/sre-team`."
+}
+
+failures contains {
+	"subject": id, "message": message, "at": team.at, "absent": absent, "risk": _skipped, "fix": fix,
+} if {
+	some [id, file] in _files
+	some team in file.foreign_teams
+	absent := ["unread origins" | file.may_be_fork == true]
+	message := sprintf("%v, which owns the remote of this checkout, so it cannot have write access.", [
+		team.message,
+	])
+	fix := concat(" ", [
+		"Use a team of the organization that owns the repository. To check, open CODEOWNERS on GitHub,",
+		"which marks unknown owners. For a fork or a moved repository, correct the remote `origin`.",
+	])
 }
 
 # GitHub's own check also reports owners without write access.

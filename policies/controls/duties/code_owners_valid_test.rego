@@ -117,3 +117,13 @@ test_fail_github_knows_an_owner_who_may_not_write if {
 	doc := _hosted({"o/r/CODEOWNERS": {"at": _at, "errors": [{"at": _at, "message": "line 3: Unknown owner"}]}})
 	count(data.controls.duties.code_owners_valid.failures) == 1 with input as doc
 }
+
+test_a_team_of_another_organization_is_uncertain_only_in_a_fork if {
+	team := {"message": "`@a/b` is not a team of `o`", "at": data.lib.sample_test.at}
+	every is_fork, absent in {false: [], true: ["unread origins"]} {
+		file := {"standing": "in force", "foreign_teams": [team], "may_be_fork": is_fork}
+		doc := object.union(data.lib.sample_test.sound, {"code_owners": {"o/r/CODEOWNERS": file}})
+		found := data.controls.duties.code_owners_valid.failures with input as doc
+		[failure.absent | some failure in found] == [absent]
+	}
+}

@@ -11,7 +11,8 @@
 #     be created at another commit.
 #   - A job that only mirrors existing tags to another Git host creates no tag.
 #   - If a pipeline releases without a new tag, the check must run before the image is published.
-#   - If a pushed tag starts the release, the check belongs in the pipeline that creates the tag.
+#   - If a pushed tag starts the release, the check belongs in the pipeline that creates the tag, also with
+#     a tool such as release-please or semantic-release.
 #   - In GitHub Actions, a release passes if earlier jobs or steps of the same workflow test the commit.
 #     A test step with `if` counts if the release step requires the same condition.
 #   - In GitHub Actions, `gh run list` with `--commit` and `--status success` counts as a check. The job must
@@ -206,7 +207,14 @@ _tagging contains data.lib.scope.repository_of(job.pipeline) if {
 	some job in data.lib.jobs.with_tag_creations
 	is_string(job.pipeline)
 	some creation in job.tag_creations
+	_creates_version_tag(creation)
+}
+
+_creates_version_tag(creation) if {
 	creation.what == "tag"
+} else if {
+	is_string(creation.tool)
+	regex.match(`release-(drafter|it|please)|semantic-release|standard-version`, creation.tool)
 }
 
 # The checks of other runs before the release: in earlier jobs, and earlier in the same job.

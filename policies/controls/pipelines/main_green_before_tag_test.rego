@@ -431,3 +431,11 @@ test_not_applicable_preview_of_a_pull_request if {
 	doc := data.lib.github_sample_test.testing({"publishes": [preview]})
 	data.controls.pipelines.main_green_before_tag.subjects == set() with input as doc
 }
+
+test_release_tools_create_the_tags_of_versions if {
+	created := {tool |
+		some tool in ["release-please-action", "semantic-release", "goreleaser", "gh"]
+		data.controls.pipelines.main_green_before_tag._creates_version_tag({"what": "release", "tool": tool})
+	}
+	created == {"release-please-action", "semantic-release"}
+}

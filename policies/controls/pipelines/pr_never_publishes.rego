@@ -31,6 +31,7 @@
 #     `pull_request_target` and `workflow_run`, unless `allow-unsafe-pr-checkout` is set.
 #   - The result is unknown if such a job passes a secret to an action that `auditor` could not read.
 #     This also applies after a label, if the job has checked out the fork.
+#     It also applies to an unread workflow whose token may do more than read and comment.
 #     Actions for labels, assignees and team membership may receive a token for GitHub.
 #   - With `workflow_run`, a job with a production credential must not extract an artifact of the pull request
 #     into its workspace. The artifact could replace scripts and configuration files.

@@ -7,7 +7,8 @@
 #   - A release pipeline creates a release tag or publishes a release image. A production pipeline changes
 #     production.
 #   - The tasks can be distributed over any number of files.
-#   - The pipelines for pull requests and pushes must cover the main branch.
+#   - The pipelines for pull requests and pushes must cover the main branch. In GitHub Actions, a branch whose
+#     pushes change production also counts.
 #   - Only pipelines that the CI system loads count. For example, a second YAML document in a file is ignored.
 #   - Pipelines of other CI products are not read. If the repository has such pipelines, a task that seems to
 #     be missing could run there. The result is then unknown.
@@ -108,10 +109,15 @@ failures contains {
 	not _checks_requests(id)
 	message := sprintf("No workflow runs a recognized test, linter or build for %v.", [_unchecked(id)])
 	checks := ["job.checks" | _has_validating(id)]
-	absent := array.concat(["pipeline.starts", "repository.other_pipelines"], checks)
+	absent := array.concat(_absent, checks)
 }
 
-_unchecked(id) := sprintf("all pull requests, only for pushes to branches such as `%v`", [min(patterns)]) if {
+_absent := ["pipeline.starts", "repository.default_branch", "repository.other_pipelines"]
+
+_unchecked(id) := sprintf("pull requests to `%v`", [input.repository[id].default_branch]) if {
+	some path, _ in data.lib.pipelines.testing
+	data.lib.scope.repository_of(path) == id
+} else := sprintf("all pull requests, only for pushes to branches such as `%v`", [min(patterns)]) if {
 	patterns := {branch |
 		some path, pipeline in data.lib.pipelines.main
 		data.lib.scope.repository_of(path) == id
@@ -157,8 +163,9 @@ _using_github contains id if {
 }
 
 _checks_requests(id) if {
-	some path, _ in data.lib.pipelines.testing
+	some path, pipeline in data.lib.pipelines.testing
 	data.lib.scope.repository_of(path) == id
+	not _only_for_other_branches(pipeline, id)
 }
 
 # A workflow that runs on pushes to all branches also checks the branches of pull requests.
@@ -170,6 +177,40 @@ _checks_requests(id) if {
 	"**" in start.branches
 	some job in data.lib.pipelines.jobs(path)
 	job.checks != []
+}
+
+# The workflow runs for pull requests, but not for those to the default branch or to a branch of production.
+_only_for_other_branches(pipeline, id) if {
+	main := input.repository[id].default_branch
+	not main in {"", null}
+	branches := {main} | {branch | some [repository, branch] in _deployed_branches; repository == id}
+	every start in pipeline.starts { not _covers(start, branches) }
+}
+
+_deployed_branches contains [data.lib.scope.repository_of(path), branch] if {
+	some path, pipeline in data.lib.pipelines.prod
+	is_array(pipeline.starts)
+	some start in pipeline.starts
+	start.cause == "push"
+	some branch in start.branches
+}
+
+_covers(start, _) if {
+	start.cause in {"pull_request", "push"}
+	start.event != "merge_group"
+	every branch in object.get(start, "branches", []) { startswith(branch, "!") }
+}
+
+_covers(start, _) if {
+	start.cause == "push"
+	"**" in start.branches
+}
+
+_covers(start, branches) if {
+	start.cause == "pull_request"
+	some branch in (branches | {name | some name in input.scope.production.branches})
+	data.lib.scope.named(start.branches, branch)
+	not concat("", ["!", branch]) in start.branches
 }
 
 _played("pr", id) if {

@@ -191,3 +191,35 @@ test_the_message_names_the_branches_with_checks if {
 	text := data.controls.pipelines.roles._unchecked("o/r") with input as doc
 	endswith(text, "such as `feature/*`")
 }
+
+_for_branches(starts) := object.union(
+	data.lib.github_sample_test.with_fact("pipeline", "o/r#ci.yml", {"starts": starts}),
+	{"repository": {"o/r": {"default_branch": "main"}}},
+)
+
+_trigger(event, branches) := object.union(
+	data.lib.github_sample_test.start(event, event),
+	{"branches": branches},
+)
+
+test_fail_checks_only_for_pull_requests_to_another_branch if {
+	some failure in _github(_for_branches([_trigger("pull_request", ["dev"]), _trigger("push", ["dev"])]))
+	endswith(failure.message, "for pull requests to `main`.")
+}
+
+test_pass_checks_that_cover_the_default_branch if {
+	starts := [_trigger("pull_request", ["ma*"]), _trigger("pull_request", []), _trigger("push", ["**"])]
+	every start in starts {
+		count(_github(_for_branches([_trigger("pull_request", ["dev"]), start]))) == 0
+	}
+}
+
+test_pass_checks_for_a_branch_that_changes_production if {
+	doc := _for_branches([_trigger("pull_request", ["live"])])
+	touch := {"verb": "deploy", "production": "named"}
+	deploying := object.union(doc, {
+		"pipeline": {"o/r#cd.yml": {"product": "GitHub Actions", "starts": [_trigger("push", ["live"])]}},
+		"job": {"o/r#cd.yml/ship": {"pipeline": "o/r#cd.yml", "touches": [touch]}},
+	})
+	[count(_github(doc)), count(_github(deploying))] == [1, 0]
+}

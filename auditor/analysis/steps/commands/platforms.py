@@ -236,10 +236,11 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
 
         definition = arguments.last("--container-definitions") or arguments.last("--cli-input-json")
         context.actions.task_images = task_definitions.find_registered_images(definition, command, context)
-    if command.name == "aws" and words[:2] == ["ecs", "run-task"] and (images := context.actions.task_images):
+    if command.name == "aws" and words[:2] == ["ecs", "run-task"]:
         from auditor.analysis.steps.task_definitions import note_task
 
-        note_task(images, images[0].at, context)
+        images = context.actions.task_images
+        note_task(images, images[0].at if images else command.at, context)
     if command.name == "heroku" and words[:1] == ["container:push"]:
         image = "/".join(["registry.heroku.com", arguments.last("-a", "--app") or "${HEROKU_APP}", *words[1:2]])
         record_build(context, image, ["latest"], command.at, pushes=True)

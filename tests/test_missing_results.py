@@ -1,0 +1,261 @@
+"""Controls have a result, and no false pass, if an image, a credential or a workflow is only partly known."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests import auditing
+from tests.repositories import git
+from tests.test_credential_reach import GATED, REQUESTS, SCHEDULE, SCOPED, SHIP, status
+from tests.test_deployed_images import DIGEST, IMAGE, SIGNED, push
+from tests.test_images_of_any_tool import ECR, KEY, write_files
+from tests.test_production_credentials import FLY, OIDC, PRODUCTION, PUSH, ROLE, audit, job, run, secret
+from tests.test_production_credentials import workflow as flow
+
+CHECKOUT = {"uses": "actions/checkout@v4"}
+TAG = {"push": {"tags": ["v*"]}}
+AWS = {KEY: KEY}
+REGISTER = "aws ecs register-task-definition --cli-input-json file://task.json\n"
+RUN_TASK = "aws ecs run-task --task-definition shop"
+
+
+def call(name: str, **keys) -> dict:
+    return {"uses": f"acme/ci/.github/workflows/{name}.yml@v1", **keys}
+
+
+def action(name: str, /, **inputs) -> dict:
+    return {"uses": f"{name}@v2", "with": {key.replace("_", "-"): value for key, value in inputs.items()}}
+
+
+def overall(report, control: str) -> str | None:
+    return next((result.status for result in report.results if result.control == control), None)
+
+
+def clone(root, remote: str = "https://github.com/acme/shop.git") -> None:
+    git(root, "init", "-q", "-b", "main")
+    git(root, "commit", "-q", "--allow-empty", "-m", "Start")
+    if remote:
+        git(root, "remote", "add", "origin", remote)
+
+
+def task(image: str) -> list[dict]:
+    render = action("aws-actions/amazon-ecs-render-task-definition", task_definition="task.json", image=image)
+    definition = "${{ steps.render.outputs.task-definition }}"
+    start = action("aws-actions/amazon-ecs-deploy-task-definition", task_definition=definition, run_task=True)
+    return [{**render, "id": "render"}, {**start, "env": {KEY: secret(KEY)}}]
+
+
+@pytest.mark.parametrize(
+    ("steps", "expected"),
+    [
+        (task("${{ vars.TASK_IMAGE }}"), "fail"),
+        ([{**action("someone/find-build"), "id": "find"}, *task("${{ steps.find.outputs.image }}")], "unknown"),
+        (task(f"{ECR}:v1"), "fail"),
+        (task("postgres:17"), None),
+        ([{**push("v1"), "id": "push"}, *task(IMAGE + "@${{ steps.push.outputs.digest }}")], "pass"),
+        ([push("v1"), *task("postgres:17")], None),
+        ([push("v1"), run(REGISTER + RUN_TASK, **AWS)], "unknown"),
+        ([push("v1"), run(RUN_TASK, **AWS)], "unknown"),
+        ([run(RUN_TASK, **AWS)], None),
+    ],
+)
+def test_an_ecs_task_has_a_result_if_there_is_evidence_of_an_image(tmp_path, steps, expected):
+    report = audit(tmp_path, cd=flow(PUSH, deploy=job(*steps, **PRODUCTION)))
+
+    assert status(report, DIGEST, "cd.yml/deploy") == expected
+
+
+SCRIPT = job(run("zork deploy", T="ZORK_TOKEN"), **PRODUCTION)
+IMAGE_CALL = call("docker-build-push", secrets="inherit")
+IMAGE_ACTION = action("someone/docker-build-push", registry_token=secret("REGISTRY_TOKEN"))
+
+
+@pytest.mark.parametrize(
+    ("build", "deployment", "expected"),
+    [
+        (IMAGE_CALL, SCRIPT, "unknown"),
+        (job(IMAGE_ACTION), SCRIPT, "unknown"),
+        (IMAGE_CALL, job(run("ssh app@shop.example ./update.sh", T="SSH_KEY"), **PRODUCTION), "unknown"),
+        (IMAGE_CALL, job(run("curl -X POST $HOOK", HOOK="DEPLOY_HOOK"), **PRODUCTION), "unknown"),
+        (IMAGE_CALL, call("deploy-production", secrets="inherit"), "unknown"),
+        (IMAGE_CALL, job(run("vercel deploy --prod", VERCEL_TOKEN="VERCEL_TOKEN")), None),
+        (call("npm-build", secrets="inherit"), SCRIPT, None),
+        (job(run("npm run build")), SCRIPT, None),
+    ],
+)
+def test_an_unread_deployment_may_run_the_image_of_an_unread_build(tmp_path, build, deployment, expected):
+    report = audit(tmp_path, cd=flow(PUSH, build=build, deploy={**deployment, "needs": "build"}))
+
+    assert status(report, DIGEST, "cd.yml/deploy") == expected
+
+
+RELEASE = IMAGE + ":${{ github.ref_name }}"
+SIGN = f"\ncosign sign --yes $(docker inspect --format '{{{{index .RepoDigests 0}}}}' {RELEASE})"
+
+
+@pytest.mark.parametrize(
+    ("name", "script", "expected"),
+    [
+        ("shop:latest", f"docker tag shop:latest {RELEASE}\ndocker push -a {IMAGE}", "fail"),
+        ("shop:latest", f"docker tag shop:latest {RELEASE}\ndocker push {RELEASE}", "fail"),
+        (RELEASE, f"docker push {RELEASE}", "fail"),
+        (RELEASE, f"docker push --all-tags {IMAGE}", "fail"),
+        ("shop:latest", "docker run shop:latest test", None),
+    ],
+)
+def test_a_release_image_from_an_archive_needs_a_signature(tmp_path, name, script, expected):
+    export = action("docker/build-push-action", tags=name, outputs="type=docker,dest=/tmp/image.tar")
+    build = job(export, action("actions/upload-artifact", name="image", path="/tmp/image.tar"))
+    load = [
+        action("actions/download-artifact", name="image", path="/tmp"),
+        run(f"docker load -i /tmp/image.tar\n{script}"),
+    ]
+    report = audit(tmp_path, cd=flow(TAG, build=build, publish=job(*load, needs="build")))
+
+    for control in (SIGNED, "attestations.sbom_attested", "attestations.provenance_attested"):
+        assert status(report, control, "cd.yml/publish") == expected
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"), [("sync-staging", "unknown"), ("seed-staging", "unknown"), ("build-staging", "fail")]
+)
+def test_the_name_of_a_staging_job_does_not_prove_that_it_needs_a_production_secret(tmp_path, name, expected):
+    other = job(run("zork", A="PROD_DB_URL"), environment="staging")
+
+    assert status(audit(tmp_path, cd=SHIP, a=flow(SCHEDULE, **{name: other})), SCOPED, "a.yml") == expected
+
+
+@pytest.mark.parametrize(
+    ("key", "production", "other", "expected"),
+    [
+        ("secrets", secret("ROLE_ARN"), secret("ROLE_ARN"), "fail"),
+        ("with", ROLE, ROLE, "fail"),
+        ("with", ROLE, f"{ROLE}-web", None),
+        ("with", f"{ROLE}-readonly", f"{ROLE}-readonly", None),
+    ],
+)
+def test_the_role_of_an_unread_deployment_is_a_production_credential(tmp_path, key, production, other, expected):
+    def deploy(stage: str, role: str) -> dict:
+        keys = {"with": {"environment": stage}}
+        keys[key] = {**keys.get(key, {}), "aws-role-arn": role}
+        return flow(PUSH, ship=call("deploy", **keys, **OIDC))
+
+    report = audit(tmp_path, a=deploy("prod", production), b=deploy("dev", other))
+
+    assert status(report, SCOPED, "b.yml") == expected
+
+
+@pytest.mark.parametrize(("name", "expected"), [("CLUSTER_DEPLOY_KEY", "unknown"), ("OTHER_KEY", None)])
+def test_a_pull_request_may_have_the_key_that_pushes_manifests(tmp_path, name, expected):
+    checkout = action("actions/checkout", repository="acme/k8s", ssh_key=secret("CLUSTER_DEPLOY_KEY"))
+    script = 'sed -i "s/tag: .*/tag: $GITHUB_SHA/" shop/values.yaml\ngit commit -am Update\ngit push origin main'
+    tests = flow("pull_request", test=job(run("pytest", KEY=name)))
+    report = audit(tmp_path, cd=flow(PUSH, go=job(checkout, run(script))), ci=tests)
+
+    assert status(report, SCOPED, "ci.yml") == expected
+
+
+@pytest.mark.parametrize(
+    ("files", "remote", "expected"),
+    [
+        ({"CODEOWNERS": "* @other/web"}, "https://github.com/acme/shop.git", "fail"),
+        ({"CODEOWNERS": "* @acme/web @other/web"}, "git@github.com:acme/shop.git", "fail"),
+        ({"CODEOWNERS": "* @ACME/web @ana\n# @other/web"}, "https://github.com/acme/shop.git", "pass"),
+        ({"CODEOWNERS": "* @other/web"}, "", "pass"),
+        ({"CODEOWNERS": "* @acme/web", "README.md": "github.com/acme/shop"}, "git@github.com:ana/shop", "unknown"),
+        ({"CODEOWNERS": "* @acme/web", "README.md": "github.com/acme/shop-ui"}, "git@github.com:ana/shop", "fail"),
+        ({"CODEOWNERS": "* @acme/shop"}, "git@github.com:ana/shop", "unknown"),
+    ],
+)
+def test_a_team_of_another_organization_is_no_code_owner(tmp_path, files, remote, expected):
+    write_files(tmp_path, files)
+    clone(tmp_path, remote)
+
+    assert overall(auditing.audit(tmp_path), "duties.code_owners_valid") == expected
+
+
+def test_the_teams_of_a_fork_can_belong_to_its_upstream(tmp_path):
+    write_files(tmp_path, {"CODEOWNERS": "* @acme/web"})
+    clone(tmp_path, "git@github.com:ana/shop.git")
+    git(tmp_path, "remote", "add", "upstream", "git@github.com:acme/shop.git")
+
+    assert overall(auditing.audit(tmp_path), "duties.code_owners_valid") == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("on", "keys", "expected"),
+    [
+        ("pull_request_target", {"permissions": {"contents": "write"}}, "unknown"),
+        ("issue_comment", {}, "unknown"),
+        ("issue_comment", {"permissions": "write-all"}, "unknown"),
+        ("pull_request_target", {"permissions": {"packages": "write", "issues": "write"}}, "unknown"),
+        ("pull_request_target", {"permissions": {"contents": "read", "pull-requests": "write"}}, "pass"),
+        ("issue_comment", {"permissions": {}}, "pass"),
+        ("issue_comment", {"if": "github.event.comment.author_association == 'MEMBER'"}, "pass"),
+        ("pull_request", {"permissions": {"contents": "write"}}, "pass"),
+    ],
+)
+def test_outsiders_may_use_the_token_of_an_unread_workflow(tmp_path, on, keys, expected):
+    assert status(audit(tmp_path, a=flow(on, go=call("triage", **keys))), REQUESTS, "a.yml") == expected
+
+
+@pytest.mark.parametrize("name", ["jira", "checks"])
+@pytest.mark.parametrize(("key", "expected"), [("JIRA_TOKEN", "unknown"), ("SLACK_WEBHOOK", "pass")])
+def test_an_unread_workflow_may_pass_a_secret_as_an_argument(tmp_path, name, key, expected):
+    report = audit(tmp_path, a=flow(PUSH, go=call(name, secrets={"key": secret(key)})))
+
+    assert status(report, "credentials.not_on_argv", "a.yml") == expected
+
+
+@pytest.mark.parametrize(
+    ("on", "expected"),
+    [
+        ({"pull_request": {"branches": ["dev"]}}, "fail"),
+        ({"pull_request": {"branches": ["**", "!main", "!live"]}}, "fail"),
+        ({"pull_request": {"branches": ["dev"]}, "push": {"branches": ["dev"]}}, "fail"),
+        ({"pull_request": {"branches": ["dev", "main"]}}, "pass"),
+        ({"pull_request": {"branches": ["*"]}}, "pass"),
+        ({"pull_request": {"branches": ["**"]}}, "pass"),
+        ({"pull_request": {"branches": ["live"]}}, "pass"),
+        ({"pull_request": {"branches": ["dev"]}, "push": None}, "pass"),
+        ({"pull_request": None}, "pass"),
+    ],
+)
+def test_the_checks_of_pull_requests_must_cover_the_main_branch(tmp_path, on, expected):
+    clone(tmp_path)
+    ship = flow({"push": {"branches": ["live"]}}, deploy=job(FLY, **PRODUCTION))
+
+    assert overall(audit(tmp_path, ci=flow(on, test=job(run("pytest"))), cd=ship), "pipelines.roles") == expected
+
+
+def test_missing_checks_of_pull_requests_fail_without_production(tmp_path):
+    report = audit(tmp_path, cd=flow(PUSH, go=job(run("helm upgrade shop . -n staging", KUBECONFIG="KUBECONFIG"))))
+
+    assert report.no_production is not None
+    assert overall(report, "pipelines.roles") == "fail"
+
+
+@pytest.mark.parametrize(
+    ("release", "expected"),
+    [
+        (action("googleapis/release-please-action", token=secret("PAT")), None),
+        (action("cycjimmy/semantic-release-action"), None),
+        (run("npx semantic-release"), None),
+        (run("npx release-it --ci"), None),
+        (run("npx semantic-release --dry-run"), "fail"),
+        (action("softprops/action-gh-release", tag_name="nightly"), "fail"),
+        (action("helm/chart-releaser-action"), "fail"),
+    ],
+)
+def test_the_check_belongs_in_the_workflow_of_the_release_tool(tmp_path, release, expected):
+    image = flow(TAG, build=job(push("${{ github.ref_name }}")))
+    report = audit(tmp_path, image=image, release=flow(PUSH, release=job(CHECKOUT, release)))
+
+    assert status(report, "pipelines.main_green_before_tag", "image.yml") == expected
+
+
+def test_the_report_lists_the_assumption_about_an_unread_build_for_side_branches(tmp_path):
+    report = audit(tmp_path, cd=SHIP, a=flow({"push": {"branches": ["feature/**"]}}, build=call("build", **OIDC)))
+
+    assert status(report, GATED, "a.yml") is None
+    assert [each for each in report.assumed if "a.yml/build" in each.what and "a.yml/build" in each.line]
