@@ -79,6 +79,7 @@ IMAGE_ACTION = action("someone/docker-build-push", registry_token=secret("REGIST
         (IMAGE_CALL, job(run("curl -X POST $HOOK", HOOK="DEPLOY_HOOK"), **PRODUCTION), "unknown"),
         (IMAGE_CALL, call("deploy-production", secrets="inherit"), "unknown"),
         (IMAGE_CALL, job(run("vercel deploy --prod", VERCEL_TOKEN="VERCEL_TOKEN")), None),
+        (IMAGE_CALL, job(run("aws s3 cp VERSION s3://shop/", **AWS), **PRODUCTION), None),
         (call("npm-build", secrets="inherit"), SCRIPT, None),
         (job(run("npm run build")), SCRIPT, None),
     ],

@@ -202,12 +202,13 @@ _unclear contains {"job": id, "touch": touch} if {
 	some touch in data.lib.jobs.deployments(job)
 	data.lib.jobs.on_production(touch)
 	data.lib.platforms.may_run_images(touch)
-	_follows_image(id)
+	_follows_image(id, touch)
 }
 
-_follows_image(id) if {
+_follows_image(id, touch) if {
 	count(data.lib.deployed_images.pushed_before(id)) > 0
 } else if {
+	not touch.tool in {"aws", "az", "gcloud"} # without a known image, these usually copy files
 	some earlier in data.lib.jobs.up_to(id)
 	input.job[earlier].publishes == null
 }

@@ -347,5 +347,5 @@ test_the_fix_for_a_pulled_image_adds_a_deployment if {
 
 test_an_unread_build_may_push_an_image if {
 	doc := {"job": {"o/r#cd/build": {"publishes": null}, "o/r#cd/deploy": {"after": ["o/r#cd/build"]}}}
-	data.controls.digests.deploy_by_digest._follows_image("o/r#cd/deploy") with input as doc
+	data.controls.digests.deploy_by_digest._follows_image("o/r#cd/deploy", {"tool": "ssh"}) with input as doc
 }
