@@ -260,3 +260,14 @@ def test_the_report_lists_the_assumption_about_an_unread_build_for_side_branches
 
     assert status(report, GATED, "a.yml") is None
     assert [each for each in report.assumed if "a.yml/build" in each.what and "a.yml/build" in each.line]
+
+
+def test_an_unread_deployment_uses_the_pushed_tag_that_it_receives(tmp_path):
+    (tmp_path / "Dockerfile").write_text("FROM scratch\n")
+    deployment = call("deploy-production", secrets="inherit", needs="build", **{"with": {"tag": "v7"}})
+
+    report = audit(tmp_path, cd=flow(PUSH, build=job(push("v7"), push("latest")), deploy=deployment))
+
+    texts = [each.message for result in report.results for each in result.findings]
+    assert any(f"uses the image `{IMAGE}:v7`" in text for text in texts)
+    assert not any(f"uses the image `{IMAGE}:latest`" in text for text in texts)

@@ -232,7 +232,13 @@ def add_only_tag(actions: Actions, publishes: list[Publish], *, has_digest: bool
         if not is_deployed and _only_pulls(clues.server_commands):
             actions.touches[index] = replace(touch, verb="change", platform=UNSET)
         elif _may_start_image(touch, clues, has_only_mutable_tags=is_moving) and not is_other:
-            actions.touches[index] = with_tag(touch, publishes[-1])
+            actions.touches[index] = with_tag(touch, _select_received(publishes, clues))
+
+
+def _select_received(publishes: list[Publish], clues: Clues) -> Publish:
+    """Return the pushed image whose tag, and then whose name, a command receives. Otherwise, return the last one."""
+    values = {word.partition("=")[2] or word for word in (*clues.arguments, *clues.assignments)} - {""}
+    return max(reversed(publishes), key=lambda each: (each.tag in values, each.image in values))
 
 
 def _shows_image(touch: Touch) -> bool:

@@ -245,7 +245,9 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     elif job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
         image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)
         context.actions.clues[at] = Clues(
-            credentials=set(context.secrets), images=[image] if _has_image(node, job) else []
+            assignments=[f"{name}={value.text}" for name, value in node.job.inputs.items()],
+            credentials=set(context.secrets),
+            images=[image] if _has_image(node, job) else [],
         )
         job.is_unread_deployment = True
         context.mark_unknown(("digest_checks", "releases", "smokes"), node.problem, at, hint)
