@@ -25,7 +25,7 @@ _TEMPLATE = compile_lazily(r"(?<!\$)\{\{(\w+)\}\}")
 _TEMPLATES: dict[str, TagKind] = {
     "number": "pull_request",
     "sha": "commit",
-    **dict.fromkeys(("version", "raw", "tag", "patch"), "release"),
+    **dict.fromkeys(("version", "raw", "tag", "patch", "match"), "release"),
     **dict.fromkeys(("major", "minor", "branch", "base_ref"), "moving"),
 }
 _RELEASES = compile_lazily(r"TAG|VERSION|RELEASE|SEMVER|^NEXT$", re.IGNORECASE)

@@ -122,7 +122,7 @@ class _Workflows:
             return dispatch, f"{reason}, but is not evaluated.", f"Add {target} to `scope.production.repositories`."
         if (unread := self._unread.get(target)) is not None:
             return dispatch, f"{reason}: {unread.reason}", unread.hint
-        possible = [name for name, match in matches.items() if match is None and self._may_deploy(name)]
+        possible = [name for name, match in matches.items() if match is None and self._deploying_jobs(name)]
         if possible and True not in matches.values():
             reason = f"It is unknown whether the job starts `{possible[0]}`, which may change production."
             return dispatch, reason, "Write the event type or the file name of the workflow into the step."
@@ -131,13 +131,14 @@ class _Workflows:
     def _jobs_of(self, pipeline: str) -> list[Job]:
         return [self._facts["job"][identity] for identity in self.jobs.get(pipeline, ())]
 
-    def _may_deploy(self, pipeline: str) -> bool:
-        return any(
-            job.touches is None
+    def _deploying_jobs(self, pipeline: str) -> list[Job]:
+        return [
+            job
+            for job in self._jobs_of(pipeline)
+            if job.touches is None
             or job.dispatches
             or any(touch.namespace is None or on_production(touch, self._repositories.scope) for touch in job.touches)
-            for job in self._jobs_of(pipeline)
-        )
+        ]
 
     def add_starts(self, receiver: str) -> Iterator[tuple[str, Pipeline] | Gap]:
         """Yield a pipeline with a trigger for each sender."""
@@ -174,10 +175,12 @@ class _Workflows:
                 *(n for touch in job.touches or () for n in (touch.environment, touch.namespace)),
             )
         }
+        options = [set(job.other_options or ()) for job in self._deploying_jobs(receiver)]
         return [
             link
             for link in self.links.get(receiver, ())
-            if not (
+            if not (options and all(link.dispatch.environment in each for each in options))
+            and not (
                 names_other_environment(link.dispatch.environment)
                 and any(link.dispatch.environment in name for name in targets if name)
             )

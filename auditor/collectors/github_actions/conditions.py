@@ -6,7 +6,7 @@ from functools import partial
 
 from msgspec.structs import replace
 
-from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.lookup import Lookup, condition_key
 from auditor.collectors.github_actions.parallel_runs import ParallelRuns
 from auditor.collectors.github_actions.workflow import Step
 from auditor.readers.github_expressions import (
@@ -30,7 +30,15 @@ FAILED = Status(success=known(False), failure=known(True), cancelled=known(False
 
 def may_run(step: Step, lookup: Lookup) -> bool:
     """Return whether a step can run for the events, whatever happened before it."""
-    return step.condition is None or is_possible(step.condition, partial(_read_existing, lookup), ANY_STATUS)
+    return step.condition is None or (
+        is_possible(step.condition, partial(_read_existing, lookup), ANY_STATUS) and _allows(step, lookup, result=True)
+    )
+
+
+def _allows(step: Step, lookup: Lookup, *, result: bool) -> bool:
+    """Return whether the variables that earlier steps wrote to GITHUB_ENV allow a result of a step's condition."""
+    reads_variables = step.condition is not None and "env." in step.condition.text
+    return not reads_variables or lookup.run.output(condition_key(step, lookup)).can_be(result)
 
 
 def skips_target_requests(lookup: Lookup) -> bool:
@@ -94,7 +102,7 @@ def _list_successes(expression: Expression) -> set[str]:
 
 def can_be_skipped(step: Step, lookup: Lookup) -> bool:
     """Return whether the `if` of a step can be false although no earlier step failed."""
-    if step.condition is None:
+    if step.condition is None or not _allows(step, lookup, result=False):
         return False
     try:
         return evaluate_condition(parse_condition(step.condition.text), lookup, SUCCEEDED).can_be(False)

@@ -6,8 +6,12 @@ from collections.abc import Callable
 
 from auditor.collectors.github_actions.event_types import PAYLOAD_KEYS, find_event_type
 from auditor.collectors.github_actions.events import Event
+from auditor.readers.filter_patterns import list_filter_values
 from auditor.readers.github_expressions import ANY_TEXT, UNKNOWN, Prefix, Value, Values, known
 
+_REQUEST_EVENTS = frozenset({"pull_request", "pull_request_target"})
+_PRERELEASES = {"prereleased": (True,), "released": (False,)}
+"""Activity type -> `github.event.release.prerelease`."""
 _REF_TYPES = {"heads": "branch", "pull": "branch", "tags": "tag"}
 """Folder in `refs` -> `github.ref_type`."""
 
@@ -20,6 +24,8 @@ def github_context(
 
     def look_up(path: tuple[str, ...]) -> Values:
         names = tuple(map(str.lower, path))
+        if names in event.values:
+            return event.values[names]
         if names[:1] == ("event",):
             return _event_value(event, names[1:], repository, default_branch)
         return _run_value(names[0], event, repository, host) if len(names) == 1 else UNKNOWN
@@ -29,6 +35,8 @@ def github_context(
 
 def _run_value(name: str, event: Event, repository: str, host: str) -> Values:
     """Return a member of the context `github` other than `event`."""
+    if name == "base_ref" and event.name in _REQUEST_EVENTS:
+        return list_filter_values(event.trigger.branches)
     if name in {"head_ref", "base_ref"}:
         return ANY_TEXT if _may_contain(event, "pull_request") else known("")
     if name in {"ref", "ref_name", "ref_type"}:
@@ -60,7 +68,20 @@ def _short_names(refs: Values) -> Values:
     """Return `github.ref_name` for the values of `github.ref`. That of a pull request starts with its number."""
     if refs.options == (Prefix("refs/pull/"),):
         return known(*map(Prefix, "123456789"))
-    return known(*(_split_ref(ref)[1] if isinstance(ref, str) else Prefix(_split_ref(ref)[1]) for ref in refs.options))
+    return known(*map(_short_name, refs.options))
+
+
+def _short_name(ref: Value) -> Value:
+    folder, name = _split_ref(ref)
+    if not isinstance(ref, Prefix):
+        return name if isinstance(ref, str) else Prefix("")
+    start = f"refs/{folder}/"
+    tests = [
+        (test, text.removeprefix(start), result)
+        for test, text, result in ref.tests
+        if text.startswith(start) == (test in {"==", "startswith"}) and "/" not in text.removeprefix(start)
+    ]
+    return Prefix(name, tuple(tests))
 
 
 def _ref_types(refs: Values) -> Values:
@@ -93,6 +114,14 @@ def _event_value(event: Event, path: tuple[str, ...], repository: str, default_b
             return known(False)
         case ("pull_request", "merged") if event.merged is not None:
             return known(event.merged)
+        case ("pull_request", "base", "ref") if event.name in _REQUEST_EVENTS:
+            return list_filter_values(event.trigger.branches)
+        case ("workflow_run", "head_branch") if event.name == "workflow_run" and event.trigger.branches:
+            return list_filter_values(event.trigger.branches)
+        case ("release", "prerelease") if event.name == "release":
+            return known(
+                *(each for name in event.actions.options for each in _PRERELEASES.get(str(name), (True, False)))
+            )
         case ("workflow_run", "conclusion") if event.conclusion:
             return known(event.conclusion)
         case ("workflow_run", "event"):

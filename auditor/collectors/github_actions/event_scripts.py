@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 
-from msgspec import Struct
+from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, names_production
@@ -26,12 +26,14 @@ from auditor.collectors.github_actions.conditions import (
     may_run,
 )
 from auditor.collectors.github_actions.event_cases import list_cases
+from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode, sort_jobs
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
-from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunContext, output_key, unite
+from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunContext, condition_key, output_key, unite
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.targets import uses_input
 from auditor.collectors.github_actions.workflow import Script, Step, local_path
+from auditor.collectors.github_actions.written_variables import WrittenVariables
 from auditor.readers.github_expressions import ANY_STATUS, UNKNOWN, Values, known
 from auditor.readers.github_expressions.functions import from_json
 from auditor.readers.shell import constants
@@ -50,6 +52,8 @@ _PLAIN = compile_lazily(r"[\w./-]{0,100}")
 _STATUS = compile_lazily(r"(?i)\b(?:always|failure|cancelled|success)\s*\(")
 _JOB_STATE = compile_lazily(r"(?i)(?<!\.outputs)\.result\b|\[.result|(?<![\w.-])env[.\[]")
 """Values that depend on the results of jobs, or that a step can replace."""
+_STEP_OUTPUT = compile_lazily(r"\bsteps\.([\w-]+)\.outputs\.([\w-]+)")
+_VARIABLE = compile_lazily(r"\$\{\{ *env\.(\w+) *\}\}")
 _PART = compile_lazily(r"\$\{\{.*?\}\}|[\w$]+")
 
 
@@ -61,23 +65,25 @@ class EventScripts(Struct):
     undecided: list[Lookup] = []
     """The jobs with an output that only some branches of a script set to a known value, or that an input may
     determine."""
+    varying: list[Lookup] = []
+    """The jobs with an output or condition that has several known values, which can depend on the environment."""
 
-    def find_outputs(self, nodes: Mapping[str, JobNode], context: RunContext) -> dict[str, Values]:
-        """Return the known outputs for `Event.outputs`. Undecided ones are evaluated for each ref and option."""
-        self.undecided, event = [], context.events[0]
+    def add_outputs(self, nodes: Mapping[str, JobNode], context: RunContext) -> Event:
+        """Return the only event of a run with its known outputs. Undecided ones are evaluated for each ref and option."""
+        self.undecided, self.varying, event = [], [], context.events[0]
         outputs = self.evaluate(nodes, context)[0]
+        self.undecided += self.varying if self.varying and any(map(_selects_environment, nodes.values())) else []
         names = {name for job in self.undecided for name in event.trigger.inputs if uses_input(job, name)}
-        cases = [
-            self.evaluate(nodes, replace(context, events=(case,)), only_jobs=True)[0]
-            for case in (list_cases(event, names) if self.undecided else ())
-        ]
+        events = list_cases(event, names) if self.undecided else []
+        cases = [self.evaluate(nodes, replace(context, events=(case,)), only_jobs=True)[0] for case in events]
         readers = {name.lower(): node for name, node in nodes.items()} if cases else {}
         for key in (key for case in cases[:1] for key in case if "#needs." in key and key not in outputs):
             values = unite(case.get(key, UNKNOWN) for case in cases)
             reader = Lookup(run=context, node=readers[key.partition("#")[0]])
             if values.texts and (all(values.texts) or _is_skipped_without(key, reader)):
                 outputs[key] = values
-        return outputs
+        events = [replace(case, outputs=outputs | own) for case, own in zip(events, cases, strict=True)]
+        return replace(event, outputs=outputs, cases=tuple(events))
 
     def evaluate(
         self,
@@ -88,18 +94,25 @@ class EventScripts(Struct):
         only_jobs: bool = False,
     ) -> tuple[dict[str, Values], dict[str, Summary]]:
         """Return the known outputs of steps and jobs for `Event.outputs`, and a summary of the jobs in `summarized`.
-        `only_jobs`: skip the steps of jobs without outputs."""
+        `only_jobs`: skip the steps of jobs that have no outputs and do not select an environment."""
         outputs, summaries = dict[str, Values](), dict[str, Summary]()
         context = replace(context, events=(replace(context.events[0], outputs=outputs),))
         list_outputs = cache(lambda name: list(_list_job_outputs(nodes[name], context, nodes)))
         for node in sort_jobs(nodes):
             lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
             outputs.update(_list_needed_outputs(lookup, nodes, list_outputs))
-            steps = node.job.steps if node.job.outputs or not only_jobs else ()
-            if self.has_several_events or any(step.id and step.run and "OUTPUT" in step.run.text for step in steps):
+            steps = node.job.steps if node.job.outputs or _selects_environment(node) or not only_jobs else ()
+            readers = _count_variable_readers(steps, node)
+            if (
+                self.has_several_events
+                or readers
+                or any(step.id and step.run and "GITHUB_" in step.run.text for step in steps)
+            ):
                 self.files.clear()
                 job = _Job(self, outputs, set() if node.id in summarized else None)
-                job.run_steps(steps if job.summary is not None else steps[: _count_writing_steps(steps)], lookup, 0)
+                count = len(steps) if job.summary is not None else max(readers, _count_writing_steps(steps))
+                job.run_steps(steps[:count], lookup, 0)
+                job.add_variables(lookup)
                 summaries[node.id] = frozenset(job.summary or ())
         return outputs, summaries
 
@@ -130,6 +143,7 @@ class _Job(Struct):
     """None if only the outputs are needed."""
     values: CertainValues | None = None
     """None until the first script."""
+    variables: WrittenVariables = field(default_factory=WrittenVariables)
     _count: int = 0
 
     def run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
@@ -139,14 +153,39 @@ class _Job(Struct):
             outer = [_without(layer, written) for layer in lookup.env] if written else lookup.env
             inner = replace(lookup, env=(step.env, *outer))
             if self._count > MAX_STEPS:
-                continue
+                self.variables.forget()
+                break
+            if step.condition is not None and "env." in step.condition.text and not level:
+                self._decide(step, step.condition, lookup, inner)
             if not may_run(step, inner):
-                if step.id and step.run and step.condition and not _JOB_STATE.search(step.condition.text):
-                    self._add_outputs(step, inner, dict.fromkeys(_list_mentioned_outputs(step.run.text), ("",)))
+                self._skip(step, inner)
             elif step.run is not None:
                 self._run_script(step, step.run, inner)
             elif step.uses is not None and level < MAX_LEVELS:
                 self._run_action(step, step.uses.text, inner, level)
+
+    def add_variables(self, lookup: Lookup) -> None:
+        """Keep the variables that the outputs of the job can read."""
+        for name in self.variables.options if lookup.node.job.outputs else ():
+            if (texts := self.variables.look_up(name, lookup).texts) is not None:
+                self.outputs[output_key(lookup.node, "env", "", name)] = known(*texts)
+                self.scripts.undecided += [lookup] if len(texts) > 1 else []
+
+    def _decide(self, step: Step, condition: Text, start: Lookup, lookup: Lookup) -> None:
+        """Keep the result of a condition that reads the variables of earlier steps."""
+        if (result := self.variables.decide(step, condition, start, lookup)) is not None:
+            self.outputs[condition_key(step, lookup)] = result
+            self.scripts.varying += [lookup] if len(result.options) > 1 else []
+
+    def _skip(self, step: Step, lookup: Lookup) -> None:
+        if step.run is None or step.condition is None:
+            return
+        if not _JOB_STATE.search(step.condition.text) or condition_key(step, lookup) in self.outputs:
+            self.variables.record_skipped(step.run.text)
+            if step.id:
+                self._add_outputs(step, lookup, dict.fromkeys(_list_mentioned_outputs(step.run.text), ("",)))
+        elif "GITHUB_ENV" in step.run.text:
+            self.variables.forget()
 
     def _run_action(self, step: Step, uses: str, lookup: Lookup, level: int) -> None:
         files = self.scripts.files
@@ -154,7 +193,9 @@ class _Job(Struct):
             folder = lookup.fill(step.inputs["path"].text) if "path" in step.inputs else "."
             files.add_checkout(folder, UNKNOWN_REVISION if "repository" in step.inputs else None)
         action = files.find_action(local_path(uses)) if local_path(uses) and not lookup.node.workflow.origin else None
-        if action is not None and action.using == "composite":
+        if action is None or action.using != "composite":
+            self.variables.record_action(uses)
+        else:
             call = ActionCall(step.inputs, action.inputs, lookup, files.add_action(action), action.origin)
             inner = replace(lookup, call=call, step_prefix=f"{lookup.step_prefix}{step.id or f'line {step.at.line}'}/")
             self.run_steps(action.steps, inner, level + 1)
@@ -166,11 +207,11 @@ class _Job(Struct):
         job, self.values = lookup.node.job, self.values or CertainValues()
         shell = step.shell or (job.shell if lookup.call is None else None)
         is_windows = any("windows" in lookup.fill(text.text).lower() for text in job.runs_on)
-        if is_windows if shell is None else not shell.text.startswith(("bash", "sh")):
-            return
-        folder = lookup.folder_of(step)
-        state = self.scripts.run_script(script, lookup.fill(folder.text) if folder else "", lookup, self.values)
+        folder, state = lookup.folder_of(step), None
+        if not is_windows if shell is None else shell.text.startswith(("bash", "sh")):
+            state = self.scripts.run_script(script, lookup.fill(folder.text) if folder else "", lookup, self.values)
         if state is None:
+            self.variables.forget()
             return
         is_optional = can_be_skipped(step, lookup)
         self.values.record_variables(state, is_optional=is_optional or lookup.call is not None)
@@ -178,10 +219,14 @@ class _Job(Struct):
             self.summary.update(entry for command in state.commands for entry in _summarize(command))
             self.summary.update(_summarize_undecided(state))
         has_other_writers = bool(state.unread) or any(command.name not in HARMLESS for command in state.commands)
+        may_end = is_optional or lookup.call is not None or step.continue_on_error is not None
+        self.variables.record_script(script.text, state, is_optional=may_end)
         unset = constants.ANY if has_other_writers else ""
         written = list_written(state, OUTPUTS)
         if not any("$" in name for name in written):
-            written = dict.fromkeys(_list_mentioned_outputs(script.text), (constants.UNSET,)) | written
+            names = _list_mentioned_outputs(script.text)
+            names += _list_missing_outputs(step, script.text, lookup, written)
+            written = dict.fromkeys(names, (constants.UNSET,)) | written
         if step.id and not state.choices and step.continue_on_error is None:
             texts = {
                 name: (*(unset if value == constants.UNSET else value for value in options), *[""] * is_optional)
@@ -196,10 +241,34 @@ class _Job(Struct):
             for name, values in texts.items():
                 if _is_selecting(name, values):
                     self.outputs[output_key(lookup.node, "steps", lookup.step_prefix + step.id, name)] = known(*values)
+                    self.scripts.varying += [lookup] if len(set(values)) > 1 else []
                 elif lookup.node.job.outputs and (
                     lookup.run.events[0].trigger.inputs or any(each and _is_selecting(name, (each,)) for each in values)
                 ):
                     self.scripts.undecided.append(lookup)
+
+
+def _selects_environment(node: JobNode) -> bool:
+    return node.job.environment is not None and "${{" in node.job.environment.name.text
+
+
+def _count_variable_readers(steps: Sequence[Step], node: JobNode) -> int:
+    """Return the number of steps up to the last condition or output that can read a variable in GITHUB_ENV."""
+    if not any(step.run is not None and "GITHUB_ENV" in step.run.text for step in steps):
+        return 0
+    if any("env." in text.text for text in node.job.outputs.values()):
+        return len(steps)
+    readers = (number for number, step in enumerate(steps, 1) if step.condition and "env." in step.condition.text)
+    return max(readers, default=0)
+
+
+def _list_missing_outputs(step: Step, script: str, lookup: Lookup, written: Iterable[str]) -> list[str]:
+    """Return the outputs of a step that its job passes on, but that no line of the script writes."""
+    lines = [line for line in script.splitlines() if "OUTPUT" in line]
+    if lookup.call is not None or "set-output" in script or len(_list_mentioned_outputs(script)) != len(lines):
+        return []
+    read = (match.groups() for text in lookup.node.job.outputs.values() for match in _STEP_OUTPUT.finditer(text.text))
+    return [name for owner, name in read if owner == step.id and name.lower() not in map(str.lower, written)]
 
 
 def _count_writing_steps(steps: Sequence[Step]) -> int:
@@ -301,6 +370,8 @@ def _list_job_outputs(
     lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
     for name, text in node.job.outputs.items():
         texts = lookup.value_of(text).texts if not _JOB_STATE.search(text.text) else None
+        if variable := _VARIABLE.fullmatch(text.text.strip()):
+            texts = context.output(output_key(node, "env", "", variable[1])).texts
         if texts and _is_selecting(name, texts):
             yield name, texts
     for called in (nodes[name] for name in node.called if name in nodes):

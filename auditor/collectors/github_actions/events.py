@@ -57,7 +57,11 @@ class Event(Struct, frozen=True, kw_only=True):
     conclusion: str = ""
     """For `workflow_run`: the result of the other workflow, such as `failure`. Empty for any."""
     outputs: Mapping[str, Values] = {}
-    """The known outputs of steps and jobs, by `lookup.output_key`."""
+    """The known outputs of steps and jobs, by `lookup.output_key`, and results of conditions, by `condition_key`."""
+    values: Mapping[tuple[str, ...], Values] = {}
+    """For a part of the runs of an event: path in the context `github` -> its values in these runs."""
+    cases: tuple[Event, ...] = ()
+    """The runs for each ref and option, if their outputs differ."""
 
     @property
     def runs_request_code(self) -> bool:

@@ -68,7 +68,7 @@ from auditor.collectors.github_actions.registry_keys import add_push_key
 from auditor.collectors.github_actions.runners import has_own_runner, list_runners
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
 from auditor.collectors.github_actions.selected_stages import note_selected_stage
-from auditor.collectors.github_actions.selections import describe_selection, remove_other_secrets
+from auditor.collectors.github_actions.selections import describe_selection, list_other_options, remove_other_secrets
 from auditor.collectors.github_actions.step_values import StepValues
 from auditor.collectors.github_actions.steps import StepReader
 from auditor.collectors.github_actions.targets import find_target_input, name_target
@@ -430,6 +430,7 @@ def _build_job(
             preview_environment=is_preview or msgspec.UNSET,
             target_input="" if node.job.environment is not None else find_target_input(job.lookup),
             target_key=(not node.job.environment and find_stage_key(node.job)) or msgspec.UNSET,
+            other_options=(lists["touches"] != [] and list_other_options(job.lookup)) or msgspec.UNSET,
             cluster="",
             docker=False,
             isolated=find_other_workflow(node, repository.name),

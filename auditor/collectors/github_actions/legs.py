@@ -14,8 +14,9 @@ from auditor.analysis.production.names import names_other_environment, names_pro
 from auditor.analysis.production.purposes import names_other_work, stages_of_name
 from auditor.collectors.github_actions.computed_legs import MAX_LEGS, list_computed_legs
 from auditor.collectors.github_actions.conditions import is_possible
+from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
-from auditor.collectors.github_actions.lookup import Lookup, leg_key, unite
+from auditor.collectors.github_actions.lookup import Lookup, RunContext, leg_key, unite
 from auditor.collectors.github_actions.targets import find_target_choice
 from auditor.collectors.github_actions.workflow import Job
 from auditor.readers.github_expressions import ANY_STATUS, Anything, Prefix, Values, known
@@ -34,6 +35,8 @@ class EnvironmentLegs(Struct, frozen=True):
     environment: str | None
     """Name of the environment, "" for none. None if it depends on a value that the files do not contain."""
     lookups: tuple[Lookup, ...]
+    run: RunContext
+    """All runs of the pipeline. A variant has only those that select the environment."""
     stage: str = ""
     """The stage that the matrix names, if the job has no environment and this stage is not production."""
 
@@ -41,7 +44,8 @@ class EnvironmentLegs(Struct, frozen=True):
         """Return the contexts of the first variant, with the chosen inputs of all variants."""
         first, *others = self.lookups
         keys = [key for key in first.chosen if all(key in other.chosen for other in others)]
-        return replace(first, chosen={key: unite(lookup.chosen[key] for lookup in self.lookups) for key in keys})
+        chosen = {key: unite(lookup.chosen[key] for lookup in self.lookups) for key in keys}
+        return replace(first, run=self.run, chosen=chosen)
 
 
 def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
@@ -52,15 +56,49 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
     lookups = [replace(lookup, leg=leg) for leg in legs] if 0 < len(legs) <= MAX_LEGS else [lookup]
     if job.environment is None:
         variants = [variant for leg in lookups for variant in _choose_targets(leg)]
-        return [EnvironmentLegs("", tuple(variants if len(variants) <= MAX_LEGS else lookups))]
+        return [EnvironmentLegs("", tuple(variants if len(variants) <= MAX_LEGS else lookups), lookup.run)]
     name = job.environment.name
     calls = [call for leg in lookups for each in choose_computed_legs(leg, name) for call in _choose_calls(each, name)]
     variants = [variant for call in calls for variant in _choose_inputs(call, name)]
+    variants = variants if len(variants) <= MAX_LEGS else lookups
+    cases = []
+    if "${{" in name.text:
+        from auditor.collectors.github_actions.environment_cases import list_run_cases
+
+        cases = list_run_cases(lookup)
+    named = [each for variant in variants for each in _name_cases(variant, name, cases)]
+    named = named or [each for variant in variants for each in _name_cases(variant, name, [])]
     groups: dict[str, tuple[str | None, list[Lookup]]] = {}
-    for variant in variants if len(variants) <= MAX_LEGS else lookups:
-        for value in environment_names(variant.value_of(name)) or (None,):
-            groups.setdefault(value.lower() if value is not None else "\0", (value, []))[1].append(variant)
-    return [EnvironmentLegs(name, tuple(variants)) for name, variants in groups.values()]
+    for value, variant in named:
+        groups.setdefault(value.lower() if value is not None else "\0", (value, []))[1].append(variant)
+    return [EnvironmentLegs(name, tuple(variants), lookup.run) for name, variants in groups.values()]
+
+
+def _name_cases(lookup: Lookup, name: Text, cases: list[Event]) -> list[tuple[str | None, Lookup]]:
+    """Return each environment of a variant, with the runs that select it. `cases`: the parts of its events."""
+    names = environment_names(lookup.value_of(name))
+    selecting: dict[str | None, list[Event]] = {each: [] for each in names}
+    for case in cases:
+        single = lookup.enter(replace(lookup.run, events=(case,)))
+        if _is_chosen(single) and can_run(single):
+            for value in environment_names(single.value_of(name)) or (None,):
+                selecting.setdefault(value, []).append(case)
+    if not cases or (not names and None in selecting):  # an unknown environment can be any of the others
+        return [(value, lookup) for value in names or (None,)]
+    return [
+        (value, lookup if len(events) == len(cases) else lookup.enter(replace(lookup.run, events=tuple(events))))
+        for value, events in selecting.items()
+        if events
+    ]
+
+
+def _is_chosen(lookup: Lookup) -> bool:
+    """Return whether the chosen inputs and outputs can occur in the runs of a variant."""
+    for key, chosen in lookup.chosen.items():
+        texts = (lookup.run.output(key) if "#" in key else lookup.run.dispatch_input(key)).texts
+        if texts and chosen.texts and set(texts).isdisjoint(chosen.texts):
+            return False
+    return True
 
 
 def find_stage_key(job: Job) -> str:
@@ -92,7 +130,7 @@ def divide_by_stage(variants: tuple[Lookup, ...]) -> list[EnvironmentLegs]:
     for variant in variants:
         name = variant.leg[key].text.replace("/", "-") if key in variant.leg else ""
         groups.setdefault(name if stages_of_name(name) == {"other"} else "", []).append(variant)
-    return [EnvironmentLegs("", tuple(members), stage) for stage, members in groups.items()]
+    return [EnvironmentLegs("", tuple(members), variants[0].run, stage) for stage, members in groups.items()]
 
 
 def count_legs(node: JobNode) -> int:
@@ -176,7 +214,7 @@ def _choose_inputs(lookup: Lookup, name: Text) -> list[Lookup]:
         replace(lookup, chosen={**lookup.chosen, **dict(zip(choices, map(known, values), strict=True))})
         for values in itertools.product(*choices.values())
     ]
-    return [variant for variant in variants if _can_run(variant)] or [lookup]
+    return [variant for variant in variants if can_run(variant)] or [lookup]
 
 
 def _choose_targets(lookup: Lookup) -> list[Lookup]:
@@ -184,7 +222,7 @@ def _choose_targets(lookup: Lookup) -> list[Lookup]:
     key = find_target_choice(lookup)
     options = lookup.run.dispatch_input(key).texts if key else None
     variants = [replace(lookup, chosen={key: known(option)}) for option in options or ()]
-    return list(filter(_can_run, variants)) or [lookup]
+    return list(filter(can_run, variants)) or [lookup]
 
 
 def _selects(key: str, lookup: Lookup, name: Text, values: Values | None = None) -> bool:
@@ -196,11 +234,11 @@ def _selects(key: str, lookup: Lookup, name: Text, values: Values | None = None)
     )
 
 
-def _can_run(lookup: Lookup) -> bool:
+def can_run(lookup: Lookup) -> bool:
     """Return whether the conditions of a job, and of the jobs that call it, allow the chosen inputs."""
     node: JobNode | None = lookup.node
     while node is not None:
-        position = replace(lookup, node=node, leg={}, env=())
+        position = replace(lookup, node=node, leg={}, env=(), find_result=lambda _: "")
         if node.job.condition is not None and not is_possible(node.job.condition, position, ANY_STATUS):
             return False
         node = node.caller

@@ -99,6 +99,11 @@ def output_key(reader: JobNode, context: str, owner: str, name: str) -> str:
     return f"{reader.id}#{context}.{owner}.{name}".lower()
 
 
+def condition_key(step: Step, lookup: Lookup) -> str:
+    """Return the key in `Event.outputs` for the result of a step's condition, if it reads variables of earlier steps."""
+    return f"{lookup.node.id}#if.{lookup.step_prefix}{step.at.line}.{step.condition and step.condition.text}"
+
+
 def leg_key(node: JobNode) -> str:
     """Return the key in `Lookup.chosen` for the values of one job of a computed matrix."""
     return f"{node.id}#matrix".lower()

@@ -21,7 +21,7 @@ from auditor.collectors.github_actions.event_scripts import EventScripts, Summar
 from auditor.collectors.github_actions.events import Event, Workflows, list_events, list_unusual_events
 from auditor.collectors.github_actions.expand import FindWorkflow, JobNode, expand_jobs
 from auditor.collectors.github_actions.job_files import JobFiles
-from auditor.collectors.github_actions.legs import choose_computed_legs, count_legs
+from auditor.collectors.github_actions.legs import choose_computed_legs, count_legs, find_stage_key
 from auditor.collectors.github_actions.lookup import Lookup, RunContext, unite
 from auditor.collectors.github_actions.outcomes import JobGraph
 from auditor.collectors.github_actions.skipped_releases import skips_release
@@ -140,7 +140,7 @@ def _list_runs(
 
     def evaluate(event: Event) -> _Run:
         if scripts is not None:
-            event = replace(event, outputs=scripts.find_outputs(nodes, replace(context, events=(event,))))
+            event = scripts.add_outputs(nodes, replace(context, events=(event,)))
         single = replace(context, events=(event,))
         jobs = graph.running_jobs(single)
         return _Run(event, jobs, _signature(jobs, single))
@@ -176,7 +176,7 @@ def _signature(nodes: Mapping[str, JobNode], run: RunContext) -> tuple[_JobSigna
         steps = tuple(
             (number, _switches(step, lookup)) for number, step in enumerate(node.job.steps) if may_run(step, lookup)
         )
-        jobs.append((name, steps, _describe_target(lookup) + _describe_exclusions(lookup)))
+        jobs.append((name, steps, _describe_target(lookup) + _describe_exclusions(lookup) + _describe_legs(lookup)))
     return tuple(jobs)
 
 
@@ -199,6 +199,15 @@ def _describe_exclusions(lookup: Lookup) -> str:
     return str(
         sorted({text.text for leg in lookup.list_legs() for text in leg.values() if names_production(text.text)})
     )
+
+
+def _describe_legs(lookup: Lookup) -> str:
+    """Return for which jobs of a matrix of environments the steps can run, if their conditions read the matrix."""
+    job = lookup.node.job
+    steps = [step for step in job.steps if step.condition is not None and "matrix." in step.condition.text]
+    if not steps or count_legs(lookup.node) == 1 or (job.environment is None and not find_stage_key(job)):
+        return ""
+    return str([may_run(step, replace(lookup, leg=leg)) for leg in lookup.list_legs() for step in steps])
 
 
 def _describe_variables(lookup: Lookup) -> str:

@@ -6,12 +6,16 @@ from collections.abc import Callable, Sequence
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.production.signs import Selection
+from auditor.collectors.github_actions.computed_legs import MAX_LEGS
+from auditor.collectors.github_actions.legs import can_run
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.secrets import list_secrets
-from auditor.collectors.github_actions.targets import names_environment_input
+from auditor.collectors.github_actions.targets import TARGET_INPUTS, names_environment_input
 from auditor.collectors.github_actions.workflow import Action
 from auditor.model.facts.actions import Touch
+from auditor.readers.github_expressions import known
 
 
 def describe_selection(variants: Sequence[Lookup], find_action: Callable[[str], Action | None]) -> Selection | None:
@@ -24,6 +28,26 @@ def describe_selection(variants: Sequence[Lookup], find_action: Callable[[str], 
         for option in variant.chosen[name].texts or ("",):
             secrets.setdefault(option, set()).update(secret.name for secret in list_secrets([variant], find_action))
     return Selection(variants[0].run.dispatch_input(name).texts or (), secrets, names_environment_input(name))
+
+
+def list_other_options(lookup: Lookup) -> list[str]:
+    """Return the options of a manual start that name another environment than production, and for which a job is
+    skipped or changes that environment."""
+    return [
+        option
+        for event in lookup.run.events
+        for name, declared in event.trigger.inputs.items()
+        for option in declared.options[:MAX_LEGS]
+        if names_other_environment(option) and _avoids_production(replace(lookup, chosen={name: known(option)}))
+    ]
+
+
+def _avoids_production(lookup: Lookup) -> bool:
+    job = lookup.node.job
+    passed = [text for key, text in job.inputs.items() if key.lower() in TARGET_INPUTS or names_environment_input(key)]
+    targets = [lookup.value_of(text).texts for text in ([job.environment.name] if job.environment else passed)]
+    is_other = bool(targets) and all(texts and all(map(names_other_environment, texts)) for texts in targets)
+    return is_other or not can_run(lookup)
 
 
 def remove_other_secrets(touch: Touch, selection: Selection | None) -> Touch:

@@ -199,6 +199,9 @@ class Job(Fact, frozen=True, kw_only=True):
     secrets of its own. Missing otherwise."""
     target_key: str | UnsetType = UNSET
     """The key of the matrix that names the stage of a job without an environment. Missing if there is none."""
+    other_options: list[str] | UnsetType = UNSET
+    """Options of a manual start, such as `staging`, with which the job does not change production. Missing if there are
+    none."""
     target_input: str = ""
     """Input of the called workflow that contains the deployment target, such as `environment`. Empty if the job has an
     environment, or if there is no such input."""

@@ -145,7 +145,7 @@ class _Evaluation:
             return self._call(expression)
         if isinstance(expression, Comparison):
             left, right = self.evaluate(expression.left), self.evaluate(expression.right)
-            return _to_boolean(_test(COMPARISONS[expression.operator], left.options, right.options))
+            return _to_boolean(apply_test(expression.operator, left.options, right.options))
         return _to_boolean(frozenset(not truth for truth in self.evaluate(expression.operand).truth))
 
     def _find(self, path: Path) -> Values:
@@ -212,7 +212,7 @@ class _Evaluation:
             return self._choose(expression.arguments)
         arguments = [self.evaluate(argument).options for argument in expression.arguments]
         if name in TESTS:
-            return _to_boolean(_test(TESTS[name], arguments[0], arguments[1]))
+            return _to_boolean(apply_test(name, arguments[0], arguments[1]))
         if name not in CONVERSIONS:
             return ANY_RESULT
         if name == "format":
@@ -246,16 +246,30 @@ def _select(option: Value, truth: bool) -> tuple[Value, ...]:
     return ("",) if isinstance(option, Prefix) else _FALSY
 
 
-def _test(test: Callable[[Value, Value], Truth], left: tuple[Value, ...], right: tuple[Value, ...]) -> Truth:
-    """Return the possible results of a test for all combinations of values. Many combinations are not tested."""
+def apply_test(name: str, left: tuple[Value, ...], right: tuple[Value, ...]) -> Truth:
+    """Return the possible results of an operator or function for all combinations of values. Many combinations are not
+    tested."""
     if len(left) * len(right) > MAX_OPTIONS:
         return EITHER
+    test = COMPARISONS.get(name) or TESTS[name]
     results: Truth = frozenset()
-    for values in product(left, right):
-        results |= test(*values)
+    for first, second in product(left, right):
+        truth = test(first, second)
+        results |= _find_known_result(name, first, second) if truth == EITHER else truth
         if results == EITHER:
             break
     return results
+
+
+def _find_known_result(name: str, first: Value, second: Value) -> Truth:
+    """Return the result of a test that `Prefix.tests` contains."""
+    if name in {"==", "!="} and isinstance(second, Prefix):
+        first, second = second, first
+    if isinstance(first, Prefix) and isinstance(second, str):
+        for test, text, result in first.tests:
+            if test == name.replace("!", "=") and text == second.lower():
+                return frozenset({result != (name == "!=")})
+    return EITHER
 
 
 def _limit_combinations(arguments: list[tuple[Value, ...]]) -> list[tuple[Value, ...]]:

@@ -14,6 +14,8 @@ class Prefix(Struct, frozen=True):
     """A string of which only the beginning is known. `Prefix("")` is any string."""
 
     text: str
+    tests: tuple[tuple[str, str, bool], ...] = ()
+    """Tests whose result is known: `==` or a function such as `contains`, the other text in lowercase, and the result."""
 
 
 class Anything(Struct, frozen=True):

@@ -97,7 +97,7 @@ def _evaluate_command(words: Sequence[Word], state: State, depth: int) -> Truth:
         return _evaluate_test(operands, state, has_patterns=name == "[[") if len(operands) < 50 else EITHER
     if _COUNT.fullmatch(name) and (count := constants.count_arguments(state)) is not None:
         return TRUE if count else FALSE
-    if len(words) == 1 and words[0].pieces[0].kind == "variable":  # `if $IS_RELEASE`
+    if len(words) == 1 and (words[0].pieces[0].kind == "variable" or name in {"true", "false"}):  # `if $IS_RELEASE`
         return {"true": TRUE, "false": FALSE}.get(
             constants.single(constants.evaluate_word(words[0], state)) or "", EITHER
         )

@@ -6,7 +6,7 @@
 #     check nothing, such as those that add labels, do not count. The control also accepts checks that run on
 #     pushes to new branches, because pull requests show their results.
 #   - An action, script or step that cannot be read counts if its name indicates a linter, tests or a build.
-#     A Terraform plan counts as a build.
+#     A Terraform plan counts as a build. An image build counts as the checks in the stages that it needs.
 #   - A check is reported as missing only if no unread command, task or action can be that check. Each of them
 #     can lint, test or build, unless its name shows another purpose. A scan needs a name that indicates it.
 #     If there is no other finding, the result is then unknown.

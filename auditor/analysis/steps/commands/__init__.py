@@ -44,6 +44,7 @@ from auditor.analysis.steps.manifest_edits import record_image_edit, record_mani
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.run_checks import record_run_check
 from auditor.readers.shell import powershell
+from auditor.readers.shell.expand import certain_values
 from auditor.readers.shell.runners import RUNNERS
 from auditor.readers.shell.simple import SHELLS, WRAPPERS
 from auditor.readers.shell.state import Command
@@ -182,6 +183,10 @@ def interpret(command: Command, context: JobContext) -> None:
     checks.record_check_command(command, context)
     if name in {"pre-commit", "pre_commit", "prek"}:
         record_hooks(command, context)
+    if name in {"fly", "flyctl"} and "--build-only" in command.words:
+        from auditor.analysis.steps.commands.dockerfiles import record_fly_checks
+
+        record_fly_checks(command, context)
     migrations.record_supabase_migration(command, context)
     indirect_migrations.record_named_migration(command, context)
     if name not in remote_docker.CLIENTS or not remote_docker.record_command(command, context):
@@ -342,7 +347,8 @@ def _run_other_program(command: Command, context: JobContext) -> None:
             command, context, name, host=smoke_targets.requested_host(command.words), calls_service=True
         )
     elif name.startswith("$"):
-        context.add_unknown_effect(f"the command `{text}` is a variable", command.at, text, "hidden")
+        if not {"true", "false"}.issuperset(certain_values(command.words[0])):  # such as `${{ a == b }} && COMMAND`
+            context.add_unknown_effect(f"the command `{text}` is a variable", command.at, text, "hidden")
     elif name in _INTERPRETERS and name not in {"npm", "yarn", "pnpm"}:
         if len(command.words) > 1 and command.words[-1] != "--version" and command.words[1:] not in (["-V"], ["-v"]):
             context.add_unknown_command(text, command.at)

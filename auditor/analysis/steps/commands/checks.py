@@ -283,6 +283,22 @@ def record_container_check(command: Command, context: JobContext) -> None:
         context.actions.unread_tasks += filter(_TASK_NAME.fullmatch, [command.name])
 
 
+def list_effective_checks(command: Command, context: JobContext) -> list[Kind]:
+    """Return whether a command lints or tests, and fails if it finds a fault."""
+    name, words = command.name, command.words[1:]
+    kinds = [kind for kind, phrase in _PHRASES if phrase[0] == name and set(words).issuperset(phrase[1:])]
+    if name in _RUNNERS:
+        kinds += _check_kinds(name, launchers.own_arguments(command))
+    elif name not in _VERBS or _VERBS[name] & set(words):
+        kinds += ["lint"] if name in LINTERS else ["tests"] if name in TESTERS else []
+    if command.weakness or exit_codes.formatter_reason(command) or not {"--version", "version"}.isdisjoint(words):
+        return []
+    wanted: tuple[Kind, ...] = ("lint", "tests")
+    return [
+        each for each in wanted if each in kinds and not ineffective_checks.ineffective_reason(each, command, context)
+    ]
+
+
 def record_format_comparison(command: Command, context: JobContext) -> None:
     """Record a test of what a formatter changed or printed, such as `git diff --exit-code`."""
     if not context.actions.has_formatted:

@@ -40,10 +40,6 @@ _WAITING_INPUT = compile_lazily(
     r"(?:[-_]?(?:completion|deploy|deployment|finish|healthy|ready|rollout|service[-_]stability|stable|success))?"
 )
 _PARAMETER = compile_lazily(r"ParameterKey=(\w+),ParameterValue=")
-_KAMAL_PASSWORD = compile_lazily(r"(?m)^ {1,4}password:\s+[-\[] ?(\w+)")
-_KAMAL_IMAGE = compile_lazily(r"(?m)^image:(.*)")
-_KAMAL_SERVER = compile_lazily(r"(?m)^registry:(?:.*\n(?=[\s#]))*?(?:[^#\n]{0,200}[{,])? *server:(.*)")
-_KAMAL_NAME = compile_lazily(r"""[ \t]*+["']?(?!localhost\b)([\w./:-]++)["']?[ \t]*+(?:[#,}].*)?""")
 _BUILDER_OPTIONS = frozenset({"--access-token", "--app", "--config", "--cwd", "--environment", "-a", "-c", "-e", "-t"})
 _PUSHED_IMAGE = compile_lazily(r'(?m)^[ \t-]*docker push "?([^\s"]+)"?[ \t]*$')
 _MAY_CHECK_IMAGE = compile_lazily(r"attest|cosign|notation|provenance|sbom|\bmake |\.sh\b")
@@ -245,43 +241,18 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
         record_build(context, image, ["latest"], command.at, pushes=True)
     builds = words[:1] in (["deploy"], ["redeploy"], ["setup"]) and not arguments.has("--skip-push", "-P")
     if command.name == "kamal" and (builds or words[:2] in (["build", "push"], ["build", "deliver"])):
-        text = _read_kamal_settings(command, context)
+        from auditor.analysis.steps.commands import kamal_settings
+
+        try:
+            settings = kamal_settings.read_settings(command, context)
+        except Unreadable:
+            settings = kamal_settings.Settings()
         tag = arguments.last("--version") or ("${{ github.sha }}" if "github.sha" in context.tag_variables else "")
         count = len(context.actions.publishes)
-        record_build(context, _find_kamal_image(text), [tag] if tag else [], command.at, pushes=True)
-        if password := _find_kamal_password(text, command, context):
+        record_build(context, settings.image or UNNAMED_IMAGE, [tag] if tag else [], command.at, pushes=True)
+        if password := kamal_settings.find_password(settings, command, context):
             pushed = context.actions.publishes[count:]
             context.actions.publishes[count:] = [msgspec.structs.replace(each, credential=password) for each in pushed]
-
-
-def _read_kamal_settings(command: Command, context: JobContext) -> str:
-    """Return the configuration of Kamal, "" if it is unreadable. The file of the destination comes first."""
-    arguments = options.parse(command.words[1:], _OPTIONS | {"-c", "-d", "--destination"})
-    names = [arguments.last("-c", "--config-file") or "config/deploy.yml"]
-    if destination := arguments.last("-d", "--destination"):
-        names.insert(0, f"{names[0].rpartition('.')[0]}.{destination}.yml")
-    try:
-        texts = [context.read_text(name, command.files) or "" for name in names]
-    except Unreadable:
-        return ""
-    return "\n".join(line for text in texts for line in text.splitlines())
-
-
-def _find_kamal_image(settings: str) -> str:
-    """Return the image that Kamal pushes: `registry.server`, if it is set, and `image`."""
-    server, image = _KAMAL_SERVER.search(settings), _KAMAL_IMAGE.search(settings)
-    parts = [_KAMAL_NAME.fullmatch(part[1]) for part in (server, image) if part]
-    return "/".join(part[1] for part in parts if part) if image and all(parts) else UNNAMED_IMAGE
-
-
-def _find_kamal_password(settings: str, command: Command, context: JobContext) -> str:
-    """Return the secret with which Kamal logs in to its registry, "" if the files do not show one."""
-    named = _KAMAL_PASSWORD.search(settings)
-    is_at_aws = ".dkr.ecr." in settings
-    names = [named[1] if named else "KAMAL_REGISTRY_PASSWORD", *(["AWS_SECRET_ACCESS_KEY"] if is_at_aws else [])]
-    secrets = context.secrets_in(" ".join(command.variable(name) or f"${name}" for name in names))
-    secrets += [login.secret for login in reversed(context.actions.logins) if is_at_aws and login.platform == "aws"]
-    return "".join(secrets[:1])
 
 
 def note_default_target(command: Command, context: JobContext) -> None:

@@ -37,11 +37,13 @@ def build_and_push(step: ActionStep) -> None:
         ("--output", destinations),
         ("--cache-to", step.value("cache-to").splitlines()),
         ("--platform", [",".join(step.items("platforms"))]),
+        *((f"--{name}", [step.value(name)]) for name in ("call", "file", "target")),
     ):
         words += [word for value in values if value.strip() for word in (option, value.strip())]
     # If `tags` is set but results in no tag, the action fails before it pushes anything.
     if step.may_be_enabled("push") and (tags or "tags" not in step.inputs):
         words.append("--push")
+    words.append(step.value("context", "."))
     images.docker(step.command(words, at=step.input_location("tags" if tags else "outputs")), step.context)
     _record_build_arguments(step)
     build = step.context.actions.builds[-1]

@@ -35,6 +35,9 @@ _DEFAULT_RULES = ("type=schedule", "type=ref,event=branch", "type=ref,event=tag"
 _ALL_STARTS = (Start("push", "refs/heads/"), Start("push", "refs/tags/"), Start("pull_request", "refs/pull/"))
 _DEFAULT_BRANCHES = frozenset({"main", "master", "trunk"})
 _VERSION = compile_lazily(r"v?((\d+)\.(\d+)\.(\d+)(-.+)?)")
+_MAY_BE_VERSION = compile_lazily(r"[\d${]")
+_GROUP = compile_lazily(r"\((?!\?)([^()]*)")
+_NUMBERS = compile_lazily(r"v?(?:\\d|\[0-9\])\+?(\\?\.(?:\\d|\[0-9\])\+?)?")
 
 TAGS_VARIABLE = "DOCKER_METADATA_OUTPUT_TAGS"
 """Variable with the references, which later steps can read."""
@@ -262,12 +265,19 @@ def _evaluate_rule(rule: Attributes, start: Start) -> Iterator[tuple[str, bool]]
         yield rule.get("pattern", "nightly"), False
     elif kind == "edge" and ref_type == "branch" and _may_be_branch(start, rule.get("branch", "")):
         yield "edge", False
-    elif kind in {"semver", "pep440"} and (ref_type == "tag" or value):
+    elif kind in {"semver", "pep440"} and (_MAY_BE_VERSION.search(value) if value else ref_type == "tag"):
         yield _fill_version(rule.get("pattern", "{{version}}"), value)
     elif kind == "match" and (ref_type == "tag" or value):
-        yield "{{version}}", True
+        yield _describe_match(rule.get("pattern", ""), rule.get("group", "0")), True
     elif kind == "ref" and rule.get("event", "") == {"branch": "branch", "tag": "tag", "pull_request": "pr"}[ref_type]:
         yield {"branch": "{{branch}}", "tag": "{{tag}}", "pull_request": "{{number}}"}[ref_type], ref_type == "tag"
+
+
+def _describe_match(pattern: str, group: str) -> str:
+    """Return the template for `type=match`. A group with only one or two numbers selects a tag that moves."""
+    groups = {str(number): text for number, text in enumerate([pattern, *_GROUP.findall(pattern)])}
+    numbers = _NUMBERS.fullmatch(groups.get(group, ""))
+    return "{{match}}" if numbers is None else "{{major}}.{{minor}}" if numbers[1] else "{{major}}"
 
 
 def _ref_type(start: Start) -> Literal["branch", "tag", "pull_request"]:

@@ -1,0 +1,79 @@
+"""Record the linters and tests that a Dockerfile runs while its image is built."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from msgspec.structs import replace
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.commands import checks, launchers
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.workspace import join_path
+from auditor.model.facts.actions import Check
+from auditor.readers.shell.run import run
+from auditor.readers.shell.state import Command, Repository, State
+from auditor.readers.shell.tree import ShellError
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+
+_STAGE = compile_lazily(r"(?im)^FROM[ \t]+(?:--\S+[ \t]+)*(\S+)(?:[ \t]+AS[ \t]+(\S+))?")
+"""The base and the name of a stage."""
+_MAX_ITEMS = 30
+"""The number of stages, and that of instructions, that are evaluated."""
+_COMMENT = compile_lazily(r"(?m)^[ \t]*#.*\n")
+_SOURCE = compile_lazily(r"[-,=]from=([\w.-]+)")
+_RUN = compile_lazily(r"(?m)^[ \t]*RUN[ \t]+(?:--\S+[ \t]+)*(.+)")
+_MAY_CHECK = compile_lazily(r"(?i)check|clippy|flake8|gradle|lint|mvn|mypy|rspec|rubocop|ruff|test|\bvet\b")
+_FLY_OTHER_BUILD = compile_lazily(
+    r"""(?m)^[ \t]*(?:build-target|builder|image|dockerfile(?! *= *["']Dockerfile["']))\b"""
+)
+_FLY_OPTIONS = frozenset(
+    {"--app", "--build-arg", "--build-target", "--config", "--dockerfile", "--image-label", "-a", "-c"}
+)
+
+
+def record_fly_checks(command: Command, context: JobContext) -> None:
+    """Record the checks of `flyctl deploy --build-only`, unless a folder or setting can select another build."""
+    arguments = options.parse(command.words[1:], _FLY_OPTIONS)
+    file = arguments.last("--config", "-c") or "fly.toml"
+    with suppress(Unreadable):
+        if not ("/" in file or arguments.positional[1:] or _FLY_OTHER_BUILD.search(context.read_text(file, {}) or "")):
+            record_checks(command, context, ".", arguments.last("--dockerfile"), arguments.last("--build-target"))
+
+
+def record_checks(command: Command, context: JobContext, folder: str, file: str, target: str) -> None:
+    """Record the checks that can fail a build. `folder`: its context. `target`: its stage, "" for the last one."""
+    if "$" in folder + file + target + context.folder or ":" in folder or folder == "-":
+        return
+    try:
+        text = context.read_text(file or join_path(folder, "Dockerfile"), command.files) or ""
+        scripts = [each for each in _list_scripts(text, target.lower()) if _MAY_CHECK.search(each)]
+        found = [each for script in scripts[:_MAX_ITEMS] for each in _evaluate(script, folder, command, context)]
+    except (ShellError, Unreadable):
+        return
+    why = command.weakness
+    for kind in dict.fromkeys(kind for each in found for kind in checks.list_effective_checks(each, context)):
+        context.actions.checks.append(Check(of=kind, blocks=not why, why=why, at=command.at))
+
+
+def _list_scripts(text: str, target: str) -> Iterator[str]:
+    """Yield the `RUN` instructions of a stage and of those that it needs. BuildKit skips all others."""
+    parts = _STAGE.split(_COMMENT.sub("", text.replace("\r\n", "\n")).replace("\\\n", " "))
+    stages = list(enumerate(zip(parts[1::3], parts[2::3], parts[3::3], strict=True)))
+    needed = {target or str(len(stages) - 1)}
+    for number, (base, name, body) in reversed(stages) if len(stages) <= _MAX_ITEMS else ():
+        if not needed.isdisjoint({str(number), (name or "").lower()}):
+            needed.update(map(str.lower, [base, *_SOURCE.findall(body)]))
+            yield from _RUN.findall(body)
+
+
+def _evaluate(script: str, folder: str, command: Command, context: JobContext) -> list[Command]:
+    """Return the commands of an instruction, with the tasks that it starts in the context of the build."""
+    state = State(lambda _: command.at, context.find_script, str, errexit=False)
+    state.folder = context.resolve_path(folder).removesuffix(".")
+    state.repository = Repository(read_file=context.workspace.task_file, find_launched=launchers.list_started_words)
+    run(script, state)
+    commands = (each for each in state.commands if not each.is_expanded)
+    return [replace(launchers.started_program(each) or each, files=command.files) for each in commands]

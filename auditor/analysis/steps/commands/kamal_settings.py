@@ -1,0 +1,67 @@
+"""Read the configuration of Kamal, which is YAML with the tags of ERB."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.yaml import Node, TextError, parse
+
+OPTIONS = frozenset({"--config-file", "--destination", "--version", "-c", "-d"})
+_COMPUTED = "$ERB"
+"""Replaces the tags that print a value."""
+_TAG = compile_lazily(r"(?s)<%(=?)(?>[^%]++|%(?!>))*+(?:%>|\Z)")
+
+
+class Settings(Struct, frozen=True):
+    """The values of the configuration. They are empty if they are missing or computed."""
+
+    image: str = ""
+    """The image that Kamal pushes, with its registry."""
+    password: str = ""
+    """The variable with the password of the registry."""
+    is_at_aws: bool = False
+    hooks: str = ""
+    """The folder of the hooks."""
+
+
+def read_settings(command: Command, context: JobContext) -> Settings:
+    """Return the configuration for a command. That of its destination takes precedence. Raises Unreadable."""
+    arguments = options.parse(command.words[1:], OPTIONS)
+    names = [arguments.last("-c", "--config-file") or "config/deploy.yml"]
+    if destination := arguments.last("-d", "--destination"):
+        names.insert(0, f"{names[0].rpartition('.')[0]}.{destination}.yml")
+    roots = [root for name in names if "$" not in name for root in _parse(context.read_text(name, command.files) or "")]
+
+    def find(*path: str) -> str:
+        nodes = (node for root in roots if (node := root.get(*path)) is not None)
+        return next((node.text_at() or node.text_at(0) for node in nodes), "")
+
+    server, image = find("registry", "server"), find("image")
+    name = f"{server}/{image}" if server else image
+    password = next((text for root in roots if (text := root.text_at("registry", "password", 0))), "")
+    return Settings(
+        image=name if image and "$" not in name and not name.startswith("localhost") else "",
+        password=password if password.isidentifier() else "",
+        is_at_aws=".dkr.ecr." in name,
+        hooks="" if "$" in find("hooks_path") else find("hooks_path"),
+    )
+
+
+def _parse(template: str) -> list[Node]:
+    """Return the document of a template, [] if it is no YAML without its tags."""
+    try:
+        return parse(_TAG.sub(lambda tag: _COMPUTED if tag[1] else "", template), documents=1)
+    except TextError:
+        return []
+
+
+def find_password(settings: Settings, command: Command, context: JobContext) -> str:
+    """Return the secret with which Kamal logs in to its registry, "" if the files do not show one."""
+    names = [settings.password or "KAMAL_REGISTRY_PASSWORD", *(["AWS_SECRET_ACCESS_KEY"] if settings.is_at_aws else [])]
+    secrets = context.secrets_in(" ".join(command.variable(name) or f"${name}" for name in names))
+    logins = reversed(context.actions.logins) if settings.is_at_aws else ()
+    return "".join([*secrets, *(login.secret for login in logins if login.platform == "aws")][:1])

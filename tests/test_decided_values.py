@@ -1,0 +1,146 @@
+"""Values that the files decide: checks in Dockerfiles, settings of tools, options of dispatches, Boolean commands."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests import auditing
+from tests.test_production_jobs import MAIN, job, statuses, step, write
+from tests.test_steps_around_deployments import CHECKOUT, results
+
+BUILD = step("docker build .", "")
+STAGES = "FROM node AS base\nFROM base AS test\nRUN npm test\nFROM base\n"
+
+
+def only_job(root):
+    (found,) = auditing.collect(root).job.values()
+    return found
+
+
+@pytest.mark.parametrize(
+    ("dockerfile", "build", "expected"),
+    [
+        ("FROM node\nRUN npm run lint\nRUN npm test\n", BUILD, {"lint", "tests"}),
+        (
+            "FROM golang\nRUN --mount=type=cache,target=/c go vet ./... && \\\n  go test ./...\n",
+            BUILD,
+            {"lint", "tests"},
+        ),
+        ("FROM node\nRUN npm test\n", step("flyctl deploy --build-only"), {"tests"}),
+        ("FROM node\nRUN npm test\n", {"uses": "docker/build-push-action@v6"}, {"tests"}),
+        (STAGES, step("docker build --target test .", ""), {"tests"}),
+        (STAGES, {"uses": "docker/build-push-action@v6", "with": {"target": "test"}}, {"tests"}),
+        (STAGES + "COPY --from=test /a /a\n", BUILD, {"tests"}),
+        (STAGES, BUILD, set()),
+        ("FROM node\nRUN npm test || true\n", BUILD, set()),
+        ("FROM node\nRUN npm test; echo done\n", BUILD, set()),
+        ("FROM node\nRUN npm run test:ignored\n", BUILD, set()),
+        ('FROM node\nRUN if [ "$CHECK" ]; then npm test; fi\n', BUILD, set()),
+        ("FROM node\n# RUN npm test\nCMD npm test\nRUN npm install eslint\nRUN test -f a\n", BUILD, set()),
+        ("FROM maven\nRUN mvn package -DskipTests\n", BUILD, set()),
+        ("FROM node\nRUN npm test\n", step("docker build -f other.Dockerfile .", ""), set()),
+        ("FROM node\nRUN npm test\n", {"uses": "docker/build-push-action@v6", "with": {"context": "api"}}, set()),
+        ("FROM node\nRUN npm test\n", step("docker build . || true", ""), set()),
+    ],
+)
+def test_a_build_runs_the_checks_of_the_stages_that_it_needs(tmp_path, dockerfile, build, expected):
+    (tmp_path / "Dockerfile").write_text(dockerfile)
+    scripts = {"lint": "eslint .", "test": "jest", "test:ignored": "jest || true"}
+    (tmp_path / "package.json").write_text(json.dumps({"scripts": scripts}))
+    write(tmp_path, {"check": job(CHECKOUT, build)}, "pull_request")
+    assert {check.of for check in only_job(tmp_path).checks if check.blocks} - {"build"} == expected
+
+
+@pytest.mark.parametrize(
+    ("settings", "image"),
+    [
+        ("<% require 'dotenv'; a = {b: 1} %>\nimage: my-org/shop\nservers:\n  - <%= ENV['A'] %>\n", "my-org/shop"),
+        ("x: &r {server: ghcr.io}\nimage: >-\n  my-org/shop\nregistry: *r\n", "ghcr.io/my-org/shop"),
+        ("image: my-org/shop\nregistry:\n  options:\n    server: other.example\n", "my-org/shop"),
+        ("image: my-org/shop\nregistry:\n  server: <%= ENV.fetch('A') { 'b: c' } %>\n", "${image}"),
+        ("image: [", "${image}"),
+    ],
+)
+def test_the_configuration_of_kamal_is_yaml_with_tags(tmp_path, settings, image):
+    (tmp_path / "config").mkdir()
+    (tmp_path / "config/deploy.yml").write_text(settings)
+    write(tmp_path, {"deploy": job(CHECKOUT, step("kamal deploy"))})
+    assert [each.image for each in only_job(tmp_path).publishes] == [image]
+
+
+@pytest.mark.parametrize(
+    ("rule", "on", "tags"),
+    [
+        ("type=match,pattern=shop-(.*),group=1", {"push": {"tags": ["*"]}}, [("{{match}}", "release")]),
+        (r"type=match,pattern=\d+\.\d+\.\d+", {"push": {"tags": ["*"]}}, [("{{match}}", "release")]),
+        (r"type=match,pattern=v(\d.\d).\d,group=1", {"push": {"tags": ["*"]}}, [("{{major}}.{{minor}}", "moving")]),
+        ("type=sha\ntype=semver,pattern={{version}},value=${{ github.ref_name }}", MAIN, [("sha-{{sha}}", "commit")]),
+    ],
+)
+def test_the_pattern_and_value_of_a_rule_determine_its_tag(tmp_path, rule, on, tags):
+    names = {"images": "ghcr.io/my-org/shop", "tags": rule, "flavor": "latest=false"}
+    build = {"uses": "docker/build-push-action@v6", "with": {"push": True, "tags": "${{ steps.a.outputs.tags }}"}}
+    write(tmp_path, {"image": job({"uses": "docker/metadata-action@v5", "id": "a", "with": names}, build)}, on)
+    assert [(each.tag, each.tag_kind) for each in only_job(tmp_path).publishes] == tags
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "releases"),
+    [
+        (".releaserc", "branches: [stable, {name: next, prerelease: true}]", False),
+        ("package.json", '{"release": {"branches": "stable"}}', False),
+        (".releaserc", "branches: [stable, {name: main}]", True),
+        (".releaserc", "branches: ['m*']", True),
+        (".releaserc", "extends: shared", True),
+        ("package.json", '{"branches": ["stable"]}', True),
+        ("release.config.js", "module.exports = {branches: [name]}", True),
+    ],
+)
+def test_semantic_release_publishes_only_its_branches(tmp_path, file, text, releases):
+    (tmp_path / file).write_text(text)
+    write(tmp_path, {"release": job(CHECKOUT, step("npx semantic-release", ""))})
+    assert bool(only_job(tmp_path).tag_creations) == releases
+
+
+CALL = {"uses": "my-org/ci/.github/workflows/deploy.yml@v1", "secrets": "inherit"}
+SELECTED = {**CALL, "with": {"environment": "${{ inputs.environment }}"}}
+PRODUCTION = job(step("flyctl deploy --app shop-prod"))
+
+
+@pytest.mark.parametrize(
+    ("value", "jobs", "passes"),
+    [
+        ("qa", {"deploy": SELECTED}, True),
+        ("qa", {"deploy": {**PRODUCTION, "if": "inputs.environment == 'prod'"}}, True),
+        ("prod", {"deploy": SELECTED}, False),
+        ("$TARGET", {"deploy": SELECTED}, False),
+        ("qa", {"deploy": SELECTED, "always": PRODUCTION}, False),
+        ("qa", {"deploy": {**CALL, "with": {"environment": "prod"}}}, False),
+    ],
+)
+def test_a_dispatch_starts_only_the_jobs_for_its_option(tmp_path, value, jobs, passes):
+    inputs = {"environment": {"type": "choice", "options": ["qa", "prod"]}}
+    write(tmp_path, jobs, {"workflow_dispatch": {"inputs": inputs}}, "deploy")
+    write(tmp_path, {"start": job(step(f"gh workflow run deploy.yml -f environment={value}", "GH_TOKEN"))})
+    assert (results(tmp_path, "pipelines.production_manual_only") == {"pass"}) == passes
+
+
+@pytest.mark.parametrize(
+    ("script", "status"),
+    [
+        ("${{ vars.A == 'b' }} && echo yes", "no"),
+        ("TAG=$(${{ github.actor != 'a' }} && echo latest || echo next)", "no"),
+        ("if ${{ github.ref_name == 'live' }}; then flyctl deploy --app shop-prod; fi", "no"),
+        ("${{ github.ref_name == 'live' }} && flyctl deploy --app shop-prod\necho done", "no"),
+        ("if ${{ github.ref_name == 'main' }}; then flyctl deploy --app shop-prod; fi", "named"),
+        ("${{ vars.COMMAND }}", "assumed"),
+        ("bundle exec cap staging deploy", "no"),
+        ("cap production deploy", "named"),
+        ("if ${{ needs.a.result == 'failure' }}; then flyctl deploy --app shop-prod; fi", "named"),
+    ],
+)
+def test_a_comparison_is_no_program_and_a_stage_is_a_target(tmp_path, script, status):
+    write(tmp_path, {"deploy": job(step(script, "SSH_KEY"))})
+    assert statuses(tmp_path) == {"deploy": status}
