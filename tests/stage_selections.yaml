@@ -473,7 +473,7 @@ output that no step sets:
 
 twin with a program that can set the output:
   on: {push: {branches: [main]}}
-  jobs: {setup: {<<: *setup, steps: [{id: pick, run: 'echo A=1 >> "$GITHUB_ENV"; node pick.js'}]}, deploy: *with_fallback}
+  jobs: {setup: {<<: *setup, steps: [{id: pick, run: 'echo A=1 >> "$GITHUB_ENV"; uv run --frozen python pick.py'}]}, deploy: *with_fallback}
   production: [push deploy]
 
 twin with a file that can set the output:
@@ -485,5 +485,14 @@ twin with a workflow command that sets the output:
   on: {push: {branches: [main]}}
   jobs:
     setup: {<<: *setup, steps: [{id: pick, run: 'echo "::set-output name=target::$GITHUB_JOB"'}]}
+    deploy: *with_fallback
+  production: [push deploy]
+
+twin with a program that can replace an output of the script:
+  on: {push: {branches: [main]}}
+  jobs:
+    setup:
+      <<: *setup
+      steps: [{id: pick, run: "python pick.py\nif [ $GITHUB_REF_NAME = qa ]; then echo target=qa >> $GITHUB_OUTPUT; fi"}]
     deploy: *with_fallback
   production: [push deploy]

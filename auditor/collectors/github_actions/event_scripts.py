@@ -33,7 +33,7 @@ from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunCont
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.targets import uses_input
 from auditor.collectors.github_actions.workflow import Script, Step, local_path
-from auditor.collectors.github_actions.written_variables import WrittenVariables
+from auditor.collectors.github_actions.written_variables import WrittenVariables, runs_unread_code
 from auditor.readers.github_expressions import ANY_STATUS, UNKNOWN, Values, known
 from auditor.readers.github_expressions.functions import from_json
 from auditor.readers.shell import constants
@@ -54,6 +54,8 @@ _JOB_STATE = compile_lazily(r"(?i)(?<!\.outputs)\.result\b|\[.result|(?<![\w.-])
 """Values that depend on the results of jobs, or that a step can replace."""
 _STEP_OUTPUT = compile_lazily(r"\bsteps\.([\w-]+)\.outputs\.([\w-]+)")
 _VARIABLE = compile_lazily(r"\$\{\{ *env\.(\w+) *\}\}")
+_PLAIN_PROGRAMS = frozenset({"[", "[[", "cat", "cut", "date", "echo", "false", "git", "printf", "test", "tr", "true"})
+"""Programs that cannot set an output unless the script redirects their text."""
 _PART = compile_lazily(r"\$\{\{.*?\}\}|[\w$]+")
 
 
@@ -218,14 +220,15 @@ class _Job(Struct):
         if self.summary is not None:
             self.summary.update(entry for command in state.commands for entry in _summarize(command))
             self.summary.update(_summarize_undecided(state))
-        has_other_writers = bool(state.unread) or any(command.name not in HARMLESS for command in state.commands)
+        has_other_writers = runs_unread_code(state) or any(command.name not in HARMLESS for command in state.commands)
         may_end = is_optional or lookup.call is not None or step.continue_on_error is not None
         self.variables.record_script(script.text, state, is_optional=may_end)
         unset = constants.ANY if has_other_writers else ""
         written = list_written(state, OUTPUTS)
         if not any("$" in name for name in written):
             names = _list_mentioned_outputs(script.text)
-            names += _list_missing_outputs(step, script.text, lookup, written)
+            if all(command.name in _PLAIN_PROGRAMS for command in state.commands):
+                names += _list_missing_outputs(step, script.text, lookup, written)
             written = dict.fromkeys(names, (constants.UNSET,)) | written
         if step.id and not state.choices and step.continue_on_error is None:
             texts = {

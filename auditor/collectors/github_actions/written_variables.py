@@ -18,17 +18,22 @@ from auditor.readers.github_expressions import (
     parse_condition,
 )
 from auditor.readers.shell.constants import ANY, UNSET, is_known
-from auditor.readers.shell.state import Command, Options, State
-from auditor.readers.shell.unread_output import is_unread_program
+from auditor.readers.shell.state import Options, State
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 _ASSIGNMENT = compile_lazily(r"""\becho +["']?(\w+)=""")
+_INTERPRETER = compile_lazily(r"bun|bundle|deno|go|node|npx|perl|php|poetry|pwsh|python[\d.]*|ruby|ts-node|tsx|uvx?")
 _LOADS_VARIABLES = compile_lazily(r"doppler|env|infisical|parameter|secret|ssm|vault|var")
 
 
-def _runs_own_code(command: Command) -> bool:
-    return not command.is_expanded and (is_unread_program(command.words) or command.words[0].startswith(("./", "$")))
+def runs_unread_code(state: State) -> bool:
+    """Return whether a script starts code of the repository that was not read, which can set variables and outputs."""
+    return bool(state.unread) or any(
+        not each.is_expanded
+        and (_INTERPRETER.fullmatch(each.name) or each.words[0].startswith((".", "$")) or "/" in each.words[0])
+        for each in state.commands
+    )
 
 
 class WrittenVariables(Struct):
@@ -42,8 +47,7 @@ class WrittenVariables(Struct):
     def record_script(self, script: str, state: State, *, is_optional: bool) -> None:
         """Keep the variables that a script writes. `is_optional`: whether its step can be skipped or fail."""
         written = list_written(state, ENVIRONMENT)
-        runs_code = state.unread or any(_runs_own_code(command) for command in state.commands)
-        if runs_code or not all(map(str.isidentifier, written)):
+        if runs_unread_code(state) or not all(map(str.isidentifier, written)):
             self.forget()
         self.record_skipped(script)
         for name, values in written.items():
