@@ -496,3 +496,17 @@ twin with a program that can replace an output of the script:
       steps: [{id: pick, run: "python pick.py\nif [ $GITHUB_REF_NAME = qa ]; then echo target=qa >> $GITHUB_OUTPUT; fi"}]
     deploy: *with_fallback
   production: [push deploy]
+
+matrix values from ternaries, of which exclude removes one:
+  on: *both
+  jobs:
+    deploy:
+      strategy:
+        matrix:
+          target:
+            - ${{ github.ref_type == 'tag' && 'production' || 'staging' }}
+            - ${{ github.ref_type == 'tag' && vars.SECOND && 'production-eu' || 'none' }}
+          exclude: [{target: none}]
+      environment: ${{ matrix.target }}
+      steps: [*deploy]
+  production: [tag deploy (production), tag deploy (production-eu)]

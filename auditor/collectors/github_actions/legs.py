@@ -67,11 +67,22 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
 
         cases = list_run_cases(lookup)
     named = [each for variant in variants for each in _name_cases(variant, name, cases)]
-    named = named or [each for variant in variants for each in _name_cases(variant, name, [])]
+    excluded = _list_excluded_names(job, name)
+    named = [each for each in named if each[0] not in excluded] or [
+        each for variant in variants for each in _name_cases(variant, name, [])
+    ]
     groups: dict[str, tuple[str | None, list[Lookup]]] = {}
     for value, variant in named:
         groups.setdefault(value.lower() if value is not None else "\0", (value, []))[1].append(variant)
     return [EnvironmentLegs(name, tuple(variants), lookup.run) for name, variants in groups.values()]
+
+
+def _list_excluded_names(job: Job, name: Text) -> set[str]:
+    """Return the environments that `exclude` removes from a matrix whose values are expressions."""
+    entries = job.matrix.exclusions if job.matrix is not None else ()
+    written = "".join(name.text.split())
+    pairs = (pair for entry in entries if len(entry) == 1 for pair in entry.items())
+    return {text.text for key, text in pairs if written == f"${{{{matrix.{key}}}}}"}
 
 
 def _name_cases(lookup: Lookup, name: Text, cases: list[Event]) -> list[tuple[str | None, Lookup]]:

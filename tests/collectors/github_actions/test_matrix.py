@@ -41,7 +41,7 @@ def test_combinations(matrix, expected):
         "'${{ fromJSON(needs.plan.outputs.matrix) }}'",
         "{os: '${{ fromJSON(inputs.os) }}'}",
         "{os: [a], include: '${{ fromJSON(inputs.more) }}'}",
-        "{env: ['${{ inputs.env }}', dev], exclude: [{env: prod}]}",
+        "{env: ['${{ inputs.env }}', dev], exclude: [{env: prod}], include: [{env: qa}]}",
     ],
 )
 def test_a_computed_matrix_has_no_known_jobs(matrix):

@@ -73,9 +73,6 @@ def _list_deferred(matrix: Node) -> list[Node]:
         return []
     values = [node for _, node in pairs] + [item for key in dict(pairs) for item in vectors[key].items or ()]
     is_flat = all(node.items is None and node.entries is None for node in values)
-    computed = {key for key in dict(pairs) if any(is_expression(item.text) for item in vectors[key].items or ())}
-    if any(computed.issuperset(map(str.lower, entry.entries or ())) for entry in entries):
-        return []  # the entry can remove only some values of one job
     return entries if is_flat and any(is_expression(node.text) for node in values) else []
 
 
