@@ -219,6 +219,8 @@ class Clues(Struct):
     """The action and the literal names of the project, if it deploys the main site of a project at a hosting platform."""
     handles_failure: bool = False
     """Whether it runs only after a failure."""
+    restores_backup: bool = False
+    """Whether it copies back the files that the job saved before it replaced them."""
     server_commands: list[Command] = []
     """The commands that it runs over SSH."""
     local_script: list[Command] = []

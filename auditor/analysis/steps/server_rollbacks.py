@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 
 from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import server_effects as effects
-from auditor.analysis.steps.context import Actions
+from auditor.analysis.steps.context import Actions, Clues
 from auditor.readers.text.regex import compile_lazily
 
+_COPIES = frozenset({"cp", "rsync", "scp", "sync"})
+_DRY_RUN = frozenset({"--dry-run", "--dryrun", "-n"})
 _FIXED_HOST = compile_lazily(r"[\w.-]+|\$\{\{ (?:secrets|vars)\.\w+ \}\}")
 
 
@@ -28,6 +30,7 @@ def mark_doubtful_rollbacks(jobs: Collection[Actions]) -> None:
         targets = clues.hosts[-1]  # one line can contain the deployment and its rollback
         is_elsewhere = are_fixed and hosts.isdisjoint(targets) and all(map(_FIXED_HOST.fullmatch, targets))
         restores = effects.restores_version(commands) or (is_saved and effects.selects_by_variable(commands))
+        restores = restores or clues.restores_backup
         if restores and not is_elsewhere:
             return
     for job in jobs if rollbacks else ():
@@ -66,3 +69,39 @@ def convert_local_rollback(actions: Actions, first: int, probes: Iterable[int]) 
     for index in probes:
         if not (probe := actions.probes[index]).rolls_back:
             actions.probes[index] = replace(probe, rolls_back=restores, may_roll_back=UNSET if restores else True)
+
+
+def convert_restored_backup(actions: Actions, first: int) -> None:
+    """Treat a copy after a failure as a rollback if it reverses a backup, and the job only copies files. `first`: the
+    position of the first change of the step."""
+    steps = [actions.clues.get(touch.at) or Clues() for touch in actions.touches]
+    if not all(map(_only_copies, steps[:first])):  # a service also needs a restart
+        return
+    saved, overwritten = dict[str, str](), set[str]()
+    for source, target in (copy for clues in steps[:first] for copy in _list_copies(clues)):
+        if source not in overwritten:
+            saved[target] = source
+        overwritten.add(target)
+    for index, clues in enumerate(steps[first:], first):
+        if any(saved.get(source) == target and target in overwritten for source, target in _list_copies(clues)):
+            clues.restores_backup = True
+            actions.touches[index] = replace(actions.touches[index], verb="rollback", images=[])
+
+
+def _only_copies(clues: Clues) -> bool:
+    """Return whether a step only replaces files, or removes them from the cache of a CDN."""
+    if clues.server_commands:
+        return all(map(effects.only_writes_files, clues.server_commands))
+    return "create-invalidation" in clues.arguments or any(_list_copies(clues))
+
+
+def _list_copies(clues: Clues) -> Iterator[tuple[str, str]]:
+    """Yield the source and the target of each copy, as `HOST:PATH` or as the address of a bucket."""
+    server = f"{' '.join(sorted(clues.hosts[0]))}:" if clues.server_commands and clues.hosts else ""
+    for words in [each.words for each in clues.server_commands] or [clues.arguments]:
+        if _COPIES.isdisjoint(words[:3]) or not _DRY_RUN.isdisjoint(words):
+            continue
+        paths = [server + word.rpartition("@")[2].rstrip("/.") for word in words[1:] if not word.startswith("-")]
+        last = max((index for index, path in enumerate(paths) if ":" in path), default=0)  # values of options follow
+        if last:
+            yield paths[last - 1], paths[last]

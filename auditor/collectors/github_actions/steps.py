@@ -572,6 +572,10 @@ def _convert_to_rollback(actions: Actions, counts: Mapping[str, int], local_coun
     """A step that only runs after a failure restores the previous version: it does not deploy a new one. `probes`: the
     positions of the requests whose failure starts the step. `local_count`: the number of earlier changes of the runner."""
     restores = False
+    if 0 < counts["touches"] < len(actions.touches):
+        from auditor.analysis.steps.server_rollbacks import convert_restored_backup
+
+        convert_restored_backup(actions, counts["touches"])
     for index in range(counts["touches"], len(actions.touches)):
         if actions.touches[index].verb in {"deploy", "rollback"}:
             restores = True
