@@ -115,6 +115,8 @@ _MARKS = [(max(name.split("*"), key=len), product, name) for product, names in _
 """A part of each path that a pattern in `_NAMES` matches, the product and the pattern."""
 
 PRODUCTS = tuple(dict.fromkeys([*_NAMES, *(product for product, *_ in _TEXTS)]))
+PARTLY_READ = frozenset({"Amazon ECS", COMPOSE, "Pulumi", "Serverless Framework", "Terraform deployments"})
+"""Products in whose files the images of a deployment are read."""
 
 
 def find(root: Path, prefix: str = "") -> dict[str, list[str]]:

@@ -243,7 +243,7 @@ def test_an_entry_has_risk_location_message_and_fix() -> None:
 def test_a_long_fix_loses_whole_sentences_and_names_the_rest() -> None:
     page = flat(screen(failing(fix="Set it. Then " + "wait " * 900 + "more.")))
     assert "= Set it." in page
-    assert "`auditor explain NUMBER` shows the whole fix" in page
+    assert "whole fix: `auditor explain NUMBER`" in page
     assert "wait" not in page
 
 

@@ -29,6 +29,8 @@ _LIST = compile_lazily(r"`[^`]*`(?:,| and)? ?")
 _EVENTS = compile_lazily(r" \([^/]*\)")
 _PLACES = compile_lazily(r" \(here and in [\d,]+ more places?\)")
 _ONE_JOB = compile_lazily(r"jobs:\n(  [\w-]+:)((?:\n    .*)+)\n?")
+_THIRD_PARTY = "An action's owner can change production"
+"""Why a finding of low severity is among the first."""
 _OTHER = 5
 """Nearness of an entry that is on no proven path."""
 
@@ -43,6 +45,8 @@ class Priority(Struct):
     """Highest severity of `results`."""
     title: str
     """The risk and its resource, without a full stop."""
+    risk: str
+    """A shorter title, without the resource."""
     result: Result
     finding: Finding
     """The message and location to show."""
@@ -157,11 +161,13 @@ def _describe(report: Report, tiers: Tiers, names: _Names, group: same_fix.Group
     if not findings[0].fix and len(control.remediation_examples) == 1:
         example = next(iter(control.remediation_examples.values()))
     name = names.within(result)
+    risk = _THIRD_PARTY if tiers.admits_third_party(result) else shared.headline(report, result)
     return Priority(
         number=0,
         tier=tiers.of(result),
         severity=max((shared.severity(report, other) for other in group.results), key=SEVERITIES.index),
-        title=names.title(shared.headline(report, result), name.partition("#")[0].partition("|")[0], result.container),
+        title=names.title(risk, name.partition("#")[0].partition("|")[0], result.container),
+        risk=risk,
         result=result,
         finding=findings[0],
         fix=_with_repeats(sentences(join_similar(texts)), result, group.repeats) + _other_steps(group),

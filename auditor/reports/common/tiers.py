@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Literal
 
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
+from auditor.model.place import At
 from auditor.model.report import Report, Result
 from auditor.reports.common import same_fix, services
 
@@ -42,11 +43,18 @@ class Tiers:
         self._report = report
         self._production_jobs = {result.subject for result in report.results if result.control == same_fix.GATED}
         self._with_third_parties = {
-            f"{name}#{path.name}"
-            for name, service in report.services.items()
+            _job_of(step.at)
+            for service in report.services.values()
             for path in service.paths
             if path.actor == "third_party"
+            for step in path.steps
+            if step.at.pointer.endswith("/uses")
         }
+
+    def admits_third_party(self, result: Result) -> bool:
+        """Return whether a finding is about a job whose unpinned action lets a third party change production."""
+        jobs = (_job_of(finding.at) for finding in result.findings)
+        return result.control == "digests.plugins_pinned" and not self._with_third_parties.isdisjoint(jobs)
 
     def of(self, result: Result) -> Tier:
         """Return the tier of a finding."""
@@ -61,7 +69,7 @@ class Tiers:
             is_protected = service is not None and service.least >= services.minimum(report)
             is_unused = service is None and bool(report.services) and control.family == "branches"
             return "hygiene" if (is_protected or is_unused) and not is_critical else "one_person"
-        if result.control == "digests.plugins_pinned" and result.subject in self._with_third_parties:
+        if self.admits_third_party(result):
             return "credential"
         if control.severity == "low" or (result.control == _ON_ARGV and result.subject not in self._production_jobs):
             return "hygiene"
@@ -84,3 +92,8 @@ class Tiers:
         position, severity = self.position(self.of(result), result), SEVERITIES.index(control.severity)
         order = directness, control.step, control.prerequisite or 0, name
         return position, name == _ON_ARGV, -severity, *order, result.subject not in self._production_jobs
+
+
+def _job_of(at: At) -> tuple[str, str]:
+    """Return the file and the path of the job or composite action that contains a location."""
+    return at.source, at.pointer.partition("/steps/")[0]

@@ -12,6 +12,7 @@ from operator import attrgetter
 
 import msgspec
 
+from auditor.discovery.unsupported_deployments import PARTLY_READ
 from auditor.model.control import FAMILIES, SEVERITIES, Aspect, Status, family_order
 from auditor.model.record import ORGANIZATION, Record, group_by
 from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
@@ -301,7 +302,9 @@ def other_namespaces(report: Report) -> str:
 def describe_unsupported(report: Report) -> str:
     """Return the products that were detected but cannot be evaluated: `GitHub Actions (ci.yml and 2 more)`."""
     return ", ".join(
-        f"{one_line(product.product)} ({_format_names(product.files, 1)})" for product in report.unsupported
+        f"{one_line(each.product)}{' except for images' * (each.product in PARTLY_READ)} "
+        f"({_format_names(each.files, 1)})"
+        for each in report.unsupported
     )
 
 

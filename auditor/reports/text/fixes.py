@@ -25,6 +25,7 @@ MOST_IN_FULL = 100
 """Maximum number of further entries at the beginning of the complete report."""
 _SHORT_EXAMPLE = 6
 """Maximum number of lines to paste on the first screen."""
+_ORDER = ", by access to production"
 _SENTENCE = compile_lazily(r"(?<=\.)\s+(?=[A-Z])")
 
 
@@ -33,7 +34,7 @@ def parts(report: Report, entries: list[Priority], width: int) -> Iterator[Part]
     if not entries:
         yield always(EMPTY)
         return
-    hint = " (`auditor explain NUMBER` shows the whole fix)"
+    hint = f"{_ORDER} (whole fix: `auditor explain NUMBER`)"
     yield always(EMPTY, Line(Text.assemble(("Fix first", "bold"), (hint, "dim")), 0, 2))
     for entry in entries[:FIRST]:
         yield SPACE if entry.number > 1 else [(Need.DETAIL, [EMPTY])]
@@ -46,7 +47,7 @@ def parts(report: Report, entries: list[Priority], width: int) -> Iterator[Part]
 def complete(report: Report, entries: Sequence[Priority], width: int) -> Iterator[Line]:
     """Yield the entries for the beginning of the complete report."""
     if entries:
-        yield from (EMPTY, Line(Text("Fix first", "bold")))
+        yield from (EMPTY, Line(Text.assemble(("Fix first", "bold"), (_ORDER, "dim"))))
     for entry in entries[:FIRST]:
         yield EMPTY
         yield from whole(report, entry, width)
@@ -98,7 +99,7 @@ def _is_shown(fix: str, entry: Priority) -> bool:
 def _entry_parts(report: Report, entry: Priority, width: int) -> Iterator[Part]:
     """Yield the title, the location with its source line, and the fix."""
     title = _title(entry, one_line(entry.title))
-    short = _short_title(report, entry, width - 2)
+    short = _short_title(entry, width - 2)
     first = _title(entry, short or f"A finding with severity {entry.severity}")
     is_needed = not short and height([title], width) <= 3
     yield [(Need.ALWAYS, [first]), (Need.FIXES if is_needed else Need.DETAIL, [title])]
@@ -132,9 +133,9 @@ def _title(entry: Priority, title: str) -> Line:
     return Line(Text.assemble((number, "bold red"), (shorten_digests(title), "bold")), 0, len(number))
 
 
-def _short_title(report: Report, entry: Priority, room: int) -> str:
+def _short_title(entry: Priority, room: int) -> str:
     """Return the title if it fits, or else the risk without the resource. Return "" if both are too long."""
-    titles = (shorten_digests(one_line(entry.title)), shared.headline(report, entry.result))
+    titles = (shorten_digests(one_line(entry.title)), entry.risk)
     return first_that_fits(titles, room)
 
 
@@ -166,7 +167,7 @@ def _others_part(report: Report, entries: list[Priority], width: int) -> Part:
     by_control = group_by(others, lambda entry: entry.result.control).values()
     candidates = [*critical, *(same[0] for same in by_control if same[0].severity != "critical")][:MOST_LISTED]
     rows = {
-        entry.number: _one_line(report, entry, "  ", _short_title(report, entry, width - 2) or entry.title, width)
+        entry.number: _one_line(report, entry, "  ", _short_title(entry, width - 2) or entry.title, width)
         for entry in candidates
     }
     part = always(Line(Text(f"Not shown: {_count(others)}.", "dim"), 0, 2))

@@ -8,6 +8,7 @@ from itertools import accumulate
 from rich.cells import cell_len
 from rich.text import Text
 
+from auditor.discovery.unsupported_deployments import PARTLY_READ
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import PRODUCTION_JOB
 from auditor.model.report import MissingProduction, Report, needs_unconfigured_source
@@ -55,8 +56,10 @@ def _not_evaluated(report: Report) -> Iterator[_Limit]:
     if _WORKFLOWS in products:
         products.remove(_WORKFLOWS)
         yield _WORKFLOWS, f"{_WORKFLOWS} (add `github_actions` to `sources` in auditor.yaml)"
-    if products:
-        yield plural(len(products), "unsupported product"), f"{shorten_list(products, 3)} (not supported)"
+    if unread := [product for product in products if product not in PARTLY_READ]:
+        yield plural(len(unread), "unsupported product"), f"{shorten_list(unread, 3)} (not supported)"
+    if tools := [product for product in products if product in PARTLY_READ]:
+        yield f"{plural(len(tools), 'tool')} with limited support", f"{shorten_list(tools, 3)} (limited support)"
     rows = services.rows(report)
     if not rows and _finds_no_deployment(report):
         yield "deployments (none found)", "who can change production, because no job was found that deploys there"
