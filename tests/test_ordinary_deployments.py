@@ -200,7 +200,7 @@ def test_a_setting_of_the_deployment_tool_is_no_second_deployment(tmp_path):
 def test_a_release_event_is_named_in_the_message(tmp_path):
     build = step("docker build --push -t ghcr.io/my-org/shop:${{ github.event.release.tag_name }} .", "")
     write(tmp_path, {"go": job(build)}, {"release": {"types": ["published"]}})
-    assert "for every release" in messages(tmp_path, "pipelines.main_green_before_tag")
+    assert "for a release" in messages(tmp_path, "pipelines.main_green_before_tag")
 
 
 @pytest.mark.parametrize(

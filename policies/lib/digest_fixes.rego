@@ -49,7 +49,7 @@ _keep := "Keep your own expressions for the repository and the tag."
 _next := "Then run the audit again to get the next fix, which deploys this digest."
 
 _separate := concat(" ", [
-	"This file both builds and deploys the image. Move the build and the push to a step of the workflow,",
+	"Move the build and the push from the file that deploys to a step of the workflow,",
 	"and pass the image to the deployment as an argument.", _next,
 ])
 
@@ -78,8 +78,8 @@ _template(value) := replace(
 
 _set(id, touch, setting, digest) := {
 	"fix": concat("", [
-		sprintf("Deploy this digest in job `%v`.%v", [data.lib.fixes.name(id), _instead(touch, setting)]),
-		digest.first, _needs(id, digest.job),
+		sprintf("In job `%v`, deploy the digest of the pushed image.", [data.lib.fixes.name(id)]),
+		_instead(touch, setting), digest.first, _needs(id, digest.job),
 	]),
 	"example": concat("", [
 		_before(digest.steps), _variable(setting), _prefix(touch, setting, digest.image), digest.value,
@@ -106,6 +106,8 @@ _instead(touch, setting) := " Remove the option for the tag." if {
 	is_implied(touch, setting)
 } else := sprintf(" `%v` takes only a tag, so first make it take a whole reference.", [setting.key]) if {
 	setting.form == "tag"
+} else := " Use it in place of the tag." if {
+	setting.key == "image"
 } else := sprintf(" Use it as the value of `%v`.", [setting.key])
 
 _before(steps) := "" if steps == ""

@@ -33,6 +33,7 @@ approval_gate(id, job) := {
 		_protect(id, job, environment), _change_subject(id, job, environment), _move_secrets(id, job),
 		_restrict_runner(job), _declare(environment), skip.fix,
 		{true: "", false: " Protect each production environment of the matrix."}[_shown(job) == environment],
+		" An audit without access to GitHub cannot verify these settings, and reports `unknown`.",
 	]),
 	"example": sprintf("jobs:\n  %v:\n    environment: %v%v", [key, _written(job), skip.example]),
 } if {

@@ -18,7 +18,14 @@ of(touch) := touch.platform if {
 } else := "other"
 
 # The program or action as the pipeline names it, for messages.
-program(touch) := object.get(touch, "program", touch.tool)
+# A description, such as "a command from an input", is no code.
+program(touch) := _as_written(object.get(touch, "program", touch.tool))
+
+_as_written(name) := name if {
+	regex.match(`^an? `, name)
+} else := "a command from an expression" if {
+	startswith(name, "${{")
+} else := sprintf("`%v`", [name])
 
 # The step deploys with a program or action that is not understood.
 is_unread(touch) if object.get(touch, "unread", false) == true

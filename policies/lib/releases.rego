@@ -248,6 +248,26 @@ reference(publish) := shown(publish.image) if {
 	publish.tag == ""
 } else := sprintf("%v:%v", [shown(publish.image), publish.tag])
 
+# The object of a sentence about a published image.
+describe(publish) := describe_name(reference(publish))
+
+# A tag such as `{{version}}` stands for the tags that a tool derives, and may not be in the files.
+describe_name(name) := sprintf("a %v tag of %v", [kind, _quoted(found[0][1])]) if {
+	found := regex.find_all_string_submatch_n(`^(.+):[^:/${]*\{\{([a-z_]+)\}\}[^:/]*$`, name, 1)
+	kind := _templates[found[0][2]]
+} else := _quoted(name)
+
+_templates := {
+	"base_ref": "branch", "branch": "branch", "major": "version", "minor": "version", "number": "pull request",
+	"patch": "version", "raw": "version", "sha": "commit", "tag": "version", "version": "version",
+}
+
+_quoted(name) := "an image" if {
+	name == "IMAGE"
+} else := sprintf("an image with the tag `%v`", [trim_prefix(name, "IMAGE:")]) if {
+	startswith(name, "IMAGE:")
+} else := sprintf("`%v`", [name])
+
 # The name of an image for messages.  `${image}` stands for a name that the files do not contain.
 shown(name) := replace(name, "${image}", "IMAGE") if {
 	is_string(name)
@@ -341,8 +361,6 @@ origin(publication) := "" if {
 }
 
 # The start of a message about a pushed image.
-describe_push(image) := "The pipeline pushes an image" if {
-	shown(image.name) == "IMAGE"
-} else := sprintf("The pipeline deploys the local image `%v`", [image.name]) if {
+describe_push(image) := sprintf("The pipeline deploys the local image `%v`", [image.name]) if {
 	data.lib.workflow_images.is_local(input.job[image.origin], image.name)
-} else := sprintf("The pipeline pushes `%v`", [shown(image.name)])
+} else := sprintf("The pipeline pushes %v", [describe_name(shown(image.name))])

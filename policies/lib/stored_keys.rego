@@ -5,7 +5,9 @@ package lib.stored_keys
 
 fix(key) := sprintf("%v Then revoke the key in `%v`.", [_logins[key.platform], key.name]) if {
 	_logins[key.platform]
-} else := sprintf("%v %v", [object.get(_limits, key.platform, _other), _remaining])
+} else := sprintf("%v The key is still stored, so %v", [_limits[key.platform], _remaining]) if {
+	key.platform in {"cloudflare", "fly", "heroku", "netlify", "vercel"}
+} else := sprintf("%v If a stored key remains, %v", [object.get(_limits, key.platform, _other), _remaining])
 
 # The fix with the text to paste.
 advice(id, job, key) := {
@@ -119,6 +121,4 @@ _other := concat(" ", [
 	"Otherwise, use a key that expires and can only deploy this service.",
 ])
 
-_remaining := concat(" ", [
-	"If a stored key remains, keep it only in the production environment, and add a waiver for this finding.",
-])
+_remaining := "keep it only in the production environment, and add a waiver for this finding."

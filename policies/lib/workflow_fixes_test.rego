@@ -24,7 +24,7 @@ test_an_environment_names_the_trust_policy_and_other_users_of_the_secret if {
 	fix := _gate(object.union(deploy, {"job": {"o/r#ci.yml/test": other}})).fix
 	contains(fix, "`repo:o/r:environment:production`: update the trust policy in `infra/role.tf:6`")
 	contains(fix, "Store `SHIP` only in this environment.")
-	endswith(fix, "Check `ci.yml/test`.")
+	contains(fix, "Check `ci.yml/test`.")
 }
 
 test_a_job_with_the_same_name_in_another_place_is_another_user_of_the_secret if {
@@ -32,10 +32,10 @@ test_a_job_with_the_same_name_in_another_place_is_another_user_of_the_secret if 
 		"environment": "", "secrets": [{"name": "SHIP"}],
 		"touches": [{"verb": "deploy", "credential": "SHIP", "production": "named"}],
 	})
-	endswith(_gate(deploy).fix, "Store `SHIP` only in this environment.")
+	contains(_gate(deploy).fix, "Store `SHIP` only in this environment. An audit without access")
 	other := {"at": data.lib.sample_test.line(9), "secrets": [{"name": "SHIP"}]}
 	fix := _gate(object.union(deploy, {"job": {concat("", [_id, " (eu)"]): other}})).fix
-	endswith(fix, sprintf("Check `%v`.", [data.lib.pipelines.name(_id)]))
+	contains(fix, sprintf("Check `%v`.", [data.lib.pipelines.name(_id)]))
 }
 
 test_an_environment_is_skipped_for_pull_requests if {
@@ -61,6 +61,8 @@ test_a_deployment_uses_the_step_that_builds_its_image if {
 	advice.example == "ghcr.io/my-org/my-app@${{ steps.docker.outputs.digest }}"
 	contains(_digest({"tool": "kubectl"}, {"step": ""}, _setting).fix, "Add `id: push`")
 	contains(_digest({"tool": "pulumi"}, {}, _setting).fix, "Pass it as a configuration value")
+	generic := {"key": "image", "form": "reference", "trace": {"text": ""}}
+	contains(_digest({"tool": "kubectl"}, {}, generic).fix, "Use it in place of the tag.")
 	startswith(_digest({"tool": "kamal"}, {}, _setting).fix, "Kamal deploys tags, so make them immutable")
 }
 

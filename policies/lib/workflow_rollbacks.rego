@@ -16,6 +16,30 @@ smoke_steps(job, touch) := sprintf(
 	[data.lib.github_actions.job_key(job.name), _run(touch, _rollback(touch)), _login(job, touch)],
 )
 
+# What a rollback needs if the tool has no command for it, as sentences after a space.
+preparation(touch) := "" if {
+	_host_of(touch)
+} else := _on_server if {
+	regex.match(`(^|[^a-z])(ssh|scp|rsync)($|[^a-z])`, touch.tool)
+} else := sprintf(" A rollback with %v cannot be verified, so the result is then `unknown`.", [
+	data.lib.platforms.program(touch),
+]) if {
+	data.lib.platforms.is_unread(touch)
+} else := _in_bucket if {
+	[touch.tool, touch.platform] == ["aws", "source"]
+} else := ""
+
+_on_server := concat(" ", [
+	" Before the deployment, save the running version on the server:",
+	"`rsync -a --delete APP/ APP.previous/` for files, or `docker tag IMAGE IMAGE:previous` for an image.",
+	"In the rollback, copy it back on the same server, and start the service as the deployment does.",
+])
+
+_in_bucket := concat(" ", [
+	" For a site in S3, run `aws s3 sync --delete s3://BUCKET s3://BACKUP` before the deployment.",
+	"In the rollback, swap the two buckets.",
+])
+
 # The keys of a step that runs a command.  Only the action that deploys may have the credentials.
 _run(touch, command) := concat("\n        ", [
 	sprintf("uses: %v", [touch.wrapper.uses]),

@@ -14,7 +14,7 @@ hide(disclosure) := [
 	variables := [variable | some text, variable in _variables; _runs(disclosure, text)]
 	count(variables) > 0
 } else := [
-	sprintf("Pass `%v` as in this example, with the other arguments of your command.", [disclosure.secret]),
+	sprintf("Pass `%v` in a file or standard input, and keep the other arguments.", [disclosure.secret]),
 	sprintf("%v\nrun: |\n  %v", [_env("SECRET", disclosure.secret), commands[0]]),
 ] if {
 	commands := array.concat(_headers(disclosure), [_docker_login | _runs(disclosure, "docker login")])

@@ -173,7 +173,7 @@ def test_a_summary_contains_a_message_once(tmp_path):
     report = auditing.audit(tmp_path)
     result = next(each for each in report.results if each.control == "pipelines.main_never_releases")
     assert len(result.findings) == 2
-    assert junit._message(report, result).count("changes production with flyctl") == 1
+    assert junit._message(report, result).count("changes production with `flyctl`") == 1
 
 
 LABELED = "contains(github.event.pull_request.labels.*.name, 'safe')"

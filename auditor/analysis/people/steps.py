@@ -202,7 +202,8 @@ class _Steps:
 
     def gates(self) -> Iterator[PathStep]:
         for gate, bypass, role in self.plan.passages:
-            action = f"{'bypass{es}' if bypass else 'approve{s}'} the approval gate {quote(gate.name)}"
+            name = "a possible approval gate" if gate.name == UNNAMED_GATE else f"the approval gate {quote(gate.name)}"
+            action = f"{'bypass{es}' if bypass else 'approve{s}'} {name}"
             at = bypass.at if bypass else gate.at
             yield self.step("gate", self.actors[role], action, at, bypass or gate.approvers)
 

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from auditor.analysis.people.permissions import UNNAMED_GATE
 from auditor.words import join_words
 
 
 def quote(name: str) -> str:
-    """Return a name in backticks, unless it is a description that already has some."""
-    return name if "`" in name else f"`{name}`"
+    """Return a name in backticks, unless it is a description."""
+    return name if "`" in name or name == UNNAMED_GATE else f"`{name}`"
 
 
 def conjugate(action: str, *, is_singular: bool = True) -> str:

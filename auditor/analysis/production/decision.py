@@ -74,7 +74,7 @@ from auditor.analysis.production.questions import (
     record_possible_change,
 )
 from auditor.analysis.production.same_targets import list_same_targets
-from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.analysis.steps.context import Actions
 from auditor.model.configuration import Scope
@@ -143,13 +143,23 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         job.context.actions.touches[change.number] = _apply(status, touch, job, scope)
         if touch.unread and on_production(change.touch, scope) and not job.declaration(scope):
             what = f"deployment in {job.identity}"
-            value = f"`{touch.tool}` is assumed to deploy. {job.clues(touch.at).hint}"
-            value = value.strip(". ")
+            value = (
+                f"{_name_program(touch.program or touch.tool)} is assumed to deploy. {job.clues(touch.at).hint}".strip(
+                    ". "
+                )
+            )
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("excluded_jobs")))
     if is_complete:
         assumptions |= {item.what: item for item in map(_assume_apart, _find_service_jobs(jobs, changes, scope))}
         _complete_jobs(jobs, changes, scope)
     return list(assumptions.values())
+
+
+def _name_program(name: str) -> str:
+    """Return a program or action for a message. Only a name from the files is code."""
+    if name.startswith("${{"):
+        return "a command from an expression"
+    return name if name == TYPED_COMMAND else f"`{name}`"
 
 
 def _assume_apart(job: JobSigns) -> Assumed:

@@ -66,9 +66,9 @@ failures contains {"subject": id, "message": message, "at": publish.at, "absent"
 	earlier := data.lib.releases.earlier(publication)
 	some what, field in _kinds
 	not _is_done(what, earlier, origin, name)
-	message := sprintf("Job `%v` publishes `%v` before the image %v.", [
+	message := sprintf("Job `%v` publishes %v before the image %v.", [
 		publication.job.name,
-		data.lib.releases.reference(publish),
+		data.lib.releases.describe(publish),
 		what,
 	])
 	doubts := ["unread origins" | data.lib.releases.may_inherit(publication, _proofs[what])]

@@ -297,8 +297,9 @@ _checked := {
 	"GitHub Actions": {"project": "repository", "ref": "branch or environment"},
 }
 
-_compare(trust) := sprintf("Accept only these subjects in the trust policy of `%v`. %v%v%v", [
-	trust.resource, _operators[trust.cloud], _others(trust), _repositories(trust),
+_compare(trust) := sprintf("In the trust policy of `%v`, accept only %v. %v%v%v", [
+	trust.resource, _accepted(trust.job_subjects), _operators[trust.cloud],
+	_others(trust), _repositories(trust),
 ]) if {
 	trust.job_subjects
 } else := sprintf("%v The variables have the values in `%v`.", [fix, files]) if {
@@ -306,6 +307,10 @@ _compare(trust) := sprintf("Accept only these subjects in the trust policy of `%
 	files != ""
 	fix := _compares[trust.product]
 } else := _compares[trust.product]
+
+_accepted(names) := sprintf("the subject `%v`", [names[0]]) if {
+	count(names) == 1
+} else := sprintf("the %v exact subjects of its jobs", [count(names)])
 
 _operators := {
 	"aws": "Compare `sub` with `StringEquals`.",
@@ -324,9 +329,9 @@ _repositories(trust) := " To separate the repositories too, give each one a role
 } else := ""
 
 _compares := {
-	"gocdnext": "Require the subject (`sub`) to match one branch exactly, as in this example.",
+	"gocdnext": "Require the subject (`sub`) to match one branch exactly.",
 	"GitHub Actions": concat(" ", [
-		"Require the subject (`sub`) to match one branch exactly, as in this example. It can also match one",
+		"Require the subject (`sub`) to match one branch exactly. It can also match one",
 		"environment (`repo:OWNER/NAME:environment:production`).",
 	]),
 }

@@ -134,7 +134,7 @@ failures contains {
 	why := data.lib.traces.unsound(setting.trace)
 	absent := data.lib.traces.absent(setting.trace)
 	advice := _advice(deployment, setting)
-	message := sprintf("Job `%v` sets `%v` to %v%v.", [deployment.name, setting.key, why, _malformed(setting)])
+	message := sprintf("Job `%v` sets %v to %v%v.", [deployment.name, _key(setting), why, _malformed(setting)])
 }
 
 failures contains {"subject": deployment.job, "message": message, "at": setting.at, "fix": _first} if {
@@ -163,6 +163,11 @@ failures contains {
 		_instead(touch),
 	])
 }
+
+# `image` also stands for options and arguments with other names.
+_key(setting) := "the image" if {
+	setting.key == "image"
+} else := sprintf("`%v`", [setting.key])
 
 _advice(deployment, setting) := {"fix": _show_digest, "example": ""} if {
 	setting.trace.kind == "unknown"

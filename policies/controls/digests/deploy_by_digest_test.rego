@@ -183,7 +183,7 @@ test_fail_image_left_to_the_chart if {
 	doc := _deploying([])
 	messages := _said(doc)
 	messages == {concat(" ", [
-		"Job `deploy-prod` deploys with helm without an option for the image,",
+		"Job `deploy-prod` deploys with `helm` without an option for the image,",
 		"so the chart or a values file selects it.",
 	])}
 }

@@ -81,16 +81,15 @@ failures contains {"subject": id, "message": message, "at": first.at, "fix": fix
 	loose := [image | some image in images; not _is_pinned(image); not _is_local(image)]
 	count(loose) > 0
 	names := sort({image.reference | some image in loose})
-	lines := sort({image.at.line | some image in loose})
-	first := [image | some image in loose; image.at.line == lines[0]][0]
+	first := _first_shown(loose)
 	message := sprintf("%v not pinned by commit: %v%v.", [
 		_counted(count(names)), concat(", ", [sprintf("`%v`", [name]) | some name in array.slice(names, 0, 5)]),
 		_more(count(names) - 5),
 	])
 	fix := concat(" ", [
-		"Replace each branch or tag with a commit, and name the version in a comment:",
-		"`actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1`.",
-		"To find the commit of a tag, run `gh api repos/OWNER/NAME/commits/TAG --jq .sha`.",
+		"Replace each branch or tag after `@` with the commit that it refers to now.",
+		"To find the commit, run `gh api repos/OWNER/NAME/commits/TAG --jq .sha`.",
+		"Keep the version in a comment: `uses: OWNER/NAME@COMMIT # TAG`.",
 		"A full version such as `v1.2.3` is sufficient if it is an immutable release.",
 		"`auditor` checks this only with a token.",
 	])
@@ -109,6 +108,13 @@ failures contains {"subject": id, "message": message, "at": image.at, "fix": fix
 		trim_prefix(image.reference, "."),
 	])
 }
+
+# The first reference in the file.  Actions of GitHub come last, because they are the smallest risk.
+_first_shown(images) := [image | some image in images; _position(image) == lowest][0] if {
+	lowest := min({_position(image) | some image in images})
+}
+
+_position(image) := [regex.match(`^(actions|github)/`, image.reference), image.at.line]
 
 # An action of the same repository.  It is listed only if an input chooses its commit.
 _is_local(image) if startswith(image.reference, "./")

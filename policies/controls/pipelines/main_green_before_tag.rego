@@ -161,8 +161,8 @@ _cuts contains _cut(publication.job, publish, what) if {
 	causes := _causes(publication.pipeline)
 	"tag" in causes
 	not data.lib.scope.repository_of(publication.pipeline) in _tagging
-	what := sprintf("publishes `%v` for every %v", [
-		data.lib.releases.reference(publish), _tag_or_release(input.pipeline[publication.pipeline]),
+	what := sprintf("publishes %v for a %v", [
+		data.lib.releases.describe(publish), _tag_or_release(input.pipeline[publication.pipeline]),
 	])
 }
 
@@ -171,7 +171,7 @@ _cuts contains _cut(publication.job, publish, what) if {
 	publish := publication.publish
 	causes := _causes(publication.pipeline)
 	not "tag" in causes
-	what := sprintf("publishes `%v`", [data.lib.releases.reference(publish)])
+	what := sprintf("publishes %v", [data.lib.releases.describe(publish)])
 }
 
 _cut(job, action, what) := {

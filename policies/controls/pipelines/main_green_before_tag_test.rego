@@ -103,7 +103,7 @@ test_fail_anyone_who_can_push_a_tag_can_release if {
 	])
 	messages := _said(doc)
 	some message in messages
-	contains(message, " publishes `ghcr.io/my-org/my-app:${TAG}` for every tag without checking")
+	contains(message, " publishes `ghcr.io/my-org/my-app:${TAG}` for a tag without checking")
 	absent := _absent(doc)
 	"job.tag_creations.what" in absent
 }
@@ -116,7 +116,7 @@ test_fail_a_release_of_github_is_no_pushed_tag if {
 		{"pipeline": {"o/r#release": {"product": "GitHub Actions", "starts": [start]}}},
 	])
 	some message in _said(doc)
-	contains(message, " for every release without checking")
+	contains(message, " for a release without checking")
 }
 
 test_fail_tag_on_another_commit if {

@@ -109,8 +109,8 @@ failures contains {
 	is_array(job.publishes)
 	some publish in job.publishes
 	absent := array.concat(_undecided(job), array.concat(_release_doubts(publish), _sent_tag(job, publish)))
-	message := sprintf("%v and publishes `%v`.", [
-		_runs(job), data.lib.releases.reference(publish),
+	message := sprintf("%v and publishes %v.", [
+		_runs(job), data.lib.releases.describe(publish),
 	])
 	example := data.lib.ci.commit_tag(id, job, publish)
 	fix := _tag(id, job, publish, example)
@@ -147,8 +147,8 @@ failures contains {
 	some publish in job.publishes
 	publish.unresolved
 	not publish.for_stage
-	message := sprintf("%v and publishes `%v`. This tag may be `latest` or a version.", [
-		_runs(job), data.lib.releases.reference(publish),
+	message := sprintf("%v and publishes %v. This tag may be `latest` or a version.", [
+		_runs(job), data.lib.releases.describe(publish),
 	])
 }
 

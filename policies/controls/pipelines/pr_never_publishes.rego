@@ -149,8 +149,8 @@ failures contains {
 	is_array(job.publishes)
 	some publish in job.publishes
 	absent := data.lib.pipelines.unreviewed_unless(job)
-	message := sprintf("%v publishes `%v`%v.", [
-		_title(id, job), data.lib.releases.reference(publish), _by_default(publish),
+	message := sprintf("%v publishes %v%v.", [
+		_title(id, job), data.lib.releases.describe(publish), _by_default(publish),
 	])
 	advice := data.lib.ci.build_only(id, job)
 }

@@ -117,7 +117,7 @@ test_fail_deploys_to_production if {
 		{"touches": [_deploy("prod", _built)]},
 	)
 	messages := _said(doc)
-	messages == {"Pipeline `pr` changes production with helm."}
+	messages == {"Pipeline `pr` changes production with `helm`."}
 }
 
 test_fail_deploys_to_stage if {
@@ -126,7 +126,7 @@ test_fail_deploys_to_stage if {
 		{"touches": [_deploy("stage", _built)]},
 	)
 	messages := _said(doc)
-	messages == {"Pipeline `pr` changes staging with helm."}
+	messages == {"Pipeline `pr` changes staging with `helm`."}
 }
 
 test_fail_holds_a_production_secret if {

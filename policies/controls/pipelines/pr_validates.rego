@@ -147,12 +147,12 @@ failures contains {
 
 _stop(id, check, pipeline) := [_always, ""] if {
 	check.cause == "skippable"
-} else := ["Make the check fail its job, or add this workflow.", _example(id, check.of, pipeline)] if {
+} else := ["Make the check fail its job, or add a workflow for it.", _example(id, check.of, pipeline)] if {
 	data.lib.ci.is_github(pipeline)
 } else := [_fail, _example(id, check.of, pipeline)]
 
 _missing(kind, pipeline) := concat(" ", [
-	"Add this workflow, which runs the missing checks for each pull request.",
+	"Add a workflow that runs the missing checks for each pull request.",
 	"If your project builds or tests with other commands, use those.",
 ]) if {
 	data.lib.ci.is_github(pipeline)

@@ -102,11 +102,13 @@ failures contains {"subject": pipeline, "message": message, "at": publish.at, "a
 	earlier := data.lib.releases.earlier(publication)
 	some field, what in {"job.scans": "scanned", "job.signs": "signed"}
 	not _is_done(field, earlier, origin, name)
-	message := sprintf("%v is published before the image has been %v.", [_name(publication), what])
+	message := sprintf("%v is published before the image has been %v.", [
+		data.lib.words.capital(_name(publication)), what,
+	])
 }
 
 _is_done("job.scans", jobs, origin, name) if data.lib.releases.is_scanned(jobs, origin, name)
 
 _is_done("job.signs", jobs, origin, name) if data.lib.releases.is_signed(jobs, origin, name)
 
-_name(publication) := sprintf("`%v`", [data.lib.releases.reference(publication.publish)])
+_name(publication) := data.lib.releases.describe(publication.publish)

@@ -72,7 +72,7 @@ failures contains {
 }
 
 _fix := concat(" ", [
-	"Keep the Deployment, and add this Rollout. The cluster needs Argo Rollouts.",
+	"Keep the Deployment, and add a Rollout for it. The cluster needs Argo Rollouts.",
 	"The Rollout takes over, and scales the Deployment down to 0 replicas.",
 	"Remove `replicas` from the Deployment. If you have an autoscaler, make it target the Rollout.",
 	data.lib.fixes.guide("chart"),

@@ -17,6 +17,7 @@
 #   - On a server or its runner, a rollback restores a saved image, commit, link or file, and starts it.
 #     A restart is no rollback. In GitHub Actions, a rollback on another server gives an unknown result.
 #     So does a rollback to a name such as `prev`, if the workflow saves no version under this name.
+#   - A job that only copies files can roll back by copying back a backup that it made before.
 #   - A blue-green deployment needs no rollback if a failed test prevents the switch of the proxy.
 #   - The same applies after `--no-traffic`, `--no-promote` or `--skip-domain`, if the job tests the address
 #     of the new version before it moves the traffic.
@@ -120,7 +121,7 @@ failures contains {
 # Without a rollback, it does not matter whether the step is a smoke test.
 failures contains {
 	"subject": deployment.job, "message": message, "at": found.smoke.at,
-	"absent": array.concat(_absent, _unread_test(found, deployment)), "fix": _condition(found),
+	"absent": array.concat(_absent, _unread_test(found, deployment)), "fix": _condition(found, deployment),
 } if {
 	some deployment in data.lib.rollouts.deployments
 	count(data.lib.rollouts.smokes(deployment)) == 0
@@ -130,7 +131,7 @@ failures contains {
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": array.concat(_absent, _unread_rollback(found, deployment)), "fix": _condition(found),
+	"absent": array.concat(_absent, _unread_rollback(found, deployment)), "fix": _condition(found, deployment),
 } if {
 	some deployment in _unsound
 	some found in _strongest(data.lib.rollouts.smokes(deployment))
@@ -248,7 +249,7 @@ _watching_jobs[deployment] contains watch.job if {
 }
 
 # A rollback that is skipped in GitHub Actions needs only a condition.
-_condition(found) := "Save the running version before the deployment, and restore it on the same server." if {
+_condition(found, deployment) := _save if {
 	found.smoke.may_roll_back == true
 } else := "Add `if: failure()` to the job that rolls back the deployment." if {
 	data.lib.ci.is_github(input.job[found.job])
@@ -257,12 +258,16 @@ _condition(found) := "Save the running version before the deployment, and restor
 } else := data.lib.fixes.must_fail if {
 	data.lib.ci.is_github(input.job[found.job])
 	found.smoke.fails == false
-} else := "Add a step with `if: failure()` after the smoke test, which deploys the previous version." if {
+} else := concat("", [_add_rollback, data.lib.workflow_rollbacks.preparation(deployment.touch)]) if {
 	data.lib.ci.is_github(input.job[found.job])
 	found.smoke.rolls_back == false
 } else := "Also call the service before the rollback: `curl -fsS --retry 5 --retry-all-errors URL`." if {
 	found.smoke.possible == true
 } else := ""
+
+_save := "Save the running version before the deployment, and restore it on the same server."
+
+_add_rollback := "Add a step with `if: failure()` after the smoke test, which deploys the previous version."
 
 _in_place(job, deployment) if {
 	some other in _reacting(job)
@@ -323,8 +328,8 @@ _fix(deployment) := sprintf("Add a job with `needs: %v` that tests the service, 
 	data.lib.github_actions.job_key(data.lib.fixes.name(deployment.job)),
 ]) if {
 	input.job[deployment.job].unknown_environment == true # A job that calls a workflow cannot have steps.
-} else := sprintf("Add a smoke test and a rollback to job `%v`. %v", [
-	data.lib.fixes.name(deployment.job), "Replace each `FILL_IN_` placeholder.",
+} else := sprintf("Add a smoke test and a rollback to job `%v`. Replace each `FILL_IN_` placeholder.%v", [
+	data.lib.fixes.name(deployment.job), data.lib.workflow_rollbacks.preparation(deployment.touch),
 ]) if {
 	data.lib.ci.is_github(input.job[deployment.job])
 } else := concat(" ", [

@@ -155,9 +155,9 @@ failures contains {
 	not data.lib.releases.is_signed(earlier, build, name)
 	count(_signers(pipeline, build, name)) > 0
 	some resource in data.lib.releases.resources(pipeline, _image_of(build), name)
-	message := sprintf("Job `%v` publishes `%v` before the image is signed.", [
+	message := sprintf("Job `%v` publishes %v before the image is signed.", [
 		publication.job.name,
-		data.lib.releases.reference(publish),
+		data.lib.releases.describe(publish),
 	])
 }
 

@@ -210,7 +210,9 @@ def _describe_input(write: Write, own: Use) -> str:
     job, name = write.use.job, describe(write.use)
     if write.through:
         writer = "another job" if job is None else f"`{job.pipeline.partition('#')[2]}/{job.name}`"
-        return f"{describe(write.through)}, which {writer} can change when it uses {name}"
+        reader = write.through.job
+        where = f" in job `{reader.name}`" if reader is not None and reader != own.job else ""
+        return f"{describe(write.through)}{where}, which {writer} can change when it uses {name}"
     return f"{name}, through job `{job.name}`" if job is not None and job != own.job else name
 
 

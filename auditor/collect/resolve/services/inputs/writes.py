@@ -15,8 +15,13 @@ from auditor.collect.resolve.services.service_paths import Effort
 from auditor.model.facts import pipelines
 from auditor.model.facts.inputs import Input, InputType
 from auditor.model.facts.services import PathActor
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
+_LONGEST_IMAGE = 200
+"""Characters of an image in a message. Registries and expressions make the names longer than others."""
+_DERIVED_TAG = compile_lazily(r":[^:/${]*\{\{[a-z_]+\}\}[^:/]*$")
+"""A tag such as `{{version}}`, which stands for the tags that a tool derives, and may not be in the files."""
 _TYPES: dict[InputType, str] = {
     "code": "the code of `{}`",
     "workflow": "the workflow `{}`",
@@ -101,7 +106,11 @@ def by_any_writer(use: Use, repository: Repository, action: str, fix: Fix, unrea
 
 def name_of(use: Use) -> str:
     """Return the name of an input for a message. `IMAGE` stands for a name that the files do not contain."""
-    return clip(use.input.name.removeprefix("artifact ").replace("`", "'").replace("${image}", "IMAGE"))
+    name = use.input.name.removeprefix("artifact ").replace("`", "'").replace("${image}", "IMAGE")
+    if use.input.type != "image":
+        return clip(name)
+    name = _DERIVED_TAG.sub("", name[: _LONGEST_IMAGE + 1])
+    return f"{name[:_LONGEST_IMAGE]}..." if len(name) > _LONGEST_IMAGE else name
 
 
 def is_unnamed_image(use: Use) -> bool:
