@@ -69,13 +69,20 @@ def assume_hosted(root: Path, answers: ResponseStore) -> Configuration:
 
 def with_detected_sources(configuration: Configuration) -> tuple[Configuration, list[Assumed]]:
     """Return a configuration and its assumptions. If `auditor.yaml` lacks the key `sources`, the files in its folder
-    are the sources. If it also declares no scope, the default values of the scope are assumptions."""
+    are the sources. If it also declares neither production nor staging, these files determine both."""
     if not configuration.omits_sources:
         return configuration, []
     discovered = DiscoveryResult(configuration.root)
-    detected = config.from_sources(configuration.root, sources(discovered), configuration.scope)
-    defaults = [] if configuration.scope.places else _scope_assumptions(configuration.scope)
-    return replace(configuration, sources=detected.sources), [*defaults, *notes(discovered)]
+    if not configuration.infers_scope:
+        detected = config.from_sources(configuration.root, sources(discovered), configuration.scope)
+        return replace(configuration, sources=detected.sources), notes(discovered)
+    detected = _configuration(configuration.root, _summarize(discovered, {}))
+    inferred = {name: getattr(detected.scope, name) for name in ("production", "stage", "built_images")}
+    scope = replace(configuration.scope, **inferred)
+    return replace(configuration, sources=detected.sources, scope=scope), [
+        *_scope_assumptions(scope),
+        *notes(discovered),
+    ]
 
 
 def omits_servers(configuration: Configuration, answers: ResponseStore) -> bool:

@@ -105,6 +105,12 @@ class Configuration(Struct, frozen=True):
     document: Node | None = None
     """Content of `auditor.yaml` with the position of each setting."""
 
+    @property
+    def infers_scope(self) -> bool:
+        """Whether the files in the folder determine what counts as production and staging."""
+        is_declared = any(key.startswith(("production.", "stage.")) for key in self.scope.places)
+        return self.path is None or (self.omits_sources and not is_declared)
+
     def locate(self, *keys: str | int) -> str:
         """Return `FILE:LINE` of a setting for messages. If it is missing, return that of the closest key above it."""
         node, line = self.document, 1

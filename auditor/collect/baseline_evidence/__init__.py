@@ -177,10 +177,12 @@ class BaselineEvidence:
     def with_scope(self, configuration: Configuration) -> Configuration:
         """Return the configuration with the production names of the document where `auditor.yaml` has none.
 
-        Without `auditor.yaml`, the names that the local files use also count.
+        If the scope is inferred, the names that the local files use also count.
         """
-        if configuration.path is not None:
+        if not configuration.infers_scope:
             return replace(configuration, scope=with_assumptions(configuration.scope, self.document))
+        if configuration.path is not None:
+            return replace(configuration, scope=merge_production(configuration.scope, self.document.scope))
         return replace(configuration, scope=merge_production(self.document.scope, configuration.scope))
 
 
@@ -212,6 +214,10 @@ def differing_setting(configuration: Configuration, evidence: Evidence) -> str:
     before, scope = collection_settings(evidence.scope), configuration.scope
     if configuration.path is None:
         return ""
+    if configuration.infers_scope and not any(
+        key.startswith(("production.", "stage.")) for key in evidence.scope.places
+    ):
+        scope = replace(scope, production=evidence.scope.production, stage=evidence.scope.stage)
     return next(
         (
             name

@@ -399,7 +399,7 @@ def _load_configuration(side: Side, cache: CollectorCache | None = None) -> Load
 
 
 def _keep_production(old: LoadedConfiguration, new: LoadedConfiguration) -> LoadedConfiguration:
-    """Return the new configuration. If a side has no `auditor.yaml`, add the old production scope to it."""
-    if old[0].path is not None and new[0].path is not None:
+    """Return the new configuration. If the scope of a side is inferred, add the old production scope to it."""
+    if not (old[0].infers_scope or new[0].infers_scope):
         return new
     return replace(new[0], scope=merge_production(old[0].scope, new[0].scope)), new[1]
