@@ -33,7 +33,7 @@ def unknown(root, name: str = "go") -> set[str]:
         ({"go": job(step("python sync.py", KEY)), "image": BUILD}, GATE | DEPLOYMENT | IMAGES),
         ({"go": job(step("python cleanup.py", KEY)), "image": BUILD}, GATE),
         ({"go": job(step("python cleanup_database.py", KEY))}, GATE | MIGRATIONS),
-        ({"go": job(step("$COMMAND", KEY))}, ALL),
+        ({"go": job(step("$COMMAND", KEY))}, GATE | DEPLOYMENT),
         ({"go": call("lint")}, set()),
         ({"go": call("migrate")}, GATE | APPROVERS | MIGRATIONS),
         ({"go": call("deploy")}, ALL - IMAGES),

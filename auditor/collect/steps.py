@@ -151,6 +151,7 @@ def resolve_references(
 
         gathered.replace_facts(resolve_role_subjects(facts, gathered.gaps, repositories, context.scope))
     gathered.replace_facts(resolve.resolve_handovers(facts, gathered.gaps, repositories, has_workflows=has_workflows))
+    gathered.assumed = [each for each in gathered.assumed if not resolve.is_refuted(each, facts, context.scope)]
     if has_workflows:
         gathered.replace_facts(resolve.reject_calls(facts["pipeline_file"], facts["branch"]))
         gathered.replace_facts(resolve.find_unread_attestations(facts, list(gathered.gaps), context.scope))

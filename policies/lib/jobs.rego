@@ -44,7 +44,7 @@ undecided[effect] contains id if {
 	some touch in job.touches
 	touch.namespace == null
 	data.lib.scope.production_repository(id)
-	some effect in _effects(touch)
+	some effect in (_effects(touch) - _excluded_effects(touch))
 }
 
 undecided[effect] contains id if {
@@ -60,6 +60,17 @@ _possible_effects(job) := {"change", "deploy", "images", "migrate", "unread"} if
 
 _may_deploy_images(job) if {
 	"deploy" in job.possible_changes
+	_may_build_images
+}
+
+# A commit or dispatch without an image can deploy only an image that a job builds.
+_excluded_effects(touch) := {"images"} if {
+	touch.verb == "change"
+	object.get(touch, "images", []) == []
+	not _may_build_images
+} else := set()
+
+_may_build_images if {
 	some other in input.job
 	[other.builds, other.publishes] != [[], []]
 }
@@ -72,10 +83,10 @@ possibly_gated contains id if {
 
 possibly_gated contains id if some id in undecided.unread
 
-# A commit can set any image, but its job ends before the rollout.  A dispatch can start anything.
+# A commit can set any image, but its job ends before the rollout.  A dispatch can start a deployment.
 _effects(touch) := {"change", "images"} if {
 	is_commit(touch)
-} else := {"change", "deploy", "images", "migrate"} if {
+} else := {"change", "deploy", "images"} if {
 	touch.tool in {"repository_dispatch", "workflow_dispatch"}
 } else := set() if {
 	touch.verb == "observe"

@@ -15,14 +15,20 @@ _undecided_effects(fields) := {effect | some effect, _ in found} if {
 } else := set()
 
 test_effects_with_an_unknown_target if {
-	everything := {"change", "deploy", "images", "migrate"}
 	_undecided_effects({"verb": "observe", "commits": [{}]}) == {"change", "images"}
-	_undecided_effects({"verb": "change", "tool": "workflow_dispatch"}) == everything
+	_undecided_effects({"verb": "change", "commits": [{}], "images": []}) == {"change"}
+	_undecided_effects({"verb": "change", "tool": "workflow_dispatch"}) == {"change", "deploy", "images"}
 	_undecided_effects({"verb": "observe"}) == set()
 	_undecided_effects({}) == {"change", "deploy", "images"}
 	_undecided_effects({"platform": "source"}) == {"change", "deploy", "images"}
 	_undecided_effects({"platform": "source", "images": []}) == {"change", "deploy"}
 	_undecided_effects({"verb": "migrate", "images": []}) == {"change", "migrate"}
+}
+
+test_a_commit_may_deploy_an_image_that_a_job_builds if {
+	doc := _undecided({"verb": "change", "commits": [{}], "images": []})
+	builder := {"job": {"o/r#p/b": {"builds": [{}], "publishes": [], "touches": []}}}
+	data.lib.jobs.undecided.images == {"o/r#p/j"} with input as object.union(doc, builder)
 }
 
 test_gates_of_a_job_with_an_unknown_target_are_resources if {

@@ -27,8 +27,11 @@ _FILLS_BUCKET = compile_lazily(rf"sync (?:-\S+ ){{0,4}}(?:\S{{1,200}}/)?{OUTPUTS
 """The output of a build becomes the content of a whole bucket, as for a site."""
 PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
 _TARGET_SETTINGS = ("production.namespaces", "production.environments", "production.clusters")
-Status = Literal["declared", "named", "assumed", "unnamed", "unexplained", "question", "unlikely", "apart", "other"]
-"""`apart`: it is assumed not to change production, because other jobs do. `unlikely`: it probably does not
+Status = Literal[
+    "declared", "named", "assumed", "handover", "unnamed", "unexplained", "question", "unlikely", "apart", "other"
+]
+"""`handover`: it is assumed to change production, because nothing else does.
+`apart`: it is assumed not to change production, because other jobs do. `unlikely`: it probably does not
 change production, and its job gets one question."""
 
 

@@ -25,6 +25,7 @@ from auditor.analysis.production.names import (
 )
 from auditor.analysis.production.other_stages import (
     is_preview,
+    publishes_documentation,
 )
 from auditor.analysis.production.purposes import (
     Stage,
@@ -180,7 +181,8 @@ def _classify_commit(touch: Touch, job: JobSigns) -> Status:
     is_named = any(map(names_deployment, names))
     if len(job.named_stages) == 1 and (is_named or touch.images) and not job.has_gate:
         return "named" if job.named_stages == {"production"} else "other" if job.is_elsewhere(touch.at) else "unnamed"
-    if job.branches and all(map(names_other_environment, job.branches)) and job.is_elsewhere(touch.at):
+    is_other = job.named_stages == {"other"} or (job.branches and all(map(names_other_environment, job.branches)))
+    if (is_other and job.is_elsewhere(touch.at)) or (publishes_documentation(job) and not touch.images):
         return "unlikely"
     has_manifests = touch.images or any(file.endswith((".yaml", ".yml")) for file in commit.files)
     may_deploy = is_named or has_manifests or job.has_gate or may_be_deployed(commit.repository)

@@ -24,6 +24,7 @@ from auditor.analysis.production.names import (
 from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.other_stages import (
     has_early_branches,
+    has_only_channels,
     has_only_side_branches,
     is_side_job,
     publishes_documentation,
@@ -81,6 +82,8 @@ class Repository(NamedTuple):
     """The pipeline and condition of each job with a deployment that is named production."""
     preceding: set[str]
     """The IDs of the jobs that such a deployment waits for."""
+    releases: set[tuple[str, str]]
+    """The pipeline file and tool of each deployment that may be production and runs for tags or releases."""
 
 
 def describe_repository(changes: list[Change], scope: Scope, *, is_complete: bool) -> Repository:
@@ -124,10 +127,19 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         - {_find_application(change.touch, change.job) for change in changes if change.status == "other"},
         deployments=set(filter(None, map(_identify_deployment, named))),
         main_sites={change.job.clues(change.touch.at).main_site for change in named} - {""},
+        releases={
+            _identify_tool(change)
+            for change in deployments
+            if change.status in {"named", "unnamed"} and not {"release", "tag"}.isdisjoint(change.job.causes)
+        },
         pipelines={change.job.pipeline for change in named},
         preceding={name for change in named for name in change.job.context.earlier_jobs},
         staging_pipelines={change.job.pipeline for change in deployments if change.status in {"apart", "other"}},
     )
+
+
+def _identify_tool(change: Change) -> tuple[str, str]:
+    return change.job.pipeline.partition(" (")[0], change.touch.tool
 
 
 def _may_deploy_application(change: Change) -> bool:
@@ -169,6 +181,8 @@ def compare_with_production(change: Change, others: Repository, scope: Scope) ->
         return change.status
     if change.status != "unnamed":
         return change.status
+    if has_only_channels(job) and _identify_tool(change) in others.releases:
+        return "apart"
     if others.has_named:
         return "apart" if _is_beside_production(touch, job, others) else "unnamed"
     is_site = publishes_documentation(job) and not (touch.images or touch.builds_image or touch.tool in _FOR_SERVICES)

@@ -5,9 +5,12 @@
 3. It deploys for a production branch, a tag, a release, a schedule or a manual start, and no job is named production,
    or it shares a credential with such a job, or it has an approval gate, or it runs together with such a job or deploys
    with another tool. It is assumed to change production.
-4. It deploys, and nothing shows where. This is one question for its job.
+4. It hands a release over, and the repository deploys nothing else. It is assumed to change production.
+5. Another job deploys, and nothing connects the change with production. It is assumed not to change production.
+6. It deploys, and nothing shows where. This is one question for its job.
 
-`classification.py` applies the first two rules, `comparison.py` the third, and `questions.py` the last.
+`classification.py` applies the first two rules. `comparison.py`, `only_deployments.py`, `side_work.py` and
+`questions.py` apply one of the others each.
 `unread_steps.py` adds the deployments of unknown commands before. The result is `Touch.production`.
 """
 
@@ -23,6 +26,7 @@ from auditor.analysis.production.changes import (
     Status,
     has_declared_targets,
     has_production_credential,
+    list_credentials,
 )
 from auditor.analysis.production.classification import classify_job
 from auditor.analysis.production.comparison import (
@@ -43,6 +47,7 @@ from auditor.analysis.production.names import (
     resembles_production,
     undeclared_reason,
 )
+from auditor.analysis.production.only_deployments import assume_only_deployments
 from auditor.analysis.production.operations import mark_byproducts, mark_operations
 from auditor.analysis.production.options import apply_selection, mark_other_options
 from auditor.analysis.production.other_stages import (
@@ -52,6 +57,7 @@ from auditor.analysis.production.other_stages import (
 )
 from auditor.analysis.production.purposes import (
     names_cleanup,
+    names_deployment,
     stages_of_arguments,
     stages_of_name,
     stages_of_title,
@@ -60,20 +66,19 @@ from auditor.analysis.production.pushed_images import (
     add_committed_image,
     add_requested_images,
     add_swapped_images,
-    list_jobs_without_handover,
-    record_pushed_image,
 )
 from auditor.analysis.production.questions import (
     ask_about_images,
     ask_about_named_jobs,
     ask_about_named_pipelines,
     ask_about_pulled_images,
-    dismiss_service_jobs,
+    dismiss_side_jobs,
     limit_unknown_pushes,
     limit_unread_steps,
     record_possible_change,
 )
 from auditor.analysis.production.same_targets import list_same_targets
+from auditor.analysis.production.side_work import is_side_work
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.analysis.steps.context import Actions
@@ -93,39 +98,26 @@ _PHASE = compile_lazily(r"(?i)(?<! to)(?<! on) stage$")
 def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) -> list[Assumed]:
     """Mark the changes of production, set the question of each job with an unknown target, and return the
     assumptions. `is_complete`: these are all jobs of the repository."""
-    undeclared = [job for job in jobs if job.declaration(scope) != "production"]
-    for job in undeclared:
-        mark_byproducts(job, scope)
-    side_sites = remove_weak_signs(undeclared, has_declared_targets=has_declared_targets(scope))
-    if not has_declared_targets(scope):
-        remove_shared_namespaces([job for job in jobs if not job.declaration(scope)])
-    changes = [
-        change._replace(status="apart")
-        if change.status != "declared" and (job.identity, change.touch.at) in side_sites
-        else change
-        for job in jobs
-        for change in classify_job(job, scope)
-    ]
-    if is_complete and not has_declared_targets(scope) and all(change.status == "other" for change in changes):
-        changes = [change for job in jobs for change in _classify_as_phase(job, scope)]
-        changes = [change._replace(status=_reconsider(change, scope)) for change in changes]
-    if is_complete and not has_declared_targets(scope) and not any(_may_deploy(change) for change in changes):
-        builders = list_jobs_without_handover(jobs)
-        changes += [Change(job, number, "unnamed") for job in builders for number in record_pushed_image(job, scope)]
-    if not has_declared_targets(scope):
-        changes = _prefer_pipeline_names(changes, scope)
+    changes = _classify_jobs(jobs, scope, is_complete=is_complete)
     assumptions = {item.what: item for item in mark_other_options(changes, scope)}
     changes = list(map(apply_selection, changes))
     others = describe_repository(changes, scope, is_complete=is_complete)
     changes = [change._replace(status=compare_with_production(change, others, scope)) for change in changes]
     reasons = _list_assumptions(changes, others, scope, jobs)
     is_answered = others.has_named or any(reasons)
-    pairs = zip(changes, reasons, strict=True)
-    used = {(each.job.identity, each.touch.tool) for each, why in pairs if why or each.status in {"declared", "named"}}
+    production = [
+        each for each, why in zip(changes, reasons, strict=True) if why or each.status in {"declared", "named"}
+    ]
+    used = {(each.job.identity, each.touch.tool) for each in production}
+    production_jobs = {each.job.identity for each in production}
+    keys = _list_production_keys(production) if is_complete else None
     for change, assumed in zip(changes, reasons, strict=True):
         job, touch, status = change.job, change.touch, change.status
         if status == "other" and (site := job.clues(touch.at).main_site) and not job.declaration(scope):
             status = classify_main_site(site, others)
+        if keys is not None and not assumed and _is_side_change(change, keys, scope):
+            is_uncertain = touch.commits and job.is_for_requests  # nothing else reports the key of such a job
+            status = "other" if job.identity in production_jobs else "unlikely" if is_uncertain else "apart"
         if status == "apart":
             status, apart = "other", _assume_apart(job)
             assumptions.setdefault(apart.what, apart)
@@ -147,9 +139,35 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
             value = value.strip(". ")
             assumptions.setdefault(what, Assumed(what=what, value=value, line=job.setting("excluded_jobs")))
     if is_complete:
-        assumptions |= {item.what: item for item in map(_assume_apart, _find_service_jobs(jobs, changes, scope))}
+        side_jobs = dismiss_side_jobs(jobs, keys) if keys is not None else []
+        assumptions |= {item.what: item for item in map(_assume_apart, side_jobs)}
         _complete_jobs(jobs, changes, scope)
     return list(assumptions.values())
+
+
+def _classify_jobs(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool) -> list[Change]:
+    """Return the changes of all jobs, before they are compared with the production jobs."""
+    undeclared = [job for job in jobs if job.declaration(scope) != "production"]
+    for job in undeclared:
+        mark_byproducts(job, scope)
+    side_sites = remove_weak_signs(undeclared, has_declared_targets=has_declared_targets(scope))
+    if not has_declared_targets(scope):
+        remove_shared_namespaces([job for job in jobs if not job.declaration(scope)])
+    changes = [
+        change._replace(status="apart")
+        if change.status != "declared" and (job.identity, change.touch.at) in side_sites
+        else change
+        for job in jobs
+        for change in classify_job(job, scope)
+    ]
+    if is_complete and not has_declared_targets(scope) and all(change.status == "other" for change in changes):
+        changes = [change for job in jobs for change in _classify_as_phase(job, scope)]
+        changes = [change._replace(status=_reconsider(change, scope)) for change in changes]
+    if not has_declared_targets(scope):
+        changes = _prefer_pipeline_names(changes, scope)
+    if is_complete and not has_declared_targets(scope):
+        changes = assume_only_deployments(jobs, changes, scope)
+    return changes
 
 
 def _assume_apart(job: JobSigns) -> Assumed:
@@ -157,13 +175,22 @@ def _assume_apart(job: JobSigns) -> Assumed:
     return Assumed(what=f"other stage in {job.identity}", value=value, line=job.setting("jobs"))
 
 
-def _find_service_jobs(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> list[JobSigns]:
-    """Return the jobs that need no question, because they only send data to a service and another job deploys."""
-    production = [change for change in changes if on_production(change.touch, scope)]
-    if not any(change.touch.verb == "deploy" for change in production):
-        return []
-    secrets = {name for change in production for name in change.job.context.secrets}
-    return dismiss_service_jobs([job for job in jobs if not job.context.production_secrets], secrets)
+def _list_production_keys(production: list[Change]) -> set[str] | None:
+    """Return the credentials that change production. None if no job deploys there."""
+    if not any(each.touch.verb == "deploy" or each.status == "handover" for each in production):
+        return None
+    return {name for each in production for name in list_credentials(each.touch, each.job)}
+
+
+def _is_side_change(change: Change, keys: set[str], scope: Scope) -> bool:
+    """Return whether a change with an unknown target is assumed not to be production, because another job deploys."""
+    touch, job = change.touch, change.job
+    if change.status not in {*_DOUBTFUL, "unlikely"} or on_production(touch, scope) or has_declared_targets(scope):
+        return False
+    if touch.commits:
+        is_manifest = touch.images or (change.status == "unnamed" and not job.is_for_requests)
+        return not is_manifest and not job.has_gate and not any(map(names_deployment, job.names))
+    return (touch.verb == "change" or job.is_for_requests) and is_side_work(job, touch.at, keys)
 
 
 def _list_assumptions(changes: list[Change], others: Repository, scope: Scope, jobs: Sequence[JobSigns]) -> list[str]:
@@ -176,6 +203,8 @@ def _list_assumptions(changes: list[Change], others: Repository, scope: Scope, j
     by_job = {change.job.identity: reason for change, reason in zip(changes, reasons, strict=True) if reason}
     gated = {job.identity for job in jobs if _is_production_environment(job.context.environment, scope)}
     for index, change in enumerate(changes):
+        if change.status == "handover":
+            reasons[index] = "it hands a release over to another system, and no other job deploys to production"
         is_commit = change.status == "unnamed" and change.touch.commits and change.touch.images
         if is_commit and not (reasons[index] or gated.isdisjoint(change.job.context.earlier_jobs)):
             reasons[index] = "it commits an image after a job with a production environment"
@@ -260,10 +289,6 @@ def _settle_pushed_branches(jobs: Sequence[JobSigns], changes: list[Change], sco
     for job in jobs:
         if job.pushed_branch in deployed:
             job.context.actions.unknown_lists.pop("touches", None)
-
-
-def _may_deploy(change: Change) -> bool:
-    return change.touch.tool not in PAGES_TOOLS and (change.touch.verb == "deploy" or change.status != "other")
 
 
 def _classify_as_phase(job: JobSigns, scope: Scope) -> list[Change]:

@@ -29,6 +29,7 @@ from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
 _EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta)$")
+_CHANNELS = frozenset({"alpha", "beta", "canary", "edge", "next", "nightly", "stable", "unstable"})
 _LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|publish|hotfix|^[v*\d]")
 _REQUEST_TARGET = compile_lazily(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
 _TARGET_OPTION = compile_lazily(r"(?is).*\b(?:zone|namespace|name|app|stage|env|environment|alias|workspace)=\S*\$")
@@ -72,9 +73,23 @@ def is_shared_staging(touch: Touch, job: JobSigns) -> bool:
     return is_literal and any(names_stage(word) for word in words if word[:1] != "-")
 
 
+def is_named_after_other_stage(job: JobSigns) -> bool:
+    """Return whether the ID of a job or its leg of a matrix names another stage. `credentials.scoped` reports the
+    production secrets of such a job."""
+    return stages_of_title(job.identity.partition("#")[2].partition("/")[2]) == {"other"}
+
+
 def has_early_branches(job: JobSigns) -> bool:
     """Return whether only branches such as `beta` start a job without an environment."""
     return bool(job.branches) and all(map(_EARLY_STAGE.search, job.branches)) and not job.has_gate
+
+
+def has_only_channels(job: JobSigns) -> bool:
+    """Return whether only branches that are named after release channels start a job without an environment. The default
+    branch is a channel only beside another one."""
+    branches = job.listed_branches
+    is_listed = bool(job.branches) or len(branches) > 1
+    return set(job.causes) == {"push"} and is_listed and _CHANNELS.issuperset(branches) and not job.has_gate
 
 
 def has_only_side_branches(job: JobSigns) -> bool:

@@ -3,21 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import islice
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import PRODUCTION_WORDS
+from auditor.analysis.production.names import PRODUCTION_WORDS, names_other_environment, names_production
 from auditor.analysis.production.purposes import names_deployment, names_publication
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.passed_tags import find_requested_tag
-from auditor.model.configuration import Scope
-from auditor.model.facts.actions import ImageSetting, Touch, Trace
+from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 _SELECTED = compile_lazily(r"(?:&&|\|\|) *'(\w+)'")
 _COMPOSE_IMAGE = compile_lazily(r"(?m)^ {1,20}image: \S{0,200}/([\w.-]+)")
+_CLOUD_REGISTRY = compile_lazily(
+    r"(?i)^(?!.*public).*(?:(?<![a-z])ecr(?![a-z])|\.azurecr\.io/|gcr\.io/|-docker\.pkg\.dev/|registry\.digitalocean\.com/)"
+)
+"""The registry of a cloud account. Its images are usually private."""
+_FOR_BUILDS = compile_lazily(r"(?i)(?<![a-z])(?:base|builder|buildenv|devcontainer|runner|toolchain|tools)(?![a-z])")
+_MAX_FILES = 50
 PULLED_IMAGE = "an image that a platform pulls"
 
 
@@ -27,22 +33,14 @@ def list_jobs_without_handover(jobs: Sequence[JobSigns]) -> list[JobSigns]:
     return [job for job in jobs if job.context.environment or job.identity not in followed]
 
 
-def record_pushed_image(job: JobSigns, scope: Scope) -> range:
-    """Record the deployment of a job that has an environment, is named after production or pushes for Watchtower, in a
-    repository without other deployments. Return the positions of the new changes."""
+def record_pushed_image(job: JobSigns) -> range:
+    """Record the deployment of an image that a job pushes for its own organization, in a repository without other
+    deployments. Return the positions of the new changes."""
     context = job.context
     touches, first = context.actions.touches, len(context.actions.touches)
-    images = context.actions.publishes
-    named = [image for image in images if _can_be_production(image.tag)]
-    is_named = any(map(names_deployment, [*job.names, *job.pipeline_names]))
-    is_aimed = is_named and job.named_stages == {"production"}  # a controller can select the newest tag
-    moving = [image for image in images if image.tag_kind == "moving"]
-    image = next(iter(named or moving or (images if is_aimed else ())), None)
-    if image is None or not job.is_releasing or job.declaration(scope) or job.is_elsewhere(image.at):
-        return range(0)
-    is_for_registry = names_publication(context.environment) or "docker" in context.environment.lower()
-    is_production = job.named_stages == {"production"} or (is_named and job.find_stage(image.at) == "production")
-    if named or is_production or (job.has_gate and not is_for_registry) or _is_watched(image.image, job):
+    images = [image for image in context.actions.publishes if not names_other_environment(image.tag)]
+    images.sort(key=lambda image: (not _can_be_production(image.tag), image.tag_kind != "moving"))
+    for image in islice((each for each in images if not job.is_elsewhere(each.at) and _is_pulled(each, job)), 1):
         trace = Trace(kind="tag", text=image.tag)
         setting = ImageSetting(key=image.image or "image", form="tag", trace=trace, at=image.at)
         credentials = context.login_credentials() or [login.secret for login in context.actions.logins][-1:]
@@ -52,15 +50,37 @@ def record_pushed_image(job: JobSigns, scope: Scope) -> range:
     return range(first, len(touches))
 
 
-def _is_watched(image: str, job: JobSigns) -> bool:
-    """Return whether a Compose file runs the image beside Watchtower, which deploys each new version of a tag."""
-    workspace, name = job.context.workspace, image.rpartition("/")[2].lower()
-    for path in workspace.list_compose_files():
+def _is_pulled(image: Publish, job: JobSigns) -> bool:
+    """Return whether the organization runs an image itself, and does not only publish it as a package."""
+    environment, names = job.context.environment, [*job.names, *job.pipeline_names]
+    is_named, is_moving = any(map(names_deployment, names)), image.tag_kind == "moving"
+    is_production = job.named_stages == {"production"} or (is_named and job.find_stage(image.at) == "production")
+    has_gate = job.has_gate and not (names_publication(environment) or "docker" in environment.lower())
+    if _can_be_production(image.tag) or (is_production and (is_named or is_moving)) or (has_gate and is_moving):
+        return True
+    if names_other_environment(image.image.partition("/")[2]) or any(
+        map(_FOR_BUILDS.search, [image.image.rpartition("/")[2], *names])
+    ):
+        return False
+    return _CLOUD_REGISTRY.search(image.image) is not None or _is_watched(image, job)
+
+
+def _is_watched(image: Publish, job: JobSigns) -> bool:
+    """Return whether the repository configures Watchtower or Flux to deploy each new version of an image."""
+    workspace, name = job.context.workspace, image.image.rpartition("/")[2].lower()
+    overlays = (path for path in workspace.all_files() if path.endswith((".yaml", ".yml")) and names_production(path))
+    for path in [
+        *(workspace.list_compose_files() if image.tag_kind == "moving" else ()),
+        *islice(overlays, _MAX_FILES),
+    ]:
         try:
-            images = _COMPOSE_IMAGE.findall((workspace.text(path, {}) or "").lower())
+            text = (workspace.text(path, {}) or "").lower()
         except Unreadable:
             continue
-        if "watchtower" in images and (name in images or "$" in name):
+        images = _COMPOSE_IMAGE.findall(text)
+        if ("watchtower" in images and (name in images or "$" in name)) or (
+            "$imagepolicy" in text and (name in text or "$" in name)
+        ):
             return True
     return False
 

@@ -19,7 +19,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.pushed_images import list_jobs_without_handover
-from auditor.analysis.production.service_actions import only_uses_service
+from auditor.analysis.production.side_work import is_side_work
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.production.unread_steps import is_production_deployment
 from auditor.analysis.steps.clues import list_settings
@@ -83,9 +83,10 @@ def limit_unread_steps(jobs: Sequence[JobSigns], scope: Scope, *, has_deployment
             unknown["touches.production"] = unknown.pop("touches")
 
 
-def dismiss_service_jobs(jobs: Sequence[JobSigns], production_credentials: Collection[str]) -> list[JobSigns]:
-    """Remove the question about each job that only sends data to a service, and return these jobs."""
-    dismissed = [job for job in jobs if _has_only_doubted_steps(job) and only_uses_service(job, production_credentials)]
+def dismiss_side_jobs(jobs: Sequence[JobSigns], production_credentials: Collection[str]) -> list[JobSigns]:
+    """Remove the question about each job whose unknown commands nothing connects with production. Return these jobs."""
+    doubted = filter(_has_only_doubted_steps, jobs)
+    dismissed = [job for job in doubted if all(is_side_work(job, at, production_credentials) for at in job.doubted)]
     for job in dismissed:
         del job.context.actions.unknown_lists["touches"]
         job.context.actions.possible_changes = []

@@ -90,6 +90,8 @@ class JobSigns(Struct, kw_only=True):
     """What starts the job: `Start.cause`, or `release`."""
     branches: Collection[str] = ()
     """The branches whose pushes start the job. Empty if they include the default branch."""
+    listed_branches: Collection[str] = ()
+    """The same branches, also if they include the default branch."""
     tags: Collection[str] = ()
     """The only word in each pattern of the tags that start the job. Empty if other tags, events or people also do."""
     default_branch: str = ""

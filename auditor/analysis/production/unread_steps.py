@@ -201,12 +201,11 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         mark_named_deployment(job)
     for effect, credentials, deploys in steps:
         if not deploys:
-            if all(step.effect.runs not in {"hidden", "deployment"} for step in steps):
-                names = [name for step in steps for name in (*_list_names(step.effect, job), *step.credentials)]
-                may_deploy = not all(
-                    _is_maintenance(step.effect, job) or _is_scheduled_task(step, job) for step in steps
-                )
-                limit_question(context.actions, names, may_deploy=may_deploy)
+            names = [name for step in steps for name in (*_list_names(step.effect, job), *step.credentials)]
+            may_deploy = any(step.effect.runs in {"hidden", "deployment"} for step in steps) or not all(
+                _is_maintenance(step.effect, job) or _is_scheduled_task(step, job) for step in steps
+            )
+            limit_question(context.actions, names, may_deploy=may_deploy)
             if len(steps) == 1 and effect.command.startswith(BRANCH_PUSH) and not context.actions.unknown_lists:
                 job.pushed_branch = effect.command.removeprefix(BRANCH_PUSH)
             if all(step.effect.runs != "deployment" for step in steps) and not effect.command.startswith(BRANCH_PUSH):

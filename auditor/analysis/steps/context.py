@@ -213,6 +213,8 @@ class Clues(Struct):
     """The names of the steps that contain it, the innermost first."""
     credentials: set[str] = set()
     """The secrets that it can use."""
+    passed: set[str] = set()
+    """Those that its step names or an earlier step kept. The others are variables of the job or workflow."""
     is_possible: bool = False
     """Whether a value that the files do not contain decides if it runs, or with which target."""
     main_site: str = ""

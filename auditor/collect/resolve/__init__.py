@@ -10,7 +10,7 @@ from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.called_workflows import find_called_pipelines
 from auditor.collect.resolve.default_permissions import reject_calls
 from auditor.collect.resolve.deployed_merges import find_deployed_merges
-from auditor.collect.resolve.handovers import resolve_handovers
+from auditor.collect.resolve.handovers import is_refuted, resolve_handovers
 from auditor.collect.resolve.hosting import Hosting
 from auditor.collect.resolve.production_credentials import resolve_production_credentials
 from auditor.collect.resolve.production_images import production_images
@@ -39,6 +39,7 @@ __all__ = [
     "find_called_pipelines",
     "find_deployed_merges",
     "find_unread_attestations",
+    "is_refuted",
     "mark_uncertain_scope",
     "production_images",
     "reject_calls",

@@ -54,7 +54,12 @@ def resolve_commit_targets(
                     resolved = _in_production(resolved, repositories.scope)
                 if _is_neutral(resolved) and changed and _is_for_production(job, repositories.scope):
                     resolved = replace(resolved, namespace="", production="named")
-                if _is_other_branch(commit, target, facts, repositories.scope) and resolved.verb != "observe":
+                is_possible = resolved.namespace is None or on_production(resolved, repositories.scope)
+                if (
+                    is_possible
+                    and resolved.verb != "observe"
+                    and _is_other_branch(commit, target, facts, repositories.scope)
+                ):
                     resolved = replace(
                         resolved, namespace=None, environment="", cluster="", credential="", production=UNSET
                     )
@@ -103,6 +108,8 @@ def _with_target(touch: Touch, commit: Commit, namespaces: list[str], scope: Sco
     if production and not names_other_environment(commit.branch):  # the workloads are those of the default branch
         environment = "" if names_other_environment(touch.environment) else touch.environment
         return replace(deployed, namespace=production[0], environment=environment)
+    if touch.production == "assumed" and namespaces and all(map(names_other_environment, namespaces)):
+        return replace(deployed, namespace=namespaces[0], production=UNSET)
     if on_production(touch, scope) or names_other_environment(touch.environment):
         return replace(deployed, namespace="")
     parts = [part for path in (*commit.files, commit.branch) for part in path.split("/")]

@@ -5,11 +5,23 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from auditor.analysis.production.declared import on_production
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.environment_gates import resolve_environment_gates
 from auditor.evidence.compressed import with_entries
+from auditor.model.configuration import Scope
+from auditor.model.evidence import PRODUCTION_JOB, Assumed
 from auditor.model.gap import Gap
 from auditor.model.record import Fact
+
+
+def is_refuted(assumption: Assumed, facts: Mapping[str, Any], scope: Scope) -> bool:
+    """Return whether a job was assumed to change production, and the target of its commit shows otherwise."""
+    if not assumption.what.startswith(PRODUCTION_JOB):
+        return False
+    job = facts["job"].get(assumption.what.removeprefix(PRODUCTION_JOB))
+    touches = (job.touches or []) if job is not None else []
+    return any(touch.commits for touch in touches) and not any(on_production(touch, scope) for touch in touches)
 
 
 def resolve_handovers(

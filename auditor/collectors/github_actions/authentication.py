@@ -9,7 +9,13 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import is_for_git_host, is_for_infrastructure, is_harmless, may_be_deploy_hook
+from auditor.analysis.production.access import (
+    is_for_git_host,
+    is_for_infrastructure,
+    is_harmless,
+    list_decryption_keys,
+    may_be_deploy_hook,
+)
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_secret_reading
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
@@ -134,7 +140,11 @@ def add_access(touch: Touch, steps: StepCredentials, runner: Runner) -> Touch:
     reaches = [reach for reach, _ in groupby(steps.find(touch))]  # most variants of a job are equal in this
     credentials = [item for reach in reaches for item in _list_credentials(touch, reach, runner)]
     is_key = touch.tool == PULLED_IMAGE or (touch.unread and not secret_names.gives_no_access(touch.credential))
-    if not reaches and touch.credential and is_key:
+    received = (
+        [secret.name for reach in reaches for secret in reach.secrets] if touch.unread and not credentials else []
+    )
+    decrypts = touch.credential in list_decryption_keys(received)
+    if decrypts or (not reaches and touch.credential and is_key):
         credentials = [_as_key(Received(touch.credential, "", "job", "", touch.at))]  # for a workflow that was not read
     credentials += [Credential(kind="key", name=name, platform="github", at=touch.at) for name in runner.gitops_keys]
     for credential in sorted(credentials, key=lambda item: item.kind != "key"):

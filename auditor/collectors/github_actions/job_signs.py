@@ -76,6 +76,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         }
         or {"pull_request"},
         branches=[] if default in branches and not names_stage(default or "") else branches,
+        listed_branches=branches,
         tags=_list_tags(pipeline),
         default_branch=branches[0] if branches == [default] else "",
         is_for_feature_branches=_is_for_feature_branches(pipeline),
@@ -177,9 +178,12 @@ def note_step(
     that earlier steps kept, such as an SSH key."""
     actions, places = context.actions, set(places)
     secrets = available_secrets(step, lookup) if places else set()
+    texts = [*step.env.values(), *step.inputs.values(), *([step.run] if step.run else ())] if secrets else []
+    passed = stored.union(*(find_secrets(text.text, lookup) for text in texts))
     for at in places:
         clues = actions.clues.setdefault(at, Clues())
         clues.credentials |= secrets | stored
+        clues.passed |= passed
         clues.handles_failure |= handles_failure
         clues.titles += [lookup.fill(step.name)] if step.name else []
         if not clues.assignments:

@@ -6,7 +6,7 @@
 #   - A job can read the secrets of an environment only if it uses that environment, and only after the
 #     approval.
 #   - Other jobs in a production pipeline may also receive a production secret, but only if they use it.
-#   - A job whose name and environment show another stage must not get a production secret, except to copy
+#   - A job whose name and any environment show another stage must not get a production secret, except to copy
 #     data or to sign.
 #   - A job that deploys to one platform, such as Vercel, must not inherit the production key of another.
 #   - Jobs of other pipelines must not get a key with which production logs in, unless they publish a
@@ -155,7 +155,7 @@ failures contains {
 	some id, held in _held
 	held.job.unread != []
 	data.lib.stages.is_other(held.job.name)
-	data.lib.stages.is_other(held.job.environment)
+	_has_no_production_environment(held.job)
 	_apart_from_production(held.job)
 	not data.lib.pipelines.unreviewed[held.job_id]
 	not data.lib.scope.production_environment(held.job.environment)
@@ -176,6 +176,10 @@ failures contains {"subject": id, "message": message, "at": held.secret.at, "abs
 		data.lib.fixes.name(held.job_id), held.secret.name,
 	])
 }
+
+_has_no_production_environment(job) if job.environment == ""
+
+_has_no_production_environment(job) if data.lib.stages.is_other(job.environment)
 
 # An unread command can sign artifacts, or copy the data of production.
 _may_serve_other_stage(held) if startswith(held.secret.name, "COSIGN_")

@@ -1,0 +1,138 @@
+"""Find the handovers that are assumed to change production, because the repository deploys nothing else.
+
+A handover is a commit to another repository, a request or an unknown command with a credential. It counts if it follows
+the push of an image, or if it is known or named to deploy. Without such a step, the pushed image itself can count.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from msgspec.structs import replace
+
+from auditor.analysis.production.changes import PAGES_TOOLS, Change, list_credentials
+from auditor.analysis.production.other_stages import are_side_branches, publishes_documentation
+from auditor.analysis.production.purposes import names_deployment, names_documentation, names_test
+from auditor.analysis.production.pushed_images import list_jobs_without_handover, record_pushed_image
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.production.unread_steps import (
+    UnreadStep,
+    find_unread_steps,
+    is_production_deployment,
+    record_unread_steps,
+)
+from auditor.analysis.steps.deployment_repository import may_be_deployed
+from auditor.model.configuration import Scope
+from auditor.model.facts.actions import Touch
+from auditor.readers.text.regex import compile_lazily
+
+_FOR_PACKAGES = compile_lazily(
+    r"(?i)homebrew|scoop|winget|nixpkgs|(?<![a-z])(?:aur|clients?|examples?|sdks?|tap)(?![a-z])"
+)
+_FOR_CHARTS = compile_lazily(r"(?i)helm|charts?")
+
+
+def assume_only_deployments(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> list[Change]:
+    """Return the changes with the status `handover` for those that are the only way to production."""
+    if any(map(_may_be_production, changes)):
+        return changes
+    releases = {job.identity: job for job in jobs if _is_release(job, scope)}
+    changes = [
+        _mark_handover(change) if change.job.identity in releases and _is_handover(change) else change
+        for change in changes
+    ]
+    known = {change.job.identity for change in changes if change.status == "handover"}
+    for job in (job for job in releases.values() if job.identity not in known):
+        changes += [Change(job, number, "handover") for number in _record_unknown_handover(job, scope)]
+    if not any(map(_may_deploy, changes)):
+        builders = (job for job in list_jobs_without_handover(jobs) if job.identity in releases)
+        changes += [Change(job, number, "handover") for job in builders for number in record_pushed_image(job)]
+    return changes
+
+
+def _may_be_production(change: Change) -> bool:
+    """Return whether a change is a deployment that other rules can assign to production."""
+    touch = change.touch
+    is_possible = change.status in {"declared", "named", "assumed"} or (
+        change.status == "unnamed" and not touch.commits
+    )
+    return is_possible and touch.verb != "migrate" and touch.tool not in PAGES_TOOLS
+
+
+def _may_deploy(change: Change) -> bool:
+    return change.touch.tool not in PAGES_TOOLS and (change.touch.verb == "deploy" or change.status != "other")
+
+
+def _is_release(job: JobSigns, scope: Scope) -> bool:
+    """Return whether a job runs for the default branch, a release branch, a tag, a release or a manual start."""
+    is_other = are_side_branches(job.branches) or job.is_for_feature_branches or job.named_stages == {"other"}
+    return job.is_releasing and not (is_other or job.declaration(scope) or publishes_documentation(job))
+
+
+def _follows_image(job: JobSigns) -> bool:
+    return any(actions.publishes for actions in (job.context.actions, *job.context.earlier_jobs.values()))
+
+
+def _is_handover(change: Change) -> bool:
+    """Return whether a change with an unknown target passes a release to another system."""
+    touch, job = change.touch, change.job
+    if change.status not in {"unnamed", "unlikely", "question"} or job.is_elsewhere(touch.at):
+        return False
+    if touch.commits:
+        return _is_release_commit(touch, job)
+    is_request = touch.tool == "curl" and not job.clues(touch.at).is_possible and bool(list_credentials(touch, job))
+    return is_request and _follows_image(job)
+
+
+def _is_release_commit(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a job commits to another repository that probably describes a deployment, and no package."""
+    commit = touch.commits[0]
+    name = commit.repository.rpartition("/")[2]
+    if not name or commit.new_branch or "$" in commit.branch or _FOR_PACKAGES.search(name):
+        return False
+    if names_documentation(_FOR_CHARTS.sub("", name)) or (_FOR_CHARTS.search(name) and "push" not in job.causes):
+        return False
+    if touch.images or _follows_image(job):
+        return bool(touch.images) or may_be_deployed(name) or not _has_likelier_commit(job)
+    names = [*job.clues(touch.at).titles, *job.names, *job.unexplained_pipeline_names]
+    return any(map(names_deployment, names)) and not job.is_for_documentation
+
+
+def _has_likelier_commit(job: JobSigns) -> bool:
+    touches = job.context.actions.touches
+    return any(touch.images or may_be_deployed(commit.repository) for touch in touches for commit in touch.commits)
+
+
+def _mark_handover(change: Change) -> Change:
+    if not change.touch.commits:
+        change.job.context.actions.touches[change.number] = replace(change.touch, verb="deploy")
+    return change._replace(status="handover")
+
+
+def _record_unknown_handover(job: JobSigns, scope: Scope) -> range:
+    """Replace the question about an unknown command by a deployment. Return the positions of the new changes."""
+    actions = job.context.actions
+    first, question = len(actions.touches), actions.unknown_lists.get("touches")
+    steps = find_unread_steps(job, scope) if question is not None else []
+    if question is None or all(step.effect.at != question.at for step in steps):
+        return range(0)
+    for step in [step for step in steps if _passes_release(step, job)][:1]:
+        del actions.unknown_lists["touches"]
+        actions.possible_changes = []
+        secrets = [name for name in step.credentials if name in job.context.secrets]
+        secrets = secrets or [login.secret for login in actions.logins][-1:]
+        record_unread_steps([UnreadStep(step.effect, secrets or [""], True)], job)
+    return range(first, len(actions.touches))
+
+
+def _passes_release(step: UnreadStep, job: JobSigns) -> bool:
+    """Return whether an unknown command is known to hand a release over, is named like the deployment of a production
+    job, or receives its own key after the push of an image."""
+    effect, actions, clues = step.effect, job.context.actions, job.clues(step.effect.at)
+    if clues.is_possible or job.is_elsewhere(effect.at) or not job.has_credentials or "/workflows/" in effect.command:
+        return False
+    if effect.runs == "deployment" or (names_deployment(effect.command) and is_production_deployment(job)):
+        return True
+    is_later = effect not in actions.unknown_effects[: actions.effects_before_build] and _follows_image(job)
+    has_key = not clues.passed.isdisjoint(step.credentials)
+    return is_later and has_key and not any(map(names_test, [*clues.titles, *job.names]))

@@ -1,0 +1,134 @@
+"""A handover counts as production if the repository deploys nothing else."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests import auditing
+from tests.handovers import Audit, script, workflow
+from tests.test_gitops_commits import CHECKOUT, DEPLOYMENT, PUSH
+from tests.test_production_jobs import MAIN, job, statuses, step, write
+
+TAGS = {"push": {"tags": ["v*"]}}
+ECR = "123456789012.dkr.ecr.eu-west-1.amazonaws.com/shop"
+AWS = step(
+    "aws-actions/configure-aws-credentials@v4",
+    "",
+    **{"with": {"aws-access-key-id": "${{ secrets.AWS_ID }}", "aws-secret-access-key": "${{ secrets.AWS_KEY }}"}},
+)
+
+
+def push(image: str) -> list[dict]:
+    registry = image.partition("/")[0] if "." in image.partition("/")[0] else ""
+    login = step(f'echo "$REGISTRY_TOKEN" | docker login {registry} -u ci --password-stdin', "REGISTRY_TOKEN")
+    return [login, step(f"docker build -t {image} .\ndocker push {image}", "")]
+
+
+def commit(repository: str, edit: str = "./bump.py values.yaml $GITHUB_SHA") -> list[dict]:
+    inputs = {"repository": f"acme/{repository}", "token": "${{ secrets.OTHER_TOKEN }}"}
+    return [step("actions/checkout@v4", "", **{"with": inputs}), step(f"{edit}\ngit commit -am x\ngit push", "")]
+
+
+def dispatch(workflow: str, repository: str = "platform") -> dict:
+    return step(f"gh workflow run {workflow} --repo acme/{repository} -f tag=$GITHUB_SHA", "GH_TOKEN")
+
+
+def audit(root: Path) -> dict[str, set[str]]:
+    """Return the statuses of each control."""
+    statuses: dict[str, set[str]] = {}
+    for result in auditing.judge(auditing.collect(root)).results:
+        statuses.setdefault(result.control, set()).add(result.status)
+    return statuses
+
+
+IMAGE = push("ghcr.io/acme/shop:${{ github.sha }}")
+FLUX = step("flux push artifact oci://ghcr.io/acme/manifests:main --path k8s", "REGISTRY_TOKEN")
+HANDOVERS = [
+    ("ci", job(*IMAGE, *commit("cluster")), MAIN),
+    ("ci", job(*IMAGE, *commit("ops")), TAGS),
+    ("ci", job(*IMAGE, *commit("apps", "yq -i '.image.tag = \"${{ github.sha }}\"' shop/values.yaml")), MAIN),
+    ("deploy", job(*commit("site", "cp -r ../dist/* .")), MAIN),
+    ("ci", job(AWS, *IMAGE, FLUX), MAIN),
+    ("ci", job(*IMAGE, FLUX), TAGS),
+    ("ci", job(AWS, *push(f"{ECR}:latest")), MAIN),
+    ("ci", job(AWS, *push(f"{ECR}:${{{{ github.sha }}}}")), MAIN),
+    ("ci", job(*push("shop.azurecr.io/web:${{ github.ref_name }}")), TAGS),
+    ("ci", job(*push("europe-docker.pkg.dev/acme/apps/web:latest")), MAIN),
+    ("ci", job(*IMAGE, step("curl -X POST $HOOK_URL", "HOOK_URL")), MAIN),
+    ("ci", job(*IMAGE, step("zork update shop", "ZORK_TOKEN")), MAIN),
+    ("ci", job(*IMAGE, step("acme/zork-action@v1", "ZORK_TOKEN")), TAGS),
+]
+PUBLICATIONS = [
+    ("ci", job(*push("acme/tool:latest")), MAIN),
+    ("ci", job(*push("ghcr.io/acme/tool:${{ github.ref_name }}")), TAGS),
+    ("ci", job(AWS, *push("public.ecr.aws/acme/tool:latest")), MAIN),
+    ("ci", job(AWS, *push(f"{ECR}-base:latest")), MAIN),
+    ("ci", job(step("zork prepare", "ZORK_TOKEN"), *IMAGE), MAIN),
+    ("ci", job(*IMAGE, step("zork e2e", "ZORK_TOKEN", name="Run tests")), MAIN),
+    ("staging", job(AWS, *push(f"{ECR}:latest")), MAIN),
+    ("ci", job(AWS, *push(f"{ECR}:dev")), MAIN),
+    ("ci", job(AWS, *push(f"{ECR}:latest")), {"push": {"branches": ["develop"]}}),
+    ("ci", job(AWS, *push(f"{ECR}:latest")), "pull_request"),
+    ("release", job(*commit("homebrew-tap")), TAGS),
+    ("release", job(*IMAGE, *commit("homebrew-tap")), TAGS),
+    ("release", job(*IMAGE, *commit("helm-charts")), TAGS),
+    ("deploy-docs", job(*commit("acme.github.io", "cp -r ../site/* .")), MAIN),
+    ("staging", job(*IMAGE, *commit("cluster")), MAIN),
+    ("ci", job(*IMAGE, *commit("cluster")), "pull_request"),
+]
+
+
+@pytest.mark.parametrize(("name", "content", "on"), HANDOVERS)
+def test_only_handover_gets_its_gate_and_number(tmp_path, name, content, on):
+    write(tmp_path, {name: content}, on)
+    statuses = audit(tmp_path)
+    assert statuses["duties.production_gated"] == {"fail"}
+    assert statuses["credentials.workload_identity"] == {"fail"}
+    assert statuses["duties.two_people_at_least"] <= {"fail", "unknown"}
+
+
+@pytest.mark.parametrize(("name", "content", "on"), PUBLICATIONS)
+def test_publication_and_other_stage_are_no_production_deployment(tmp_path, name, content, on):
+    write(tmp_path, {name: content}, on)
+    assert "fail" not in audit(tmp_path)["duties.production_gated"]
+
+
+def test_script_that_is_named_like_the_deployment_of_a_production_job(tmp_path):
+    script = step("bun run redeploy.ts --environment=production", "GPG_KEY")
+    write(tmp_path, {"redeploy": job(script, environment="production")})
+    assert statuses(tmp_path) == {"redeploy": "scope"}
+    write(tmp_path, {"check": job(step("make test", "GPG_KEY"))}, "pull_request", "check")
+    assert not audit(tmp_path)["pipelines.pr_never_publishes"].isdisjoint({"fail", "unknown"})
+
+
+def test_pushed_image_is_no_deployment_beside_another_one(tmp_path):
+    write(tmp_path, {"image": job(AWS, *push(f"{ECR}:latest")), "ship": job(step("flyctl deploy"))})
+    assert statuses(tmp_path) == {"image": "no", "ship": "assumed"}
+
+
+@pytest.mark.parametrize(("folder", "status"), [("production", "assumed"), ("staging", "no")])
+def test_flux_can_deploy_each_new_image(tmp_path, folder, status):
+    write(tmp_path, {"ci": job(*IMAGE)})
+    (tmp_path / folder).mkdir()
+    (tmp_path / folder / "values.yaml").write_text('image: ghcr.io/acme/shop:1 # {"$imagepolicy": "flux:shop"}\n')
+    assert statuses(tmp_path) == {"ci": status}
+
+
+def test_manifests_for_staging_remove_the_assumption(tmp_path):
+    edit = script('sed -i "s|image: .*|image: ghcr.io/my-org/pay@$DIGEST|" blue/pay.yaml\n' + PUSH)
+    files, sources = (
+        {"gitops/blue/pay.yaml": DEPLOYMENT.format("pay-dev")},
+        {"kubernetes": {"manifests": ["my-org/gitops"]}},
+    )
+    report = Audit(tmp_path, workflow(CHECKOUT + edit), files, sources=sources).report
+    assert not [each for each in report.assumed if each.what.startswith("production job")]
+
+
+@pytest.mark.parametrize("handover", [dispatch("deploy.yml"), step('eval "$COMMAND"', "AWS_SECRET_ACCESS_KEY")])
+def test_question_leaves_out_controls_without_a_resource(tmp_path, handover):
+    write(tmp_path, {"go": job(handover)})
+    unknown = {control for control, found in audit(tmp_path).items() if "unknown" in found}
+    assert "duties.production_gated" in unknown
+    assert not {name for name in unknown if name.startswith(("migrations.", "duties.gate_", "digests.deploy"))}

@@ -1,0 +1,66 @@
+"""Beside a production deployment, only a job with a sign of production gets an open question."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests import auditing
+from tests.test_production_jobs import MAIN, job, statuses, step, write
+
+SHIP = job(step("flyctl deploy", "FLY_API_TOKEN"), environment="production")
+KEY = {"FLY_API_TOKEN": "${{ secrets.FLY_API_TOKEN }}"}
+NIGHTLY = {"schedule": [{"cron": "0 1 * * *"}]}
+PREVIEW = step("aws s3 sync out s3://$BUCKET/$BRANCH", "AWS_SECRET_ACCESS_KEY", name="Deploy")
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "on", "expected"),
+    [
+        ("go", job(step("acme/disk@v1", ""), env=KEY), MAIN, "no"),
+        ("go", job(step("acme/fly-machines@v1", ""), env=KEY), MAIN, "unknown"),
+        ("go", job(step("acme/disk@v1", "FLY_API_TOKEN")), MAIN, "unknown"),
+        ("go", job(step("python sync.py", ""), env=KEY), MAIN, "unknown"),
+        ("go", job(step("zork frob", "ZORK_TOKEN")), MAIN, "no"),
+        ("go", job(step("zork publish", "ZORK_TOKEN")), MAIN, "unknown"),
+        ("go", job(step("zork frob", "SSH_KEY")), MAIN, "unknown"),
+        ("go", job(step("acme/assistant@v1", "AWS_SECRET_ACCESS_KEY")), "issue_comment", "no"),
+        ("go", job(step("zork deploy", "ZORK_TOKEN")), "issue_comment", "unknown"),
+        ("go", job(step("zork deploy $BRANCH", "FLY_API_TOKEN")), "pull_request", "no"),
+        ("go", job(PREVIEW), "pull_request", "unknown"),
+        ("staging", job(step("node metrics.js", "PROD_DATABASE_URL")), NIGHTLY, "no"),
+        ("metrics", job(step("node metrics.js", "PROD_DATABASE_URL")), NIGHTLY, "unknown"),
+    ],
+)
+def test_job_beside_a_deployment(tmp_path, name, content, on, expected):
+    write(tmp_path, {"ship": SHIP})
+    write(tmp_path, {name: content}, on, "other")
+    assert statuses(tmp_path)[name] == expected
+    assumed = [each.what for each in auditing.collect(tmp_path).assumed]
+    assert any(what.endswith(f"other.yml/{name}") for what in assumed) == (expected == "no")
+
+
+def test_staging_job_does_not_need_a_production_secret(tmp_path):
+    write(tmp_path, {"ship": SHIP})
+    write(tmp_path, {"staging": job(step("node metrics.js", "PROD_DATABASE_URL"))}, NIGHTLY, "other")
+    assert "credentials.scoped" in auditing.controls_with(auditing.audit(tmp_path), "fail")
+
+
+def test_preview_with_the_production_key_still_fails(tmp_path):
+    write(tmp_path, {"ship": job(PREVIEW)}, file="production")
+    write(tmp_path, {"go": job(PREVIEW)}, "pull_request", "other")
+    assert "pipelines.pr_never_publishes" in auditing.controls_with(auditing.audit(tmp_path), "fail")
+
+
+@pytest.mark.parametrize(
+    ("push", "count"),
+    [
+        ({"branches": ["stable", "beta"], "tags": ["v*"]}, 1),
+        ({"branches": ["main", "beta"], "tags": ["v*"]}, 2),
+        ({"branches": ["stable", "beta"]}, 1),
+    ],
+)
+def test_release_channels_beside_a_release_are_not_production(tmp_path, push, count):
+    release = step("zork deploy release", **{"if": "startsWith(github.ref, 'refs/tags/')"})
+    channel = step("zork deploy channel", **{"if": "startsWith(github.ref, 'refs/heads/')"})
+    write(tmp_path, {"deploy": job(release, channel)}, {"push": push})
+    assert sum(each.what.startswith("production job") for each in auditing.collect(tmp_path).assumed) == count
