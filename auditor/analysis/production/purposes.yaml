@@ -13,7 +13,8 @@ around_deployments: [
 other_work: [
   analysis, analyze, announce, approval, assemble, assign, audit, bench, benchmark, brakeman, build, bump, cache,
   changelog, check, checks, codegen, codeql, comment, compile, configure, coverage, cypress, dast, decrypt, dependabot,
-  dependencies, deps, describe, description, diff, doctor, download, dry, e2e, envfile, eslint, fetch, fmt, format,
+  dependencies, deps, describe, description, detect, diff, doctor, download, drift, dry,
+  e2e, envfile, eslint, fetch, fmt, format,
   generate, get, govulncheck, health, healthcheck, heartbeat, i18n, init, install, issue, issues, jest, jira, label,
   labeler, lighthouse, lint, list, login, logout, logs, metadata, mirroring, mutation, notification, notifications, notify,
   pack, ping, plan, playwright, pytest, read, readme, renovate, report, rspec, sast, sbom, sca, scan, scanning, semgrep, sentry,
