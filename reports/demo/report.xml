@@ -553,7 +553,7 @@ How to fix it: Correct the existing policy, or add the following one for Kyverno
         - {expression: "false", message: Use a Rollout.}</failure></testcase>
     <testcase classname="rollouts.production_uses_rollouts" name="production/prod/Deployment/pay-debug (implementation)"><failure message="A faulty release can reach all users of a service at once. No Rollout or Canary manages Deployment `pay-debug`." type="high">A faulty release can reach all users of a service at once
 kubectl get deployment pay-debug -n prod: No Rollout or Canary manages Deployment `pay-debug`.
-How to fix it: Keep the Deployment, and add this Rollout. The cluster needs Argo Rollouts. The Rollout takes over, and scales the Deployment down to 0 replicas. Remove `replicas` from the Deployment. If you have an autoscaler, make it target the Rollout. For a complete example, run `auditor explain release-workflow chart`.
+How to fix it: Keep the Deployment, and add a Rollout for it. The cluster needs Argo Rollouts. The Rollout takes over, and scales the Deployment down to 0 replicas. Remove `replicas` from the Deployment. If you have an autoscaler, make it target the Rollout. For a complete example, run `auditor explain release-workflow chart`.
 
     apiVersion: argoproj.io/v1alpha1
     kind: Rollout
@@ -1303,8 +1303,8 @@ How to fix it: Before `create-tag`, verify that pipeline `main` succeeded for th
           expected-status: success
       create-tag:
         needs: [validate, verify-main-green]</failure></testcase>
-    <testcase classname="pipelines.main_never_releases" name="my-org/shop#main (design)"><failure message="A push or merge can trigger a release or change production. Pipeline `main` runs on pushes and changes production with helm." type="high">A push or merge can trigger a release or change production
-my-org/shop/.gocdnext/main.yaml:40: Pipeline `main` runs on pushes and changes production with helm.
+    <testcase classname="pipelines.main_never_releases" name="my-org/shop#main (design)"><failure message="A push or merge can trigger a release or change production. Pipeline `main` runs on pushes and changes production with `helm`." type="high">A push or merge can trigger a release or change production
+my-org/shop/.gocdnext/main.yaml:40: Pipeline `main` runs on pushes and changes production with `helm`.
 How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job deploys only to `shop-preview`. It counts as a production job because its credentials also give access to production.</failure></testcase>
     <testcase classname="pipelines.pr_validates" name="my-org/shop#pr (design)"><failure message="Faulty changes can pass the pull request checks. The vulnerability scan cannot reliably block a change: the exit code for findings is 0." type="high">Faulty changes can pass the pull request checks
 my-org/shop/.gocdnext/pr.yaml:29: The vulnerability scan cannot reliably block a change: the exit code for findings is 0.
@@ -1424,7 +1424,7 @@ my-org/shop/.gocdnext/main.yaml:12: Job `test` can read `PROD_DB_URL`, but neith
 How to fix it: Remove `PROD_DB_URL` from the `secrets` list of job `test`, or from the job's template. If a step needs the secret, move it to a job that changes production or signs artifacts. That job must not run for pull requests.</failure></testcase>
     <testcase classname="credentials.trust_condition" name="my-org/shop/infra/trust.tf#google_service_account_iam_member.deployer (design)"><failure message="Unreviewed code can access the cloud account. More than one branch can match, because `sub` is not compared with an exact value." type="high">Unreviewed code can access the cloud account
 my-org/shop/infra/trust.tf:15: More than one branch can match, because `sub` is not compared with an exact value.
-How to fix it: Require the subject (`sub`) to match one branch exactly, as in this example.
+How to fix it: Require the subject (`sub`) to match one branch exactly.
 
     attribute_condition = "assertion.sub == 'project:shop:pipeline:prod:ref_type:branch:ref:main'"</failure></testcase>
     <testcase classname="credentials.workload_identity" name="my-org/shop#main/deploy-preview (design)"><failure message="A leaked deployment secret gives long-term access to production. Job `deploy-preview` authenticates with the long-lived secret `PROD_KUBECONFIG`." type="medium">A leaked deployment secret gives long-term access to production
