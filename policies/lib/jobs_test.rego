@@ -28,7 +28,8 @@ test_effects_with_an_unknown_target if {
 test_a_commit_may_deploy_an_image_that_a_job_builds if {
 	doc := _undecided({"verb": "change", "commits": [{}], "images": []})
 	builder := {"job": {"o/r#p/b": {"builds": [{}], "publishes": [], "touches": []}}}
-	data.lib.jobs.undecided.images == {"o/r#p/j"} with input as object.union(doc, builder)
+	both := object.union(doc, builder)
+	data.lib.jobs.undecided.images == {"o/r#p/j"} with input as both
 }
 
 test_gates_of_a_job_with_an_unknown_target_are_resources if {
