@@ -47,11 +47,40 @@ def test_failures_of_recipes():
     }
 
 
+GUARD = "need = $(strip $(foreach 1,$1,$(call _need,$1)))\n_need = $(if $(value $1),,$(error Set $1))\n"
+
+
+@pytest.mark.parametrize(
+    ("makefile", "expected"),
+    [
+        ("dc = compose $(1)\nrun = $(call dc,run $1)\nall:\n\t@$(call run,test)\n", ["compose run test"]),
+        ("define ship\n\t@build $(1)\n\tpush $(1) \\\n\t  ${2}\nendef\nall:\n\t$(call ship,app,prod)\n", ["build app", "push app prod"]),
+        ("define ship =\nbuild\n@push\nendef\nall:\n\t$(ship)\n", ["build", "push"]),
+        ("ship = push $(1) $(2)\nall:\n\t$(call ship,app, \\\n\t  prod)\n", ["push app prod"]),
+        ("NS = dev\ndefine use\n$(eval NS=$(1))\necho\nendef\nall:\n\t$(call use,prod)\n\tpush $(NS)\n", ["echo", "push prod"]),
+        ("tag = v$(1)\nTAG = $(call tag,2)\nall:\n\tpush $(TAG)\n", ["push v2"]),
+        ("define HELP\nother:\n\tpush prod\nendef\nall:\n\t$(info $(HELP))\n\tbuild\n", ["build"]),
+        (GUARD + "all:\n\t$(call need,TAG)\n\tbuild\n", ["build"]),
+        ("all:\n\t$(call from-elsewhere,prod)\n", ["${call}"]),
+        ("loop = $(call loop,$(1)$(1))\nall:\n\t$(call loop,x)\n", ["${call}"]),
+    ],
+)  # fmt: skip
+def test_macros_in_recipes(makefile, expected):
+    assert lines("make all", scripts={"Makefile": makefile})[1:] == expected
+
+
+def test_a_macro_stops_at_its_first_failure_unless_its_line_ignores_failures():
+    makefile = "define two\n$(1)1\n$(1)2\nendef\nall:\n\t$(call two,a)\n\t-$(call two,b)\n"
+    found = commands("make all", scripts={"Makefile": makefile})
+    fails = {each.name: each.fails for each in found if each.name[0] in "ab"}
+    assert fails == {"a1": True, "a2": True, "b1": False, "b2": False}
+
+
 def test_functions_in_recipes():
-    """`$(call …)` and messages produce no commands, `$(shell …)` runs one, and the results of others are unknown."""
+    """Checks and messages produce no commands, `$(shell …)` runs one, and the results of others are unknown."""
     makefile = (
         "TAG := $(shell git rev-parse HEAD)\nNAME = $(notdir $(CURDIR))\n"
-        "all:\n\t@:$(call check, TAG, the application's tag (short))\n\tpush $(NAME):$(TAG) $$HOME\n\t$(MAKE) next\n"
+        "check = $(if $(value $1),,$(error Set $1))\nall:\n\t@:$(call check, TAG, the application's tag (short))\n\tpush $(NAME):$(TAG) $$HOME\n\t$(MAKE) next\n"
         "next:\n\tfinish\n"
     )
     assert lines("make all", scripts={"Makefile": makefile})[1:] == [

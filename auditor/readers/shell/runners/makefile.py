@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections import ChainMap
+from collections.abc import Callable, Iterator
+from itertools import pairwise, takewhile
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.model.place import At
 from auditor.readers.shell.memo import Readers
+from auditor.readers.shell.runners.make_macros import MAX_LENGTH, expand_macros
 from auditor.readers.shell.runners.task import Call, Task, join, split_all_options, values_of
 from auditor.readers.shell.state import Script
 from auditor.readers.text.regex import compile_lazily
@@ -23,11 +26,11 @@ _RULE = compile_lazily(r"([\w./%$(){} -]{1,200}?)\s*::?(?!=)\s*([^=#]{0,2000})(?
 _ASSIGN = compile_lazily(r"(?:export\s+|override\s+)?([\w.-]{1,100})\s*(\?|:{1,3}|\+)?=\s*(.*)")
 _REFERENCE = compile_lazily(r"\$\(([\w.-]+)\)|\$\{([\w.-]+)\}|\$([@*])|\$\$")
 _FUNCTION = compile_lazily(
-    r"\$\$|\$\((abspath|addprefix|addsuffix|and|basename|call|dir|error|eval|filter|filter-out|findstring|firstword|foreach"
+    r"\$\$|\$\((abspath|addprefix|addsuffix|and|basename|dir|error|eval|filter|filter-out|findstring|firstword|foreach"
     r"|if|info|join|lastword|notdir|or|origin|patsubst|realpath|shell|sort|strip|subst|suffix|value|warning|wildcard"
     r"|word|words)[ \t]"
 )
-_WITHOUT_TEXT = frozenset({"call", "error", "eval", "info", "warning"})
+_WITHOUT_TEXT = frozenset({"error", "eval", "info", "warning"})
 _GUARD = compile_lazily(r"\$\(if [^,]*,\s*,?\s*\$\((?:error|info|warning) .*\)\s*,?\s*\)")
 """A condition that only stops `make` or prints a message."""
 _EVAL = compile_lazily(r"\$\(eval\s+((?:[^()]|\([^()]*\))*)\)")
@@ -37,6 +40,7 @@ _DEFAULT = compile_lazily(r"\$\(if \$[({](\w+)[)}], *, *\$\(eval ")
 _UNKNOWN_VALUE = "${make}"
 _PLAIN_VALUE = compile_lazily(r"(?:[\w./:@,=-]|\$\{\w+\})+")
 _CONDITION = compile_lazily(r"(else\s+)?(ifeq|ifneq|ifdef|ifndef)\s*(.*)|(else|endif)\s*(?:#.*)?")
+_DEFINE = compile_lazily(r"(?:export\s+|override\s+)?define\s+([\w.-]{1,100})\s*(?:[:?+]{0,3}=)?")
 _INCLUDE = compile_lazily(r"[-s]?include\s+([^=:]+)")
 _VALUED = frozenset({"-C", "-f", "-o", "-W", "-I", "--directory", "--file", "--makefile", "-l", "-O"})
 
@@ -102,16 +106,21 @@ def _parse_makefile(file: Script, makefile: _Makefile, depth: int = 0) -> None:
     current: list[_Rule] = []
     blocks: list[list[bool | None]] = []  # for each `ifeq`: the results of its conditions so far
     continues_recipe = False
-    for number, written in enumerate(lines if makefile.line_count <= MAX_LINES else ()):
+    numbered = enumerate(lines if makefile.line_count <= MAX_LINES else ())
+    for number, written in numbered:
         line = f"\t{written}" if continues_recipe and not written.startswith("\t") else written
         text, continues_recipe = line.strip(), line.startswith("\t") and line.endswith("\\")
-        if not line.startswith("\t") and (condition := _CONDITION.fullmatch(text)) is not None:
+        if not line.startswith("\t") and (define := _DEFINE.fullmatch(text)) is not None:
+            body = "\n".join(takewhile(lambda each: each.split()[:1] != ["endef"], (each for _, each in numbered)))
+            if not _is_skipped(blocks) and define[1] not in makefile.given:
+                makefile.values[define[1]], current = body.strip(), []
+        elif not line.startswith("\t") and (condition := _CONDITION.fullmatch(text)) is not None:
             result = _evaluate_condition(condition[2], condition[3], makefile) if condition[2] else True
             if condition[2] and not condition[1]:
                 blocks.append([result])
             elif blocks:
                 blocks[-1:] = [] if condition[4] == "endif" else [[*blocks[-1], result]]
-        elif any(block[-1] is False or True in block[:-1] for block in blocks):
+        elif _is_skipped(blocks):
             continue
         elif line.startswith("\t"):
             for rule in current:
@@ -126,6 +135,11 @@ def _parse_makefile(file: Script, makefile: _Makefile, depth: int = 0) -> None:
                 makefile.exports[export[1]] = file, number
             if any(None in block for block in blocks) and (assign := _ASSIGN.match(text)):
                 makefile.uncertain.add(assign[1])
+
+
+def _is_skipped(blocks: list[list[bool | None]]) -> bool:
+    """Return whether a line is in a branch of a condition that does not apply."""
+    return any(block[-1] is False or True in block[:-1] for block in blocks)
 
 
 def _parse_line(line: str, makefile: _Makefile) -> list[_Rule]:
@@ -211,7 +225,7 @@ def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
             for target in _expand_references(prerequisite.replace("%", stem), (makefile.values | own).get).split():
                 add_target(target, own, level + 1)
         continued, after_failure, end = False, "", ""
-        for text, file, number in rule.lines:
+        for text, file, number in _list_lines(rule, ChainMap(own, makefile.values).get):
             _set_variables(text, makefile)
             if not continued and "$(eval " in text:  # it can also change the values of earlier exports
                 for variable in [*exported, *_EXPORT.findall(text.partition("$(if ")[0])][:MAX_EXPORTS]:
@@ -237,6 +251,26 @@ def _join_recipes(targets: list[str], makefile: _Makefile) -> Script | None:
     for name in targets:
         add_target(name, {}, 0)
     return Script("\n".join(text for text, _, _ in recipe_lines), locate) if recipe_lines[export_count:] else None
+
+
+def _list_lines(rule: _Rule, find_value: Callable[[str], str | None]) -> Iterator[tuple[str, Script, int]]:
+    """Yield the lines of a recipe. Those of a macro have the location and the prefix of the line that uses it."""
+    for text, file, number in _join_calls(rule.lines):
+        first, *others = expand_macros(text, find_value).split("\n")
+        yield first, file, number
+        for previous, line in pairwise([first, *others]):
+            ignores_failure = text.lstrip("@+ ").startswith("-") and not previous.endswith("\\")
+            yield "-" * ignores_failure + line.lstrip(), file, number
+
+
+def _join_calls(lines: list[tuple[str, Script, int]]) -> Iterator[tuple[str, Script, int]]:
+    """Join the lines of a `$(call` whose arguments continue in the next line."""
+    remaining = iter(lines)
+    for start, file, number in remaining:
+        text = start
+        while "$(call" in text and text.endswith("\\") and text.count("(") > text.count(")") and len(text) < MAX_LENGTH:
+            text = f"{text[:-1]} {next(remaining, ('',))[0].lstrip()}"
+        yield text, file, number
 
 
 def _set_variables(text: str, makefile: _Makefile) -> None:
@@ -276,11 +310,12 @@ def _expand_references(text: str, find_value: Callable[[str], str | None]) -> st
     def expand(match: re.Match[str]) -> str:
         name = match[1] or match[2] or match[3]
         value = find_value(name) if name else match[0]
-        return f"${{{name}}}" if value is None else value
+        return f"${{{name}}}" if value is None or "\n" in value else value
 
     for _ in range(4):
-        filled = _REFERENCE.sub(expand, _expand_functions(text))
-        if filled == text or len(filled) > 8192:
+        called = expand_macros(text, find_value) if "$(call" in text else text
+        filled = _REFERENCE.sub(expand, _expand_functions(called.replace("\\\n", " ").replace("\n", "; ")))
+        if filled == text or len(filled) > MAX_LENGTH:
             break
         text = filled
     return text.replace("$$", "$")
