@@ -16,6 +16,7 @@ x:
             *) echo "target=staging" >> "$GITHUB_OUTPUT" ;;
           esac
   after_setup: &after_setup {needs: setup, environment: "${{ needs.setup.outputs.target }}", steps: [*deploy]}
+  with_fallback: &with_fallback {<<: *after_setup, environment: "${{ needs.setup.outputs.target || 'staging' }}"}
 
 ternary on the type of the ref:
   on: *both
@@ -464,13 +465,6 @@ twin with a variable that is set after the condition:
   jobs: {deploy: {steps: [*if_live, {run: 'echo "LIVE=false" >> "$GITHUB_ENV"'}]}}
   production: [push deploy]
 
-output that no step sets:
-  on: {push: {branches: [main]}}
-  jobs:
-    setup: {<<: *setup, steps: [{id: pick, run: 'echo "target=production" >> "$GITHUB_ENV"'}]}
-    deploy: &with_fallback {<<: *after_setup, environment: "${{ needs.setup.outputs.target || 'staging' }}"}
-  production: []
-
 twin with a program that can set the output:
   on: {push: {branches: [main]}}
   jobs: {setup: {<<: *setup, steps: [{id: pick, run: 'echo A=1 >> "$GITHUB_ENV"; uv run --frozen python pick.py'}]}, deploy: *with_fallback}
@@ -510,3 +504,18 @@ matrix values from ternaries, of which exclude removes one:
       environment: ${{ matrix.target }}
       steps: [*deploy]
   production: [tag deploy (production), tag deploy (production-eu)]
+
+output in the second line of one echo:
+  on: {push: {branches: [main]}}
+  jobs:
+    setup: {<<: *setup, steps: [{id: pick, run: 'echo -e "a=1\ntarget=production" >> "$GITHUB_OUTPUT"'}]}
+    deploy: *with_fallback
+  production: [push deploy]
+
+branch in another case in the expression than in the script:
+  on: {workflow_dispatch: null}
+  jobs:
+    deploy:
+      environment: ${{ github.ref_name == 'Main' && 'production' || 'staging' }}
+      steps: [{<<: *deploy, run: 'if [ "$GITHUB_REF_NAME" = main ]; then flyctl deploy; fi'}]
+  production: [workflow_dispatch deploy (production)]

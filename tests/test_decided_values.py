@@ -40,6 +40,12 @@ def only_job(root):
         ('FROM node\nRUN if [ "$CHECK" ]; then npm test; fi\n', BUILD, set()),
         ("FROM node\n# RUN npm test\nCMD npm test\nRUN npm install eslint\nRUN test -f a\n", BUILD, set()),
         ("FROM maven\nRUN mvn package -DskipTests\n", BUILD, set()),
+        ("FROM maven\nARG SKIP=true\nRUN mvn package -DskipTests=$SKIP\n", BUILD, set()),
+        ("FROM maven\nARG OPTIONS=-DskipTests\nRUN mvn package $OPTIONS\n", BUILD, set()),
+        ("FROM node AS test\nRUN npm test\n FROM node\n", BUILD, set()),
+        ("FROM node\nRUN npm test \\ \n\n  || true\n", BUILD, set()),
+        ("FROM node\nCOPY <<EOF /a\nRUN npm test\nEOF\nRUN npm run lint\n", BUILD, {"lint"}),
+        (STAGES + "COPY --from=test /a /a\n", step("docker build --build-context test=out .", ""), set()),
         ("FROM node\nRUN npm test\n", step("docker build -f other.Dockerfile .", ""), set()),
         ("FROM node\nRUN npm test\n", {"uses": "docker/build-push-action@v6", "with": {"context": "api"}}, set()),
         ("FROM node\nRUN npm test\n", step("docker build . || true", ""), set()),
@@ -61,6 +67,9 @@ def test_a_build_runs_the_checks_of_the_stages_that_it_needs(tmp_path, dockerfil
         ("image: my-org/shop\nregistry:\n  options:\n    server: other.example\n", "my-org/shop"),
         ("image: my-org/shop\nregistry:\n  server: <%= ENV.fetch('A') { 'b: c' } %>\n", "${image}"),
         ("image: [", "${image}"),
+        ("image: my-org/shop\n<%= File.read('more.yml') %>\nservice: shop\n", "my-org/shop"),
+        ("<% if a %>\nimage: my-org/a\n<% else %>\nimage: my-org/b\n<% end %>\n", "${image}"),
+        ("image: <% if a %>my-org/a<% else %>my-org/b<% end %>\n", "${image}"),
     ],
 )
 def test_the_configuration_of_kamal_is_yaml_with_tags(tmp_path, settings, image):
@@ -86,22 +95,37 @@ def test_the_pattern_and_value_of_a_rule_determine_its_tag(tmp_path, rule, on, t
     assert [(each.tag, each.tag_kind) for each in only_job(tmp_path).publishes] == tags
 
 
+def test_a_step_can_replace_the_branches_of_semantic_release(tmp_path):
+    (tmp_path / ".releaserc").write_text("branches: [stable]")
+    steps = step("cp ci/main.yml .releaserc", ""), step("npx semantic-release", "")
+    write(tmp_path, {"release": job(CHECKOUT, *steps)})
+    assert only_job(tmp_path).tag_creations
+
+
 @pytest.mark.parametrize(
-    ("file", "text", "releases"),
+    ("between", "deploys"),
     [
-        (".releaserc", "branches: [stable, {name: next, prerelease: true}]", False),
-        ("package.json", '{"release": {"branches": "stable"}}', False),
-        (".releaserc", "branches: [stable, {name: main}]", True),
-        (".releaserc", "branches: ['m*']", True),
-        (".releaserc", "extends: shared", True),
-        ("package.json", '{"branches": ["stable"]}', True),
-        ("release.config.js", "module.exports = {branches: [name]}", True),
+        ({"run": "npm ci\ndocker build ."}, False),
+        ({"uses": "actions/setup-node@v4"}, False),
+        ({"run": "dotnet run --project tools"}, True),
+        ({"run": "cargo xtask decide"}, True),
+        ({"run": "yarn decide"}, True),
+        ({"run": "semantic-release"}, True),
+        ({"run": 'source "$RUNNER_TEMP/a.sh"'}, True),
+        ({"run": 'echo LIVE=true >> "${GITHUB_ENV:-/dev/null}"'}, True),
+        ({"run": "echo LIVE=true >> ${{ github.env }}"}, True),
+        ({"run": 'exec >> "$GITHUB_ENV"\necho LIVE=true'}, True),
+        ({"run": 'cat a.env >> "$GITHUB_ENV"'}, True),
+        ({"uses": "nick-fields/retry@v3", "with": {"command": 'echo LIVE=true >> "$GITHUB_ENV"'}}, True),
+        ({"uses": "cycjimmy/semantic-release-action@v4"}, True),
     ],
 )
-def test_semantic_release_publishes_only_its_branches(tmp_path, file, text, releases):
-    (tmp_path / file).write_text(text)
-    write(tmp_path, {"release": job(CHECKOUT, step("npx semantic-release", ""))})
-    assert bool(only_job(tmp_path).tag_creations) == releases
+@pytest.mark.parametrize("is_copied", [False, True])
+def test_a_variable_is_unknown_after_a_step_that_can_set_it(tmp_path, between, deploys, is_copied):
+    first, copy = ({"run": f'echo "{line}" >> "$GITHUB_ENV"'} for line in ("LIVE=false", "COPY=$LIVE"))
+    last = {**step("flyctl deploy --app shop-prod"), "if": f"env.{'COPY' if is_copied else 'LIVE'} == 'true'"}
+    write(tmp_path, {"deploy": job(CHECKOUT, first, between, copy, last)})
+    assert any(touch.tool == "flyctl" for touch in only_job(tmp_path).touches or ()) == deploys
 
 
 CALL = {"uses": "my-org/ci/.github/workflows/deploy.yml@v1", "secrets": "inherit"}
@@ -125,6 +149,15 @@ def test_a_dispatch_starts_only_the_jobs_for_its_option(tmp_path, value, jobs, p
     write(tmp_path, jobs, {"workflow_dispatch": {"inputs": inputs}}, "deploy")
     write(tmp_path, {"start": job(step(f"gh workflow run deploy.yml -f environment={value}", "GH_TOKEN"))})
     assert (results(tmp_path, "pipelines.production_manual_only") == {"pass"}) == passes
+
+
+def test_the_option_of_one_input_does_not_select_that_of_another(tmp_path):
+    options = {"environment": ["qa", "dev"], "target": ["prod", "qa"]}
+    inputs = {name: {"type": "choice", "options": values} for name, values in options.items()}
+    jobs = {"deploy": {**PRODUCTION, "if": "inputs.target == 'prod'"}}
+    write(tmp_path, jobs, {"workflow_dispatch": {"inputs": inputs}}, "deploy")
+    write(tmp_path, {"start": job(step("gh workflow run deploy.yml -f environment=qa", "GH_TOKEN"))})
+    assert "fail" in results(tmp_path, "pipelines.production_manual_only")
 
 
 @pytest.mark.parametrize(

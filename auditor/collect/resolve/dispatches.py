@@ -176,10 +176,11 @@ class _Workflows:
             )
         }
         options = [set(job.other_options or ()) for job in self._deploying_jobs(receiver)]
+        other_options = set.intersection(*options) if options else set()
         return [
             link
             for link in self.links.get(receiver, ())
-            if not (options and all(link.dispatch.environment in each for each in options))
+            if not (link.dispatch.event == "workflow_dispatch" and link.dispatch.environment in other_options)
             and not (
                 names_other_environment(link.dispatch.environment)
                 and any(link.dispatch.environment in name for name in targets if name)

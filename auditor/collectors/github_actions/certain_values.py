@@ -24,7 +24,7 @@ _RUN_VALUES = ("event_name", "ref", "ref_name", "ref_type", "head_ref", "base_re
 """The values of the context `github` that scripts receive as variables, such as GITHUB_REF."""
 # Contexts whose values the files do not show. Those of other contexts differ between runs.
 _HIDDEN = compile_lazily(r"(?i)\b(?:vars|secrets|steps|needs|jobs|env|matrix)\b")
-_VARIABLE = compile_lazily(r"\$\{\{ *env\.(\w+) *\}\}")
+VARIABLE = compile_lazily(r"\$\{\{ *env\.(\w+) *\}\}")
 _RUN_VARIABLES = {f"GITHUB_{key.upper()}": f"${{{{ github.{key} }}}}" for key in _RUN_VALUES}
 
 
@@ -60,7 +60,7 @@ class CertainValues(Struct):
         expressions, guesses = dict[str, Options](), set[str]()
         for written in dict.fromkeys(script.text[start:end] for start, end, _ in find_expressions(script.text)):
             filled, options = lookup.fill(written), evaluate(Text(written, script.at), lookup)
-            if (variable := _VARIABLE.fullmatch(filled)) and variable[1] in self.written:
+            if (variable := VARIABLE.fullmatch(filled)) and variable[1] in self.written:
                 options = environment.get(variable[1], options)
             if "${{" in filled:
                 expressions[filled] = constants.unite((*expressions.get(filled, ()), *options))

@@ -84,7 +84,8 @@ def _divide_value(value: Value, test: _Test) -> list[Value]:
         return [value]
     passes, fails = (replace(text, tests=(*text.tests, (test.name, test.text.lower(), each))) for each in (True, False))
     exact: dict[str, Value] = {"==": test.text, "startswith": replace(text, text=test.text)}
-    return [exact.get(test.name, passes), fails]
+    is_lowercase = test.text == test.text.lower()  # expressions ignore case but scripts do not, so `Main` can be `main`
+    return [exact.get(test.name, passes) if is_lowercase else passes, fails]
 
 
 def _assume(event: Event, path: tuple[str, ...], value: Value) -> Event:

@@ -17,7 +17,7 @@ from auditor.analysis.steps.commands import HARMLESS, TOOLS
 from auditor.analysis.steps.commands.checks import LINTERS, TESTERS
 from auditor.analysis.steps.scripts import describe_repository
 from auditor.collectors.github_actions.budget import STEP
-from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues, list_written
+from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, VARIABLE, CertainValues, list_written
 from auditor.collectors.github_actions.conditions import (
     can_be_skipped,
     follows_failure,
@@ -52,10 +52,6 @@ _PLAIN = compile_lazily(r"[\w./-]{0,100}")
 _STATUS = compile_lazily(r"(?i)\b(?:always|failure|cancelled|success)\s*\(")
 _JOB_STATE = compile_lazily(r"(?i)(?<!\.outputs)\.result\b|\[.result|(?<![\w.-])env[.\[]")
 """Values that depend on the results of jobs, or that a step can replace."""
-_STEP_OUTPUT = compile_lazily(r"\bsteps\.([\w-]+)\.outputs\.([\w-]+)")
-_VARIABLE = compile_lazily(r"\$\{\{ *env\.(\w+) *\}\}")
-_PLAIN_PROGRAMS = frozenset({"[", "[[", "cat", "cut", "date", "echo", "false", "git", "printf", "test", "tr", "true"})
-"""Programs that cannot set an output unless the script redirects their text."""
 _PART = compile_lazily(r"\$\{\{.*?\}\}|[\w$]+")
 
 
@@ -105,11 +101,8 @@ class EventScripts(Struct):
             outputs.update(_list_needed_outputs(lookup, nodes, list_outputs))
             steps = node.job.steps if node.job.outputs or _selects_environment(node) or not only_jobs else ()
             readers = _count_variable_readers(steps, node)
-            if (
-                self.has_several_events
-                or readers
-                or any(step.id and step.run and "GITHUB_" in step.run.text for step in steps)
-            ):
+            writes_outputs = any(step.id and step.run and "OUTPUT" in step.run.text for step in steps)
+            if self.has_several_events or readers or writes_outputs:
                 self.files.clear()
                 job = _Job(self, outputs, set() if node.id in summarized else None)
                 count = len(steps) if job.summary is not None else max(readers, _count_writing_steps(steps))
@@ -175,8 +168,11 @@ class _Job(Struct):
 
     def _decide(self, step: Step, condition: Text, start: Lookup, lookup: Lookup) -> None:
         """Keep the result of a condition that reads the variables of earlier steps."""
-        if (result := self.variables.decide(step, condition, start, lookup)) is not None:
-            self.outputs[condition_key(step, lookup)] = result
+        key, result = condition_key(step, lookup), self.variables.decide(step, condition, start, lookup)
+        if key in self.outputs:  # an alias repeats the step
+            self.outputs[key] = known(True, False)
+        elif result is not None:
+            self.outputs[key] = result
             self.scripts.varying += [lookup] if len(result.options) > 1 else []
 
     def _skip(self, step: Step, lookup: Lookup) -> None:
@@ -196,7 +192,7 @@ class _Job(Struct):
             files.add_checkout(folder, UNKNOWN_REVISION if "repository" in step.inputs else None)
         action = files.find_action(local_path(uses)) if local_path(uses) and not lookup.node.workflow.origin else None
         if action is None or action.using != "composite":
-            self.variables.record_action(uses)
+            self.variables.record_action(step, uses)
         else:
             call = ActionCall(step.inputs, action.inputs, lookup, files.add_action(action), action.origin)
             inner = replace(lookup, call=call, step_prefix=f"{lookup.step_prefix}{step.id or f'line {step.at.line}'}/")
@@ -209,8 +205,9 @@ class _Job(Struct):
         job, self.values = lookup.node.job, self.values or CertainValues()
         shell = step.shell or (job.shell if lookup.call is None else None)
         is_windows = any("windows" in lookup.fill(text.text).lower() for text in job.runs_on)
+        is_posix = not is_windows if shell is None else shell.text.startswith(("bash", "sh"))
         folder, state = lookup.folder_of(step), None
-        if not is_windows if shell is None else shell.text.startswith(("bash", "sh")):
+        if is_posix:
             state = self.scripts.run_script(script, lookup.fill(folder.text) if folder else "", lookup, self.values)
         if state is None:
             self.variables.forget()
@@ -226,10 +223,7 @@ class _Job(Struct):
         unset = constants.ANY if has_other_writers else ""
         written = list_written(state, OUTPUTS)
         if not any("$" in name for name in written):
-            names = _list_mentioned_outputs(script.text)
-            if all(command.name in _PLAIN_PROGRAMS for command in state.commands):
-                names += _list_missing_outputs(step, script.text, lookup, written)
-            written = dict.fromkeys(names, (constants.UNSET,)) | written
+            written = dict.fromkeys(_list_mentioned_outputs(script.text), (constants.UNSET,)) | written
         if step.id and not state.choices and step.continue_on_error is None:
             texts = {
                 name: (*(unset if value == constants.UNSET else value for value in options), *[""] * is_optional)
@@ -263,15 +257,6 @@ def _count_variable_readers(steps: Sequence[Step], node: JobNode) -> int:
         return len(steps)
     readers = (number for number, step in enumerate(steps, 1) if step.condition and "env." in step.condition.text)
     return max(readers, default=0)
-
-
-def _list_missing_outputs(step: Step, script: str, lookup: Lookup, written: Iterable[str]) -> list[str]:
-    """Return the outputs of a step that its job passes on, but that no line of the script writes."""
-    lines = [line for line in script.splitlines() if "OUTPUT" in line]
-    if lookup.call is not None or "set-output" in script or len(_list_mentioned_outputs(script)) != len(lines):
-        return []
-    read = (match.groups() for text in lookup.node.job.outputs.values() for match in _STEP_OUTPUT.finditer(text.text))
-    return [name for owner, name in read if owner == step.id and name.lower() not in map(str.lower, written)]
 
 
 def _count_writing_steps(steps: Sequence[Step]) -> int:
@@ -373,7 +358,7 @@ def _list_job_outputs(
     lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
     for name, text in node.job.outputs.items():
         texts = lookup.value_of(text).texts if not _JOB_STATE.search(text.text) else None
-        if variable := _VARIABLE.fullmatch(text.text.strip()):
+        if variable := VARIABLE.fullmatch(text.text.strip()):
             texts = context.output(output_key(node, "env", "", variable[1])).texts
         if texts and _is_selecting(name, texts):
             yield name, texts

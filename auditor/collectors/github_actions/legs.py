@@ -61,20 +61,22 @@ def divide_by_environment(lookup: Lookup) -> list[EnvironmentLegs]:
     calls = [call for leg in lookups for each in choose_computed_legs(leg, name) for call in _choose_calls(each, name)]
     variants = [variant for call in calls for variant in _choose_inputs(call, name)]
     variants = variants if len(variants) <= MAX_LEGS else lookups
-    cases = []
+    groups: dict[str, tuple[str | None, list[Lookup]]] = {}
+    for value, variant in _name_variants(variants, lookup, name):
+        groups.setdefault(value.lower() if value is not None else "\0", (value, []))[1].append(variant)
+    return [EnvironmentLegs(name, tuple(variants), lookup.run) for name, variants in groups.values()]
+
+
+def _name_variants(variants: list[Lookup], lookup: Lookup, name: Text) -> list[tuple[str | None, Lookup]]:
+    """Return each variant with its environments: those that a run can select, or all if no run selects one."""
     if "${{" in name.text:
         from auditor.collectors.github_actions.environment_cases import list_run_cases
 
-        cases = list_run_cases(lookup)
-    named = [each for variant in variants for each in _name_cases(variant, name, cases)]
-    excluded = _list_excluded_names(job, name)
-    named = [each for each in named if each[0] not in excluded] or [
-        each for variant in variants for each in _name_cases(variant, name, [])
-    ]
-    groups: dict[str, tuple[str | None, list[Lookup]]] = {}
-    for value, variant in named:
-        groups.setdefault(value.lower() if value is not None else "\0", (value, []))[1].append(variant)
-    return [EnvironmentLegs(name, tuple(variants), lookup.run) for name, variants in groups.values()]
+        cases, excluded = list_run_cases(lookup), _list_excluded_names(lookup.node.job, name)
+        named = (each for variant in variants for each in _name_cases(variant, name, cases))
+        if selected := [(value, variant) for value, variant in named if value not in excluded]:
+            return selected
+    return [each for variant in variants for each in _name_cases(variant, name, [])]
 
 
 def _list_excluded_names(job: Job, name: Text) -> set[str]:

@@ -32,14 +32,14 @@ def describe_selection(variants: Sequence[Lookup], find_action: Callable[[str], 
 
 def list_other_options(lookup: Lookup) -> list[str]:
     """Return the options of a manual start that name another environment than production, and for which a job is
-    skipped or changes that environment."""
-    return [
-        option
-        for event in lookup.run.events
-        for name, declared in event.trigger.inputs.items()
-        for option in declared.options[:MAX_LEGS]
-        if names_other_environment(option) and _avoids_production(replace(lookup, chosen={name: known(option)}))
-    ]
+    skipped or changes that environment. This must hold for each input that has the option."""
+    inputs = [each for event in lookup.run.events for each in event.trigger.inputs.items()]
+    avoids: dict[str, bool] = {}
+    for name, declared in inputs:
+        for option in filter(names_other_environment, declared.options[:MAX_LEGS]):
+            chosen = replace(lookup, chosen={name: known(option)})
+            avoids[option] = avoids.get(option, True) and _avoids_production(chosen)
+    return [option for option, is_avoided in avoids.items() if is_avoided]
 
 
 def _avoids_production(lookup: Lookup) -> bool:

@@ -65,7 +65,7 @@ from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.passed_tests import PassedTests, find_other_folder, may_use_folders
 from auditor.collectors.github_actions.read_outputs import find_tested_commands, is_output_tested
 from auditor.collectors.github_actions.references import step_key
-from auditor.collectors.github_actions.skipped_releases import publishes_nothing, remove_release
+from auditor.collectors.github_actions.skipped_releases import may_ignore_requests, remove_release, skips_release
 from auditor.collectors.github_actions.step_credentials import StepCredentials, count_effects
 from auditor.collectors.github_actions.step_outcomes import is_failure_raised, list_handled_steps, raise_saved_code
 from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, StepValues
@@ -192,7 +192,7 @@ class StepReader(Struct, kw_only=True):
         has_inner_tests = self._run_code(step, lookup, level, later_steps, why)
         if len(actions.unknown_effects) == unknown_count and len(actions.touches) == counts["touches"]:
             note_unexplained_key(step, lookup, self.context, counts)
-        if publishes_nothing(step, lookup, self.context.workspace):
+        if skips_release(step, lookup) and not may_ignore_requests(self.context.workspace):
             remove_release(actions, counts)
         if handles_failure:  # the step does not run after a successful deployment
             ignore_tests(actions, counts)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from auditor.analysis.steps.commands import HARMLESS, TOOLS
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, list_written
 from auditor.collectors.github_actions.conditions import SUCCEEDED
 from auditor.collectors.github_actions.known_actions import is_known as is_known_action
@@ -18,22 +19,36 @@ from auditor.readers.github_expressions import (
     parse_condition,
 )
 from auditor.readers.shell.constants import ANY, UNSET, is_known
-from auditor.readers.shell.state import Options, State
+from auditor.readers.shell.state import Command, Options, State
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 _ASSIGNMENT = compile_lazily(r"""\becho +["']?(\w+)=""")
-_INTERPRETER = compile_lazily(r"bun|bundle|deno|go|node|npx|perl|php|poetry|pwsh|python[\d.]*|ruby|ts-node|tsx|uvx?")
-_LOADS_VARIABLES = compile_lazily(r"doppler|env|infisical|parameter|secret|ssm|vault|var")
+_STARTS_CODE = compile_lazily(
+    r"(?:\.|bundle|cargo|go|pipx|source|standard-version|uv|\S*release\S*) |(?:npm|pnpm|yarn) (?!(?:ci|install|view)?$)"
+)
+"""Known programs, with their first argument, that can start code of the repository."""
+_APPEND = compile_lazily(r"""(?:>>|\btee -a) *["']?\$(?:GITHUB_ENV\b|\{GITHUB_ENV\})""")
+_OTHER_WRITE = compile_lazily(r"(?im)github[._]env\b|(?:^|[;&|]|\bthen|\bdo)[ \t]*(?:\.|eval|exec|source) ")
+_READS_VARIABLE = compile_lazily(r"\$\{?(?!GITHUB_)[A-Za-z_]|\benv\.")
+_EXPORTING_ACTION = compile_lazily(r"doppler|env|infisical|parameter|release|secret|ssm|vault|var")
+_CODE_INPUT = compile_lazily(r"(?i)cmd|command|run$|script")
 
 
 def runs_unread_code(state: State) -> bool:
-    """Return whether a script starts code of the repository that was not read, which can set variables and outputs."""
-    return bool(state.unread) or any(
-        not each.is_expanded
-        and (_INTERPRETER.fullmatch(each.name) or each.words[0].startswith((".", "$")) or "/" in each.words[0])
-        for each in state.commands
-    )
+    """Return whether a script starts code that is neither read nor known, which can set variables and outputs."""
+    return bool(state.unread) or any(_is_unread(each) for each in state.commands if not each.is_expanded)
+
+
+def _is_unread(command: Command) -> bool:
+    is_tool = (command.name in HARMLESS or command.name in TOOLS) and "/" not in command.words[0]
+    return not is_tool or _STARTS_CODE.match(f"{command.name} {''.join(command.words[1:2])}") is not None
+
+
+def _has_other_writes(script: str, state: State) -> bool:
+    """Return whether a script can set variables in another way than by appending its own lines to GITHUB_ENV."""
+    starts_code = runs_unread_code(state) or any(command.is_expanded for command in state.commands)
+    return starts_code or _OTHER_WRITE.search(_APPEND.sub("", script)) is not None
 
 
 class WrittenVariables(Struct):
@@ -47,19 +62,20 @@ class WrittenVariables(Struct):
     def record_script(self, script: str, state: State, *, is_optional: bool) -> None:
         """Keep the variables that a script writes. `is_optional`: whether its step can be skipped or fail."""
         written = list_written(state, ENVIRONMENT)
-        if runs_unread_code(state) or not all(map(str.isidentifier, written)):
+        if _has_other_writes(script, state) or not all(map(str.isidentifier, written)):
             self.forget()
+        is_undecided = bool(state.choices) or (self.has_other_writers and _READS_VARIABLE.search(script) is not None)
         self.record_skipped(script)
         for name, values in written.items():
             earlier = self.options.get(name, (UNSET,))
             possible = (*values, UNSET) if is_optional else values
             merged = (each for value in possible for each in (earlier if value == UNSET else (value,)))
-            self.options[name] = (ANY,) if state.choices else tuple(dict.fromkeys(merged))
+            self.options[name] = (ANY,) if is_undecided else tuple(dict.fromkeys(merged))
 
-    def record_action(self, uses: str) -> None:
-        """Note an action whose steps are not read. Those that load settings or secrets export variables of any name."""
+    def record_action(self, step: Step, uses: str) -> None:
+        """Note an action whose steps are not read. It can set any variable if it loads settings or runs given code."""
         name = uses.partition("@")[0].lower()
-        if not is_known_action(name) or name == "actions/github-script" or _LOADS_VARIABLES.search(name):
+        if not is_known_action(name) or _EXPORTING_ACTION.search(name) or any(map(_CODE_INPUT.search, step.inputs)):
             self.forget()
 
     def record_skipped(self, script: str) -> None:

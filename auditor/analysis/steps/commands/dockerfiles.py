@@ -18,11 +18,17 @@ from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
-_STAGE = compile_lazily(r"(?im)^FROM[ \t]+(?:--\S+[ \t]+)*(\S+)(?:[ \t]+AS[ \t]+(\S+))?")
+_STAGE = compile_lazily(r"(?im)^[ \t]*FROM[ \t]+(?:--\S+[ \t]+)*(\S+)(?:[ \t]+AS[ \t]+(\S+))?")
 """The base and the name of a stage."""
 _MAX_ITEMS = 30
 """The number of stages, and that of instructions, that are evaluated."""
 _COMMENT = compile_lazily(r"(?m)^[ \t]*#.*\n")
+_CONTINUATION = compile_lazily(r"\\[ \t]*\n\s*")
+_HEREDOC = compile_lazily(r"""(?ms)<<-?["']?(\w+).*?(?:^\t*\1$|\Z)""")
+_SETTING = compile_lazily(
+    r"(?im)^[ \t]*(?:ARG|ENV)[ \t].*(?:skip.?tests|test\.skip|failure\.ignore)|-D(?:skipTests|maven\.test\.skip)=\W?\$"
+)
+"""A variable that can turn off tests."""
 _SOURCE = compile_lazily(r"[-,=]from=([\w.-]+)")
 _RUN = compile_lazily(r"(?m)^[ \t]*RUN[ \t]+(?:--\S+[ \t]+)*(.+)")
 _MAY_CHECK = compile_lazily(r"(?i)check|clippy|flake8|gradle|lint|mvn|mypy|rspec|rubocop|ruff|test|\bvet\b")
@@ -54,13 +60,16 @@ def record_checks(command: Command, context: JobContext, folder: str, file: str,
     except (ShellError, Unreadable):
         return
     why = command.weakness
-    for kind in dict.fromkeys(kind for each in found for kind in checks.list_effective_checks(each, context)):
-        context.actions.checks.append(Check(of=kind, blocks=not why, why=why, at=command.at))
+    kinds = dict.fromkeys(kind for each in found for kind in checks.list_effective_checks(each, context))
+    if _SETTING.search(text):
+        kinds.pop("tests", None)
+    context.actions.checks += [Check(of=kind, blocks=not why, why=why, at=command.at) for kind in kinds]
 
 
 def _list_scripts(text: str, target: str) -> Iterator[str]:
     """Yield the `RUN` instructions of a stage and of those that it needs. BuildKit skips all others."""
-    parts = _STAGE.split(_COMMENT.sub("", text.replace("\r\n", "\n")).replace("\\\n", " "))
+    text = _HEREDOC.sub("", _CONTINUATION.sub(" ", _COMMENT.sub("", text.replace("\r\n", "\n"))))
+    parts = _STAGE.split(text)
     stages = list(enumerate(zip(parts[1::3], parts[2::3], parts[3::3], strict=True)))
     needed = {target or str(len(stages) - 1)}
     for number, (base, name, body) in reversed(stages) if len(stages) <= _MAX_ITEMS else ():

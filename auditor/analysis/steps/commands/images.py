@@ -130,7 +130,7 @@ def _build(command: Command, words: list[str], context: JobContext) -> None:
         platforms=",".join(arguments.all("--platform")),
         by_digest="push-by-digest=true" in output,
     )
-    if len(arguments.positional) == 1 and not arguments.has("--call", "--check"):
+    if len(arguments.positional) == 1 and not arguments.has("--build-context", "--call", "--check"):
         from auditor.analysis.steps.commands.dockerfiles import record_checks
 
         file, target = arguments.last("-f", "--file"), arguments.last("--target")

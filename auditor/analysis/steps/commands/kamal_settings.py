@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from msgspec import Struct
 
 from auditor.analysis.steps import options
@@ -13,7 +15,13 @@ from auditor.readers.text.yaml import Node, TextError, parse
 OPTIONS = frozenset({"--config-file", "--destination", "--version", "-c", "-d"})
 _COMPUTED = "$ERB"
 """Replaces the tags that print a value."""
-_TAG = compile_lazily(r"(?s)<%(=?)(?>[^%]++|%(?!>))*+(?:%>|\Z)")
+_TAG = compile_lazily(r"(?s)<%([=#]?)(?>[^%]++|%(?!>))*+(?:%>|\Z)")
+_STATEMENT = "$STATEMENT"
+"""Replaces the other tags. A value that contains one is computed."""
+_STATEMENT_LINE = compile_lazily(r"(?m)^(?:[ \t]*\$STATEMENT)+")
+_COMPUTED_LINE = compile_lazily(r"(?m)^[ \t]*\$ERB[ \t]*$")
+_ALTERNATIVE = compile_lazily(r"(?s)<%-?\s*(?:else|elsif|when)\b.*?(?:<%-?\s*end\b|\Z)")
+_NAME = compile_lazily(r"(?m)^([ \t]*(?:image|server):).*")
 
 
 class Settings(Struct, frozen=True):
@@ -52,11 +60,14 @@ def read_settings(command: Command, context: JobContext) -> Settings:
 
 
 def _parse(template: str) -> list[Node]:
-    """Return the document of a template, [] if it is no YAML without its tags."""
-    try:
-        return parse(_TAG.sub(lambda tag: _COMPUTED if tag[1] else "", template), documents=1)
-    except TextError:
-        return []
+    """Return the document of a template, [] if it is no YAML without its tags. A name that depends on a branch of the
+    template is computed."""
+    text = _ALTERNATIVE.sub(lambda branch: _NAME.sub(rf"\1 {_COMPUTED}", branch[0]), template)
+    text = _STATEMENT_LINE.sub("", _TAG.sub(lambda tag: {"=": _COMPUTED, "#": ""}.get(tag[1], _STATEMENT), text))
+    for attempt in (text, _COMPUTED_LINE.sub("", text)):  # a tag can print whole settings
+        with suppress(TextError):
+            return parse(attempt, documents=1)
+    return []
 
 
 def find_password(settings: Settings, command: Command, context: JobContext) -> str:
