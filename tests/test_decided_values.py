@@ -35,6 +35,8 @@ def only_job(root):
         (STAGES + "COPY --from=test /a /a\n", BUILD, {"tests"}),
         (STAGES, BUILD, set()),
         ("FROM node\nRUN npm test || true\n", BUILD, set()),
+        ("FROM node\nWORKDIR /app\nRUN npm run lint\nWORKDIR /app/web\nRUN npm test\n", BUILD, {"lint"}),
+        ("FROM node\nWORKDIR web\nRUN npm test\n", BUILD, set()),
         ("FROM node\nRUN npm test; echo done\n", BUILD, set()),
         ("FROM node\nRUN npm run test:ignored\n", BUILD, set()),
         ('FROM node\nRUN if [ "$CHECK" ]; then npm test; fi\n', BUILD, set()),
@@ -149,6 +151,15 @@ def test_a_dispatch_starts_only_the_jobs_for_its_option(tmp_path, value, jobs, p
     write(tmp_path, jobs, {"workflow_dispatch": {"inputs": inputs}}, "deploy")
     write(tmp_path, {"start": job(step(f"gh workflow run deploy.yml -f environment={value}", "GH_TOKEN"))})
     assert (results(tmp_path, "pipelines.production_manual_only") == {"pass"}) == passes
+
+
+def test_a_dispatch_from_staging_to_production_starts_production(tmp_path):
+    write(tmp_path, {"deploy": PRODUCTION}, {"workflow_dispatch": {"inputs": {"source_env": {}, "to": {}}}}, "deploy")
+    script = "gh workflow run deploy.yml -f source_env=staging -f to=production"
+    write(tmp_path, {"start": job(step(script, "GH_TOKEN"))})
+    assert [each.environment for one in auditing.collect(tmp_path).job.values() for each in one.dispatches] == [
+        "production"
+    ]
 
 
 def test_the_option_of_one_input_does_not_select_that_of_another(tmp_path):

@@ -271,3 +271,33 @@ def test_an_unread_deployment_uses_the_pushed_tag_that_it_receives(tmp_path):
     texts = [each.message for result in report.results for each in result.findings]
     assert any(f"uses the image `{IMAGE}:v7`" in text for text in texts)
     assert not any(f"uses the image `{IMAGE}:latest`" in text for text in texts)
+
+
+COMPUTED_PUSH = 'type=image,"name=ghcr.io/acme/shop",push-by-digest=true,push=${{ fromJson(vars.TAGS).any }}'
+
+
+@pytest.mark.parametrize(
+    ("step", "expected"),
+    [
+        (action("docker/build-push-action", outputs=COMPUTED_PUSH), "fail"),
+        (run(f"docker buildx imagetools create $(jq -r .options tags.json) {IMAGE}@sha256:1"), "fail"),
+        (action("docker/build-push-action", outputs="type=image,name=shop,push=false"), "pass"),
+        (run(f"docker buildx imagetools create --dry-run $(cat options) {IMAGE}@sha256:1"), "pass"),
+    ],
+)
+def test_a_push_with_computed_options_is_a_publication(tmp_path, step, expected):
+    report = audit(tmp_path, ci=flow("pull_request", build=job(step)))
+
+    assert status(report, REQUESTS, "ci.yml/build") == expected
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [("production v2", "unknown"), ("${{ vars.STAGE }} v2", "unknown"), ("docker compose up -d", "fail")],
+)
+def test_a_forced_command_of_a_server_may_test_the_release(tmp_path, command, expected):
+    step = {**run(f'ssh updater@shop.example "{command}"', KEY="SSH_KEY"), "name": "Deploy"}
+
+    report = audit(tmp_path, cd=flow(PUSH, deploy=job(step, **PRODUCTION)))
+
+    assert status(report, "rollouts.smoke_and_rollback", "cd.yml/deploy") == expected

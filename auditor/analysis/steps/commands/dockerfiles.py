@@ -29,6 +29,7 @@ _SETTING = compile_lazily(
     r"(?im)^[ \t]*(?:ARG|ENV)[ \t].*(?:skip.?tests|test\.skip|failure\.ignore)|-D(?:skipTests|maven\.test\.skip)=\W?\$"
 )
 """A variable that can turn off tests."""
+_FOLDER = compile_lazily(r"(?m)^[ \t]*WORKDIR[ \t]+(\S+)")
 _SOURCE = compile_lazily(r"[-,=]from=([\w.-]+)")
 _RUN = compile_lazily(r"(?m)^[ \t]*RUN[ \t]+(?:--\S+[ \t]+)*(.+)")
 _MAY_CHECK = compile_lazily(r"(?i)check|clippy|flake8|gradle|lint|mvn|mypy|rspec|rubocop|ruff|test|\bvet\b")
@@ -75,7 +76,8 @@ def _list_scripts(text: str, target: str) -> Iterator[str]:
     for number, (base, name, body) in reversed(stages) if len(stages) <= _MAX_ITEMS else ():
         if not needed.isdisjoint({str(number), (name or "").lower()}):
             needed.update(map(str.lower, [base, *_SOURCE.findall(body)]))
-            yield from _RUN.findall(body)
+            start, folder, inside, *_ = *_FOLDER.split(body), "", ""  # other folders may not be the context
+            yield from _RUN.findall(start + (inside if folder.startswith("/") else ""))
 
 
 def _evaluate(script: str, folder: str, command: Command, context: JobContext) -> list[Command]:

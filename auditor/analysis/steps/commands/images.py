@@ -70,8 +70,11 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         sources = arguments.positional
         # The documentation of Docker inserts the digests with `$(printf 'NAME@sha256:%s ' *)`.
         joined = len(sources) > 1 or any("@sha256:*" in source or "%s" in source for source in sources)
-        for tag in arguments.all("-t", "--tag") if not arguments.is_on("--dry-run") else []:
+        tags = arguments.all("-t", "--tag")
+        for tag in tags if not arguments.is_on("--dry-run") else []:
             record_copy(command, sources[0] if sources else "", tag, context, joined=joined)
+        if not (tags or arguments.is_on("--dry-run")) and any("$" in word for word in sources):  # it requires a tag
+            record_unnamed_push(command, context)
     elif verb == "buildx bake" and "--push" in operands and "--print" not in operands:
         _bake(command, operands, context)
     elif verb == "manifest push":
@@ -110,8 +113,8 @@ def _bake(command: Command, words: list[str], context: JobContext) -> None:
 
 def _build(command: Command, words: list[str], context: JobContext) -> None:
     arguments = options.parse(words, _BUILD)
-    output = ",".join(arguments.all("-o", "--output"))
-    push = arguments.is_on("--push") or "push=true" in output or "type=registry" in output
+    output = ",".join(arguments.all("-o", "--output")).replace('"', "")
+    push = arguments.is_on("--push") or any(part in output for part in ("push=true", "push=$", "type=registry"))
     names = arguments.all("-t", "--tag") or [
         part.partition("=")[2] for part in output.split(",") if part.startswith("name=")
     ]

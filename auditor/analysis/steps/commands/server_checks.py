@@ -6,6 +6,7 @@ from collections.abc import Container, Iterable
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.names import names_production, names_stage
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import messages, smoke_targets
 from auditor.analysis.steps.commands import nested, server_effects, smoke_tests
@@ -182,9 +183,11 @@ def _list_slots(commands: Iterable[Command]) -> set[str]:
 
 def _is_unknown_program(command: Command, commands: list[Command]) -> bool:
     """Return whether the only change of a script is a program of the server: one that is named like a deployment, or a
-    single word, as for a forced command."""
+    single word or a stage with its arguments, as for a forced command."""
     is_alone = all(each is command or server_effects.starts_nothing(each) for each in commands)
     is_word = len(commands) == len(command.words) == 1 and _PROGRAM_NAME.fullmatch(command.words[0]) is not None
+    is_stage = "${{" in command.name or names_production(command.name) or names_stage(command.name)
+    is_word = is_word or (len(commands) == 1 and is_stage)
     return is_alone and (is_word or names_deployment(command.name)) and not server_effects.only_writes_files(command)
 
 
