@@ -71,10 +71,14 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         # The documentation of Docker inserts the digests with `$(printf 'NAME@sha256:%s ' *)`.
         joined = len(sources) > 1 or any("@sha256:*" in source or "%s" in source for source in sources)
         tags = arguments.all("-t", "--tag")
+        if not tags and len(sources) > 1 and "$" in sources[0]:  # it requires a tag, so the first word contains options
+            tags, sources, joined = (
+                [f"{UNNAMED_IMAGE}:${{options}}"],
+                sources[1:],
+                len(sources) > 2 or "%s" in sources[-1],
+            )
         for tag in tags if not arguments.is_on("--dry-run") else []:
             record_copy(command, sources[0] if sources else "", tag, context, joined=joined)
-        if not (tags or arguments.is_on("--dry-run")) and any("$" in word for word in sources):  # it requires a tag
-            record_unnamed_push(command, context)
     elif verb == "buildx bake" and "--push" in operands and "--print" not in operands:
         _bake(command, operands, context)
     elif verb == "manifest push":
