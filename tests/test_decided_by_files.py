@@ -55,7 +55,7 @@ def test_an_image_is_deployed_if_the_same_push_starts_a_deployment(tmp_path, on,
     [
         ("acme/coderefs-action@v1", "ACME_TOKEN", "no"),
         ("acme/upload-openapi-spec@v1", "ACME_API_KEY", "no"),
-        ("zorkhq/zork-action@v1", "ZORK_TOKEN", "no"),
+        ("zorkhq/zork-action@v1", "ZORK_TOKEN", "unknown"),
         ("acme/portainer-stack-update@v1", "ACME_TOKEN", "unknown"),
         ("acme/coderefs-action@v1", "DATABASE_URL", "unknown"),
         ("acme/coderefs-action@v1", "FLY_API_TOKEN", "unknown"),

@@ -54,13 +54,23 @@ HANDOVERS = [
     ("ci", job(*IMAGE, FLUX), TAGS),
     ("ci", job(AWS, *push(f"{ECR}:latest")), MAIN),
     ("ci", job(AWS, *push(f"{ECR}:${{{{ github.sha }}}}")), MAIN),
-    ("ci", job(*push("shop.azurecr.io/web:${{ github.ref_name }}")), TAGS),
-    ("ci", job(*push("europe-docker.pkg.dev/acme/apps/web:latest")), MAIN),
-    ("ci", job(*IMAGE, step("curl -X POST $HOOK_URL", "HOOK_URL")), MAIN),
-    ("ci", job(*IMAGE, step("zork update shop", "ZORK_TOKEN")), MAIN),
-    ("ci", job(*IMAGE, step("acme/zork-action@v1", "ZORK_TOKEN")), TAGS),
+    ("deploy", job(*push("shop.azurecr.io/web:${{ github.ref_name }}")), TAGS),
+    ("ci", job(*push("europe-docker.pkg.dev/acme/apps/web:${{ github.sha }}")), MAIN),
+    ("ci", job(*IMAGE, step("curl -X POST $DEPLOY_URL", "DEPLOY_URL")), MAIN),
 ]
 PUBLICATIONS = [
+    ("ci", job(*push("gcr.io/acme/tool:${{ github.ref_name }}")), TAGS),
+    ("ci", job(*push("europe-docker.pkg.dev/acme/images/tool:latest")), MAIN),
+    ("ci", job(AWS, *push("${{ steps.ecr.outputs.registry }}/acme/tool:latest")), TAGS),
+    ("ci", job(AWS, *push("acme/tool:latest"), *push(f"{ECR}:latest")), MAIN),
+    ("ci", job(AWS, step(f"docker pull redis:7\ndocker tag redis:7 {ECR}:7\ndocker push {ECR}:7", "")), MAIN),
+    ("ci", job(*IMAGE, step("curl -X POST $ANNOUNCE_URL", "ANNOUNCE_URL")), TAGS),
+    ("ci", job(*IMAGE, step("zork submit tool", "ZORK_TOKEN")), TAGS),
+    ("ci", job(*IMAGE, step("acme/toot-action@v1", "MASTODON_TOKEN")), TAGS),
+    ("ci", job(*IMAGE, *commit("tool-mirror", "cp -r ../src .")), MAIN),
+    ("ci", job(*IMAGE, *commit("helm-charts", "cp -r ../chart charts/tool")), MAIN),
+    ("ci", job(*IMAGE, *commit("community-operators", "cp -r ../bundle tool")), TAGS),
+    ("deploy", job(*commit("tool-go", "cp -r ../generated/* .")), MAIN),
     ("ci", job(*push("acme/tool:latest")), MAIN),
     ("ci", job(*push("ghcr.io/acme/tool:${{ github.ref_name }}")), TAGS),
     ("ci", job(AWS, *push("public.ecr.aws/acme/tool:latest")), MAIN),
@@ -132,3 +142,30 @@ def test_question_leaves_out_controls_without_a_resource(tmp_path, handover):
     unknown = {control for control, found in audit(tmp_path).items() if "unknown" in found}
     assert "duties.production_gated" in unknown
     assert not {name for name in unknown if name.startswith(("migrations.", "duties.gate_", "digests.deploy"))}
+
+
+@pytest.mark.parametrize("has_migrations", [True, False])
+@pytest.mark.parametrize("handover", [dispatch("deploy.yml"), step("bun run ops/redeploy.ts", "GPG_KEY")])
+def test_unread_deployment_may_run_the_migrations(tmp_path, handover, has_migrations):
+    write(tmp_path, {"deploy-production": job(handover)})
+    if has_migrations:
+        (tmp_path / "db/migration").mkdir(parents=True)
+        (tmp_path / "db/migration/V1__users.sql").write_text("CREATE TABLE users (id int);\n")
+    found = audit(tmp_path)
+    for control in ("migrations.before_deploy", "migrations.forward_only"):
+        assert ("unknown" in found.get(control, ())) == has_migrations
+
+
+def test_unread_script_may_deploy_the_image_of_an_unread_build(tmp_path):
+    redeploy = job(step("bun run redeploy.ts", "GPG_KEY"), environment="production", needs="image")
+    write(tmp_path, {"image": job(step("bun run build.ts", "")), "redeploy": redeploy})
+    found = audit(tmp_path)
+    assert found["digests.deploy_by_digest"] == found["digests.preflight_match"] == {"unknown"}
+
+
+def test_key_and_its_passphrase_have_one_finding(tmp_path):
+    keys = {name: f"${{{{ secrets.{name} }}}}" for name in ("GPG_PRIVATE_KEY", "GPG_PASSPHRASE")}
+    write(tmp_path, {"redeploy": job(step("bun run redeploy.ts", "", env=keys), environment="production")})
+    write(tmp_path, {"check": job(step("make test", "", env=keys))}, "pull_request", "check")
+    results = (each for each in auditing.audit(tmp_path).results if each.control == "credentials.scoped")
+    assert [each.subject.rpartition("#")[2] for each in results if each.status != "pass"] == ["GPG_PRIVATE_KEY"]

@@ -101,7 +101,7 @@ def test_only_some_options_suggest_a_push(tmp_path, option, may_push):
     assert ("main.yml/go" in results(tmp_path, "attestations.sbom_attested")) == may_push
 
 
-@pytest.mark.parametrize(("secret", "status"), [("ZORK_TOKEN", "no"), ("SSH_KEY", "assumed")])
+@pytest.mark.parametrize(("secret", "status"), [("ZORK_TOKEN", "unknown"), ("SSH_KEY", "assumed")])
 def test_the_deployment_job_explains_the_name_of_its_workflow(tmp_path, secret, status):
     write(tmp_path, {"deploy": job(DEPLOY), "other": job(step("zork run", secret))}, file="deploy")
     assert statuses(tmp_path)["other"] == status

@@ -27,7 +27,7 @@ def unknown_controls(root, name):
 @pytest.mark.parametrize(
     ("other", "is_one_question"),
     [
-        (job(step("zork publish", "ZORK_TOKEN")), True),
+        (job(step("zork frob", "ZORK_TOKEN")), True),
         (job(step("zork frob", "SSH_KEY")), True),
         (call("prepare", "OTHER_KEY"), True),
         (call("prepare"), True),

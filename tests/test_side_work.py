@@ -5,10 +5,12 @@ from __future__ import annotations
 import pytest
 
 from tests import auditing
+from tests.test_only_deployments import commit
 from tests.test_production_jobs import MAIN, job, statuses, step, write
 
 SHIP = job(step("flyctl deploy", "FLY_API_TOKEN"), environment="production")
 KEY = {"FLY_API_TOKEN": "${{ secrets.FLY_API_TOKEN }}"}
+OWN_KEY = {"ZORK_TOKEN": "${{ secrets.ZORK_TOKEN }}"}
 NIGHTLY = {"schedule": [{"cron": "0 1 * * *"}]}
 PREVIEW = step("aws s3 sync out s3://$BUCKET/$BRANCH", "AWS_SECRET_ACCESS_KEY", name="Deploy")
 
@@ -20,7 +22,15 @@ PREVIEW = step("aws s3 sync out s3://$BUCKET/$BRANCH", "AWS_SECRET_ACCESS_KEY", 
         ("go", job(step("acme/fly-machines@v1", ""), env=KEY), MAIN, "unknown"),
         ("go", job(step("acme/disk@v1", "FLY_API_TOKEN")), MAIN, "unknown"),
         ("go", job(step("python sync.py", ""), env=KEY), MAIN, "unknown"),
-        ("go", job(step("zork frob", "ZORK_TOKEN")), MAIN, "no"),
+        ("go", job(step("zork frob", "ZORK_TOKEN")), MAIN, "unknown"),
+        ("go", job(step("python fix_orders.py", "ADMIN_TOKEN")), "workflow_dispatch", "unknown"),
+        ("go", job(step("acme/functions@v1", "EDGE_TOKEN")), MAIN, "unknown"),
+        ("go", job(step("acme/gateway@v1", ""), env=OWN_KEY), MAIN, "unknown"),
+        ("go", job(step("acme/disk@v1", ""), step("zork attest", ""), env=OWN_KEY), MAIN, "no"),
+        ("go", job(step("./ops/run.sh", "SSH_KEY")), "issue_comment", "unknown"),
+        ("copy-from-staging", job(step("node content.js", "PROD_DATABASE_URL")), "workflow_dispatch", "unknown"),
+        ("go", job(*commit("platform", "echo $GITHUB_SHA > shop/REVISION")), MAIN, "unknown"),
+        ("go", job(*commit("homebrew-tap", "echo $GITHUB_SHA > REVISION")), MAIN, "no"),
         ("go", job(step("zork publish", "ZORK_TOKEN")), MAIN, "unknown"),
         ("go", job(step("zork frob", "SSH_KEY")), MAIN, "unknown"),
         ("go", job(step("acme/assistant@v1", "AWS_SECRET_ACCESS_KEY")), "issue_comment", "no"),
@@ -64,3 +74,19 @@ def test_release_channels_beside_a_release_are_not_production(tmp_path, push, co
     channel = step("zork deploy channel", **{"if": "startsWith(github.ref, 'refs/heads/')"})
     write(tmp_path, {"deploy": job(release, channel)}, {"push": push})
     assert sum(each.what.startswith("production job") for each in auditing.collect(tmp_path).assumed) == count
+
+
+@pytest.mark.parametrize(("environment", "expected"), [("beta", "no"), ("eu", "assumed")])
+def test_unread_call_for_an_early_stage_is_not_production(tmp_path, environment, expected):
+    write(tmp_path, {"ship": SHIP})
+    call = {"uses": "acme/ci/.github/workflows/deploy.yml@v1", "with": {"environment": environment}}
+    write(tmp_path, {"go": call | {"secrets": {"key": "${{ secrets.AWS_KEY }}"}}}, file="other")
+    assert statuses(tmp_path)["go"] == expected
+
+
+@pytest.mark.parametrize(("tenants", "expected"), [(["oak", "elm"], "assumed"), ([], "unknown")])
+def test_environment_among_those_of_tenants_is_production(tmp_path, tenants, expected):
+    for number, name in enumerate(["production", "ash", *tenants, *(f"{each}-staging" for each in tenants)]):
+        deploy = job(step("kubectl apply -f k8s", "KUBECONFIG"), environment=name)
+        write(tmp_path, {f"go{number}": deploy}, {"push": {"tags": [f"v{number}.*"]}}, f"w{number}")
+    assert statuses(tmp_path)["go1"] == expected

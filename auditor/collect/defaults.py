@@ -14,6 +14,7 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import collectors, config
+from auditor.analysis.production.declared import find_job_declaration
 from auditor.analysis.production.mentions import UNDECLARED, Mentions
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.repositories import find_repositories, repository_at
@@ -76,9 +77,13 @@ def with_detected_sources(configuration: Configuration) -> tuple[Configuration, 
     if not configuration.infers_scope:
         detected = config.from_sources(configuration.root, sources(discovered), configuration.scope)
         return replace(configuration, sources=detected.sources), notes(discovered)
-    detected = _configuration(configuration.root, _summarize(discovered, {}))
-    inferred = {name: getattr(detected.scope, name) for name in ("production", "stage", "built_images")}
-    scope = replace(configuration.scope, **inferred)
+    detected = _configuration(configuration.root, _summarize(discovered, {}), declared=configuration.scope)
+    scope = replace(
+        configuration.scope,
+        production=config.with_answers(detected.scope.production, configuration.scope),
+        stage=detected.scope.stage,
+        built_images=detected.scope.built_images,
+    )
     return replace(configuration, sources=detected.sources, scope=scope), [
         *_scope_assumptions(scope),
         *notes(discovered),
@@ -140,11 +145,19 @@ def _summarize(discovered: DiscoveryResult, servers: Mapping[str, object]) -> _F
 
 
 def _configuration(
-    root: Path, found: _Found, answers: ResponseStore | None = None, cache: CollectorCache | None = None
+    root: Path,
+    found: _Found,
+    answers: ResponseStore | None = None,
+    cache: CollectorCache | None = None,
+    declared: Scope = UNDECLARED,
 ) -> Configuration:
     configuration = config.from_sources(root, found.sources, UNDECLARED)
     read = _pipeline_facts(configuration, answers, cache)
-    jobs = [item[1] for item in read if isinstance(item, tuple) and isinstance(item[1], Job)]
+    jobs = [
+        _apply_exclusion(item[0], item[1], declared)
+        for item in read
+        if isinstance(item, tuple) and isinstance(item[1], Job)
+    ]
     found.mentions.add_jobs(jobs)
     images = {
         publish.image
@@ -161,6 +174,13 @@ def _configuration(
             built_images=sorted(found.mentions.built_images) or UNSET,
         ),
     )
+
+
+def _apply_exclusion(identity: str, job: Job, scope: Scope) -> Job:
+    """Return a job without its changes of production if it is excluded. Otherwise, its inferred target would count."""
+    if not job.touches or find_job_declaration(identity, scope) != "excluded":
+        return job
+    return replace(job, touches=[touch for touch in job.touches if not touch.production])
 
 
 def _scope_assumptions(scope: Scope) -> list[Assumed]:

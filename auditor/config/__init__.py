@@ -108,8 +108,7 @@ class Configuration(Struct, frozen=True):
     @property
     def infers_scope(self) -> bool:
         """Whether the files in the folder determine what counts as production and staging."""
-        is_declared = any(key.startswith(("production.", "stage.")) for key in self.scope.places)
-        return self.path is None or (self.omits_sources and not is_declared)
+        return self.path is None or (self.omits_sources and not declares_stages(self.scope))
 
     def locate(self, *keys: str | int) -> str:
         """Return `FILE:LINE` of a setting for messages. If it is missing, return that of the closest key above it."""
@@ -123,6 +122,17 @@ class Configuration(Struct, frozen=True):
     def has_reviews(self) -> bool:
         """Return whether access is reviewed: there is a review, or `access.reviewed` has parameters."""
         return "access.reviewed" in self.resolved.controls.parameters or bool(list_review_files(self.root))
+
+
+def declares_stages(scope: Scope) -> bool:
+    """Return whether `auditor.yaml` declares production or staging. The answers to open questions do not count."""
+    answers = ("production.jobs", "production.excluded_jobs")
+    return any(key.startswith(("production.", "stage.")) and key not in answers for key in scope.places)
+
+
+def with_answers(production: Production, scope: Scope) -> Production:
+    """Return `production` with the jobs that `scope` lists or excludes."""
+    return msgspec.structs.replace(production, jobs=scope.production.jobs, excluded_jobs=scope.production.excluded_jobs)
 
 
 def list_review_files(root: Path) -> list[Path]:

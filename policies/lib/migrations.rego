@@ -63,6 +63,34 @@ _reaches_database(job, touch) if {
 	count([check | is_array(job.checks); some check in job.checks; check.of == "tests"]) == 0
 } else if not data.lib.ci.is_github(job)
 
+# The repository has migrations that no job is known to run, and a script or another repository deploys it.
+hidden contains {"subject": id, "message": message, "at": touch.at, "absent": ["unread commands"]} if {
+	count(migrating) == 0
+	count(input.migration) > 0
+	some id, job in data.lib.jobs.with_touches
+	data.lib.scope.production_repository(id)
+	some touch in job.touches
+	_hides_deployment(job, touch)
+	message := sprintf("Job `%v` may run the migrations of the repository with %v.", [
+		job.name, data.lib.platforms.program(touch),
+	])
+}
+
+_hides_deployment(_, touch) if {
+	touch.tool in {"repository_dispatch", "workflow_dispatch"}
+	touch.namespace == null
+}
+
+_hides_deployment(job, touch) if {
+	[touch.verb, touch.unread] == ["deploy", true]
+	not touch.platform
+	data.lib.jobs.on_production(touch)
+	regex.match(`/|\.([cm]?[jt]s|py|rb|sh)$`, touch.tool)
+	some step in job.unread
+	step.at == touch.at
+	not contains(step.command, "@")
+}
+
 # The command reverts migrations, changes their history or deletes data.
 reverts(touch) if {
 	touch.verb == "migrate"

@@ -60,6 +60,8 @@ class Repository(NamedTuple):
     """The tools of jobs with the environment `production`."""
     counterparts: set[str]
     """The environments that exist again for another stage, as `shop` does beside `shop-staging`."""
+    has_tenants: bool
+    """Whether several of them exist, so that environments are named after customers or components."""
     has_environment: bool
     """Whether a job that is named production has an environment."""
     has_only_releases: bool
@@ -91,6 +93,7 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
     releases = [change for change in named if _ends_assumptions(change, scope)]
     deployments = [change for change in changes if is_deployment(change.touch, change.job) and not change.touch.commits]
     environments = {change.job.context.environment for change in changes}
+    counterparts = production_counterparts({name for name in environments if name and not name.endswith("test")})
     return Repository(
         has_named=not is_complete or any(is_deployment(change.touch, change.job) for change in releases),
         has_application=any(map(_may_deploy_application, deployments)),
@@ -111,7 +114,8 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         gated_tools={
             change.touch.tool for change in named if change.job.context.environment.lower() in PRODUCTION_WORDS
         },
-        counterparts=production_counterparts({name for name in environments if name and not name.endswith("test")}),
+        counterparts=counterparts,
+        has_tenants=sum(name in counterparts and not names_production(name) for name in environments) > 1,
         has_environment=any(change.job.context.environment for change in named),
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
@@ -217,7 +221,8 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
         return f"`{job.context.environment}` has a separate environment for staging or development"
     is_same_push = job.pipeline not in others.pipelines and not _list_pushed_branches(job).isdisjoint(others.branches)
     is_component = is_same_push and _find_application(touch, job).rpartition("-")[0] not in others.applications
-    if _selects_environment(touch, job) and touch.tool in others.gated_tools and not is_component:
+    is_tenant = others.has_tenants and job.has_gate and job.is_releasing
+    if _selects_environment(touch, job) and touch.tool in others.gated_tools and not (is_component or is_tenant):
         return ""  # usually another stage
     has_own_gate = job.has_gate and touch.tool not in PAGES_TOOLS  # GitHub creates the environment of Pages
     deploys = any(each.verb == "deploy" for each in job.context.actions.touches)

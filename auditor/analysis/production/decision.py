@@ -6,7 +6,7 @@
    or it shares a credential with such a job, or it has an approval gate, or it runs together with such a job or deploys
    with another tool. It is assumed to change production.
 4. It hands a release over, and the repository deploys nothing else. It is assumed to change production.
-5. Another job deploys, and nothing connects the change with production. It is assumed not to change production.
+5. Another job deploys, and the change has another stage or purpose. It is assumed not to change production.
 6. It deploys, and nothing shows where. This is one question for its job.
 
 `classification.py` applies the first two rules. `comparison.py`, `only_deployments.py`, `side_work.py` and
@@ -47,11 +47,12 @@ from auditor.analysis.production.names import (
     resembles_production,
     undeclared_reason,
 )
-from auditor.analysis.production.only_deployments import assume_only_deployments
+from auditor.analysis.production.only_deployments import assume_only_deployments, is_for_users
 from auditor.analysis.production.operations import mark_byproducts, mark_operations
 from auditor.analysis.production.options import apply_selection, mark_other_options
 from auditor.analysis.production.other_stages import (
     is_shared_staging,
+    publishes_documentation,
     remove_shared_namespaces,
     remove_weak_signs,
 )
@@ -196,7 +197,10 @@ def _is_side_change(change: Change, keys: set[str], scope: Scope) -> bool:
         return False
     if touch.commits:
         is_manifest = touch.images or (change.status == "unnamed" and not job.is_for_requests)
-        return not is_manifest and not job.has_gate and not any(map(names_deployment, job.names))
+        is_aside = not job.is_releasing or job.is_elsewhere(touch.at) or publishes_documentation(job)
+        if is_manifest or job.has_gate or any(map(names_deployment, job.names)):
+            return False
+        return is_aside or all(not each.repository or is_for_users(each.repository) for each in touch.commits)
     return (touch.verb == "change" or job.is_for_requests) and is_side_work(job, touch.at, keys)
 
 

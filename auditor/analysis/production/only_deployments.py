@@ -1,7 +1,8 @@
 """Find the handovers that are assumed to change production, because the repository deploys nothing else.
 
-A handover is a commit to another repository, a request or an unknown command with a credential. It counts if it follows
-the push of an image, or if it is known or named to deploy. Without such a step, the pushed image itself can count.
+A handover is a commit to a repository for deployments, or a request or unknown command that is known or named to
+deploy. Without such a step, the pushed image itself can count. Libraries and tools also commit to other repositories and
+send requests after a release, so the order of the steps alone shows nothing.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.changes import PAGES_TOOLS, Change, list_credentials
 from auditor.analysis.production.other_stages import are_side_branches, publishes_documentation
-from auditor.analysis.production.purposes import names_deployment, names_documentation, names_test
+from auditor.analysis.production.purposes import find_program, names_deployment, names_documentation
 from auditor.analysis.production.pushed_images import list_jobs_without_handover, record_pushed_image
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import (
@@ -23,13 +24,23 @@ from auditor.analysis.production.unread_steps import (
 )
 from auditor.analysis.steps.deployment_repository import may_be_deployed
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Touch
+from auditor.model.facts.actions import ImageSetting, Touch, Trace
 from auditor.readers.text.regex import compile_lazily
 
 _FOR_PACKAGES = compile_lazily(
     r"(?i)homebrew|scoop|winget|nixpkgs|(?<![a-z])(?:aur|clients?|examples?|sdks?|tap)(?![a-z])"
 )
 _FOR_CHARTS = compile_lazily(r"(?i)helm|charts?")
+_FOR_OPERATIONS = compile_lazily(
+    r"(?i)(?<![a-z])(?:apps|config(?:uration)?s?|(?:dev)?ops|env(?:ironment)?s?|(?:web)?site|www)(?![a-z])"
+)
+_BUILDS_IMAGE = compile_lazily(r"(?i)docker|image")
+
+
+def is_for_users(repository: str) -> bool:
+    """Return whether the name of a repository shows packages, clients, examples or documentation."""
+    name = repository.rpartition("/")[2]
+    return _FOR_PACKAGES.search(name) is not None or names_documentation(_FOR_CHARTS.sub("", name))
 
 
 def assume_only_deployments(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> list[Change]:
@@ -81,26 +92,23 @@ def _is_handover(change: Change) -> bool:
     if touch.commits:
         return _is_release_commit(touch, job)
     is_request = touch.tool == "curl" and not job.clues(touch.at).is_possible and bool(list_credentials(touch, job))
-    return is_request and _follows_image(job)
+    names = [touch.credential, *job.clues(touch.at).titles, *job.clues(touch.at).arguments, *job.names]
+    return is_request and _follows_image(job) and any(map(names_deployment, names))
 
 
 def _is_release_commit(touch: Touch, job: JobSigns) -> bool:
     """Return whether a job commits to another repository that probably describes a deployment, and no package."""
     commit = touch.commits[0]
     name = commit.repository.rpartition("/")[2]
-    if not name or commit.new_branch or "$" in commit.branch or _FOR_PACKAGES.search(name):
+    if not name or commit.new_branch or "$" in commit.branch or is_for_users(name):
         return False
-    if names_documentation(_FOR_CHARTS.sub("", name)) or (_FOR_CHARTS.search(name) and "push" not in job.causes):
-        return False
-    if touch.images or _follows_image(job):
-        return bool(touch.images) or may_be_deployed(name) or not _has_likelier_commit(job)
+    if _FOR_CHARTS.search(name):  # a chart for users gets a new version with each release
+        return bool(touch.images) and "push" in job.causes
+    if not (may_be_deployed(name) or _FOR_OPERATIONS.search(name)):
+        return bool(touch.images) and "push" in job.causes
     names = [*job.clues(touch.at).titles, *job.names, *job.unexplained_pipeline_names]
-    return any(map(names_deployment, names)) and not job.is_for_documentation
-
-
-def _has_likelier_commit(job: JobSigns) -> bool:
-    touches = job.context.actions.touches
-    return any(touch.images or may_be_deployed(commit.repository) for touch in touches for commit in touch.commits)
+    is_named = any(map(names_deployment, names)) and not job.is_for_documentation
+    return bool(touch.images) or _follows_image(job) or is_named
 
 
 def _mark_handover(change: Change) -> Change:
@@ -121,18 +129,30 @@ def _record_unknown_handover(job: JobSigns, scope: Scope) -> range:
         actions.possible_changes = []
         secrets = [name for name in step.credentials if name in job.context.secrets]
         secrets = secrets or [login.secret for login in actions.logins][-1:]
+        _add_unread_image(step, job)
         record_unread_steps([UnreadStep(step.effect, secrets or [""], True)], job)
     return range(first, len(actions.touches))
 
 
 def _passes_release(step: UnreadStep, job: JobSigns) -> bool:
-    """Return whether an unknown command is known to hand a release over, is named like the deployment of a production
-    job, or receives its own key after the push of an image."""
-    effect, actions, clues = step.effect, job.context.actions, job.clues(step.effect.at)
+    """Return whether an unknown command is known to hand a release over, or is named like the deployment of a production
+    job."""
+    effect, clues = step.effect, job.clues(step.effect.at)
     if clues.is_possible or job.is_elsewhere(effect.at) or not job.has_credentials or "/workflows/" in effect.command:
         return False
-    if effect.runs == "deployment" or (names_deployment(effect.command) and is_production_deployment(job)):
-        return True
-    is_later = effect not in actions.unknown_effects[: actions.effects_before_build] and _follows_image(job)
-    has_key = not clues.passed.isdisjoint(step.credentials)
-    return is_later and has_key and not any(map(names_test, [*clues.titles, *job.names]))
+    return effect.runs == "deployment" or (names_deployment(effect.command) and is_production_deployment(job))
+
+
+def _add_unread_image(step: UnreadStep, job: JobSigns) -> None:
+    """Record that a command may deploy and check an image, if an earlier job is named after a build that was not read."""
+    effect, clues, earlier = step.effect, job.clues(step.effect.at), job.context.earlier_jobs
+    if (
+        clues.images
+        or _follows_image(job)
+        or not any(_BUILDS_IMAGE.search(name.rpartition("/")[2]) for name in earlier)
+    ):
+        return
+    trace = Trace(kind="unknown", text=find_program(effect.command))
+    image = ImageSetting(key="image", form="reference", trace=trace, at=effect.at)
+    job.context.actions.clues[effect.at] = replace(clues, images=[image])
+    job.context.mark_unknown(("digest_checks",), effect.message, effect.at, clues.hint)

@@ -29,6 +29,7 @@ from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
 _EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta)$")
+_SOURCE = compile_lazily(r"(?i)(?<![a-z])from[ _-][a-z]+")
 _CHANNELS = frozenset({"alpha", "beta", "canary", "edge", "next", "nightly", "stable", "unstable"})
 _LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|publish|hotfix|^[v*\d]")
 _REQUEST_TARGET = compile_lazily(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
@@ -41,6 +42,7 @@ def is_side_job(job: JobSigns) -> bool:
     """Return whether a job publishes documentation or tests, or runs for an early stage or only for branches of
     developers. Such a job is production only if no other one is."""
     names = [job.context.environment] if job.context.environment else [*job.branches, *job.pipeline_names]
+    names += job.choices if job.is_unread_deployment and len(job.choices) == 1 else ()
     return (
         any(map(_EARLY_STAGE.search, names))
         or publishes_documentation(job)
@@ -75,8 +77,8 @@ def is_shared_staging(touch: Touch, job: JobSigns) -> bool:
 
 def is_named_after_other_stage(job: JobSigns) -> bool:
     """Return whether the ID of a job or its leg of a matrix names another stage. `credentials.scoped` reports the
-    production secrets of such a job."""
-    return stages_of_title(job.identity.partition("#")[2].partition("/")[2]) == {"other"}
+    production secrets of such a job. A name such as `copy-from-staging` shows only the source."""
+    return stages_of_title(_SOURCE.sub("", job.identity.partition("#")[2].partition("/")[2])) == {"other"}
 
 
 def has_early_branches(job: JobSigns) -> bool:

@@ -11,7 +11,8 @@ around_deployments: [
 
 # Words that name other work. An unknown command with such a word and no word for a deployment does not deploy.
 other_work: [
-  analysis, analyze, announce, approval, assemble, assign, audit, bench, benchmark, brakeman, build, bump, cache,
+  analysis, analyze, announce, approval, assemble, assert, assign, attest, audit, bench, benchmark, brakeman,
+  build, bump, cache,
   changelog, check, checks, codegen, codeql, comment, compile, configure, coverage, cypress, dast, decrypt, dependabot,
   dependencies, deps, describe, description, detect, diff, doctor, download, drift, dry,
   e2e, envfile, eslint, fetch, fmt, format,

@@ -21,7 +21,9 @@ _COMPOSE_IMAGE = compile_lazily(r"(?m)^ {1,20}image: \S{0,200}/([\w.-]+)")
 _CLOUD_REGISTRY = compile_lazily(
     r"(?i)^(?!.*public).*(?:(?<![a-z])ecr(?![a-z])|\.azurecr\.io/|gcr\.io/|-docker\.pkg\.dev/|registry\.digitalocean\.com/)"
 )
-"""The registry of a cloud account. Its images are usually private."""
+"""The registry of a cloud account. Most products can also serve public images."""
+_PRIVATE_REGISTRY = compile_lazily(r"(?i)\.dkr\.ecr\.|registry\.digitalocean\.com/")
+"""The registries that never allow anonymous access."""
 _FOR_BUILDS = compile_lazily(r"(?i)(?<![a-z])(?:base|builder|buildenv|devcontainer|runner|toolchain|tools)(?![a-z])")
 _MAX_FILES = 50
 PULLED_IMAGE = "an image that a platform pulls"
@@ -62,7 +64,19 @@ def _is_pulled(image: Publish, job: JobSigns) -> bool:
         map(_FOR_BUILDS.search, [image.image.rpartition("/")[2], *names])
     ):
         return False
-    return _CLOUD_REGISTRY.search(image.image) is not None or _is_watched(image, job)
+    return _is_internal(image, job, is_named=is_named) or _is_watched(image, job)
+
+
+def _is_internal(image: Publish, job: JobSigns, *, is_named: bool) -> bool:
+    """Return whether a job builds only for registries of a cloud account, and publishes nothing for users. If the registry
+    can be public, the job must be named like a deployment, or tag the image with its commit and no version."""
+    actions = job.context.actions
+    is_internal = all(_CLOUD_REGISTRY.search(each.image) for each in actions.publishes) and not actions.uploads
+    if image.by != "build" or not is_internal:
+        return False
+    kinds = {each.tag_kind for each in actions.publishes}
+    is_continuous = "commit" in kinds and "release" not in kinds and "push" in job.causes
+    return is_named or is_continuous or _PRIVATE_REGISTRY.search(image.image) is not None
 
 
 def _is_watched(image: Publish, job: JobSigns) -> bool:

@@ -1,7 +1,7 @@
 """Determine whether a job that may change something needs an open question, although another job deploys to production.
 
-The decision does not depend on the tool. A job is assumed not to change production unless its environment, its names or
-the credentials of the step connect it with production.
+An unknown command with a key of its own can change a worker, a setting or data, so it keeps its question. A job is
+assumed not to change production only if it works for another stage, or if its actions use no such key.
 """
 
 from __future__ import annotations
@@ -13,16 +13,14 @@ from auditor.analysis.production.other_stages import is_named_after_other_stage,
 from auditor.analysis.production.purposes import (
     names_database,
     names_deployment,
-    names_maintenance,
     stages_of_secret,
 )
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
 _ACTION = compile_lazily(r"(?!.*/\.github/workflows/)[\w-][\w.-]*/[\w./-]+@\S+")
-_CHANGES = compile_lazily(r"(?i)(?<![a-z])(?:apply|sync|up|update)(?![a-z])")
+_DATA = compile_lazily(r"(?i)(?<![a-z])(?:(?:code)?refs|locales|metrics|openapi|spec|stats)(?![a-z])")
 
 
 def is_side_work(job: JobSigns, at: At, production_credentials: Collection[str]) -> bool:
@@ -32,7 +30,8 @@ def is_side_work(job: JobSigns, at: At, production_credentials: Collection[str])
     clues, is_named = job.clues(at), job.find_stage(at) == "production"
     effects = [effect for effect in job.context.actions.unknown_effects if effect.at == at]
     action = next((effect.command for effect in effects if _ACTION.fullmatch(effect.command)), "")
-    keys = {name for name in clues.credentials if may_deploy_with(name) and _reaches(name, action, job, at)}
+    keys = set(filter(may_deploy_with, clues.credentials))
+    keys -= {name for name in keys if action and _only_inherits(name, action, job, at, production_credentials)}
     is_shared = not keys.isdisjoint(production_credentials)
     has_session = job.context.login_credentials() or job.context.identity_tokens or job.has_all_secrets
     has_access = bool(has_session) or any(map(_is_for_systems, keys)) or not (action or clues.credentials)
@@ -41,22 +40,22 @@ def is_side_work(job: JobSigns, at: At, production_credentials: Collection[str])
     steps = [*clues.titles, *(effect.command.rpartition("/.github/workflows/")[2] for effect in effects)]
     if any(map(names_deployment, [*steps, *job.purpose_names, *job.unexplained_pipeline_names])):
         return False
-    if job.named_stages == {"other"} or not (job.is_releasing or "schedule" in job.causes):
-        return True
-    if has_access or is_shared or not effects or any(effect.runs for effect in effects):
+    if job.named_stages == {"other"} or (action and not (job.is_releasing or "schedule" in job.causes)):
+        return not is_named
+    if has_access or is_shared or not action or any(effect.runs for effect in effects):
         return False
-    is_suggested = is_named or any(map(_suggests_change, [*steps, *job.names]))
-    return bool(action and not keys) or publishes_documentation(job) or not is_suggested
+    sends_data = _DATA.search(action.partition("@")[0].partition("/")[2]) or publishes_documentation(job)
+    return not keys or (bool(sends_data) and not is_named)
 
 
-def _suggests_change(name: str) -> bool:
-    return suggests_deployment(name) or names_maintenance(name) or _CHANGES.search(name) is not None
-
-
-def _reaches(secret: str, action: str, job: JobSigns, at: At) -> bool:
-    """Return whether a step uses a secret that it can read. An action uses a variable of its job or workflow only if
-    both are named after the same product."""
-    return not action or secret in job.clues(at).passed or secret.partition("_")[0].lower() in action.lower()
+def _only_inherits(secret: str, action: str, job: JobSigns, at: At, production_credentials: Collection[str]) -> bool:
+    """Return whether an action can read a variable of its job or workflow that is meant for a production job, or for
+    another command that is named after the same product."""
+    product = secret.partition("_")[0].lower()
+    if secret in job.clues(at).passed or product in action.lower():
+        return False
+    commands = (effect.command.lower() for effect in job.context.actions.unknown_effects)
+    return secret in production_credentials or any(product in command for command in commands)
 
 
 def _is_for_systems(secret: str) -> bool:

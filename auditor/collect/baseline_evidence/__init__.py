@@ -25,7 +25,7 @@ from auditor.collect.baseline_evidence.document import (
     with_gaps,
 )
 from auditor.collect.runner import EvidenceBuilder, Task
-from auditor.config import Configuration, merge_production
+from auditor.config import Configuration, declares_stages, merge_production, with_answers
 from auditor.errors import ConfigurationError
 from auditor.evidence.compressed import PackedRecords
 from auditor.model.configuration import Scope
@@ -214,10 +214,8 @@ def differing_setting(configuration: Configuration, evidence: Evidence) -> str:
     before, scope = collection_settings(evidence.scope), configuration.scope
     if configuration.path is None:
         return ""
-    if configuration.infers_scope and not any(
-        key.startswith(("production.", "stage.")) for key in evidence.scope.places
-    ):
-        scope = replace(scope, production=evidence.scope.production, stage=evidence.scope.stage)
+    if configuration.infers_scope and not declares_stages(evidence.scope):
+        scope = replace(scope, production=with_answers(evidence.scope.production, scope), stage=evidence.scope.stage)
     return next(
         (
             name

@@ -36,6 +36,8 @@ from auditor.words import join_words
 
 _GITHUB = "GitHub Actions"
 _ADDRESS = compile_lazily(r"(?:(?<=MONGO)|(?<=MONGODB)|(?<=POSTGRES)|(?<=REDIS)|(?<=SQL))_UR[IL](?![A-Z])")
+_PRIVATE_KEY = compile_lazily(r"(?:_PRIVATE)?_KEY$")
+_PASSPHRASE = compile_lazily(r"(?:(?:_PRIVATE)?_KEY)?_PASSPHRASE$")
 _STORED_VALUE = compile_lazily(r"\$\{\{\s*(?:secrets|vars)\.[\w-]+\s*\}\}")
 _OF_ONE_RESOURCE = compile_lazily(r"(?i)_(?=[A-F]*\d)(?=\d*[A-F])[0-9A-F]{8,}\b|STATIC_WEB_APPS_API_TOKEN_\w+_\d{8,}\b")
 """A name that ends with the ID of a resource, as the setup of a platform generates it."""
@@ -154,7 +156,7 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
     count, because the rules of its branch apply."""
     names = [secret.name for secret in job.secrets] if job.touches else []
     unused = {secret.name for secret in job.secrets if not secret.named or (secret.setting and job.cloud_logins)}
-    ignored = _list_other_stage_twins(names) | _list_database_names(names)
+    ignored = _list_other_stage_twins(names) | _list_database_names(names) | _list_passphrases(job)
     for touch in job.touches or ():
         if touch.verb == "observe" or not on_production(touch, scope):
             continue
@@ -240,6 +242,14 @@ def _list_other_stage_roles(access: list[Credential]) -> set[str]:
 def _list_database_names(secrets: list[str]) -> set[str]:
     """Return the names of databases, such as `MONGO_DB` beside `MONGO_URI`. Alone, it can be a connection string."""
     return {_ADDRESS.sub("_DB", name) for name in secrets if _ADDRESS.search(name)}
+
+
+def _list_passphrases(job: Job) -> set[str]:
+    """Return the passphrases of the private keys that a job uses. The result for the key covers both."""
+    accesses = (touch.access for touch in job.touches or () if isinstance(touch.access, list))
+    names = {item.name for access in accesses for item in access if item.kind == "key"}
+    stems = {_PRIVATE_KEY.sub("", name) for name in names if _PRIVATE_KEY.search(name)}
+    return {name for name in names if _PASSPHRASE.search(name) and _PASSPHRASE.sub("", name) in stems}
 
 
 def _normalize(name: str, job: Job) -> str:

@@ -15,6 +15,8 @@
 #     fails the job.
 #   - The control does not check migrations in init containers, or scheduled SQL in a pipeline without
 #     deployments.
+#   - The result is unknown if no job is known to run the migrations, and an unread script or another
+#     repository deploys.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/
 #     description: Migrations in the trunk-based release flow
@@ -29,7 +31,7 @@
 #   subjects: [job.pipeline]
 #   subjects_description: jobs that migrate a production database
 #   reads: [job.gates, job.touches.namespace, job.touches.fails]
-#   looks_up: [job.touches, job.after, job.pipeline, pipeline.starts]
+#   looks_up: [job.touches, job.after, job.pipeline, pipeline.starts, absent migration]
 #   in_pipeline: true
 #   per: repository
 #   prerequisite: 3
@@ -78,6 +80,10 @@ import future.keywords.not
 subjects contains id if some id, _ in data.lib.migrations.production
 
 subjects contains id if some id in data.lib.jobs.undecided.migrate
+
+subjects contains doubt.subject if some doubt in data.lib.migrations.hidden
+
+failures contains doubt if some doubt in data.lib.migrations.hidden
 
 # A workflow that was not read can migrate with the secrets that it inherits.
 subjects contains id if {

@@ -15,6 +15,8 @@
 #     JavaScript or TypeScript only calls the forward function of a library. If a production job runs the same
 #     line, the jobs outside of production do not repeat this result.
 #   - Migrations that run in Helm hooks, in init containers or in the application are not checked.
+#   - The result is unknown if no job is known to run the migrations, and an unread script or another
+#     repository deploys.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/recipes/trunk-based-release-flow/
 #     description: The migration policy of the trunk-based release flow
@@ -28,6 +30,7 @@
 #   subjects: [job.pipeline]
 #   subjects_description: jobs that run a migration tool
 #   reads: [job.touches.namespace, job.touches.command, job.releases]
+#   looks_up: [absent migration]
 #   per: repository
 #   prerequisite: 3
 #   frameworks:
@@ -71,6 +74,10 @@ subjects contains id if {
 }
 
 subjects contains id if some id in data.lib.jobs.undecided.migrate
+
+subjects contains doubt.subject if some doubt in data.lib.migrations.hidden
+
+failures contains doubt if some doubt in data.lib.migrations.hidden
 
 # The job passes all secrets to a workflow that deploys and was not read.
 subjects contains id if {
