@@ -165,7 +165,10 @@ def test_unread_script_may_deploy_the_image_of_an_unread_build(tmp_path):
 
 def test_key_and_its_passphrase_have_one_finding(tmp_path):
     keys = {name: f"${{{{ secrets.{name} }}}}" for name in ("GPG_PRIVATE_KEY", "GPG_PASSPHRASE")}
-    write(tmp_path, {"redeploy": job(step("bun run redeploy.ts", "", env=keys), environment="production")})
+    write(
+        tmp_path,
+        {"redeploy": job(step("bun run redeploy.ts --environment=production", "", env=keys), environment="production")},
+    )
     write(tmp_path, {"check": job(step("make test", "", env=keys))}, "pull_request", "check")
     results = (each for each in auditing.audit(tmp_path).results if each.control == "credentials.scoped")
     assert [each.subject.rpartition("#")[2] for each in results if each.status != "pass"] == ["GPG_PRIVATE_KEY"]

@@ -345,3 +345,16 @@ _is_new(publish, earlier_pushes) if {
 	input.job[publish.source.job].builds == []
 	input.job[publish.source.job].publishes == []
 }
+
+# An unread command deploys after a job that is named after an image, but is not known to push one.
+hidden contains {"subject": id, "message": message, "at": touch.at, "absent": ["unread origins"]} if {
+	some id, job in data.lib.jobs.deploys_production
+	not data.lib.jobs.deploys[id]
+	some touch in data.lib.jobs.deployments(job)
+	data.lib.platforms.is_unread(touch)
+	data.lib.platforms.may_run_images(touch)
+	some earlier in data.lib.jobs.before(job)
+	earlier.publishes == []
+	regex.match(`docker|image`, lower(earlier.name))
+	message := sprintf("Job `%v` may deploy an image that job `%v` builds.", [job.name, earlier.name])
+}

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.changes import PAGES_TOOLS, Change, list_credentials
 from auditor.analysis.production.other_stages import are_side_branches, publishes_documentation
-from auditor.analysis.production.purposes import find_program, names_deployment, names_documentation
+from auditor.analysis.production.purposes import names_deployment, names_documentation
 from auditor.analysis.production.pushed_images import list_jobs_without_handover, record_pushed_image
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import (
@@ -24,7 +24,7 @@ from auditor.analysis.production.unread_steps import (
 )
 from auditor.analysis.steps.deployment_repository import may_be_deployed
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import ImageSetting, Touch, Trace
+from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
 
 _FOR_PACKAGES = compile_lazily(
@@ -34,7 +34,6 @@ _FOR_CHARTS = compile_lazily(r"(?i)helm|charts?")
 _FOR_OPERATIONS = compile_lazily(
     r"(?i)(?<![a-z])(?:apps|config(?:uration)?s?|(?:dev)?ops|env(?:ironment)?s?|(?:web)?site|www)(?![a-z])"
 )
-_BUILDS_IMAGE = compile_lazily(r"(?i)docker|image")
 
 
 def is_for_users(repository: str) -> bool:
@@ -129,7 +128,6 @@ def _record_unknown_handover(job: JobSigns, scope: Scope) -> range:
         actions.possible_changes = []
         secrets = [name for name in step.credentials if name in job.context.secrets]
         secrets = secrets or [login.secret for login in actions.logins][-1:]
-        _add_unread_image(step, job)
         record_unread_steps([UnreadStep(step.effect, secrets or [""], True)], job)
     return range(first, len(actions.touches))
 
@@ -141,18 +139,3 @@ def _passes_release(step: UnreadStep, job: JobSigns) -> bool:
     if clues.is_possible or job.is_elsewhere(effect.at) or not job.has_credentials or "/workflows/" in effect.command:
         return False
     return effect.runs == "deployment" or (names_deployment(effect.command) and is_production_deployment(job))
-
-
-def _add_unread_image(step: UnreadStep, job: JobSigns) -> None:
-    """Record that a command may deploy and check an image, if an earlier job is named after a build that was not read."""
-    effect, clues, earlier = step.effect, job.clues(step.effect.at), job.context.earlier_jobs
-    if (
-        clues.images
-        or _follows_image(job)
-        or not any(_BUILDS_IMAGE.search(name.rpartition("/")[2]) for name in earlier)
-    ):
-        return
-    trace = Trace(kind="unknown", text=find_program(effect.command))
-    image = ImageSetting(key="image", form="reference", trace=trace, at=effect.at)
-    job.context.actions.clues[effect.at] = replace(clues, images=[image])
-    job.context.mark_unknown(("digest_checks",), effect.message, effect.at, clues.hint)

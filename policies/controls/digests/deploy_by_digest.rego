@@ -31,6 +31,7 @@
 #     that receives a value such as `IMAGE_TAG`, or follows the workflow that pushes.
 #   - The result is unknown if a Terraform module builds an image, or if another workflow pushes an image for
 #     the event that starts a deploy hook or an unread script.
+#   - The result is unknown if an unread command deploys after an unread job that is named after an image.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -96,6 +97,10 @@ import future.keywords.not
 subjects contains id if some id, _ in data.lib.jobs.deploys
 
 subjects contains id if some id in data.lib.jobs.undecided.images
+
+subjects contains doubt.subject if some doubt in data.lib.deployed_images.hidden
+
+failures contains doubt if some doubt in data.lib.deployed_images.hidden
 
 subjects contains deployment.job if some deployment in (_unclear | _tasks)
 

@@ -9,6 +9,7 @@
 #     the image again.
 #   - An image that the run builds and transfers in an artifact counts as its own build.
 #   - Deployments without an image are not evaluated.
+#   - The result is unknown if an unread command deploys after an unread job that is named after an image.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -84,6 +85,10 @@ import future.keywords.not
 subjects contains id if some id, _ in data.lib.jobs.deploys_images_to_production
 
 subjects contains id if some id in data.lib.jobs.undecided.images
+
+subjects contains doubt.subject if some doubt in data.lib.deployed_images.hidden
+
+failures contains doubt if some doubt in data.lib.deployed_images.hidden
 
 failures contains {
 	"subject": id, "message": message, "at": job.at, "absent": _absent(id, job), "fix": _fix(id, job),
