@@ -157,7 +157,8 @@ def test_unread_deployment_may_run_the_migrations(tmp_path, handover, has_migrat
 
 
 def test_unread_script_may_deploy_the_image_of_an_unread_build(tmp_path):
-    redeploy = job(step("bun run redeploy.ts", "GPG_KEY"), environment="production", needs="image")
+    script = step("bun run redeploy.ts --environment=production", "GPG_KEY")
+    redeploy = job(script, environment="production", needs="image")
     write(tmp_path, {"image": job(step("bun run build.ts", "")), "redeploy": redeploy})
     found = audit(tmp_path)
     assert found["digests.deploy_by_digest"] == found["digests.preflight_match"] == {"unknown"}

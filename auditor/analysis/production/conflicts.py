@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.production.changes import is_deployment
 from auditor.analysis.production.declared import on_production
-from auditor.analysis.production.other_stages import is_named_after_other_stage
 from auditor.analysis.production.purposes import (
     names_backup,
     names_other_work,
@@ -43,7 +42,7 @@ def ask_about_conflicts(jobs: Sequence[JobSigns], scope: Scope) -> None:
             continue
         if stages_of_name(job.context.environment) == {"other"}:
             _ask_about_arguments(job, changes)
-        elif not (changes or actions.has_services or is_named_after_other_stage(job)) and _is_task(job):
+        elif not (changes or actions.has_services) and _is_task(job):
             _ask_about_database(job)
 
 

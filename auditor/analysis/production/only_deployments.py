@@ -11,6 +11,7 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.access import list_decryption_keys, may_deploy_with
 from auditor.analysis.production.changes import PAGES_TOOLS, Change, list_credentials
 from auditor.analysis.production.other_stages import are_side_branches, publishes_documentation
 from auditor.analysis.production.purposes import names_deployment, names_documentation
@@ -134,8 +135,11 @@ def _record_unknown_handover(job: JobSigns, scope: Scope) -> range:
 
 def _passes_release(step: UnreadStep, job: JobSigns) -> bool:
     """Return whether an unknown command is known to hand a release over, or is named like the deployment of a production
-    job."""
+    job and receives a key for it."""
     effect, clues = step.effect, job.clues(step.effect.at)
     if clues.is_possible or job.is_elsewhere(effect.at) or not job.has_credentials or "/workflows/" in effect.command:
         return False
-    return effect.runs == "deployment" or (names_deployment(effect.command) and is_production_deployment(job))
+    secrets = job.context.secrets.intersection(step.credentials)
+    has_key = any(map(may_deploy_with, secrets)) or any("KEY" in name for name in list_decryption_keys(secrets))
+    is_named = names_deployment(effect.command) and is_production_deployment(job)
+    return effect.runs == "deployment" or (is_named and has_key)

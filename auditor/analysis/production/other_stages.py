@@ -29,7 +29,6 @@ from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
 _EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta)$")
-_SOURCE = compile_lazily(r"(?i)(?<![a-z])from[ _-][a-z]+")
 _CHANNELS = frozenset({"alpha", "beta", "canary", "edge", "next", "nightly", "stable", "unstable"})
 _LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|publish|hotfix|^[v*\d]")
 _REQUEST_TARGET = compile_lazily(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
@@ -73,12 +72,6 @@ def is_shared_staging(touch: Touch, job: JobSigns) -> bool:
         return any(map(names_stage, [*job.names, *job.pipeline_names])) and job.is_elsewhere(touch.at)
     is_literal = not (touch.unread or touch.cluster or any("$" in word for word in words))
     return is_literal and any(names_stage(word) for word in words if word[:1] != "-")
-
-
-def is_named_after_other_stage(job: JobSigns) -> bool:
-    """Return whether the ID of a job or its leg of a matrix names another stage. `credentials.scoped` reports the
-    production secrets of such a job. A name such as `copy-from-staging` shows only the source."""
-    return stages_of_title(_SOURCE.sub("", job.identity.partition("#")[2].partition("/")[2])) == {"other"}
 
 
 def has_early_branches(job: JobSigns) -> bool:

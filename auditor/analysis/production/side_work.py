@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from auditor.analysis.production.access import is_for_infrastructure, may_deploy_with
-from auditor.analysis.production.other_stages import is_named_after_other_stage, publishes_documentation
+from auditor.analysis.production.other_stages import publishes_documentation
 from auditor.analysis.production.purposes import (
     names_database,
     names_deployment,
@@ -25,7 +25,7 @@ _DATA = compile_lazily(r"(?i)(?<![a-z])(?:(?:code)?refs|locales|metrics|openapi|
 
 def is_side_work(job: JobSigns, at: At, production_credentials: Collection[str]) -> bool:
     """Return whether nothing connects the command, action or call at a location with production."""
-    if job.has_gate or job.has_own_runner or (job.context.production_secrets and not is_named_after_other_stage(job)):
+    if job.has_gate or job.has_own_runner or job.context.production_secrets:
         return False
     clues, is_named = job.clues(at), job.find_stage(at) == "production"
     effects = [effect for effect in job.context.actions.unknown_effects if effect.at == at]
