@@ -47,7 +47,12 @@ def ask_about_conflicts(jobs: Sequence[JobSigns], scope: Scope) -> None:
 
 
 def _is_task(job: JobSigns) -> bool:
-    return {"manual", "schedule"} >= set(job.causes)
+    return {"manual", "schedule"} >= set(job.causes) or _is_for_other_events(job)
+
+
+def _is_for_other_events(job: JobSigns) -> bool:
+    """Return whether only events such as a comment or a label on an issue start a job."""
+    return not job.is_releasing and {"call", "pull_request", "schedule"}.isdisjoint(job.causes)
 
 
 def _ask_about_arguments(job: JobSigns, changes: list[Touch]) -> None:
@@ -82,11 +87,12 @@ def _ask_about_database(job: JobSigns) -> None:
 
 def _may_write(effect: UnknownCommand, secret: str, job: JobSigns) -> bool:
     """Return whether a command may change the production database. A script such as `fetch.py` can store its results.
-    A secret without a stage counts only for scheduled tasks whose names show no other work."""
+    A secret without a stage counts only for scheduled tasks and those for issues, if their names show no other work."""
     names = [effect.command, *job.clues(effect.at).titles, *job.telling_names]
     if "@" in effect.command.partition(" ")[0] or any(names_test(name) or names_backup(name) for name in names):
         return False
     if stages := stages_of_secret(secret):
         is_task = _SCRIPT.search(effect.command) is not None or not names_other_work(effect.command)
         return stages == {"production"} and is_task
-    return "schedule" in job.causes and not (job.is_elsewhere(effect.at) or any(map(names_other_work, names)))
+    is_task = "schedule" in job.causes or _is_for_other_events(job)
+    return is_task and not (job.is_elsewhere(effect.at) or any(map(names_other_work, names)))

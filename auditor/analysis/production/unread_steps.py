@@ -71,6 +71,8 @@ _COMPARES = compile_lazily(
     r"(?:\w+ )?\S*/\S+ (?:diff|lint|plan|status|validate)(?!\S|.*\b(?:apply|deploy|publish|push|release|up)\b)"
 )
 """A subcommand that only reads. It counts more than the path of its script, such as `deploy/cli.ts`."""
+_APPLIES_OBJECT = compile_lazily(r"(?:npx )?[\w-]+ [a-z]+ (?:apply|reload)(?!\S|.*dry-run)")
+"""A command such as `TOOL metadata apply`, in which the verb counts more than its object."""
 _LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
 _TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
 _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
@@ -497,7 +499,7 @@ def _maintains_production(effect: UnknownCommand, credentials: list[str], job: J
 def _runs_other_work(command: str, *, is_named: bool) -> bool:
     """Return whether a command names other work. In a step that is named like a deployment, the values of its options
     do not count, because they name the service."""
-    if _is_listed_deployment(command):
+    if _is_listed_deployment(command) or _APPLIES_OBJECT.match(command):
         return False
     command = command.partition("@")[0] if _ACTION.fullmatch(command) else command  # its version shows no purpose
     return bool(_SETS_UP.fullmatch(command) or _COMPARES.match(command)) or names_other_work(
