@@ -41,6 +41,7 @@ def is_side_job(job: JobSigns) -> bool:
     """Return whether a job publishes documentation or tests, or runs for an early stage or only for branches of
     developers. Such a job is production only if no other one is."""
     names = [job.context.environment] if job.context.environment else [*job.branches, *job.pipeline_names]
+    names += job.choices if job.is_unread_deployment and len(job.choices) == 1 else ()
     return (
         any(map(_EARLY_STAGE.search, names))
         or publishes_documentation(job)
@@ -71,12 +72,6 @@ def is_shared_staging(touch: Touch, job: JobSigns) -> bool:
         return any(map(names_stage, [*job.names, *job.pipeline_names])) and job.is_elsewhere(touch.at)
     is_literal = not (touch.unread or touch.cluster or any("$" in word for word in words))
     return is_literal and any(names_stage(word) for word in words if word[:1] != "-")
-
-
-def is_named_after_other_stage(job: JobSigns) -> bool:
-    """Return whether the ID of a job or its leg of a matrix names another stage. `credentials.scoped` reports the
-    production secrets of such a job."""
-    return stages_of_title(job.identity.partition("#")[2].partition("/")[2]) == {"other"}
 
 
 def has_early_branches(job: JobSigns) -> bool:
