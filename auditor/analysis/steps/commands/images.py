@@ -67,16 +67,11 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         )
         for file in arguments.all("--metadata-file"):
             context.actions.digest_files[file] = "promotion"
-        sources = arguments.positional
+        sources, tags = arguments.positional, arguments.all("-t", "--tag")
+        if not tags and len(sources) > 1 and "$" in sources[0]:  # it requires a tag, so the first word contains options
+            tags, sources = [f"{UNNAMED_IMAGE}:${{options}}"], sources[1:]
         # The documentation of Docker inserts the digests with `$(printf 'NAME@sha256:%s ' *)`.
         joined = len(sources) > 1 or any("@sha256:*" in source or "%s" in source for source in sources)
-        tags = arguments.all("-t", "--tag")
-        if not tags and len(sources) > 1 and "$" in sources[0]:  # it requires a tag, so the first word contains options
-            tags, sources, joined = (
-                [f"{UNNAMED_IMAGE}:${{options}}"],
-                sources[1:],
-                len(sources) > 2 or "%s" in sources[-1],
-            )
         for tag in tags if not arguments.is_on("--dry-run") else []:
             record_copy(command, sources[0] if sources else "", tag, context, joined=joined)
     elif verb == "buildx bake" and "--push" in operands and "--print" not in operands:
