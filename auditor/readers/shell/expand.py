@@ -11,8 +11,11 @@ from auditor.readers.shell.own_folder import evaluate_folder
 from auditor.readers.shell.state import MAX_VALUE, MAX_VALUES, Options, State
 from auditor.readers.shell.tree import Piece, Word
 from auditor.readers.text.references import mask_references, split_words
+from auditor.readers.text.regex import compile_lazily
 
 Substitute = Callable[[Piece], str]
+_ARRAY = compile_lazily(r"\w+\+?=\(")
+_ARGUMENTS = compile_lazily(r'"\$(?:@|\{@(?::([1-9]))?\})"')
 
 
 class Field(str):
@@ -81,8 +84,9 @@ def _expand_words(
         if len(word.pieces) == 1 and word.pieces[0].kind == "text":
             text = word.pieces[0].text
             arguments.append(create_field(text, word.line, "", constants.evaluate_text(text, state)))
-        elif word.raw in {'"$@"', '"${@}"'} and constants.count_arguments(state) is not None:
-            arguments += [create_field(text, word.line, text, certain_values(text)) for text in list_arguments(state)]
+        elif (match := _ARGUMENTS.fullmatch(word.raw)) and constants.count_arguments(state) is not None:
+            selected = list_arguments(state)[int(match[1] or 1) - 1 :]
+            arguments += [create_field(text, word.line, text, certain_values(text)) for text in selected]
         else:
             texts, options = split_word(word, chosen, state, substitute), constants.evaluate_word(word, state)
             dynamic = _dynamic(word, chosen, state, substitute)
@@ -144,6 +148,8 @@ def join_word(word: Word, chosen: Mapping[str, str], state: State, substitute: S
 
 def split_word(word: Word, chosen: Mapping[str, str], state: State, substitute: Substitute) -> list[str]:
     """Return the arguments that a word becomes. Known values outside of quotes are split at whitespace."""
+    if _ARRAY.match(word.raw):
+        return [join_word(word, chosen, state, substitute)]
     arguments = [""]
     quoted = False
     for piece in word.pieces:
@@ -211,8 +217,16 @@ def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, subs
     if piece.operator in {"#", "##", "%", "%%"}:
         return _trim_value(value, piece.operator, argument)
     if piece.operator == ":":
-        return _cut_value(value, argument)
+        return _cut_arguments(argument, state) if name == "@" else _cut_value(value, argument)
     return value
+
+
+def _cut_arguments(argument: str, state: State) -> str:
+    """Apply `${@:2}` or `${@:2:1}`. For other ranges, return all arguments."""
+    start, _, length = argument.strip().partition(":")
+    if start not in set("123456789") or length not in {"", *"123456789"}:
+        return state.variables["@"][0]
+    return " ".join(list_arguments(state)[int(start) - 1 :][: int(length) if length else None])
 
 
 def _cut_value(value: str, argument: str) -> str:
