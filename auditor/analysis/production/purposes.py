@@ -16,6 +16,7 @@ from auditor.analysis.production.names import (
     ends_with_other_environment,
     names_other_environment,
     names_production,
+    resembles_production,
 )
 from auditor.analysis.production.translations import translate
 from auditor.readers.text.regex import compile_lazily
@@ -64,11 +65,13 @@ _SETUP = compile_lazily(
     r"(?i)^set up(?= )|(?:(?<=[/-])|(?<=add )|(?<=ssh ))deploy(?:ment)?[ _-](?:keys?|token)(?:-action)?(?=@|$)"
 )
 """Other words for `setup`, and the end of a name for a step that only provides a key."""
+_DEV_OPS = compile_lazily(r"(?i)dev[_-]?(?:sec[_-]?)?ops")
 _HASH = compile_lazily(r"\b[0-9a-f]{12,}\b")
 """A commit or digest. Its letters can form words such as `cd`."""
 _ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
 _ACTIVITIES |= WHOLE_NAMES
 """Words that name an environment or an activity."""
+_ENVIRONMENT_WORDS = frozenset({"env", "environment", "environments", "envs"})
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""
 _COPIES = frozenset({"clone", "copy", "refresh", "restore", "seed", "sync"})
@@ -83,7 +86,7 @@ _PREVIEW = compile_lazily(
     r"|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
 )
 _NO_TARGET = compile_lazily(
-    r"/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
+    r"(?<![\w.}])/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
     r"|(?<![\w.-])demo(?=(?:-[\d*][\w.*-]{0,40})?\.[jw]ar\b)"
     r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+|\$[{ ]{0,3}(?:\w{1,40}_)?(?:STAGE|stage)(?:_NAME)?\b\}?"
     r"|\b(?:inputs|matrix|outputs|(?<=[{ ])env|secrets|vars)\.(?i:(?:[\w-]{1,40}[_-])?stage(?:[_-]?name)?)(?![\w-])"
@@ -261,15 +264,21 @@ def stages_of_secret(name: str) -> set[Stage]:
     return stages_of_name(" ".join(word for word in _words(name) if word not in _ACTIVITIES - {"test"}))
 
 
+def stages_of_role(role: str) -> set[Stage]:
+    """Return what a cloud role indicates. Production counts if an expression selects it from several roles."""
+    return {"production"} if resembles_production(role) else stages_of_secret(_DEV_OPS.sub("", role))
+
+
 @partial(cache_short_texts, entries=4096, length=200)
 def stages_of_title(title: str) -> set[Stage]:
     """Return what the name of a step, job or workflow indicates. A word such as `test` counts only after a word for a
-    deployment: "Deploy to test"."""
+    deployment, or as an adjective: "Deploy to test", "Create test environment"."""
     stages: set[Stage] = set()
     for part in _CONJUNCTION.split(_PREVIEW.sub("preview", _PRODUCTS.sub("", title))):
         words = _words(part)
         starts = (index for index, word in enumerate(words) if _is_deployment_word(word) or word == "apply")
-        start = next(starts, len(words))
+        is_environment = len(words) > 2 and words[-1] in _ENVIRONMENT_WORDS and words[0] != "smoke"
+        start = min(next(starts, len(words)), len(words) - 3 if is_environment else len(words))
         kept = [word for index, word in enumerate(words) if word not in _ACTIVITIES or (index > start and word != "ci")]
         stages |= stages_of_name(" ".join(kept))
     return stages

@@ -25,8 +25,8 @@ other_work: [
 
 # Words that name a change without a new version. Controls about deployments do not apply to it.
 maintenance: [
-  backfill, backup, bootstrap, cleaner, cleanup, dbt, destroy, housekeeping, invalidate, migrate, migration,
-  migrations, prune, purge, reindex, restart, restore, rotate, seed, teardown,
+  backfill, backup, bootstrap, cleaner, cleanup, dbt, destroy, flush, housekeeping, invalidate, migrate,
+  migration, migrations, prune, purge, reindex, restart, restore, rotate, seed, teardown,
 ]
 
 # Words that name the publication of packages, which is not a deployment.

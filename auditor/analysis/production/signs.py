@@ -19,6 +19,7 @@ from auditor.analysis.production.purposes import (
     names_other_work,
     stages_of_arguments,
     stages_of_name,
+    stages_of_role,
     stages_of_secret,
     stages_of_title,
 )
@@ -86,6 +87,8 @@ class JobSigns(Struct, kw_only=True):
     own_names: Collection[str] = ()
     """The ID and title of the job, if another job calls it."""
     pipeline_names: list[str]
+    is_called_for_other_stage: bool = False
+    """Whether the inputs from its caller name another stage. They count more than the names of the pipeline."""
     causes: Collection[str]
     """What starts the job: `Start.cause`, or `release`."""
     branches: Collection[str] = ()
@@ -234,7 +237,16 @@ class JobSigns(Struct, kw_only=True):
     @property
     def named_stages(self) -> set[Stage]:
         """The kinds of environments that the names of the job indicate, or else those of its pipeline."""
-        return _unite(map(stages_of_title, self.names)) or _unite(map(stages_of_title, self.pipeline_names))
+        return _unite(map(stages_of_title, self.names)) or self._find_pipeline_stages()
+
+    def _find_pipeline_stages(self) -> set[Stage]:
+        return {"other"} if self.is_called_for_other_stage else _unite(map(stages_of_title, self.pipeline_names))
+
+    def _find_role_stages(self, at: At) -> set[Stage]:
+        """Return what the role of a command indicates, if the job changes its role. An only role can serve all stages."""
+        roles = {(login.platform, login.role) for login in self.context.actions.logins if login.target == "cloud"}
+        is_changed = len(roles) > len(dict(roles))
+        return _agree(list(map(stages_of_role, self.clues(at).roles))) if is_changed else set()
 
     def _may_remove(self, at: At) -> bool:
         """Return whether the command at a location removes something, or is not understood."""
@@ -282,10 +294,13 @@ class JobSigns(Struct, kw_only=True):
         yield _unite(map(stages_of_name, [*choices, *(self.branches if has_branch else ())])) & {"production"}
         yield _unite(map(stages_of_title, self.names))
         yield stages_of_arguments(clues.settings) - doubtful
-        yield _unite(map(stages_of_title, self.pipeline_names))
+        roles = self._find_role_stages(at)
+        yield roles & {"other"}  # a pipeline for staging can also read from production
+        yield self._find_pipeline_stages()
         yield stages_of_arguments(arguments) - doubtful
         yield _agree(list(map(stages_of_name, choices)))
         yield _agree(list(map(stages_of_name, self.branches)))
+        yield roles
         credentials = [stages_of_secret(name) for name in clues.credentials]
         yield set() if len(_unite(credentials)) > 1 else _agree(credentials)
         yield _agree(list(map(stages_of_name, self.tags)))

@@ -136,6 +136,10 @@ class Login(Struct, frozen=True):
     """The platform in `secret_names.yaml`, "" for a registry."""
     is_for_step: bool = False
     """Whether only the step of the login is known to use it."""
+    role: str = ""
+    """The role that is in effect afterward, also if the job assumes it with a key or with an earlier role."""
+    is_optional: bool = False
+    """Whether an earlier login at the same cloud can remain in effect."""
 
 
 class Checkout(NamedTuple):
@@ -215,6 +219,8 @@ class Clues(Struct):
     """The secrets that it can use."""
     passed: set[str] = set()
     """Those that its step names or an earlier step kept. The others are variables of the job or workflow."""
+    roles: set[str] = set()
+    """The cloud roles that can be in effect when it runs. "" stands for a login without a role."""
     is_possible: bool = False
     """Whether a value that the files do not contain decides if it runs, or with which target."""
     main_site: str = ""

@@ -15,6 +15,7 @@ from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_for_infrastructure, list_decryption_keys, may_deploy_with
+from auditor.analysis.production.changes import has_declared_targets
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.mentions import stages_of_job
 from auditor.analysis.production.names import names_other_environment, names_production, names_reader
@@ -35,6 +36,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.words import join_words
 
 _GITHUB = "GitHub Actions"
+_REASONS = ("declared", "named", "assumed")
 _ADDRESS = compile_lazily(r"(?:(?<=MONGO)|(?<=MONGODB)|(?<=POSTGRES)|(?<=REDIS)|(?<=SQL))_UR[IL](?![A-Z])")
 _STORED_VALUE = compile_lazily(r"\$\{\{\s*(?:secrets|vars)\.[\w-]+\s*\}\}")
 _OF_ONE_RESOURCE = compile_lazily(r"(?i)_(?=[A-F]*\d)(?=\d*[A-F])[0-9A-F]{8,}\b|STATIC_WEB_APPS_API_TOKEN_\w+_\d{8,}\b")
@@ -99,7 +101,7 @@ def _resolve_repository(
         if any(item.same is None for item in found) and _has_no_caller(pipelines.get(job.pipeline)):
             # A caller in another repository has its own secrets and environments.
             found = [item for item in found if item.same or jobs[item.used_by].pipeline == job.pipeline]
-        if found:
+        if found := _merge_role_secrets(found, job):
             yield identity, replace(job, production_credentials=found)
         if doubtful := [credential for credential in found if credential.same is None]:
             credential, user = doubtful[0], jobs[doubtful[0].used_by]
@@ -109,6 +111,17 @@ def _resolve_repository(
             if others := [f"`{item.name}`" for item in doubtful[1:]]:
                 reason += f" Production may also use {join_words(others)}."
             yield build_gap("job.production_credentials.same", identity, credential.at, reason, hint)
+
+
+def _merge_role_secrets(found: list[ProductionCredential], job: Job) -> list[ProductionCredential]:
+    """Return the credentials without the secrets that contain one of their roles, unless only the secret is certain."""
+    roles = [(_normalize(item.name, job), item.same) for item in found if item.kind == "role"]
+
+    def contains_role(secret: ProductionCredential) -> bool:
+        reference = f"${{{{SECRETS.{secret.name.upper()}}}}}"
+        return any(reference in role and (same or not secret.same) for role, same in roles)
+
+    return [item for item in found if item.kind == "role" or not contains_role(item)]
 
 
 def _runs_request_code(job: Job, pipeline: Pipeline | None) -> bool:
@@ -267,10 +280,16 @@ def _find_credential(
     results = [(use, same if use.is_certain else None) for use, same in compared if same is not False]
     if not results:
         return None
-    use, same = min(
-        results, key=lambda item: (not item[1], item[0].indirect != indirect, bool(item[0].job.environment))
-    )
+    use, same = min(results, key=lambda item: (not item[1], item[0].indirect != indirect, _rank(item[0].job, scope)))
     return replace(received, used_by=use.identity, same=same, indirect=use.indirect and indirect)
+
+
+def _rank(job: Job, scope: Scope) -> tuple[int, bool, bool]:
+    """Return the order in which messages name production jobs: declared, named, assumed, and then all others."""
+    changes = (touch for touch in job.touches or () if touch.verb != "observe" and on_production(touch, scope))
+    reasons = (touch.production or ("declared" if has_declared_targets(scope) else "named") for touch in changes)
+    is_obvious = names_production(f"{job.pipeline.partition('#')[2]} {job.name}")
+    return min(map(_REASONS.index, reasons), default=len(_REASONS)), bool(job.environment), not is_obvious
 
 
 def _has_value_per_stage(uses: list[_Use], jobs: Mapping[str, Job]) -> bool:

@@ -10,7 +10,8 @@ from auditor.analysis.production.names import names_production, names_stage
 from auditor.analysis.production.purposes import names_cleanup, names_deployment
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.clues import MAX_ARGUMENTS, list_settings
-from auditor.analysis.steps.context import Clues, JobContext, remove_marks
+from auditor.analysis.steps.context import Clues, JobContext, Login, remove_marks
+from auditor.collectors.github_actions.call_stages import is_called_for_other_stage
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup
@@ -69,6 +70,7 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
             PurePosixPath(workflow.path).stem,
             *([workflow.name] if workflow.name != workflow.path else []),
         ],
+        is_called_for_other_stage=is_called_for_other_stage(nodes, lookup),
         causes={
             "push" if event.merged else _CAUSES.get(event.name, event.cause)
             for event in pipeline.events
@@ -180,10 +182,12 @@ def note_step(
     secrets = available_secrets(step, lookup) if places else set()
     texts = [*step.env.values(), *step.inputs.values(), *([step.run] if step.run else ())] if secrets else []
     passed = stored.union(*(find_secrets(text.text, lookup) for text in texts))
+    roles = _list_current_roles(actions.logins) if places else set()
     for at in places:
         clues = actions.clues.setdefault(at, Clues())
         clues.credentials |= secrets | stored
         clues.passed |= passed
+        clues.roles |= roles
         clues.handles_failure |= handles_failure
         clues.titles += [lookup.fill(step.name)] if step.name else []
         if not clues.assignments:
@@ -192,6 +196,14 @@ def note_step(
             inputs = [text.text for name, text in step.inputs.items() if name.lower() not in _TEXT_INPUTS]
             clues.arguments = [word for text in inputs for word in _split(lookup.fill(text))]
             clues.settings += list_settings(context.variables)
+
+
+def _list_current_roles(logins: Iterable[Login]) -> set[str]:
+    """Return the roles that can be in effect after these logins. A login replaces the earlier ones at its cloud."""
+    roles: dict[str, set[str]] = {}
+    for login in (login for login in logins if login.target == "cloud"):
+        roles[login.platform] = {login.role, *(roles.get(login.platform, ()) if login.is_optional else ())}
+    return set[str]().union(*roles.values())
 
 
 def note_unexplained_key(step: Step, lookup: Lookup, context: JobContext, counts: Mapping[str, int]) -> None:

@@ -75,6 +75,7 @@ from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Scri
 from auditor.model.facts.actions import JobImage, Trace
 from auditor.model.facts.pipelines import Notification
 from auditor.readers.github_expressions import Prefix
+from auditor.readers.shell.simple import SHELLS
 from auditor.readers.shell.state import State
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
@@ -244,7 +245,10 @@ class StepReader(Struct, kw_only=True):
         if step.run is not None:
             self._run_script(step, raise_saved_code(step.id, step.run, later_steps, lookup), lookup)
         elif step.uses is not None:
+            count = len(actions.logins)
             self._run_action(step, step.uses, lookup, level, why)
+            if len(actions.logins) > count and (why or can_be_skipped(step, lookup)):
+                actions.logins[count:] = [replace(login, is_optional=True) for login in actions.logins[count:]]
         actions.staged_tests = actions.staged_tests if staged is None else staged
         return self._tests.pop().is_certain and not why
 
@@ -288,8 +292,7 @@ class StepReader(Struct, kw_only=True):
         if (folder := lookup.folder_of(step)) is not None:
             actions.current["folder"] = lookup.fill(folder.text)
         errexit, pipefail = _SHELLS.get(shell, ("-e" in shell, "pipefail" in shell))
-        program = shell.split()[0] if shell else "bash"
-        is_shell = program in {"bash", "sh"}
+        is_shell = not shell or any(word.rpartition("/")[2] in SHELLS for word in shell.split())
         is_optional = self._in_optional_action or can_be_skipped(step, lookup)
         may_fail = is_optional or step.continue_on_error is not None
         self.value_inputs.run_script(step, script, lookup, is_shell=is_shell, is_optional=may_fail)

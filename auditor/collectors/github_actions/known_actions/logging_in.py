@@ -22,9 +22,12 @@ _CLOUDS = {"aws-actions": "aws", "azure": "azure", "google-github-actions": "gcp
 Target = Literal["registry", "cloud", "cluster"]
 
 
-def _record_login(step: ActionStep, target: Target, *inputs: str, cloud: CloudLogin | None = None) -> None:
+def _record_login(
+    step: ActionStep, target: Target, *inputs: str, cloud: CloudLogin | None = None, role: str = ""
+) -> None:
     """Record a login with the key in one of the inputs. Without a stored secret, the credentials are from an OIDC token
-    or from an earlier login. `cloud`: the role that the step requests, if it uses an OIDC token."""
+    or from an earlier login. `cloud`: the role that the step requests, if it uses an OIDC token. `role`: the role
+    that is in effect afterward."""
     written = " ".join(step.value(name) for name in inputs)
     secrets = [name for name in step.secrets_in(*inputs) or _SECRET.findall(written) if not is_public_name(name)]
     stored = [name for name in secrets if _JOB_TOKEN.fullmatch(name) is None]
@@ -43,7 +46,10 @@ def _record_login(step: ActionStep, target: Target, *inputs: str, cloud: CloudLo
     platform = "kubernetes" if target == "cluster" else _CLOUDS.get(step.name.partition("/")[0], "")
     if earlier is not None and target != "cloud" and not stored:
         platform, at = earlier.platform, earlier.at
-    step.context.actions.logins.append(Login(target, method, secret, at, None if written.strip() else cloud, platform))
+    role, cloud = role or (cloud.role if cloud else ""), None if written.strip() else cloud
+    is_optional = bool(step.value("aws-profile")) or step.is_enabled("output-credentials")
+    login = Login(target, method, secret, at, cloud, platform, role=role, is_optional=is_optional)
+    step.context.actions.logins.append(login)
 
 
 def _follows_login(step: ActionStep, earlier: Login | None) -> bool:
@@ -75,7 +81,9 @@ def log_in_to_aws(step: ActionStep) -> None:
     earlier role or of the runner are used."""
     is_other = any(map(step.is_enabled, ("role-chaining", "force-skip-oidc"))) or step.value("web-identity-token-file")
     role = None if is_other else _read_role(step, "aws", "role-to-assume")
-    _record_login(step, "cloud", "aws-secret-access-key", "aws-access-key-id", cloud=role)
+    _record_login(
+        step, "cloud", "aws-secret-access-key", "aws-access-key-id", cloud=role, role=step.value("role-to-assume")
+    )
 
 
 def log_in_to_google(step: ActionStep) -> None:
