@@ -62,7 +62,7 @@ GUARD = "need = $(strip $(foreach 1,$1,$(call _need,$1)))\n_need = $(if $(value 
         ("define HELP\nother:\n\tpush prod\nendef\nall:\n\t$(info $(HELP))\n\tbuild\n", ["build"]),
         (GUARD + "all:\n\t$(call need,TAG)\n\tbuild\n", ["build"]),
         ("all:\n\t$(call from-elsewhere,prod)\n", ["${call}"]),
-        ("loop = $(call loop,$(1)$(1))\nall:\n\t$(call loop,x)\n", ["${call}"]),
+        ("loop = $(call loop,$(1)$(1))\nall:\n\t$(call loop,x)\n", []),
     ],
 )  # fmt: skip
 def test_macros_in_recipes(makefile, expected):

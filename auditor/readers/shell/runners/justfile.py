@@ -3,12 +3,21 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from textwrap import dedent
 
 from msgspec import Struct
 
-from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, excerpt, join, split_options, values_of
+from auditor.readers.shell.runners.task import (
+    MAX_TASKS,
+    Call,
+    Task,
+    excerpt,
+    join,
+    list_settings,
+    split_options,
+    values_of,
+)
 from auditor.readers.shell.state import MAX_VALUE, Script
 from auditor.readers.text.regex import compile_lazily
 
@@ -16,14 +25,18 @@ NAMES = ("justfile", "Justfile", ".justfile", "JUSTFILE")
 MAX_DEPTH = 10
 _OPTIONS = frozenset({"-f", "--justfile", "-d", "--working-directory", "--color", "--dotenv-path", "-E", "--shell"})
 _RUNS_NOTHING = frozenset({"-n", "--dry-run", "-l", "--list", "--fmt", "--evaluate", "--summary", "--version", "--set"})
-_STRING = r"""'[^']*+'|"[^"]*+"|`[^`]*+`"""
-_ASSIGNMENT = compile_lazily(r"(?:(export|alias|set)\s+)?([\w-]+)\s*(?::=\s*(.*))?")
-_HEADER = compile_lazily(rf"@?([\w-]++)((?>{_STRING}|[^:'\"`])*+):(?!=)([^#]*).*")
+_STRING = r"""(?s:'{3}.*?'{3}|"{3}.*?"{3}|`{3}.*?`{3})|'[^']*+'|"(?>[^"\\]|\\.)*+"?|`[^`]*+`"""
+_ASSIGNMENT = compile_lazily(r"(?s)(?:(export|alias|set)\s+)?([\w-]+)\s*(?::=\s*(.*))?")
+_HEADER = compile_lazily(rf"@?([\w-]++)((?>{_STRING}|[^:'\"`])*+):(?!=)(.*)")
 _PARAMETER = compile_lazily(rf"([*+]?)(\$?)([\w-]++)(?:\s*=\s*({_STRING}|\(.*\)|[\w-]+))?")
 _DEPENDENCY = compile_lazily(rf"\(((?>{_STRING}|[^()])*+)\)|([\w:-]+)")
 _TERM = compile_lazily(rf"{_STRING}|[\w-]++(?:\([^()]*+\))?|\S")
 _INTERPOLATION = compile_lazily(r"\{\{\{\{|(?<!\$)\{\{(.{0,400}?)\}\}")
 _FILE = compile_lazily(r"""(import|mod)\??\s+(?:([\w-]+)\s*)?(?:['"](.*)['"])?""")
+_PART = compile_lazily(rf"{_STRING}|#.*|\\\n|(?s:.)")
+_ENVIRONMENT = compile_lazily(r"""\benv\(['"](\w+)['"], *['"](.*?)['"]\)""")
+_INTERPRETER = compile_lazily(r"""\bscript\((.*?)\)""")
+_OTHER_SYSTEM = compile_lazily(r"[\[, ](?:windows|macos)[\],]")
 _FOLDER = compile_lazily(r"""working-directory\W+?['"](.*?)['"]""")
 
 
@@ -82,7 +95,7 @@ def _read_file(call: Call, paths: Sequence[str], into: _Justfile | None = None, 
         return None
     justfile = into or _Justfile(posixpath.dirname(path))
     recipe, attributes = None, ""
-    for number, line in enumerate(file.text.replace("\r\n", "\n").split("\n")):
+    for number, line in _list_lines(file.text.replace("\r\n", "\n")):
         if not line[:1].strip():
             if recipe is not None:
                 recipe.lines.append(line)
@@ -98,19 +111,40 @@ def _read_file(call: Call, paths: Sequence[str], into: _Justfile | None = None, 
                 _read_file(call, [join(posixpath.dirname(path), other[3] or "")], justfile, depth + 1)
         elif (assignment := _ASSIGNMENT.fullmatch(line.strip())) is not None:
             kind, name, value = assignment.groups("")
-            {"alias": justfile.aliases, "set": justfile.settings}.get(kind, justfile.variables)[name] = value
+            table = {"alias": justfile.aliases, "set": justfile.settings}.get(kind, justfile.variables)
+            table[name] = table.get(name, value) if into else value
             justfile.exported |= {name} if kind == "export" else set()
         elif (header := _HEADER.fullmatch(line)) is not None and not _is_for_other_system(attributes):
             recipe = _Recipe(file, _PARAMETER.findall(header[2]), header[3], attributes, number + 1)
-            justfile.recipes[header[1]] = recipe
+            justfile.recipes[header[1]] = justfile.recipes.get(header[1], recipe) if into else recipe
             if "[default" in attributes or not (justfile.default or into):
                 justfile.default = header[1]
         attributes = ""
     return justfile
 
 
+def _list_lines(text: str) -> Iterator[tuple[int, str]]:
+    """Yield the lines with the numbers of their ends. Outside of recipes, join continued lines and remove comments."""
+    position, number = 0, 0
+    while position < len(text):
+        start, parts, depth = position, list[str](), 0
+        if text[start] in " \t\n#":
+            position = text.find("\n", start) + 1 or len(text) + 1
+            parts.append(text[start : position - 1])
+        else:
+            for match in _PART.finditer(text, start):
+                part, position = match[0], match.end()
+                depth += (part in {"(", "[", "{"}) - (part in {")", "]", "}"})
+                if part == "\n" and depth <= 0:
+                    break
+                parts.append(" " if part in {"\n", "\\\n"} or part[0] == "#" else part)
+        number += text.count("\n", start, position - 1)
+        yield number, "".join(parts)
+        number += 1
+
+
 def _is_for_other_system(attributes: str) -> bool:
-    return ("windows" in attributes or "macos" in attributes) and not ("linux" in attributes or "unix" in attributes)
+    return bool(_OTHER_SYSTEM.search(attributes)) and not ("linux" in attributes or "unix" in attributes)
 
 
 class _Run(Struct):
@@ -128,8 +162,10 @@ class _Run(Struct):
         while words and depth <= MAX_DEPTH:
             module, _, inner = words[0].partition("::")
             if module in justfile.modules:
-                paths = [justfile.modules[module], f"{module}.just", f"{module}/mod.just", f"{module}/justfile"]
-                other = _read_file(self.call, [join(justfile.folder, path) for path in paths if path])
+                own = justfile.modules[module] or module
+                paths = [own if "." in posixpath.basename(own) or own.endswith(NAMES) else f"{own}.just"]
+                paths += [f"{own}/{name}" for name in ("mod.just", *NAMES)]
+                other = _read_file(self.call, [join(justfile.folder, path) for path in paths])
                 return other is not None and self.add_call(other, [*inner.split(), *words[1:]], depth + 1)
             recipe = justfile.recipes.get(justfile.aliases.get(words[0], words[0]))
             if recipe is None:
@@ -153,7 +189,8 @@ class _Run(Struct):
         before, _, after = recipe.dependencies.partition("&&")
         if len(self._started) > MAX_TASKS or not self._add_dependencies(justfile, before, values, depth):
             return False
-        self._add_body(justfile, recipe, values, arguments)
+        defaults = [values[name] for _, _, name, default in recipe.parameters[len(arguments) :] if default]
+        self._add_body(justfile, recipe, values, arguments + defaults)
         return self._add_dependencies(justfile, after, values, depth)
 
     def _add_dependencies(self, justfile: _Justfile, text: str, values: Mapping[str, str], depth: int) -> bool:
@@ -171,7 +208,8 @@ class _Run(Struct):
         exported = [*sorted(justfile.exported), *(name for _, mark, name, _ in recipe.parameters if mark)]
         if justfile.settings.get("export") in {"", "true"}:
             exported = [*justfile.variables, *values]
-        variables = {name: self._evaluate(name, justfile, values) for name in exported}
+        variables = self._list_settings(justfile) | {name: self._evaluate(name, justfile, values) for name in exported}
+        variables |= dict(_ENVIRONMENT.findall(recipe.attributes))
         body = _INTERPOLATION.sub(
             lambda match: "{{" if match[1] is None else self._evaluate(match[1], justfile, values),
             dedent("\n".join(recipe.lines)),
@@ -179,8 +217,11 @@ class _Run(Struct):
         first = body.partition("\n")[0]
         is_script = first.startswith("#!") or "[script" in recipe.attributes
         shell = first if is_script else justfile.settings.get("shell", "")
+        interpreter = "".join(_INTERPRETER.findall(recipe.attributes)) or justfile.settings.get("script-interpreter")
+        if "[script" in recipe.attributes and interpreter and "sh" not in interpreter:
+            first = "#!" + "".join(_TERM.findall(interpreter.strip("[ "))[:1]).strip("'\"")
         if is_script and first.startswith("#!") and "sh" not in first:  # a program in another language
-            body = f"{first.replace('/', ' ').split()[-1]} recipe"
+            body = f"{first.replace('/', ' ').replace('!', ' ').split()[-1]} recipe"
         options = {"errexit": " -e" in shell or '"-e' in shell or "[script" in recipe.attributes}
         options["pipefail"] = "pipefail" in shell
         for number, text in [(0, body)] if is_script else _split_lines(body):
@@ -189,18 +230,28 @@ class _Run(Struct):
             ignores = "-" in text[: len(text) - len(command)]
             self.tasks.append(Task(script, folder, variables, arguments, ignores_failure=ignores, **options))
 
+    def _list_settings(self, justfile: _Justfile) -> dict[str, str]:
+        """Return the variables of `.env` that the job does not set."""
+        settings = {key: value.strip("'\"") for key, value in justfile.settings.items() if key.startswith("dotenv-")}
+        if not set(settings.values()) - {"false"}:
+            return {}
+        file = self.call.read(
+            justfile.folder, [settings.get("dotenv-path") or settings.get("dotenv-filename") or ".env"]
+        )
+        return {name: value for name, value in list_settings(file).items() if self.call.find_variable(name) is None}
+
     def _evaluate(self, expression: str, justfile: _Justfile, values: Mapping[str, str], depth: int = 0) -> str:
         """Return the value of an expression, with references for its unknown parts."""
         terms = _TERM.findall(expression)
-        terms = terms[: terms.index("#")] if "#" in terms else terms
         self._terms += len(terms)
-        if "if" in terms or depth > MAX_DEPTH or self._terms > MAX_TASKS * 100:
+        if not {"if", "|", "&"}.isdisjoint(terms) or depth > MAX_DEPTH or self._terms > MAX_TASKS * 100:
             return "${expression}"
         parts = []
         for term in terms:
             name, _, argument = term.removesuffix(")").partition("(")
             if term[0] in "'\"`":
-                parts.append(f"$({term[1:-1]})" if term[0] == "`" else term[1:-1])
+                text = dedent(term[3:-3]).strip() if term.startswith(term[0] * 3) else term[1:-1]
+                parts.append(f"$({text})" if term[0] == "`" else text)
             elif term in values:
                 parts.append(values[term])
             elif term in justfile.variables:

@@ -18,6 +18,7 @@ from auditor.readers.shell.runners.task import (
     split_options,
     values_of,
 )
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "package_json.yaml")
@@ -29,7 +30,8 @@ _BUILTINS = {
 }
 _RUN = frozenset({"run", "run-script"})
 _NPM_SCRIPTS = {"t": "test", "test": "test", "tst": "test", "start": "start", "stop": "stop"}
-_ALL_PACKAGES = frozenset({"--recursive", "--workspaces", "-r", "-ws"})
+_PLACEHOLDER = compile_lazily(r"(?<!\$)\{[\d@*%]")
+_ALL_PACKAGES = frozenset({"--recursive", "--workspaces", "--ws", "-r", "-ws"})
 _DRY_RUNS = frozenset({"--dry", "--dry-run", "--graph"})
 
 
@@ -45,6 +47,8 @@ def read_tasks(call: Call) -> list[Task] | None:
     """Return the scripts that a command starts, None if it starts none or they are unknown."""
     if call.program in {"npm-run-all", "run-s", "run-p", "concurrently"}:
         return _read_list(call)
+    if call.program == "npm" and call.arguments[:1] == ["version"]:
+        return _read_version_hooks(call)
     request = _parse_request(call.program, call.arguments)
     if request is None or not request.names or "$" in "".join(request.names):
         return None
@@ -65,6 +69,16 @@ def read_tasks(call: Call) -> list[Task] | None:
         for task in _list_tasks(call, package, name, request if name in request.names else needed)
     ]
     return tasks if (tasks or "--if-present" in options) and len(tasks) <= MAX_TASKS else None
+
+
+def _read_version_hooks(call: Call) -> list[Task] | None:
+    """Return the scripts that `npm version VERSION` runs, None if there are none."""
+    options, operands, _ = split_all_options(call.arguments[1:], _OPTIONS)
+    package = find_package(call, call.folder) if operands and "--ignore-scripts" not in options else None
+    if package is None:
+        return None
+    hooks = ((key, package.scripts.get(key)) for key in ("preversion", "version", "postversion"))
+    return [Task(package.locate(key, text), package.folder) for key, text in hooks if isinstance(text, str)] or None
 
 
 def _parse_request(program: str, words: list[str]) -> _Request | None:
@@ -148,7 +162,11 @@ def _read_list(call: Call) -> list[Task] | None:
     package = find_package(call, call.folder)
     valued = _OPTIONS | {"-n", "-c", "-p", "-m", "-s", "--success"} if call.program == "concurrently" else _OPTIONS
     options, operands, _ = split_all_options(call.arguments, valued)
-    if package is None or not options.keys().isdisjoint({"--success", "--race"}):
+    if (
+        package is None
+        or not options.keys().isdisjoint({"--success", "--race"})
+        or any(map(_PLACEHOLDER.search, operands))
+    ):
         return None
     tasks: list[Task] = []
     for operand in operands:

@@ -9,8 +9,10 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from msgspec import Struct
 
 from auditor.readers.shell.state import Repository, Script
+from auditor.readers.text.regex import compile_lazily
 
 MAX_TASKS = 200
+_SETTING = compile_lazily(r"(?m)^(?:export )?(\w+) *[:?]?=")
 
 
 class Task(Struct, frozen=True):
@@ -81,6 +83,11 @@ def sort_tasks(names: Sequence[str], list_needs: Callable[[str], list[str]]) -> 
 def excerpt(file: Script, text: str, first_line: int) -> Script:
     """Return commands that start in a line of a file, counted from 0."""
     return Script(text, lambda line: file.locate(first_line + line))
+
+
+def list_settings(file: Script | None) -> dict[str, str]:
+    """Return the variables of a file such as `.env`. Their values are references, because they can be secrets."""
+    return {name: f"${{{name}}}" for name in _SETTING.findall(file.text)[:MAX_TASKS]} if file is not None else {}
 
 
 def quote(words: Iterable[str]) -> str:

@@ -14,6 +14,7 @@ from auditor.readers.shell.runners.task import (
     Task,
     excerpt,
     join,
+    list_settings,
     quote,
     split_all_options,
     values_of,
@@ -103,8 +104,12 @@ class _Run(Struct):
             values["index .MATCH 0"] = name.removeprefix(start).removesuffix(end)
         values = _add_values(task.get("vars"), values)
         steps = [task] if task.kind == "scalar" or task.get("cmd") else task.items or list(task.children("cmds"))
-        return all(self._add_call(taskfile, need, values, depth) for need in task.children("deps")) and all(
-            self._add_step(taskfile, task, step, values, depth) for step in steps
+        used = str(task.plain())
+        outputs = (node for name, node in task.pairs("vars") if node.get("sh") and f".{name}" not in used)
+        needs = ((need, item) for need in task.children("deps") for item in _list_items(need, values))
+        return all(self._add_call(taskfile, need, item, depth) for need, item in needs) and all(
+            self._add_step(taskfile, task, step, values, depth)
+            for step in (*outputs, *task.children("preconditions"), *steps)
         )
 
     def _list_global_values(self, taskfile: _Taskfile) -> dict[str, str]:
@@ -136,7 +141,7 @@ class _Run(Struct):
                 if not self._add_call(taskfile, step, item, depth):
                     return False
                 continue
-            command = step.get("cmd") or step
+            command = step.get("cmd") or step.get("sh") or step
             is_block = "\n" in command.text and not command.quoted
             script = excerpt(taskfile.file, _fill(command.text, item), command.line - (not is_block))
             self.tasks.append(
@@ -147,15 +152,25 @@ class _Run(Struct):
                     errexit=True,
                     pipefail=any("pipefail" in node.texts_at("set") for node in (taskfile.root, task, step)),
                     ignores_failure=any(node.boolean_at("ignore_error") for node in (task, step)),
-                    is_optional=any(node.get(key) is not None for node in (task, step) for key in ("status", "if")),
+                    is_optional=_is_optional(task) or _is_optional(step),
                 )
             )
         return len(self.tasks) <= MAX_TASKS
 
     def _list_environment(self, taskfile: _Taskfile, task: Node, values: Mapping[str, str]) -> dict[str, str]:
-        """Return the variables in `env`. They do not replace those that the job sets."""
-        variables = _select_values(taskfile.root.get("env"), values) | _select_values(task.get("env"), values)
+        """Return the variables in `dotenv` and `env`. They do not replace those that the job sets."""
+        variables: dict[str, str] = {}
+        for node in (taskfile.root, task):
+            for path in node.texts_at("dotenv")[:MAX_DEPTH]:
+                variables |= list_settings(self.call.read(taskfile.folder, [_fill(path, values)]))
+            variables |= _select_values(node.get("env"), values)
         return {name: value for name, value in variables.items() if self.call.find_variable(name) is None}
+
+
+def _is_optional(node: Node) -> bool:
+    """Return whether a task or command has a condition, or is for another system than Linux."""
+    is_for_linux = "linux" in " ".join(node.texts_at("platforms") or ["linux"])
+    return node.get("status") is not None or node.get("if") is not None or not is_for_linux
 
 
 def _has_name(key: str, node: Node, name: str) -> bool:
@@ -164,8 +179,8 @@ def _has_name(key: str, node: Node, name: str) -> bool:
 
 def _list_items(step: Node, values: Mapping[str, str]) -> Sequence[Mapping[str, str]]:
     """Return the variables for each round of `for`."""
-    variable = step.text_at("for", "var")
-    items = step.texts_at("for") or values.get(variable, "").split(step.text_at("for", "split") or None)
+    text = values.get(step.text_at("for", "var"), "")
+    items = step.texts_at("for") or (["${ITEM}"] if "$" in text else text.split(step.text_at("for", "split") or None))
     name = step.text_at("for", "as") or "ITEM"
     return [{**values, name: item} for item in items if item] or [values]
 

@@ -1,0 +1,77 @@
+"""Convert the lines of a recipe to scripts for a shell."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import groupby
+from typing import NamedTuple
+
+from auditor.model.place import At
+from auditor.readers.shell.runners.make_parsing import Line
+from auditor.readers.shell.runners.make_variables import UNKNOWN, Variables, make_relative
+from auditor.readers.shell.state import Script
+from auditor.readers.text.regex import compile_lazily
+
+_LINE_END = compile_lazily(r"(?<!\\)\n")
+
+
+class RecipeCommand(NamedTuple):
+    """A script for which `make` starts one shell."""
+
+    script: Script
+    ignores_failure: bool = False
+
+
+def list_commands(recipe: Sequence[Line], variables: Variables) -> list[RecipeCommand]:
+    """Return the commands of a recipe. Those that an unknown condition selects become the branches of one script."""
+    commands: list[RecipeCommand] = []
+    for block, lines in groupby(recipe, lambda line: line.block):
+        branches: dict[int, list[RecipeCommand]] = {}
+        for line in lines:
+            choices = [_split_commands(text, line) for text in variables.expand_all(line.text)]
+            branches.setdefault(line.branch, []).extend(_choose(choices))
+        is_complete = block is None or len(branches) == block.count_branches()
+        commands += _choose([*branches.values()] if is_complete else [*branches.values(), []])
+    return commands
+
+
+def concatenate(scripts: Sequence[Script]) -> Script:
+    """Return one script with the lines of several."""
+    places = [(script, number) for script in scripts for number in range(script.text.count("\n") + 1)]
+
+    def locate(line: int) -> At:
+        script, number = places[min(line, len(places) - 1)]
+        return script.locate(number)
+
+    return Script("\n".join(script.text for script in scripts), locate)
+
+
+def _choose(choices: list[list[RecipeCommand]]) -> list[RecipeCommand]:
+    """Return commands that run one of the choices."""
+    if len(choices) == 1 or not any(choices):
+        return choices[0]
+    first, parts = next(filter(None, choices))[0].script, list[Script]()
+    for index, choice in enumerate(choices):
+        head = "else" if index == len(choices) - 1 else f'{"elif" if index else "if"} [ "{UNKNOWN}" ]; then'
+        parts.append(Script(head if choice else f"{head} :", first.locate))
+        for script, ignores_failure in choice:
+            parts.append(Script(f"( {script.text}\n) || {'true' if ignores_failure else 'exit 1'}", script.locate))
+    return [RecipeCommand(concatenate([*parts, Script("fi", first.locate)]))]
+
+
+def _split_commands(text: str, line: Line) -> list[RecipeCommand]:
+    """Return the commands of an expanded line. Those of a macro have the location and the prefix of the line."""
+    last = line.text.count("\n")
+
+    def locate(number: int) -> At:
+        return line.file.locate(line.number + min(number, last))
+
+    return [
+        RecipeCommand(Script(command.replace("\\\n\t", "\\\n"), locate), _has_dash(part) or _has_dash(line.text))
+        for part in _LINE_END.split(make_relative(text))
+        if (command := part.lstrip("-@+ \t")).strip() and not command.startswith("#")
+    ]
+
+
+def _has_dash(text: str) -> bool:
+    return text.lstrip("@+ \t").startswith("-")
