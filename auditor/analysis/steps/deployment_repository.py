@@ -36,6 +36,7 @@ _HOSTED_BRANCH = compile_lazily(r"deploy|gh-pages|live|prod|production|release|s
 _CHANGES_BRANCH = compile_lazily(r"forward|merge|push")
 _BRANCH_INPUT = compile_lazily(r"branch|(?:base|destination|into|target|to)(?:[-_]?(?:branch|ref))?")
 _USUAL_BRANCHES = frozenset({"", "main", "master"})
+_UNNAMED_CLONE = "unnamed clone"
 
 
 def repository_name(written: str, context: JobContext) -> str:
@@ -65,6 +66,23 @@ def record_checkout(
     """Record that a folder contains a repository. `repository`: as `repository_name` returns it."""
     branch, path = branch_name(ref), workspace_path(folder, context)
     context.actions.checkouts[path] = Checkout(path, repository, branch, branch, tuple(credentials))
+
+
+def note_unnamed_clone(context: JobContext, folder: str) -> None:
+    """Remember a clone whose folder is named after a variable, as in `git clone "$URL"`."""
+    context.actions.current[_UNNAMED_CLONE] = workspace_path(folder, context)
+
+
+def locate_clone(context: JobContext, folder: str) -> None:
+    """Move an unnamed clone to the folder in which Git runs, if no checkout or repository contains this folder."""
+    checkouts, clone = context.actions.checkouts, context.actions.current.get(_UNNAMED_CLONE, "")
+    if clone not in checkouts:
+        return
+    path, parent = workspace_path(folder, context), clone[: clone.rfind("/") + 1]
+    name = path.removeprefix(parent).partition("/")[0]
+    is_outside = path.startswith(parent) and _checkout_at(context, path).folder == "."
+    if is_outside and name not in {".", ".."} and context.workspace.path(parent + name) is None:
+        checkouts[parent + name] = checkouts.pop(clone)._replace(folder=parent + name)
 
 
 def find_checkout(context: JobContext, folder: str = ".") -> Checkout:
@@ -139,6 +157,22 @@ def record_pull_request(context: JobContext, at: At, checkout: Checkout, tool: s
     elif checkout.repository:
         message = f"{checkout.repository[:100]} changes, after the pull request of `{tool}` is merged"
         context.add_unknown_effect(message, at, checkout.repository[:100])
+
+
+def record_merge_request(context: JobContext, checkout: Checkout, base: str, head: str) -> bool:
+    """Turn the push of the branch `head` to another repository into a merge request on GitLab. Return False if there is
+    no such push, or if the branch itself may be deployed."""
+    head, touches, is_found = branch_name(head) or checkout.branch, context.actions.touches, False
+    if "$" not in head and (_environment(head) or _HOSTED_BRANCH.fullmatch(head)):
+        return False
+    for index, touch in enumerate(touches):
+        for commit in touch.commits:
+            if commit.repository and commit.new_branch and commit.branch == head:
+                request = replace(
+                    commit, branch=branch_name(base), way="pull request", new_branch=False, on_gitlab=True
+                )
+                touches[index], is_found = replace(touch, commits=[request]), True
+    return is_found
 
 
 def record_merge(context: JobContext, at: At, how: Literal["approval", "bypass"], repository: str = "") -> None:

@@ -109,6 +109,10 @@ def _find_review(
     hosted = facts["hosted_repository"].get(target)
     name = commit.branch or (hosted.default_branch if hosted is not None else "")
     branch = f"{target}@{name}" if name else target
+    if commit.on_gitlab:
+        reason = f"It is unknown whether the merge request into `{branch}` requires an approval on GitLab."
+        hint = "Check the approval rules on GitLab, or run the job in an environment with required reviewers."
+        return _Review(touch, target, branch, [], 0, build_gap("", job, touch.at, reason, hint))
     rules = rules_by_branch.get(branch, [])
     own = [
         merge.how

@@ -131,6 +131,8 @@ class Commit(Record, frozen=True, kw_only=True):
     """Whether the job pushes to another branch than the one that it checked out."""
     skips_review: Literal["", "approval", "bypass"] = ""
     """How the pipeline avoids the review of the pull request, as in `merges`. Empty if it does not."""
+    on_gitlab: bool = False
+    """Whether the pull request is a merge request on GitLab, whose approval rules are not read."""
 
 
 UnknownRun = Literal["", "hidden", "push", "containers", "deployment"]

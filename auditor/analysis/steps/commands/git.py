@@ -23,6 +23,7 @@ _WORKFLOW_RUN = frozenset({"-R", "--repo", "-r", "--ref", "-f", "--raw-field", "
 _COMMIT_OF_RUN = frozenset({"$GITHUB_SHA", "${GITHUB_SHA}", "${{ github.sha }}", "${CI_COMMIT_SHA}"})
 _PUT = frozenset({"PUT", "-XPUT", "--method=PUT", "--request=PUT"})
 _OTHER_HOST = compile_lazily(r"[/@.](?:bitbucket|codeberg|dev\.azure|git-codecommit|gite[ae]|gitlab|visualstudio)\.")
+_MERGE_REQUESTS = compile_lazily(r"/projects/.{1,200}/merge_requests/?$")
 _YAML_CONTENTS = compile_lazily(r"(?:^|/)repos/(.{1,200}?)/contents/(.{1,400}\.ya?ml)$")
 
 
@@ -31,6 +32,7 @@ def git(command: Command, context: JobContext) -> None:
     while words and words[0].startswith("-"):
         folder = words[1] if words[0] == "-C" and len(words) > 1 else folder
         words = words[2:] if words[0] in _GIT else words[1:]
+    repositories.locate_clone(context, folder)
     if words[:1] == ["tag"] and len(words) > 1 and not _LISTING & set(words):
         arguments = options.parse(
             words[1:], frozenset({"-m", "--message", "-F", "--file", "-u", "--local-user", "--cleanup"})
@@ -61,6 +63,8 @@ def _clone(words: list[str], context: JobContext) -> None:
         folder = (arguments.positional[1:] or [url.rstrip("/").rpartition("/")[2].removesuffix(".git")])[0]
         repository, branch = repositories.repository_name(url, context), arguments.last("-b", "--branch")
         repositories.record_checkout(context, folder, repository, branch, context.secrets_in(url))
+        if "$" in folder and not arguments.positional[1:]:
+            repositories.note_unnamed_clone(context, folder)
 
 
 def _switch(words: list[str], checkout: Checkout, context: JobContext) -> None:
@@ -95,6 +99,10 @@ def _push(command: Command, words: list[str], checkout: Checkout, context: JobCo
         record_creation(command, context, "git", "tag", forced=forced, revision=revisions[0] if revisions else "")
     else:
         _push_branch(command, arguments.positional, checkout, context)
+        settings = dict(word.removeprefix("--push-option=").partition("=")[::2] for word in words)
+        if "merge_request.create" in settings:
+            head = "".join(specs[:1]).lstrip("+").rpartition(":")[2]
+            repositories.record_merge_request(context, checkout, settings.get("merge_request.target", ""), head)
 
 
 def _mirrors_tags(arguments: options.Options, context: JobContext) -> bool:
@@ -205,6 +213,10 @@ def _record_github_command(command: Command, context: JobContext) -> bool:
             )
             base, head = arguments.last("-B", "--base"), arguments.last("-H", "--head")
             repositories.record_pull_request(context, command.at, source, "gh", base=base, head=head)
+        case ["mr", "create", *_] if command.name == "glab":
+            branches = options.parse(command.words[1:], frozenset({"-b", "--target-branch", "-s", "--source-branch"}))
+            base, head = branches.last("-b", "--target-branch"), branches.last("-s", "--source-branch")
+            return repositories.record_merge_request(context, checkout, base, head)
         case ["pr", "review", *_] if arguments.is_on("--approve", "-a"):
             repositories.record_merge(context, command.at, "approval", repository)
         case ["pr", "merge", *_] if arguments.is_on("--admin"):
@@ -226,7 +238,16 @@ def record_api_request(command: Command, context: JobContext) -> bool:
         repositories.record_merge(context, command.at, "approval")
     elif "/pulls/" in text and "/merge" in text and "PUT" in text:
         repositories.record_merge(context, command.at, "bypass")
+    elif any(map(_MERGE_REQUESTS.search, command.words)):
+        return _record_merge_request(command, context)
     return _record_file_update(command, context) or dispatches.record_dispatch_request(command, context)
+
+
+def _record_merge_request(command: Command, context: JobContext) -> bool:
+    """Record a request to GitLab that opens a merge request. Return False if the job has not pushed its branch."""
+    values = dict(dispatches.find_arguments(command))
+    base, head = values.get("target_branch", ""), values.get("source_branch", "")
+    return bool(head) and repositories.record_merge_request(context, repositories.find_checkout(context), base, head)
 
 
 def _record_file_update(command: Command, context: JobContext) -> bool:
