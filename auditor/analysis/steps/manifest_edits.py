@@ -11,6 +11,7 @@ from auditor.analysis.steps.key_values import find_pairs
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
@@ -18,6 +19,8 @@ _MAX_EXPRESSION = 4000
 _MAX_EDITS = 200
 _YAML = (".yaml", ".yml")
 _MANIFESTS = (*_YAML, ".json")
+_METADATA = {"server.json": "modelcontextprotocol.io/schemas/", "devcontainer.json": "", ".devcontainer.json": ""}
+"""Name of a file whose image is not deployed -> a text that it must contain."""
 _COPYING = frozenset({"cp", "mv", "rsync"})
 # `s|OLD|NEW|` of sed, also after an address.
 _SUBSTITUTION = compile_lazily(r"(?<![A-Za-z])s([^\w\s\\])((?:\\.|(?!\1)[^\\])*)\1((?:\\.|(?!\1)[^\\])*)\1")
@@ -77,7 +80,20 @@ def _list_replaced_manifests(command: Command, context: JobContext) -> list[str]
 def record_values(command: Command, file: str, values: list[tuple[str, str, str]], context: JobContext) -> None:
     """Record an edit of a file. `values`: the argument, key and new value of each changed setting."""
     images = [image_setting(command, word, key.replace("newTag", "tag"), value, context) for word, key, value in values]
-    _add_edit(file, images, context)
+    _add_edit(file, [] if any(images) and _is_metadata(file, context) else images, context)
+
+
+def _is_metadata(file: str, context: JobContext) -> bool:
+    """Return whether a JSON file of the job's repository describes a package or a development container. The folder of
+    a command can be uncertain, so this must be true for each file with the same name."""
+    name, actions = basename(file), context.actions
+    if name not in _METADATA or actions.has_cloned or any(each.repository for each in actions.checkouts.values()):
+        return False
+    try:
+        paths = [path for path in context.workspace.all_files() if basename(path) == name]
+        return bool(paths) and all(_METADATA[name] in (context.workspace.text(path, {}) or "") for path in paths)
+    except Unreadable:
+        return False
 
 
 def _add_edit(file: str, images: list[ImageSetting | None], context: JobContext) -> None:
