@@ -21,11 +21,13 @@ _BYPRODUCT = compile_lazily(
     r"(?:aws s3|gcloud storage|gsutil) (?:cp|r?sync) (?:\./)?"
     r"(?:\.\w*cache|coverage|htmlcov|(?:allure|coverage|playwright|test)-(?:reports?|results))/? "
     r"|aws (?:cloudwatch put-metric-data|ecr create-repository) |gcloud (?:artifacts repositories create|firebase test) "
+    r"|aws (?:bedrock-runtime invoke-model|sagemaker-runtime invoke-endpoint) "
 )
 
 
 def is_byproduct(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a change only stores a cache, report or metric, prepares a registry, or runs tests."""
+    """Return whether a change only stores a cache, report or metric, prepares a registry, queries a model, or
+    runs tests."""
     variants = job.clues(touch.at).variants if touch.verb == "change" else ()
     return bool(variants) and all(_BYPRODUCT.match(" ".join(words)) for words in variants)
 
