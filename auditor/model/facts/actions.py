@@ -131,8 +131,8 @@ class Commit(Record, frozen=True, kw_only=True):
     """Whether the job pushes to another branch than the one that it checked out."""
     skips_review: Literal["", "approval", "bypass"] = ""
     """How the pipeline avoids the review of the pull request, as in `merges`. Empty if it does not."""
-    on_gitlab: bool = False
-    """Whether the pull request is a merge request on GitLab, whose approval rules are not read."""
+    on_gitlab: bool | UnsetType = UNSET
+    """`true` for a merge request on GitLab, whose approval rules are not read. Missing otherwise."""
 
 
 UnknownRun = Literal["", "hidden", "push", "containers", "deployment"]
