@@ -54,7 +54,7 @@ READABLE = "Make it readable for the user who runs the audit."
 # Marks an expression that the CI product does not replace.
 UNRESOLVED = "\ue000"
 
-_VARIABLE = compile_lazily(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)\}?|([A-Za-z_][A-Za-z0-9_]*))")
+_VARIABLE = compile_lazily(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)(?:(?:#[\w.-]+)?\})?|([A-Za-z_][A-Za-z0-9_]*))")
 _NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
 _OUTPUT_OF_JOB = compile_lazily(r"\$\{\{ jobs\.(?:[^\s{}]*/)?")
 _STEP_OF_ACTION = compile_lazily(r"\bsteps\.(?:[\w -]{1,100}/){1,10}(?=[\w-]+\.)")

@@ -26,6 +26,9 @@ _RUN_VALUES = ("event_name", "ref", "ref_name", "ref_type", "head_ref", "base_re
 _HIDDEN = compile_lazily(r"(?i)\b(?:vars|secrets|steps|needs|jobs|env|matrix)\b")
 VARIABLE = compile_lazily(r"\$\{\{ *env\.(\w+) *\}\}")
 _RUN_VARIABLES = {f"GITHUB_{key.upper()}": f"${{{{ github.{key} }}}}" for key in _RUN_VALUES}
+_SHORT_REFS = dict.fromkeys(
+    ("${GITHUB_REF}", "${GITHUB_REF_NAME}", "${{ github.ref }}", "${{ github.ref_name }}"), "GITHUB_REF_NAME"
+)
 
 
 class CertainValues(Struct):
@@ -72,7 +75,7 @@ class CertainValues(Struct):
             expressions,
             frozenset(guesses),
             "GITHUB_EVENT_NAME",
-            {"${GITHUB_REF}": "${GITHUB_REF_NAME}"},
+            _SHORT_REFS,
         )
 
     def _add_written(self, environment: dict[str, Options]) -> dict[str, Options]:

@@ -16,18 +16,22 @@ from auditor.readers.text.regex import compile_lazily
 Substitute = Callable[[Piece], str]
 _ARRAY = compile_lazily(r"\w+\+?=\(")
 _ARGUMENTS = compile_lazily(r'"\$(?:@|\{@(?::([1-9]))?\})"')
+_REF_PREFIX = compile_lazily(r"(?:(##?refs/(?:\*|heads|tags)/|##\*/|#\*/\*/|:1[01]$)|##?)([\w.-]*)")
+"""The removal of `refs/tags/` or `refs/heads/`, and of the beginning of the name."""
 
 
 class Field(str):
     """An argument with its line. `dynamic` contains only the parts that come from variables and substitutions."""
 
-    __slots__ = ("certain", "dynamic", "has_certain_count", "line")
+    __slots__ = ("certain", "dynamic", "has_certain_count", "line", "removed_suffix")
     line: int
     dynamic: str
     certain: Options
     """All values that the argument can have."""
     has_certain_count: bool
     """False if an unknown number of arguments follows this one directly."""
+    removed_suffix: str
+    """The pattern in `${NAME%pattern}` if the text is a reference, which still includes this suffix."""
 
 
 def create_field(text: str, line: int, dynamic: str | None = None, certain: Options = constants.UNKNOWN) -> Field:
@@ -41,6 +45,11 @@ def create_field(text: str, line: int, dynamic: str | None = None, certain: Opti
 def certain_values(word: str) -> Options:
     """Return all values that an argument can have."""
     return word.certain if isinstance(word, Field) else constants.UNKNOWN
+
+
+def removed_suffix(word: str) -> str:
+    """Return the pattern that the script removes from the end of an unknown argument, "" if there is none."""
+    return getattr(word, "removed_suffix", "")
 
 
 def has_certain_count(word: str) -> bool:
@@ -95,6 +104,9 @@ def _expand_words(
                 certain = (text,) if is_certain and constants.ANY not in "".join(options) else options
                 certain = certain if is_certain or len(texts) == 1 else constants.UNKNOWN
                 arguments.append(create_field(text, word.line, dynamic, certain))
+            last = word.pieces[-1] if texts and word.pieces and texts[-1].endswith(("}", ")")) else None
+            if last is not None and last.operator in {"%", "%%"} and last.argument is not None:
+                arguments[-1].removed_suffix = last.argument.raw_text()
             is_list = any(piece.text in {"@", "*"} or piece.operator == "[" for piece in word.pieces)
             if arguments and (is_list or len(texts) != 1) and constants.single(options) is None:
                 arguments[-1].has_certain_count = False
@@ -209,8 +221,7 @@ def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, subs
         return value or argument
     if piece.operator in {":+", "+"}:
         return argument
-    short_ref = state.constants.short_refs.get(value or f"${{{name}}}")
-    if short_ref and piece.operator == "#" and argument in {"refs/*/", "refs/heads/", "refs/tags/"}:
+    if piece.operator and (short_ref := _shorten_ref(value or f"${{{name}}}", piece.operator + argument, state)):
         return short_ref
     if not is_set or (not value and name not in chosen and len(possible_values) != 1):
         return f"${{{name}}}"
@@ -219,6 +230,15 @@ def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, subs
     if piece.operator == ":":
         return _cut_arguments(argument, state) if name == "@" else _cut_value(value, argument)
     return value
+
+
+def _shorten_ref(reference: str, change: str, state: State) -> str:
+    """Return the reference to a Git ref after a change such as `#refs/tags/v`, "" for other references and changes."""
+    name = state.constants.short_refs.get(reference)
+    match = _REF_PREFIX.fullmatch(change) if name else None
+    if match is None or not (match[1] or "name" in reference.lower()):
+        return ""
+    return f"${{{name}#{match[2]}}}" if match[2] else f"${{{name}}}"
 
 
 def _cut_arguments(argument: str, state: State) -> str:
@@ -240,7 +260,11 @@ def _cut_value(value: str, argument: str) -> str:
 
 
 def _trim_value(value: str, operator: str, pattern: str) -> str:
-    """Apply `${NAME#pattern}` and similar operators to a known text. A text with references stays unchanged."""
-    if "$" in value or len(value) > 256 or len(pattern) > 64:
+    """Apply `${NAME#pattern}` and similar operators to a known text. References in the text stay unchanged."""
+    if len(value) > 256 or len(pattern) > 64:
         return value
+    if "$" in value:
+        if set(pattern) & set("$*?[{}()"):
+            return value
+        return value.removeprefix(pattern) if operator[0] == "#" else value.removesuffix(pattern)
     return constants.trim(value, operator, pattern)

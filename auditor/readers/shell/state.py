@@ -219,7 +219,7 @@ class Constants(Struct, frozen=True):
     event_variable: str = ""
     """The variable with the name of the event."""
     short_refs: Mapping[str, str] = {}
-    """Reference to the Git ref of the run -> reference to its name without `refs/heads/` or `refs/tags/`."""
+    """Reference to the Git ref of the run or to its name -> the variable with the name, without `refs/tags/`."""
 
 
 class Arm(Struct):

@@ -7,6 +7,7 @@ from itertools import dropwhile
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images import record_copy
+from auditor.readers.shell.expand import removed_suffix
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
@@ -26,8 +27,8 @@ def record_promotion(command: Command, context: JobContext) -> None:
             source = f"{name}{'@' if found[1] == 'Digest' else ':'}{found[2]}" if found else manifest
             targets = [f"{name}:{tag}" for tag in arguments.all("--image-tag")]
         case ["az", "acr", "import", *_]:
-            source, registry = arguments.last("--source"), arguments.last("--name", "-n").removesuffix(".azurecr.io")
-            targets = [f"{registry}.azurecr.io/{name}" for name in arguments.all("--image", "-t")]
+            source, registry = arguments.last("--source"), find_azure_host(arguments.last("--name", "-n"), command)
+            targets = [f"{registry}/{name}" for name in arguments.all("--image", "-t")]
         case ["gcloud", "artifacts", "docker", "tags", "add", source, *targets] | [
             "gcloud",
             "container",
@@ -41,3 +42,10 @@ def record_promotion(command: Command, context: JobContext) -> None:
             return
     for target in targets:
         record_copy(command, source, target, context)
+
+
+def find_azure_host(registry: str, command: Command) -> str:
+    """Return the host of an Azure registry. If the script cuts the name out of a host, return this host."""
+    suffixes = {removed_suffix(word) for word in command.words if word == registry}
+    is_host = registry.endswith(".azurecr.io") or not suffixes.isdisjoint({".azurecr.io", ".*"})
+    return registry if is_host else f"{registry}.azurecr.io"

@@ -13,6 +13,7 @@ import msgspec
 
 from auditor.analysis.production.purposes import find_action_tool
 from auditor.analysis.steps import manifests, options
+from auditor.analysis.steps.commands.cloud_registries import find_azure_host
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.images import UNNAMED_IMAGE, record_build, record_builds, record_push
 from auditor.analysis.steps.progressive_delivery import may_have_rollouts
@@ -160,8 +161,10 @@ def record_remote_build(command: Command, words: list[str], context: JobContext)
     images = arguments.all("--image", "--tag", "-t")
     images += [part[6:] for part in arguments.last("--pack").split(",") if part.startswith("image=")]
     if (registry := arguments.last("--registry", "-r")) and command.name == "az":
-        host = registry if registry.endswith(".azurecr.io") else f"{registry}.azurecr.io"
-        images = [image if ".azurecr.io/" in image else f"{host}/{image}" for image in images]
+        host = find_azure_host(registry, command)
+        images = [
+            image if ".azurecr.io/" in image or image.startswith(f"{host}/") else f"{host}/{image}" for image in images
+        ]
     if images:
         record_builds(command, images, context, pushes=not arguments.has("--no-push"))
     elif command.name == "gcloud":
