@@ -23,7 +23,7 @@ from auditor.model.facts.actions import Disclosure
 from auditor.model.place import At
 from auditor.readers.shell import powershell
 from auditor.readers.shell.state import State
-from auditor.readers.text.references import is_reference, mask_references
+from auditor.readers.text.references import is_reference, mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 from auditor.readers.text.word_lists import WordLists
@@ -367,10 +367,14 @@ def _shorten(command: str, secret: str, exposure: str) -> str:
     """Return a command for a message. Of a long one, the beginning and the argument with the secret remain."""
     if len(command) <= MAX_COMMAND:
         return command
-    words = re.findall(r"(?:\$\{\{[^{}]*\}\}|\S)+", command[:MAX_WORD])
+    words = split_words(command[:MAX_WORD])
     indexes = [index for index, word in enumerate(words) if secret in word] or [0]
     indexes = [index for index in indexes if f"{secret}_" not in words[index]] or indexes  # `KEY`, not `KEY_ID`
     index = next((index for index in indexes if ("://" in words[index]) == (exposure == "url")), indexes[0])
+    if len(words[index]) > MAX_COMMAND:  # of a list `A=1,B=2`, only the item with the secret remains
+        items = _NEXT_ASSIGNMENT.split(words[index])
+        found = next((number for number, item in enumerate(items) if secret in item), 0)
+        words[index] = ("...," if found else "") + items[found] + (",..." if items[found + 1 :] else "")
     kept = sorted({0, 1, 2, index - 1, index} & set(range(len(words))))
     parts = [words[number] if number + 1 in {*kept, len(words)} else f"{words[number]} ..." for number in kept]
     return " ".join(parts)[: 2 * MAX_COMMAND]

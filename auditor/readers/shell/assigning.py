@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from auditor.readers.shell.constants import UNKNOWN
+from auditor.readers.shell.constants import REPLACED, UNKNOWN, single
 from auditor.readers.shell.expand import remove_start
 from auditor.readers.shell.state import Context, Options, State
 from auditor.readers.text.regex import compile_lazily
@@ -17,6 +17,12 @@ _NAMED = compile_lazily(r"(?<![A-Za-z0-9_$-])([A-Za-z_][A-Za-z0-9_]*)=")
 
 def assign(name: str, values: tuple[str, ...], certain: Options, context: Context, state: State) -> None:
     """Evaluate `NAME=VALUE`. `values`: the texts of the value; `certain`: all values that it can have."""
+    if context.conditional and name not in state.variables:
+        state.note_variable(name)
+        if name in state.constants.environment and single(state.constants.environment[name]) is None:
+            state.inherited.add(name)
+    if name in state.inherited:
+        state.certain[REPLACED + name] = ("",)
     state.set(name, values, maybe=context.conditional)
     state.certain[name] = certain
     state.assigned_values += values

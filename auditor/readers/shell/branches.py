@@ -50,8 +50,19 @@ class Fork(Struct):
             state.certain = constants.merge(self._ends)
             if had_count and constants.count_arguments(state) is None:
                 clear_arguments(state)
+            _keep_inherited(state)
         if len(self._arms) > 1 and not all(arm.occurs for arm in self._arms):
             state.choices.append(Choice(self.at, self._arms))
+
+
+def _keep_inherited(state: State) -> None:
+    """Add the value from the pipeline to the variables that only some branches have replaced."""
+    for name in sorted(state.inherited):
+        if constants.ANY in state.certain.get(constants.REPLACED + name, ()):
+            del state.certain[constants.REPLACED + name]
+            options = state.certain.get(name, constants.UNKNOWN)
+            state.set(name, (f"${{{name}}}",), maybe=True)
+            state.certain[name] = options
 
 
 @contextmanager

@@ -23,6 +23,8 @@ UNSET = "\ue006"
 """The value of a line `NAME=VALUE` that the script does not print."""
 PRINTED = "="
 """In `State.certain`, the beginning of the keys for the lines `NAME=VALUE` that the script prints."""
+REPLACED = "<"
+"""In `State.certain`, the beginning of the keys for the variables in `State.inherited` that a branch has replaced."""
 _EXPRESSION = compile_lazily(r"(\$\{\{.*?\}\})")
 _MARKS = compile_lazily(f"[{ANY}{OPEN}]")
 

@@ -313,6 +313,8 @@ class State(Struct):
     """Texts that were inserted into the current script, and that can be different when it runs."""
     exported: set[str] = set()
     """The variables that other shells receive."""
+    inherited: set[str] = set()
+    """The variables without a text, such as secrets, that the pipeline sets and that a branch replaces."""
     local_variables: list[Saved] = []
     """For each running function: the variables that `local` hides."""
     left: list[tuple[str, dict[str, Options]]] = []
