@@ -26,6 +26,7 @@ _RUN_VALUES = ("event_name", "ref", "ref_name", "ref_type", "head_ref", "base_re
 _HIDDEN = compile_lazily(r"(?i)\b(?:vars|secrets|steps|needs|jobs|env|matrix)\b")
 VARIABLE = compile_lazily(r"\$\{\{ *env\.(\w+) *\}\}")
 _RUN_VARIABLES = {f"GITHUB_{key.upper()}": f"${{{{ github.{key} }}}}" for key in _RUN_VALUES}
+_RUN_VARIABLES |= {"CI": "true", "GITHUB_ACTIONS": "true"}
 _SHORT_REFS = dict.fromkeys(
     ("${GITHUB_REF}", "${GITHUB_REF_NAME}", "${{ github.ref }}", "${{ github.ref_name }}"), "GITHUB_REF_NAME"
 )
@@ -70,7 +71,7 @@ class CertainValues(Struct):
             elif constants.single(options) is None:
                 guesses.add(filled)
         return Constants(
-            _RunVariables(lookup),
+            _RunVariables(lookup, is_ci_replaced="CI" in self.written or any("CI" in layer for layer in lookup.env)),
             environment,
             expressions,
             frozenset(guesses),
@@ -93,10 +94,12 @@ class CertainValues(Struct):
 class _RunVariables(Mapping[str, Options]):
     """The variables that describe a run. They are looked up when a script reads them."""
 
-    def __init__(self, lookup: Lookup) -> None:
-        self._lookup = lookup
+    def __init__(self, lookup: Lookup, *, is_ci_replaced: bool) -> None:
+        self._lookup, self._is_ci_replaced = lookup, is_ci_replaced
 
     def __getitem__(self, name: str) -> Options:
+        if name == "CI" and self._is_ci_replaced:
+            return UNKNOWN
         return _list_options(Text(_RUN_VARIABLES[name], self._lookup.node.job.at), self._lookup)
 
     def __contains__(self, name: object) -> bool:
@@ -142,7 +145,14 @@ def _list_options(text: Text, lookup: Lookup) -> Options:
     texts = [to_text(option) for option in lookup.value_of(text).options]
     is_partial = any(isinstance(value, Prefix) for value in texts)
     mark = ANY if is_partial and _HIDDEN.search(lookup.fill(text.text)) else OPEN
-    return constants.unite(value.text + mark if isinstance(value, Prefix) else value for value in texts)
+    return constants.unite(_mark_rest(value, mark) if isinstance(value, Prefix) else value for value in texts)
+
+
+def _mark_rest(value: Prefix, mark: str) -> str:
+    """Return a text with a mark for its unknown end, without the texts that the runs of this variant cannot have."""
+    return constants.exclude(
+        value.text + mark, (text for test, text, holds in value.tests if test == "==" and not holds)
+    )
 
 
 def _reads_results(lookup: Lookup) -> bool:

@@ -229,7 +229,7 @@ def _compare(
         patterns = constants.unite(start + part for start in patterns for part in parts)
     values = constants.evaluate_word(left, state)
     if not all(piece.quoted for piece in left.pieces):  # `[` receives the value without surrounding spaces
-        values = constants.unite((*values, *map(str.strip, values)))
+        values = constants.unite((*values, *(value.strip() for value in values if value.strip() != str(value))))
     results = [(test(value, pattern), ANY in value + pattern) for value in values for pattern in patterns]
     possible = _collect(result for result, _ in results)
     occurring = _collect(result for result, is_hidden in results if result is not None or not is_hidden)
@@ -258,6 +258,8 @@ def _match(value: str, pattern: str) -> bool | None:
         return None
     if is_known(value):
         return fnmatchcase(value, pattern)
+    if pattern.lower() in constants.list_excluded(value) and not set(pattern) & set("*?["):
+        return False
     if not set(pattern) & set("?[") and fnmatchcase(value, pattern):
         return True
     start, *_, end = known_parts(value)

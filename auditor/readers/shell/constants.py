@@ -29,6 +29,33 @@ _EXPRESSION = compile_lazily(r"(\$\{\{.*?\}\})")
 _MARKS = compile_lazily(f"[{ANY}{OPEN}]")
 
 
+class Excluding(str):
+    """A value with an unknown part that differs from certain texts. `others`: these texts in lowercase."""
+
+    __slots__ = ("others",)
+    others: frozenset[str]
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Excluding) and str.__eq__(self, other) and self.others == other.others
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    __hash__ = str.__hash__
+
+
+def exclude(value: str, others: Iterable[str]) -> str:
+    """Return a value that differs from other texts, which are in lowercase."""
+    marked = Excluding(value)
+    marked.others = frozenset(others)
+    return marked if marked.others else value
+
+
+def list_excluded(value: str) -> frozenset[str]:
+    """Return the texts from which a value differs, in lowercase."""
+    return value.others if isinstance(value, Excluding) else frozenset()
+
+
 def is_known(value: str) -> bool:
     """Return whether a value has no unknown part."""
     return ANY not in value and OPEN not in value
@@ -144,7 +171,8 @@ def _apply(operator: str, value: str, argument: Options) -> Options:
     if operator in {"#", "##", "%", "%%"} and is_known(value):
         return (trim(value, operator, pattern),)
     if operator in {"#", "##", "/"} and value.startswith(pattern) and not set(pattern) & set("*?["):
-        return (value.removeprefix(pattern),) if operator != "/" or "/" not in pattern else UNKNOWN
+        others = (other[len(pattern) :] for other in list_excluded(value) if other.startswith(pattern.lower()))
+        return (exclude(value.removeprefix(pattern), others),) if operator != "/" or "/" not in pattern else UNKNOWN
     return (ANY if ANY in value or is_known(value) else OPEN,)
 
 

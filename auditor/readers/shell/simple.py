@@ -82,7 +82,9 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     at, stdin = state.locate(call.line), call.stdin
     _record_started_program(words, stdin, at, state)
     call = replace(call, has_environment=False) if words[:1] == ["sudo"] and "-E" not in words[:4] else call
-    words, prefix = unwrap(words, dict(call.prefix))
+    written, (words, prefix) = words, unwrap(words, dict(call.prefix))
+    if len(words) < len(written) and words and (words[0] in SHELLS or "/" in words[0]):
+        prefix = _list_removed_variables(written[: -len(words)], call, state) | prefix
     if words and words[0] in state.aliases:
         words, prefix = unwrap([*state.aliases[words[0]].split(), *words[1:]], prefix)
     if not words:
@@ -109,6 +111,8 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     elif name in {"unset", "read", "mapfile", "readarray"}:
         for variable in words[1:]:
             state.unset(variable)
+            if variable in state.constants.variables:  # it no longer describes the run
+                state.set(variable, (f"${{{variable}}}",), maybe=False)
     elif name in {"exit", "return"}:
         _record_exit(words, context, state)
     elif name == "shift":
@@ -143,6 +147,13 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     else:
         return _record_command(words, call, at, context, state)
     return ""
+
+
+def _list_removed_variables(wrapper: list[str], call: Invocation, state: State) -> dict[str, str]:
+    """Return the variables of the CI product that `sudo` or `env` can remove, each as a reference."""
+    removes = not call.has_environment or ("env" in wrapper and any(word.startswith("-") for word in wrapper))
+    names = ("CI", "GITHUB_ACTIONS") if removes else ()
+    return {name: f"${{{name}}}" for name in names if name in state.constants.variables}
 
 
 def _run_launched(words: list[str], launched: list[str], call: Invocation, context: Context, state: State) -> str:
