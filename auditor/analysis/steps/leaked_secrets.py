@@ -102,6 +102,9 @@ _CUTS_TEXT = compile_lazily(r"\| (?:awk|cut|sed) ")
 _SSH_CLIENTS = frozenset({"rsync", "scp", "sftp", "ssh"})
 _DESTINATION = compile_lazily(r"[^\s:=@]+@[^\s=]+")
 _CONNECTION = compile_lazily(r"\w*UR[IL]")
+_SERVICE_URL = compile_lazily(r"(?!.*(?:BROKER|PG|PROXY|SMTP))(\w+_)UR[IL]")
+"""The URLs of the excluded services usually contain the password too."""
+_PASSWORDS = frozenset({"API_KEY", "API_TOKEN", "KEY", "PASS", "PASSWORD", "PSK", "PWD", "SECRET", "TOKEN"})
 _NAMES_KEY = compile_lazily(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$")
 """Secrets that only say where a key is."""
 _STAGE_SUFFIX = compile_lazily(
@@ -219,10 +222,22 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
         before = words[max(index - 4, 0) : index]
         if is_for_browser(word, secret) or _is_address(secret, words, index, context):
             continue
+        if _has_separate_login(secret, words, context):
+            continue
         if words[0] in _PATH_PROGRAMS and may_be_identifier(secret):
             continue
         if not (may_be_identifier(secret) and is_only_identifier([*before, *_mark(word, secret, context).split()])):
             record_disclosure(secret, exposure_type(word, words, index, secret), " ".join(words), at, context)
+
+
+def _has_separate_login(secret: str, words: list[str], context: JobContext) -> bool:
+    """Return whether a secret is the URL of a service whose user and password the same command receives separately."""
+    service = _SERVICE_URL.fullmatch(secret)
+    if service is None or _KEY.search(secret):
+        return False
+    names = context.secrets_in(" ".join(word for word in words if service[1] in word)[:MAX_WORD])
+    endings = {name.removeprefix(service[1]) for name in names if name.startswith(service[1]) and name != secret}
+    return not endings.isdisjoint({"LOGIN", "USER", "USERNAME"}) and not endings.isdisjoint(_PASSWORDS)
 
 
 def _is_address(secret: str, words: list[str], index: int, context: JobContext) -> bool:
