@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 from itertools import groupby
 from typing import Literal
 
@@ -36,6 +37,7 @@ from auditor.collectors.github_actions.step_credentials import Reach, Received, 
 from auditor.model.facts.actions import Credential, Touch
 from auditor.model.facts.federation import CloudLogin
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 Authentication = Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"]
 
@@ -58,6 +60,10 @@ _VALUE = r"""[= ]+["']?(\$\{\{[^}]*|\$\{?\w+)"""
 _DETACHED = compile_lazily(r"\s*(?:sudo )?(?:docker|podman) run\b[^;|&]*\s(?:-d|--detach)\s")
 _TOKEN_OPTION = compile_lazily(rf" --(?:(?:access|api|auth|deploy|deployment|kube)-)?token{_VALUE}")
 _PASSWORD_OPTION = compile_lazily(rf" (?:-p|--password|--api-key){_VALUE}")
+_DEPLOYED_VALUE = compile_lazily(
+    r"\s--(?:set(?:-json|-literal|-string)?|from-literal|docker-password)[= ]+(?:\$\{\{[^{}]*\}\}|[^\s;|&])+"
+)
+_REFERENCED = compile_lazily(r"(?:\$\{?|\b(?:env|secrets)\.)(\w+)")
 _SSH_PASSWORD = compile_lazily(rf"sshpass -p{_VALUE}")
 _CLUSTER_KEY = compile_lazily(
     r"(?i)(?:KUBE|K8S|OPENSHIFT|RANCHER|^CLUSTER)[\w-]{0,40}(?:CONFIG(?!_?MAP)|(?<!MAP_)DATA|TOKEN)"
@@ -257,6 +263,20 @@ def _is_for_container(secret: Received, touch: Touch) -> bool:
     return bool(lines) and all(_DETACHED.match(line) and re.search(passed, line) for line in lines)
 
 
+def _is_deployed_value(secret: Received, touch: Touch) -> bool:
+    """Return whether a step only passes a secret to the application, as a value of a chart or a Kubernetes Secret."""
+    if touch.unread or touch.tool not in {"helm", "kubectl"} or secret.origin != "step":
+        return False
+    return not _list_deployed_values(secret.usage).isdisjoint((secret.name, secret.variable))
+
+
+@partial(cache_short_texts, entries=64, length=20_000)
+def _list_deployed_values(usage: str) -> frozenset[str]:
+    """Return the secrets and variables that the lines of a script use only in options such as `--set`."""
+    values, rest = " ".join(_DEPLOYED_VALUE.findall(usage)), _DEPLOYED_VALUE.sub(" ", usage)
+    return frozenset(_REFERENCED.findall(values)).difference(_REFERENCED.findall(rest))
+
+
 def _is_at_other_cloud(login: Login, platform: str) -> bool:
     return login.platform != platform and {login.platform, platform} <= _LARGE_CLOUDS
 
@@ -408,7 +428,8 @@ def _guess_keys(secrets: list[Received], touch: Touch, reach: Reach, runner: Run
         rating = len(ratings) - ratings.index(True) if any(ratings) else 0
         return rating and 2 * rating - names_other_environment(secret.name)
 
-    rated = [(rate(secret), secret) for secret in secrets if not _is_for_container(secret, touch)]
+    possible = (item for item in secrets if not (_is_for_container(item, touch) or _is_deployed_value(item, touch)))
+    rated = [(rate(secret), secret) for secret in possible]
     best = max((rating for rating, _ in rated), default=0)
     return [_as_key(secret, platform) for rating, secret in rated if best and rating == best]
 
