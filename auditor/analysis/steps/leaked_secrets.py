@@ -389,7 +389,7 @@ def _shorten(command: str, secret: str, exposure: str) -> str:
     if len(words[index]) > MAX_COMMAND:  # of a list `A=1,B=2`, only the item with the secret remains
         items = _NEXT_ASSIGNMENT.split(words[index])
         found = next((number for number, item in enumerate(items) if secret in item), 0)
-        words[index] = ("...," if found else "") + items[found] + (",..." if items[found + 1 :] else "")
+        words[index] = ("...," if found else "") + items[found]
     kept = sorted({0, 1, 2, index - 1, index} & set(range(len(words))))
     parts = [words[number] if number + 1 in {*kept, len(words)} else f"{words[number]} ..." for number in kept]
     return " ".join(parts)[: 2 * MAX_COMMAND]

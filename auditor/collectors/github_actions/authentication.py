@@ -64,6 +64,7 @@ _DEPLOYED_VALUE = compile_lazily(
     r"\s--(?:set(?:-json|-literal|-string)?|from-literal|docker-password)[= ]+(?:\$\{\{[^{}]*\}\}|[^\s;|&])+"
 )
 _REFERENCED = compile_lazily(r"(?:\$\{?|\b(?:env|secrets)\.)(\w+)")
+_HELM_TOKEN = compile_lazily(rf" --kube-token{_VALUE}")
 _SSH_PASSWORD = compile_lazily(rf"sshpass -p{_VALUE}")
 _CLUSTER_KEY = compile_lazily(
     r"(?i)(?:KUBE|K8S|OPENSHIFT|RANCHER|^CLUSTER)[\w-]{0,40}(?:CONFIG(?!_?MAP)|(?<!MAP_)DATA|TOKEN)"
@@ -390,6 +391,10 @@ def _is_read_by(secret: Received, touch: Touch, platform: str) -> bool:
         return False
     if read := secret_names.platform_of_variable(secret.variable):
         return touch.verb != "migrate" and (platform in {"", read} or (platform == "kubernetes" and read in _CLOUDS))
+    if _is_deployed_value(secret, touch):
+        return False
+    if touch.tool == "helm" and _is_among(secret, _HELM_TOKEN.findall(secret.usage)):
+        return True
     stored = secret_names.platform_of_login(secret.usage)
     if (
         stored == "kubernetes"

@@ -109,10 +109,7 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     elif name == "printf" and words[1:2] == ["-v"]:
         state.set("".join(words[2:3]), (find_output(["printf", *words[3:]], stdin, state),), maybe=context.conditional)
     elif name in {"unset", "read", "mapfile", "readarray"}:
-        for variable in words[1:]:
-            state.unset(variable)
-            if variable in state.constants.variables:  # it no longer describes the run
-                state.set(variable, (f"${{{variable}}}",), maybe=False)
+        _unset_variables(words[1:], state)
     elif name in {"exit", "return"}:
         _record_exit(words, context, state)
     elif name == "shift":
@@ -147,6 +144,14 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     else:
         return _record_command(words, call, at, context, state)
     return ""
+
+
+def _unset_variables(names: list[str], state: State) -> None:
+    """Forget the values of variables, also of those that the CI product sets."""
+    for name in names:
+        state.unset(name)
+        if name in state.constants.variables:
+            state.set(name, (f"${{{name}}}",), maybe=False)
 
 
 def _list_removed_variables(wrapper: list[str], call: Invocation, state: State) -> dict[str, str]:
