@@ -16,7 +16,12 @@ _IMAGE_OPTION = compile_lazily(r"--(?:(?:container|docker)[-_])?image(?:[-_](?:r
 _TAG_FIELD = compile_lazily(r'(?i)\b(\w{0,60}tag)(?:=|" ?: ?")(\$[^"&]{1,200})')
 _FLAGS = frozenset({"--detach", "--force", "--rm", "--wait", "--yes"})
 """Options without a value, which an image can follow."""
-_REF_NAMES = ("${{ github.ref_name }}", "${GITHUB_REF_NAME}", "${{ github.event.release.tag_name }}")
+_REF_NAMES = (
+    "${{ github.ref_name }}",
+    "${GITHUB_REF_NAME}",
+    "${GITHUB_REF_NAME#v}",
+    "${{ github.event.release.tag_name }}",
+)
 _DIGEST = compile_lazily(r"(?i)digest|sha256|@")
 
 
