@@ -391,6 +391,7 @@ def _shorten(command: str, secret: str, exposure: str) -> str:
         found = next((number for number, item in enumerate(items) if secret in item), 0)
         words[index] = ("...," if found else "") + items[found]
     kept = sorted({0, 1, 2, index - 1, index} & set(range(len(words))))
+    kept = [number for number in kept if number in {0, index} or len(words[number]) <= MAX_COMMAND // 2]
     parts = [words[number] if number + 1 in {*kept, len(words)} else f"{words[number]} ..." for number in kept]
     return " ".join(parts)[: 2 * MAX_COMMAND]
 
