@@ -82,7 +82,8 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     at, stdin = state.locate(call.line), call.stdin
     _record_started_program(words, stdin, at, state)
     call = replace(call, has_environment=False) if words[:1] == ["sudo"] and "-E" not in words[:4] else call
-    words, prefix = unwrap(words, dict(call.prefix))
+    written, (words, prefix) = words, unwrap(words, dict(call.prefix))
+    prefix = _list_removed_variables(written, words, call, state) | prefix
     if words and words[0] in state.aliases:
         words, prefix = unwrap([*state.aliases[words[0]].split(), *words[1:]], prefix)
     if not words:
@@ -107,8 +108,7 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     elif name == "printf" and words[1:2] == ["-v"]:
         state.set("".join(words[2:3]), (find_output(["printf", *words[3:]], stdin, state),), maybe=context.conditional)
     elif name in {"unset", "read", "mapfile", "readarray"}:
-        for variable in words[1:]:
-            state.unset(variable)
+        _unset_variables(words[1:], state)
     elif name in {"exit", "return"}:
         _record_exit(words, context, state)
     elif name == "shift":
@@ -143,6 +143,25 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     else:
         return _record_command(words, call, at, context, state)
     return ""
+
+
+def _unset_variables(names: list[str], state: State) -> None:
+    """Forget the values of variables, also of those that the CI product sets."""
+    for name in names:
+        state.unset(name)
+        if name in state.constants.variables:
+            state.set(name, (f"${{{name}}}",), maybe=False)
+
+
+def _list_removed_variables(written: list[str], words: list[str], call: Invocation, state: State) -> dict[str, str]:
+    """Return the variables of the CI product that `sudo` or `env` can remove, each as a reference. `words`: the
+    command in `written` that they start."""
+    if len(words) == len(written) or not words or not (words[0] in SHELLS or "/" in words[0]):
+        return {}
+    wrapper = written[: -len(words)]
+    removes = not call.has_environment or ("env" in wrapper and any(word.startswith("-") for word in wrapper))
+    names = ("CI", "GITHUB_ACTIONS") if removes else ()
+    return {name: f"${{{name}}}" for name in names if name in state.constants.variables}
 
 
 def _run_launched(words: list[str], launched: list[str], call: Invocation, context: Context, state: State) -> str:

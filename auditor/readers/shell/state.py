@@ -219,7 +219,7 @@ class Constants(Struct, frozen=True):
     event_variable: str = ""
     """The variable with the name of the event."""
     short_refs: Mapping[str, str] = {}
-    """Reference to the Git ref of the run -> reference to its name without `refs/heads/` or `refs/tags/`."""
+    """Reference to the Git ref of the run or to its name -> the variable with the name, without `refs/tags/`."""
 
 
 class Arm(Struct):
@@ -313,6 +313,8 @@ class State(Struct):
     """Texts that were inserted into the current script, and that can be different when it runs."""
     exported: set[str] = set()
     """The variables that other shells receive."""
+    inherited: set[str] = set()
+    """The variables without a text, such as secrets, that the pipeline sets and that a branch replaces."""
     local_variables: list[Saved] = []
     """For each running function: the variables that `local` hides."""
     left: list[tuple[str, dict[str, Options]]] = []
