@@ -85,3 +85,21 @@ def test_a_makefile_that_is_too_complex_stays_unknown(text):
     start = time.process_time()
     assert describe(evaluate("make go", {"Makefile": f"{text}go:\n\tship $(A)\n"})) == ["make go"]
     assert time.process_time() - start < 10
+
+
+def test_a_byte_order_mark_is_ignored():
+    assert describe(evaluate("make go", {"Makefile": "\ufeffgo:\r\n\tship a\r\n"})) == ["ship a"]
+
+
+def test_a_line_of_one_megabyte_stays_unknown():
+    assert describe(evaluate("make go", {"Makefile": "a" + ":" * 10**6 + "\ngo:\n\tship a\n"})) == ["make go"]
+
+
+def test_a_quoted_command_with_quotes_starts_no_other_program():
+    text = "V = $(shell list -f '{{if .A}}a{{end}}')\ngo:\n\tv='$(V)'; ship a\n"
+    assert describe(evaluate("make go", {"Makefile": text})) == ["ship a"]
+
+
+def test_a_target_that_calls_itself_with_other_arguments_ends_early():
+    text = "go:\n" + "".join(f"\t$(MAKE) go A=$(A){n}\n" for n in range(12))
+    assert 0 < len(evaluate("make go", {"Makefile": text})) < 1200

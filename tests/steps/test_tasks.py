@@ -260,3 +260,39 @@ def test_settings_of_turborepo_with_comments_and_trailing_commas(actions):
 
 def test_invalid_settings_of_turborepo_are_reported(actions):
     assert "`turbo.json` is not a valid" in actions("turbo run go", TURBO | {"turbo.json": "{"}).unreadable_reason
+
+
+@pytest.mark.parametrize("command", ["make", "just", "task"])
+def test_a_default_task_that_was_not_read_is_unknown(actions, command):
+    assert [effect.command for effect in actions(command, {}).unknown_effects] == [command]
+
+
+@pytest.mark.parametrize(
+    ("command", "hook", "expected"),
+    [
+        ("npm publish --access public", "prepublishOnly", [True]),
+        ("pnpm publish", "prepack", [True]),
+        ("npm publish", "postpublish", [False]),
+        ("npm publish --ignore-scripts", "prepublishOnly", []),
+        ("npm publish shop.tgz", "prepublishOnly", []),
+    ],
+)
+def test_the_hooks_of_npm_publish_are_followed(actions, command, hook, expected):
+    found = actions(command, {"package.json": package(**{hook: "jest"})})
+    assert [check.blocks for check in found.checks if check.of == "tests"] == expected
+    assert len(found.uploads) == 1
+
+
+@pytest.mark.parametrize(
+    ("text", "blocks"),
+    [
+        ("ifdef A\nF = -v\nendif\ngo:\n\tpytest $(F)\n", True),
+        ("ifdef A\nF = --collect-only\nendif\ngo:\n\tpytest $(F)\n", False),
+        ("ifdef A\nF = echo\nendif\ngo:\n\t$(F) pytest\n", False),
+        ("ifdef A\nF = -v\nendif\ngo:\n\t-pytest $(F)\n", False),
+        ("go:\nifdef A\n\tpytest -v\nelse\n\tpytest\nendif\n", True),
+        ("go:\nifdef A\n\tpytest -v\nendif\n", False),
+    ],
+)
+def test_check_in_every_branch_of_a_makefile_always_runs(actions, text, blocks):
+    assert any(check.blocks for check in actions("make go", {"Makefile": text}).checks) == blocks

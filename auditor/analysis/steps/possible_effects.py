@@ -85,9 +85,17 @@ def mark_certain_checks(alternatives: Sequence[Sequence[Sequence[Command]]], act
         found = [{index for command in arm for index in by_place.get(command.at, ())} for arm in arms]
         indexes = set[int]().union(*found)
         kinds = [{checks[index].of for index in arm} for arm in found]
-        for index in indexes if len(indexes) == sum(map(len, found)) else ():  # branches can share a line
+        is_separate = len(indexes) == sum(map(len, found))  # branches can share a line
+        for index in indexes if is_separate or _are_variants(arms, [checks[each].of for each in indexes]) else ():
             if all(checks[index].of in each for each in kinds):
                 checks[index] = replace(checks[index], blocks=True, why="")
+
+
+def _are_variants(arms: Sequence[Sequence[Command]], kinds: Sequence[str]) -> bool:
+    """Return whether each branch runs one program from the same line, with the same checks. `kinds`: of all checks."""
+    programs = {(command.at, command.name) for arm in arms for command in arm}
+    is_same = len(programs) == 1 and all(len(arm) == 1 for arm in arms)
+    return is_same and all(kinds.count(kind) == len(arms) for kind in kinds)
 
 
 def _mark_touches(choice: Choice, added: Added, context: JobContext) -> None:

@@ -40,6 +40,14 @@ def runs_unread_code(state: State) -> bool:
     return bool(state.unread) or any(_is_unread(each) for each in state.commands if not each.is_expanded)
 
 
+def may_set_variables(step: Step, uses: str) -> bool:
+    """Return whether an action can set any variable, because it is unknown, loads settings or runs given code."""
+    name = uses.partition("@")[0].lower()
+    return (
+        not is_known_action(name) or bool(_EXPORTING_ACTION.search(name)) or any(map(_CODE_INPUT.search, step.inputs))
+    )
+
+
 def _is_unread(command: Command) -> bool:
     is_tool = (command.name in HARMLESS or command.name in TOOLS) and "/" not in command.words[0]
     return not is_tool or _STARTS_CODE.match(f"{command.name} {''.join(command.words[1:2])}") is not None
@@ -73,9 +81,8 @@ class WrittenVariables(Struct):
             self.options[name] = (ANY,) if is_undecided else tuple(dict.fromkeys(merged))
 
     def record_action(self, step: Step, uses: str) -> None:
-        """Note an action whose steps are not read. It can set any variable if it loads settings or runs given code."""
-        name = uses.partition("@")[0].lower()
-        if not is_known_action(name) or _EXPORTING_ACTION.search(name) or any(map(_CODE_INPUT.search, step.inputs)):
+        """Note an action whose steps are not read."""
+        if may_set_variables(step, uses):
             self.forget()
 
     def record_skipped(self, script: str) -> None:

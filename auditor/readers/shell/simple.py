@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from auditor.model.place import At
 from auditor.readers.shell import branches, constants, own_folder
 from auditor.readers.shell.assigning import ASSIGN, declare, read_file, set_from_text
+from auditor.readers.shell.environment import Environment
 from auditor.readers.shell.expand import certain_values, has_certain_count, remove_start
 from auditor.readers.shell.outcome import (
     TESTS,
@@ -59,6 +60,8 @@ WRAPPERS: dict[str, frozenset[str]] = {
     ),
 }
 PRINTED_LINE = compile_lazily(r"([A-Za-z_][\w-]*)=")
+_MAX_COMMANDS_FOR_INNER_RUNNER = 1000
+"""After this number of commands, a runner that another one starts is unknown. This ends tasks that call themselves."""
 _SHELL_WRAPPERS = frozenset({"command", "exec", "builtin", "time"})
 _XARGS = frozenset({"-n", "-I", "-P", "-L", "-d", "-a", "-E", "-s", "--max-args", "--replace", "--max-procs"})
 _ONE_WORD_FIRST = frozenset({"timeout", "flock"})
@@ -165,6 +168,8 @@ def _note_changes(name: str, words: list[str], state: State) -> None:
     elif name == "getopts" or (name == "shopt" and "nocasematch" in words):
         branches.forget_variables(state, {*words, "OPTARG", "OPTIND"}.__contains__)
         state.guesses |= {""} if name == "shopt" else set()
+    elif name in {"read", "unset"} or (name in DECLARING and any("$" in word.partition("=")[0] for word in words)):
+        state.has_unknown_variables = True
     elif name in {"((", "let"}:
         branches.forget_numbers(state)
     elif name == "echo" and len(words) == 2 and (line := PRINTED_LINE.match(words[1])) is not None:
@@ -178,13 +183,13 @@ def _find_tasks(name: str, words: list[str], call: Invocation, state: State) -> 
         return None
     if state.level >= MAX_LEVEL - 2 or _describe_call(words, state) in state.in_files:
         return None
-
-    def find_variable(variable: str) -> tuple[str, ...] | None:
-        state.note_variable(variable)
-        return (call.prefix[variable],) if variable in call.prefix else state.variables.get(variable)
-
+    if state.shell is not None and len(state.commands) > _MAX_COMMANDS_FOR_INNER_RUNNER:
+        return None
+    environment = Environment(state, call.prefix)
     read_file = state.find_script if RUNNERS[name] == "makefile" else state.repository.read_file
-    return read_tasks(Call(name, words[1:], state.folder, find_variable, state.repository, read_file))
+    return read_tasks(
+        Call(name, words[1:], state.folder, environment.find, state.repository, read_file, environment.is_unset)
+    )
 
 
 def _describe_call(words: list[str], state: State) -> str:
@@ -204,7 +209,9 @@ def _run_tasks(tasks: list[Task], words: list[str], call: Invocation, context: C
     printed = _record_command(words, call, state.locate(call.line), context, state)
     runner, first, outer = state.commands[-1], len(state.commands), (state.shell, state.folder)
     state.in_files.append(_describe_call(words, state))
+    had_unknown_variables = state.has_unknown_variables
     for task in tasks:
+        state.has_unknown_variables = had_unknown_variables or not task.has_all_variables
         state.shell, state.folder = TaskShell(task.folder), task.folder
         inner = context.ignore_failures("the task ignores its failure") if task.ignores_failure else context
         inner = inner.as_conditional() if task.is_optional else inner
@@ -218,6 +225,7 @@ def _run_tasks(tasks: list[Task], words: list[str], call: Invocation, context: C
                 state.add_unread(message, task.script.locate(error.line), clip(" ".join(words)), is_hidden=False)
     state.in_files.pop()
     state.shell, state.folder = outer
+    state.has_unknown_variables = had_unknown_variables
     runner.is_expanded, runner.started_count = True, len(state.commands) - first
     return printed
 

@@ -220,6 +220,10 @@ class Constants(Struct, frozen=True):
     """The variable with the name of the event."""
     short_refs: Mapping[str, str] = {}
     """Reference to the Git ref of the run -> reference to its name without `refs/heads/` or `refs/tags/`."""
+    defaults: Mapping[str, str] = {}
+    """The variables that have the same value in all jobs, such as `CI`."""
+    is_complete: bool = False
+    """Whether `environment` has all variables except those of a standard machine and of well-known actions."""
 
 
 class Arm(Struct):
@@ -256,6 +260,8 @@ class State(Struct):
     """Receives the name of each variable that the script reads."""
     has_left_folder: bool = False
     """Whether `cd` has changed to a folder that is not followed."""
+    has_unknown_variables: bool = False
+    """Whether a command can have changed variables in a way that `variables` does not show."""
     shell: TaskShell | None = None
     folder: str = ""
     """The current folder, relative to the repository. Empty for the repository itself."""

@@ -350,7 +350,8 @@ def _run_other_program(command: Command, context: JobContext) -> None:
         if not {"true", "false"}.issuperset(certain_values(command.words[0])):  # such as `${{ a == b }} && COMMAND`
             context.add_unknown_effect(f"the command `{text}` is a variable", command.at, text, "hidden")
     elif name in _INTERPRETERS and name not in {"npm", "yarn", "pnpm"}:
-        if len(command.words) > 1 and command.words[-1] != "--version" and command.words[1:] not in (["-V"], ["-v"]):
+        has_work = len(command.words) > 1 or name in {"just", "make", "task"}  # they have a default task
+        if has_work and command.words[-1] != "--version" and command.words[1:] not in (["-V"], ["-v"]):
             context.add_unknown_command(text, command.at)
             smoke_tests.record_unread_test(command, context)
     elif name not in HARMLESS or (name in _PACKAGE_MANAGERS and command.words[2:]) or checks.runs_own_program(command):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Callable
 
 MAX_WORDS = 500
@@ -36,6 +37,7 @@ def _make_absolute(text: str) -> str:
 
 FUNCTIONS: dict[str, tuple[int, Callable[..., str]]] = {
     "abspath": (1, _make_absolute),
+    "basename": (1, lambda text: " ".join(posixpath.splitext(word)[0] for word in text.split())),
     "dir": (1, lambda text: " ".join(word[: word.rfind("/") + 1] or "./" for word in text.split())),
     "filter": (2, lambda patterns, text: _filter_words(patterns, text, keep=True)),
     "filter-out": (2, lambda patterns, text: _filter_words(patterns, text, keep=False)),

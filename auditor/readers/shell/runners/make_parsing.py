@@ -8,6 +8,7 @@ from msgspec import Struct
 
 from auditor.readers.shell.runners.make_variables import (
     ASSIGNMENT,
+    TooComplexError,
     Value,
     Variables,
     find_end,
@@ -19,12 +20,14 @@ from auditor.readers.shell.state import Script
 from auditor.readers.text.regex import compile_lazily
 
 MAX_INCLUDES = 5
+MAX_LINE_LENGTH = 128 * 1024
 _LINE_WORK = 100
 _CONDITION = compile_lazily(r"(else\s+)?(ifeq|ifneq|ifdef|ifndef)\b\s*(.*)|(else|endif)")
 _DEFINE = compile_lazily(r"((?:export\s+|override\s+)?)define\s+([\w.-]{1,100})\s*(?:([:?+]{0,3})=)?")
 _DIRECTIVE = compile_lazily(r"([-s]?include|export|unexport|undefine|vpath)(?:\s+|$)(?![\s:])(.*)")
 _QUOTED = compile_lazily(r"""(["'])([^"']*)\1\s+(["'])([^"']*)\3""")
 _SPECIAL = compile_lazily(r"\\[#:]|\$[$({]|[#:;=]")
+_FILE_NAME = compile_lazily(r"[./]|^[A-Z]\w*file$|^\$(?:\{wildcard\}|\(find |\(git ls-files)")
 _SETTINGS = compile_lazily(r"(?:^|/)\.env(?!.*\.mk$)|\.env$")
 
 
@@ -35,7 +38,7 @@ class Line(Struct, frozen=True):
     file: Script
     number: int
     block: _Block | None = None
-    """The innermost condition with an unknown result around a line of a recipe."""
+    """The innermost condition with an unknown result around the line."""
     branch: int = 0
 
 
@@ -47,6 +50,15 @@ class Rule(Struct):
     recipe: list[Line] = []
     stem: str = ""
     """The text for which `%` stands in a static pattern rule."""
+    origins: dict[str, list[Line]] = {}
+    """Prerequisite -> the lines that name it."""
+
+    def is_optional(self, prerequisite: str) -> bool:
+        """Return whether a condition with an unknown result can remove a prerequisite."""
+        branches: dict[_Block | None, set[int]] = {}
+        for line in self.origins.get(prerequisite, ()):
+            branches.setdefault(line.block, set()).add(line.branch)
+        return bool(branches) and all(block and len(each) < block.count_branches() for block, each in branches.items())
 
 
 class _Block(Struct, eq=False):
@@ -54,6 +66,8 @@ class _Block(Struct, eq=False):
 
     condition: str
     results: list[bool | None]
+    is_nested: bool
+    """Whether an outer condition with an unknown result can skip all branches."""
     before: dict[str, Value] | None = None
     """The variables before the first condition with an unknown result."""
     branches: list[dict[str, Value]] = []
@@ -64,8 +78,8 @@ class _Block(Struct, eq=False):
         return self.results[-1] is False or True in self.results[:-1]
 
     def count_branches(self) -> int:
-        """Return the number of possible branches, including an `else` that is not written."""
-        return self.results[: [*self.results, True].index(True)].count(None) + 1
+        """Return the number of possible branches, including an `else` that is not written and one for outer conditions."""
+        return self.results[: [*self.results, True].index(True)].count(None) + 1 + self.is_nested
 
 
 class Makefile(Struct):
@@ -128,9 +142,13 @@ class Makefile(Struct):
             elif text and not is_skipped:
                 self._add_statement(text, Line(written, line.file, line.number))
 
+    def _add_branch(self, line: Line) -> Line:
+        """Return a line with the innermost condition whose result is unknown."""
+        block = next((each for each in reversed(self._blocks) if each.before is not None), None)
+        return line if block is None else Line(line.text, line.file, line.number, block, len(block.results))
+
     def _add_command(self, line: Line) -> None:
-        if (block := next((each for each in reversed(self._blocks) if each.before is not None), None)) is not None:
-            line = Line(line.text, line.file, line.number, block, len(block.results))
+        line = self._add_branch(line)
         for rule in self._current:
             if self._replaces_recipe:
                 rule.recipe = []
@@ -141,7 +159,7 @@ class Makefile(Struct):
         """Begin or end a branch. `keyword`: `else`, `endif` or ""."""
         variables = self.variables
         if not keyword:
-            self._blocks.append(_Block(text, []))
+            self._blocks.append(_Block(text, [], any(each.before is not None for each in self._blocks)))
         elif not self._blocks:
             return
         block = self._blocks[-1]
@@ -174,19 +192,20 @@ class Makefile(Struct):
                 self._include(path)
         elif "=" in text[position : position + 2]:  # the name of the variable contains references
             name = text[:position].rstrip("?+!")
-            self.assign(" ".join(self.variables.list_words(name)) + text[len(name) :])
+            self.variables.is_complete &= self.assign(" ".join(self.variables.list_words(name)) + text[len(name) :])
         elif position < len(text):
             self._add_rule(text[:position], text[position + 1 :], line)
         elif self.variables.list_words(text):
-            self.is_complete = False
+            self.is_complete = self.variables.is_complete = False
 
     def _include(self, path: str) -> None:
         file = self.read_file(path) if self._depth < MAX_INCLUDES else None
         if _SETTINGS.search(path):
+            self.variables.is_complete = False  # jobs often write this file
             for name, value in list_settings(file).items():
                 self.assign(f"{name} = ${value}")
         elif file is None:
-            self.is_complete = False
+            self.is_complete = self.variables.is_complete = False
         else:
             self._depth += 1
             self.add_file(path, file)
@@ -201,8 +220,8 @@ class Makefile(Struct):
             for name in names:
                 self.assignments.setdefault(name, []).append(f"{kind}{variable} {operator}= {value}")
             return
-        is_certain = all(block.before is None for block in self._blocks)
-        self._replaces_recipe, rest = is_certain and not rest.startswith(":"), rest.removeprefix(":")
+        line = self._add_branch(line)
+        self._replaces_recipe, rest = line.block is None and not rest.startswith(":"), rest.removeprefix(":")
         needs = rest[: _find(rest, ";")]
         pattern, needs = (
             (needs[:end].strip(), needs[end + 1 :]) if (end := _find(needs, ":")) < len(needs) else ("", needs)
@@ -217,7 +236,9 @@ class Makefile(Struct):
             rule = self.rules.setdefault(name, Rule(line))
             rule.stem = name.removeprefix(start).removesuffix(suffix) if pattern else rule.stem
             own = (word.replace("%", rule.stem, 1) if pattern else word for word in words)
-            rule.prerequisites += (word.replace("\\:", ":").removeprefix("./") for word in own)
+            for word in (each.replace("\\:", ":").removeprefix("./") for each in own):
+                rule.prerequisites.append(word)
+                rule.origins.setdefault(word, []).append(line)
             self._current.append(rule)
         self._current = self._current or [Rule(line)]
         if _find(rest, ";") < len(rest):
@@ -226,12 +247,14 @@ class Makefile(Struct):
 
 def is_file_name(name: str) -> bool:
     """Return whether a target looks like a file or a list of files."""
-    return "." in name or "/" in name or name.startswith(("${wildcard}", "$(find ", "$(git ls-files"))
+    return _FILE_NAME.search(name) is not None
 
 
 def _join_lines(text: str, file: Script) -> Iterator[Line]:
     parts = list[str]()
-    for number, line in enumerate([*text.replace("\r\n", "\n").split("\n"), ""]):
+    for number, line in enumerate([*text.removeprefix("\ufeff").replace("\r\n", "\n").split("\n"), ""]):
+        if len(line) > MAX_LINE_LENGTH:
+            raise TooComplexError
         parts.append(line)
         if not line.endswith("\\"):
             yield Line("\n".join(parts), file, number - len(parts) + 1)
@@ -269,8 +292,10 @@ def _evaluate_condition(kind: str, text: str, variables: Variables) -> bool | No
         sides = split_arguments(text[1:-1], 2)
     else:
         return None
+    with variables.testing():
+        pairs = variables.expand_all("\0".join(sides))
     results = set[bool | None]()
-    for pair in variables.expand_all("\0".join(sides)):
+    for pair in pairs:
         left, _, right = (side.strip() for side in variables.resolve(pair).partition("\0"))
         is_known = "$" not in left + right or {left, right} == {"${OS}", "Windows_NT"}
         results.add((left == right) == (kind in {"ifeq", "ifndef"}) if is_known else None)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from itertools import groupby
+from itertools import groupby, takewhile
 from typing import NamedTuple
 
 from auditor.model.place import At
@@ -47,15 +47,32 @@ def concatenate(scripts: Sequence[Script]) -> Script:
 
 
 def _choose(choices: list[list[RecipeCommand]]) -> list[RecipeCommand]:
-    """Return commands that run one of the choices."""
-    if len(choices) == 1 or not any(choices):
+    """Return commands that run one of the choices. Those with which all choices begin or end are certain."""
+    if len(choices) == 1:
         return choices[0]
+    start = _count_shared(choices)
+    end = _count_shared([choice[start:][::-1] for choice in choices])
+    different = [choice[start : len(choice) - end] for choice in choices]
+    return [*choices[0][:start], *_write_branches(different), *choices[0][len(choices[0]) - end :]]
+
+
+def _count_shared(choices: list[list[RecipeCommand]]) -> int:
+    """Return the number of commands with which all choices begin."""
+    variants = ({(script.text.strip(), ignores) for script, ignores in each} for each in zip(*choices, strict=False))
+    return sum(1 for _ in takewhile(lambda each: len(each) == 1, variants))
+
+
+def _write_branches(choices: list[list[RecipeCommand]]) -> list[RecipeCommand]:
+    """Return one script with a branch for each choice, [] if all are empty."""
+    if not any(choices):
+        return []
     first, parts = next(filter(None, choices))[0].script, list[Script]()
     for index, choice in enumerate(choices):
         head = "else" if index == len(choices) - 1 else f'{"elif" if index else "if"} [ "{UNKNOWN}" ]; then'
         parts.append(Script(head if choice else f"{head} :", first.locate))
-        for script, ignores_failure in choice:
-            parts.append(Script(f"( {script.text}\n) || {'true' if ignores_failure else 'exit 1'}", script.locate))
+        for number, (script, ignores_failure) in enumerate(choice, 1):
+            wrapped = Script(f"( {script.text}\n) || {'true' if ignores_failure else 'exit 1'}", script.locate)
+            parts.append(script if number == len(choice) and not ignores_failure else wrapped)
     return [RecipeCommand(concatenate([*parts, Script("fi", first.locate)]))]
 
 

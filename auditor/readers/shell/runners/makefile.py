@@ -52,20 +52,25 @@ def read_tasks(call: Call) -> list[Task] | None:
     own = replace(
         call, find_variable=lambda name: (" ".join(goals),) if name == "MAKECMDGOALS" else call.find_variable(name)
     )
+    cautious = replace(own, is_unset=lambda _: False)
+    may_set_others = "$" in "".join(goals) or "=" in "".join(call.find_variable("MAKEFLAGS") or ())
+    tasks = None
     try:
-        makefile = _read_makefile(own, folder, paths, given)
-        if makefile is None:
-            return None
-        first = [name for name in makefile.rules if name[:1] != "." and "%" not in name][:1]
-        if not goals:
-            goals = (
-                makefile.variables.list_words("$(.DEFAULT_GOAL)")
-                if ".DEFAULT_GOAL" in makefile.variables.values
-                else first
-            )
-        return _Run(makefile, folder, paths, given).list_tasks(goals)
+        for attempt in (cautious,) if may_set_others else (own, cautious):
+            if (makefile := _read_makefile(attempt, folder, paths, given)) is None:
+                return None
+            tasks = _Run(makefile, folder, paths, given).list_tasks(goals or _find_default_goal(makefile))
+            if not makefile.variables.has_error:  # an error suggests that the job has a variable that seems unset
+                break
     except TooComplexError:
         return None
+    return tasks
+
+
+def _find_default_goal(makefile: Makefile) -> list[str]:
+    if ".DEFAULT_GOAL" in makefile.variables.values:
+        return makefile.variables.list_words("$(.DEFAULT_GOAL)")
+    return [name for name in makefile.rules if name[:1] != "." and "%" not in name][:1]
 
 
 def _read_makefile(call: Call, folder: str, paths: list[str], given: Mapping[str, str]) -> Makefile | None:
@@ -77,20 +82,25 @@ def _read_makefile(call: Call, folder: str, paths: list[str], given: Mapping[str
 
     def parse(readers: Readers) -> tuple[Makefile | None, int]:
         values = {"MAKE": literal("make")} | {name: literal(text, is_fixed=True) for name, text in given.items()}
-        makefile = Makefile(
-            Variables(readers["variable"], values, MAX_PARSING_WORK), _include_from(call, folder, readers)
-        )
+        variables = Variables(readers["variable"], values, MAX_PARSING_WORK, readers["unset"])
+        makefile = Makefile(variables, _include_from(call, folder, readers))
         try:
             _parse_makefile(files, makefile)
         except TooComplexError:
             return None, 0
         return makefile, 4 * makefile.variables.work
 
-    sources: Readers = {"script": call.read_file, "file": call.repository.read_file, "variable": call.find_variable}
+    sources: Readers = {
+        "script": call.read_file,
+        "file": call.repository.read_file,
+        "variable": call.find_variable,
+        "unset": call.is_unset,
+    }
     parsed = call.repository.memo.evaluate((*files.items(), folder, *given.items()), sources, parse)
     if parsed is None:
         return None
-    variables = Variables(call.find_variable, dict(parsed.variables.values), MAX_RUN_WORK)
+    variables = Variables(call.find_variable, dict(parsed.variables.values), MAX_RUN_WORK, call.is_unset)
+    variables.is_complete, variables.has_error = parsed.variables.is_complete, parsed.variables.has_error
     return replace(
         parsed, variables=variables, read_file=_include_from(call, folder, sources), exports=dict(parsed.exports)
     )
@@ -117,18 +127,19 @@ class _Run(Struct):
     given: dict[str, str]
     """The variables of the command line."""
     _tasks: list[Task] = []
-    _started: set[str] = set()
+    _started: dict[str, bool] = {}
+    """Target -> whether it is only possible that it has run."""
     _outputs: list[str] = []
     """The values that `$(eval …)` has set from the output of a command."""
 
     def list_tasks(self, goals: Sequence[str]) -> list[Task] | None:
-        """Return the commands for these targets, None if there are none or no target is known."""
+        """Return the commands for these targets, None if they are unknown."""
         known = next(filter(None, (self._find_rule(name, is_goal=True) for name in goals)), None)
         if known is None:
             return None
         for name in goals:
             self._add_target(name, known.line, 0)
-        return self._tasks or None
+        return self._tasks if self._tasks or (known.recipe and self.makefile.is_complete) else None
 
     def _evaluate(self, code: str, origin: Line) -> None:
         """Set the variables of `$(eval …)` for all later lines. It cannot add rules."""
@@ -154,14 +165,17 @@ class _Run(Struct):
             return own or (rules.get(".DEFAULT") if has_default else None)
         stem, rule = min(found, key=lambda each: (not each[1].recipe, len(each[0])))
         needs = [each.replace("%", stem, 1) for each in rule.prerequisites] + (own.prerequisites if own else [])
-        return Rule(rule.line, needs, rule.recipe, stem)
+        origins = {key.replace("%", stem, 1): lines for key, lines in rule.origins.items()} | (
+            own.origins if own else {}
+        )
+        return Rule(rule.line, needs, rule.recipe, stem, origins)
 
-    def _add_target(self, name: str, origin: Line, depth: int) -> None:
+    def _add_target(self, name: str, origin: Line, depth: int, *, is_optional: bool = False) -> None:
         """Add the commands of a target. `origin`: the rule that needs it."""
         makefile, variables = self.makefile, self.makefile.variables
-        if name in self._started:
+        if name in self._started and (is_optional or not self._started[name]):
             return
-        self._started.add(name)
+        self._started[name] = is_optional
         if depth > MAX_DEPTH or len(self._tasks) > MAX_TASKS * 10:
             raise TooComplexError
         rule = self._find_rule(name, is_goal=not depth)
@@ -177,14 +191,14 @@ class _Run(Struct):
             with variables.using(own):
                 makefile.assign(text, own)
         with variables.using(own):
-            for prerequisite in rule.prerequisites:
-                self._add_target(prerequisite, rule.line, depth + 1)
+            for need in dict.fromkeys(rule.prerequisites):
+                self._add_target(need, rule.line, depth + 1, is_optional=is_optional or rule.is_optional(need))
             needs = " ".join(dict.fromkeys(rule.prerequisites))
             automatic = {"@": name, "*": rule.stem, "<": "".join(rule.prerequisites[:1]), "^": needs}
             with variables.using({key: literal(text) for key, text in automatic.items()}):
-                self._add_recipe(rule.recipe)
+                self._add_recipe(rule.recipe, is_optional=is_optional)
 
-    def _add_recipe(self, recipe: list[Line]) -> None:
+    def _add_recipe(self, recipe: list[Line], *, is_optional: bool) -> None:
         """Add one task for each line, because each line has a shell of its own."""
         variables = self.makefile.variables
         variables.evaluate = lambda code: self._evaluate(code, recipe[0])
@@ -200,7 +214,13 @@ class _Run(Struct):
             return
         shell = " ".join(variables.expand_all(" $(SHELL) $(.SHELLFLAGS)"))
         task = Task(
-            commands[0][0], self.folder, self._list_environment(), (), bool(_ERREXIT.search(shell)), "pipefail" in shell
+            commands[0].script,
+            self.folder,
+            self._list_environment(),
+            errexit=bool(_ERREXIT.search(shell)),
+            pipefail="pipefail" in shell,
+            is_optional=is_optional,
+            has_all_variables=variables.is_complete and not variables.has_error,
         )
         self._tasks += (replace(task, script=script, ignores_failure=ignores) for script, ignores in commands)
 

@@ -30,6 +30,12 @@ _BUILTINS = {
 }
 _RUN = frozenset({"run", "run-script"})
 _NPM_SCRIPTS = {"t": "test", "test": "test", "tst": "test", "start": "start", "stop": "stop"}
+_AFTER_UPLOAD = ("publish", "postpublish")
+"""Their checks cannot prevent the upload, so they count as optional."""
+_HOOKS = {
+    "publish": ("prepublishOnly", "prepack", "prepare", "postpack", *_AFTER_UPLOAD),
+    "version": ("preversion", "version", "postversion"),
+}
 _PLACEHOLDER = compile_lazily(r"(?<!\$)\{[\d@*%]")
 _ALL_PACKAGES = frozenset({"--recursive", "--workspaces", "--ws", "-r", "-ws"})
 _DRY_RUNS = frozenset({"--dry", "--dry-run", "--graph"})
@@ -47,8 +53,8 @@ def read_tasks(call: Call) -> list[Task] | None:
     """Return the scripts that a command starts, None if it starts none or they are unknown."""
     if call.program in {"npm-run-all", "run-s", "run-p", "concurrently"}:
         return _read_list(call)
-    if call.program == "npm" and call.arguments[:1] == ["version"]:
-        return _read_version_hooks(call)
+    if (call.program, *call.arguments[:1]) in {("npm", "publish"), ("npm", "version"), ("pnpm", "publish")}:
+        return _read_hooks(call)
     request = _parse_request(call.program, call.arguments)
     if request is None or not request.names or "$" in "".join(request.names):
         return None
@@ -71,14 +77,25 @@ def read_tasks(call: Call) -> list[Task] | None:
     return tasks if (tasks or "--if-present" in options) and len(tasks) <= MAX_TASKS else None
 
 
-def _read_version_hooks(call: Call) -> list[Task] | None:
-    """Return the scripts that `npm version VERSION` runs, None if there are none."""
-    options, operands, _ = split_all_options(call.arguments[1:], _OPTIONS)
-    package = find_package(call, call.folder) if operands and "--ignore-scripts" not in options else None
-    if package is None:
+def _read_hooks(call: Call) -> list[Task] | None:
+    """Return the scripts that `npm publish` or `npm version VERSION` runs, None if there are none."""
+    options, operands, _ = split_all_options(call.arguments[1:], _OPTIONS | {"--access", "--otp", "--tag", "-w"})
+    verb, folder = call.arguments[0], call.folder
+    if "--ignore-scripts" in options or (verb == "version" and not operands):
         return None
-    hooks = ((key, package.scripts.get(key)) for key in ("preversion", "version", "postversion"))
-    return [Task(package.locate(key, text), package.folder) for key, text in hooks if isinstance(text, str)] or None
+    if verb == "publish" and operands:  # a folder or an archive
+        folder = join(folder, operands[0])
+        if call.read(folder, ["package.json"]) is None:
+            return None
+    if call.program == "npm":
+        options.setdefault("--workspace", []).extend(options.pop("-w", ()))
+    tasks = [
+        Task(package.locate(key, text), package.folder, is_optional=key in _AFTER_UPLOAD)
+        for package in _find_packages(call, folder, options) or ()
+        for key in _HOOKS[verb]
+        if isinstance(text := package.scripts.get(key), str)
+    ]
+    return tasks if 0 < len(tasks) <= MAX_TASKS else None
 
 
 def _parse_request(program: str, words: list[str]) -> _Request | None:
