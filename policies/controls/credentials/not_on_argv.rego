@@ -11,6 +11,7 @@
 #   - User names, addresses and identifiers that are stored as secrets may appear in arguments. A part of
 #     a host, SSH destination, image name, ARN, path or application name is an identifier, unless it is named
 #     like a key. Keys for public resources, such as `PUBLIC_REPO_PAT`, must not appear.
+#     `X_URL` is an address if the command also gets a user and a password for `X`.
 #   - Webhook URLs such as `curl "$SLACK_WEBHOOK"` are allowed, because they can only send messages. To report
 #     them too, set the parameter `webhooks` to true. In GitHub Actions, a webhook that deploys always fails.
 #   - `GITHUB_TOKEN` is not reported, because it expires when the job ends.

@@ -628,7 +628,7 @@ rows:
   - {uses: juliangruber/approve-pull-request-action@v2, with: {github-token: *secret, number: 1}, effects: *approved}
   - uses: guardian/actions-riff-raff@v4
     with: {roleArn: "arn:aws:iam::1:role/ci", githubToken: *secret, projectName: shop, configPath: riff-raff.yaml, contentDirectories: "shop: [dist]"}
-    effects: {touches: null, unread: [{message: "shop may be deployed elsewhere, by `actions-riff-raff`"}]}
+    effects: {touches: [{verb: deploy, credential: SHOP_KEY}], unread: [{message: "shop may be deployed elsewhere, by `actions-riff-raff`"}]}
   - uses: govuk-one-login/devplatform-upload-action@v3
     with: {artifact-bucket-name: artifacts, signing-profile-name: ci}
     effects: {unread: [{message: "the uploaded artifact may be deployed elsewhere, by `devplatform-upload-action`"}]}
