@@ -159,28 +159,28 @@ def test_a_pull_request_may_have_the_key_that_pushes_manifests(tmp_path, name, e
 @pytest.mark.parametrize(
     ("files", "remote", "expected"),
     [
-        ({"CODEOWNERS": "* @other/web"}, "https://github.com/acme/shop.git", "fail"),
+        (
+            {"CODEOWNERS": "* @other/web", "README.md": "github.com/acme/shop"},
+            "https://github.com/acme/shop.git",
+            "fail",
+        ),
         ({"CODEOWNERS": "* @acme/web @other/web"}, "git@github.com:acme/shop.git", "fail"),
         ({"CODEOWNERS": "* @ACME/web @ana\n# @other/web"}, "https://github.com/acme/shop.git", "pass"),
         ({"CODEOWNERS": "* @other/web"}, "", "pass"),
-        ({"CODEOWNERS": "* @acme/web", "README.md": "github.com/acme/shop"}, "git@github.com:ana/shop", "unknown"),
-        ({"CODEOWNERS": "* @acme/web", "README.md": "github.com/acme/shop-ui"}, "git@github.com:ana/shop", "fail"),
-        ({"CODEOWNERS": "* @acme/shop"}, "git@github.com:ana/shop", "unknown"),
+        ({"CODEOWNERS": "* @acme/web"}, "git@github.com:ana/shop", "pass"),
+        (
+            {"CODEOWNERS": "* @acme/web", "README.md": "ana/shop, a fork of acme/shop"},
+            "git@github.com:ana/shop",
+            "pass",
+        ),
+        ({"CODEOWNERS": "* @acme/web", "README.md": "ana/shop-ui"}, "git@github.com:ana/shop", "pass"),
     ],
 )
-def test_a_team_of_another_organization_is_no_code_owner(tmp_path, files, remote, expected):
+def test_a_team_of_another_organization_is_no_code_owner_except_in_a_fork(tmp_path, files, remote, expected):
     write_files(tmp_path, files)
     clone(tmp_path, remote)
 
     assert overall(auditing.audit(tmp_path), "duties.code_owners_valid") == expected
-
-
-def test_the_teams_of_a_fork_can_belong_to_its_upstream(tmp_path):
-    write_files(tmp_path, {"CODEOWNERS": "* @acme/web"})
-    clone(tmp_path, "git@github.com:ana/shop.git")
-    git(tmp_path, "remote", "add", "upstream", "git@github.com:acme/shop.git")
-
-    assert overall(auditing.audit(tmp_path), "duties.code_owners_valid") == "unknown"
 
 
 @pytest.mark.parametrize(

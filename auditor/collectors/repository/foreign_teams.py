@@ -3,40 +3,34 @@
 from __future__ import annotations
 
 import re
-from contextlib import suppress
 
 from auditor.collectors.repository.codeowners import CodeOwners, Note
 from auditor.evidence.context import RepositoryRoot
-from auditor.readers.git.repository import find_common_folder, find_git_folder, read_text
-from auditor.readers.text.files import Unreadable
-
-_MAX_BYTES = 1024 * 1024
+from auditor.readers.text import files
 
 
-def find_foreign_teams(parsed: CodeOwners, repository: RepositoryRoot) -> tuple[list[Note], bool]:
-    """Return the first line for each other organization, and whether the checkout can be a fork or have a former remote.
-    Return no lines without a remote."""
-    parts = repository.remote.split("/")
+def find_foreign_teams(parsed: CodeOwners, repository: RepositoryRoot) -> list[Note]:
+    """Return the first line for each other organization. Return none if the checkout can be a fork, which has the teams
+    of its original. It is no fork if a team or the README names the owner of its remote, and no other original."""
+    parts = repository.remote.lower().split("/")
     if len(parts) != 3:
-        return [], False
+        return []
     _, owner, name = parts
     notes: dict[str, Note] = {}
-    teams = [(rule.line, team) for rule in parsed.rules for team in rule.owners if team[0] == "@" and "/" in team]
-    for line, team in teams:
-        if (organization := team[1:].partition("/")[0].lower()) != owner.lower():
-            notes.setdefault(organization, Note(line, 1, f"`{team[:120]}` is not a team of `{owner}`"))
-    if not notes:
-        return [], False
-    text = "\n".join([*(team for _, team in teams), *_read_addresses(repository)]).lower()
-    named = re.findall(rf"(?<![\w-])([\w-]{{1,39}})/{re.escape(name.lower())}(?![\w-])", text)
-    return list(notes.values()), notes.keys() <= set(named)
+    for rule in parsed.rules:
+        for team in (team for team in rule.owners if team[0] == "@" and "/" in team):
+            message = f"`{team[:120]}` is not a team of `{owner}`"
+            notes.setdefault(team[1:].partition("/")[0].lower(), Note(rule.line, 1, message))
+    has_own_team = notes.pop(owner, None) is not None
+    named = _list_named_owners(name, repository) if notes else set()
+    return list(notes.values()) if (has_own_team or owner in named) and named.isdisjoint(notes) else []
 
 
-def _read_addresses(repository: RepositoryRoot) -> list[str]:
-    """Return the texts that usually contain the address of the original repository: the README and the remotes."""
-    root, texts = repository.codeowners_root, []
-    with suppress(Unreadable):
-        texts.append(read_text(find_common_folder(find_git_folder(root)) / "config", _MAX_BYTES))
-    with suppress(Unreadable):
-        texts += [] if (root / "README.md").is_symlink() else [read_text(root / "README.md", _MAX_BYTES)]
-    return texts
+def _list_named_owners(name: str, repository: RepositoryRoot) -> set[str]:
+    """Return the owners under which the README names a repository."""
+    try:
+        text = files.read(repository.codeowners_root / "README.md", root=repository.codeowners_root)
+    except files.Unreadable:
+        return set()
+    pattern = rf"(?<![\w-])([\w-]{{1,39}})/{re.escape(name)}(?![\w-])"
+    return set(re.findall(pattern, text.decode(errors="replace").lower()))

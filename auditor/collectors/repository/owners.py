@@ -151,7 +151,6 @@ def _read_file(
                 hint=_HINT_READABLE,
             )
         )
-    foreign, may_be_fork = find_foreign_teams(parsed, repository)
     return CodeOwners(
         at=document.at(),
         standing=standing,
@@ -161,8 +160,7 @@ def _read_file(
         invalid=invalid,
         unspecified=unspecified,
         idle=idle,
-        foreign_teams=list(_build_remarks(document, foreign)) or UNSET,
-        may_be_fork=may_be_fork or UNSET,
+        foreign_teams=list(_build_remarks(document, find_foreign_teams(parsed, repository))) or UNSET,
     )
 
 

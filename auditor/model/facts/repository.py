@@ -68,9 +68,7 @@ class CodeOwners(Fact, frozen=True, kw_only=True):
     idle: list[Remark] | None = []
     """Lines whose path looks like a mistake and matches no file."""
     foreign_teams: list[Remark] | UnsetType = UNSET
-    """The first team of each organization that does not own the remote. Missing if there are none, or without a remote."""
-    may_be_fork: bool | UnsetType = UNSET
-    """`true` if another remote, the README or a team names this repository under these organizations. Missing otherwise."""
+    """The first team of each organization that does not own the remote. Missing if there are none, or in a possible fork."""
     content: list[Ownership] | None = []
     """Owners of the files other than documentation and pipelines, one entry for each different set of owners. Empty if
     GitHub does not use this file."""

@@ -118,12 +118,10 @@ test_fail_github_knows_an_owner_who_may_not_write if {
 	count(data.controls.duties.code_owners_valid.failures) == 1 with input as doc
 }
 
-test_a_team_of_another_organization_is_uncertain_only_in_a_fork if {
+test_fail_team_of_another_organization if {
 	team := {"message": "`@a/b` is not a team of `o`", "at": data.lib.sample_test.at}
-	every is_fork, absent in {false: [], true: ["unread origins"]} {
-		file := {"standing": "in force", "foreign_teams": [team], "may_be_fork": is_fork}
-		doc := object.union(data.lib.sample_test.sound, {"code_owners": {"o/r/CODEOWNERS": file}})
-		found := data.controls.duties.code_owners_valid.failures with input as doc
-		[failure.absent | some failure in found] == [absent]
-	}
+	file := {"standing": "in force", "foreign_teams": [team]}
+	doc := object.union(data.lib.sample_test.sound, {"code_owners": {"o/r/CODEOWNERS": file}})
+	found := data.controls.duties.code_owners_valid.failures with input as doc
+	count(found) == 1
 }
