@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from auditor.model.configuration import Production, Scope
 from tests import auditing
 from tests.handovers import Audit, script, workflow
 from tests.test_gitops_commits import CHECKOUT, DEPLOYMENT, PUSH
@@ -173,3 +174,27 @@ def test_key_and_its_passphrase_have_one_finding(tmp_path):
     write(tmp_path, {"check": job(step("make test", "", env=keys))}, "pull_request", "check")
     results = (each for each in auditing.audit(tmp_path).results if each.control == "credentials.scoped")
     assert [each.subject.rpartition("#")[2] for each in results if each.status != "pass"] == ["GPG_PRIVATE_KEY"]
+
+
+FLAGS = job(step("pipx run flagctl apply flags/", "FLAG_KEY"))
+ECR_PUSH = job(AWS, *push(f"{ECR}:latest"))
+
+
+@pytest.mark.parametrize(
+    ("handover", "other", "before", "after"),
+    [
+        (job(*IMAGE, *commit("cluster")), FLAGS, "assumed", "assumed"),
+        (job(*IMAGE, FLUX), FLAGS, "assumed", "assumed"),
+        (ECR_PUSH, FLAGS, "assumed", "assumed"),
+        (job(*IMAGE, *commit("cluster")), job(*IMAGE, *commit("ops")), "assumed", "assumed"),
+        (ECR_PUSH, job(step("flyctl deploy")), "no", "no"),
+        (ECR_PUSH, job(step("zork deploy", "ZORK_TOKEN")), "no", "no"),
+        (ECR_PUSH, job(*commit("cluster"), needs="ci"), "no", "no"),
+        (ECR_PUSH, FLAGS | {"needs": "ci"}, "assumed", "no"),  # the job that waits for the image deploys it
+    ],
+)
+def test_answer_about_another_job_keeps_the_handover(tmp_path, handover, other, before, after):
+    write(tmp_path, {"ci": handover, "other": other})
+    scope = Scope(production=Production(jobs=["main.yml/other"]))
+    assert statuses(tmp_path)["ci"] == before
+    assert statuses(tmp_path, scope) == {"ci": after, "other": "declared"}

@@ -215,7 +215,7 @@ def _list_assumptions(changes: list[Change], others: Repository, scope: Scope, j
     gated = {job.identity for job in jobs if _is_production_environment(job.context.environment, scope)}
     for index, change in enumerate(changes):
         if change.status == "handover":
-            reasons[index] = "it hands a release over to another system, and no other job deploys to production"
+            reasons[index] = "it hands a release over to another system, and no other job deploys this release"
         is_commit = change.status == "unnamed" and change.touch.commits and change.touch.images
         if is_commit and not (reasons[index] or gated.isdisjoint(change.job.context.earlier_jobs)):
             reasons[index] = "it commits an image after a job with a production environment"

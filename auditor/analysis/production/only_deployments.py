@@ -12,7 +12,8 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from auditor.analysis.production.access import list_decryption_keys, may_deploy_with
-from auditor.analysis.production.changes import PAGES_TOOLS, Change, list_credentials
+from auditor.analysis.production.changes import PAGES_TOOLS, Change, is_deployment, list_credentials
+from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.other_stages import are_side_branches, publishes_documentation
 from auditor.analysis.production.purposes import names_deployment, names_documentation
 from auditor.analysis.production.pushed_images import list_jobs_without_handover, record_pushed_image
@@ -20,6 +21,7 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_steps import (
     UnreadStep,
     find_unread_steps,
+    has_unread_deployment,
     is_production_deployment,
     record_unread_steps,
 )
@@ -44,8 +46,9 @@ def is_for_users(repository: str) -> bool:
 
 
 def assume_only_deployments(jobs: Sequence[JobSigns], changes: list[Change], scope: Scope) -> list[Change]:
-    """Return the changes with the status `handover` for those that are the only way to production."""
-    if any(map(_may_be_production, changes)):
+    """Return the changes with the status `handover` for those that are the only way to production. The answer to
+    the question about another job keeps this assumption."""
+    if any(_may_be_production(change) and not _is_answer(change, scope) for change in changes):
         return changes
     releases = {job.identity: job for job in jobs if _is_release(job, scope)}
     changes = [
@@ -55,7 +58,7 @@ def assume_only_deployments(jobs: Sequence[JobSigns], changes: list[Change], sco
     known = {change.job.identity for change in changes if change.status == "handover"}
     for job in (job for job in releases.values() if job.identity not in known):
         changes += [Change(job, number, "handover") for number in _record_unknown_handover(job, scope)]
-    if not any(map(_may_deploy, changes)):
+    if not any(_may_deploy(change) and (_may_use_image(change) or not _is_answer(change, scope)) for change in changes):
         builders = (job for job in list_jobs_without_handover(jobs) if job.identity in releases)
         changes += [Change(job, number, "handover") for job in builders for number in record_pushed_image(job)]
     return changes
@@ -68,6 +71,29 @@ def _may_be_production(change: Change) -> bool:
         change.status == "unnamed" and not touch.commits
     )
     return is_possible and touch.verb != "migrate" and touch.tool not in PAGES_TOOLS
+
+
+def _is_answer(change: Change, scope: Scope) -> bool:
+    """Return whether a change is production only because `scope.production.jobs` lists its job. A deployment that
+    `auditor` finds without this entry ends the assumption in both cases."""
+    touch, job = change.touch, change.job
+    if job.declaration(scope) != "production" or on_production(touch, scope):
+        return False
+    if touch.commits:
+        return job.named_stages != {"production"}
+    if touch.unread:
+        is_named_call = job.is_unread_deployment and any(map(names_deployment, [*job.names, *job.pipeline_names]))
+        return not (is_named_call or has_unread_deployment(job))
+    return not is_deployment(touch, job)
+
+
+def _may_use_image(change: Change) -> bool:
+    """Return whether a change may deploy a pushed image, so that the push itself is no deployment."""
+    touch, job = change.touch, change.job
+    follows_push = job.context.actions.publishes or any(
+        each.pushed_images for each in job.context.earlier_jobs.values()
+    )
+    return bool(touch.commits or touch.images or follows_push) or any(map(names_deployment, job.names))
 
 
 def _may_deploy(change: Change) -> bool:

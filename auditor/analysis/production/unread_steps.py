@@ -134,6 +134,13 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     return deploying or sorted(steps, key=lambda step: not _is_named_deployment(step.effect, job))
 
 
+def has_unread_deployment(job: JobSigns) -> bool:
+    """Return whether an unknown command of a job deploys, even if `auditor.yaml` does not list the job."""
+    steps = [step for effect in job.context.actions.unknown_effects if (step := _rate(effect, job)) is not None]
+    steps += _find_local_deployments(job, has_deployment=False) if job.has_own_runner else []
+    return any(step.deploys for step in steps)
+
+
 def _find_local_deployments(job: JobSigns, *, has_deployment: bool) -> list[UnreadStep]:
     """Return the commands that start containers on a self-hosted runner, which may be the server, or else the last one
     that changes it. A container that Docker restarts outlives the job."""
