@@ -53,3 +53,21 @@ def test_environment_does_not_limit_the_token_of_the_workflow(tmp_path):
     workflow = release(IMAGE, "environment: prod", "permissions: {packages: write}")
     workflow = workflow.replace("tags: ['v*']", "branches: [main]")
     assert Audit(tmp_path, workflow, answers={}).status(PEOPLE, SERVICE) == "unknown"
+
+
+FLAGS = "{run: pipx run flagctl apply flags/, env: {FLAG_KEY: '${{ secrets.FLAG_KEY }}'}}"
+
+
+@pytest.mark.parametrize(
+    ("step", "name", "other", "counts"),
+    [
+        (NPM, "apply", FLAGS, True),
+        (NPM, "ship", "{run: kubectl -n $TARGET set image deploy/pay pay=pay:1}", False),
+        (IMAGE, "apply", FLAGS, False),  # the job may deploy the image of its pipeline
+    ],
+)
+def test_open_question_about_an_unrelated_job_keeps_the_path(tmp_path, step, name, other, counts):
+    workflow = release(step) + f"  {name}: {{runs-on: ubuntu-latest, steps: [{other}]}}\n"
+    tests = "on: pull_request\njobs: {test: {runs-on: ubuntu-latest, steps: [{run: npm test}]}}"
+    service = Audit(tmp_path, tests, {"pay/.github/workflows/ops.yml": workflow}).report.services.get(SERVICE)
+    assert any(path.name == "ops.yml/release" for path in (service.paths if service else ())) == counts

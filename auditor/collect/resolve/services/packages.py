@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from auditor.analysis.people.permissions import Fix
 from auditor.analysis.production.access import is_for_git_host, is_harmless
@@ -10,7 +10,7 @@ from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.names import names_other_environment
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.entrances import Entrance
-from auditor.collect.resolve.services.production_jobs import SelectedJob
+from auditor.collect.resolve.services.production_jobs import SelectedJob, is_deployment
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Secret
@@ -25,11 +25,17 @@ _REGISTRY_KEY = compile_lazily(
 _SIGNING_KEY = compile_lazily(r"(?i)COSIGN|GPG|PGP|SIGNING")
 
 
-def select_publishers(jobs: Mapping[str, Job], audit: Audit, *, may_deploy: bool) -> Iterator[SelectedJob]:
-    """Yield the jobs that publish in a production environment, and all others if the repository deploys nothing."""
+def select_publishers(
+    jobs: Mapping[str, Job], selected: Sequence[SelectedJob], audit: Audit, *, hands_over: bool
+) -> Iterator[SelectedJob]:
+    """Yield the jobs that publish in a production environment, and all others if the repository deploys nothing. The
+    open question about an unrelated job does not end this. `hands_over`: another repository or system may deploy."""
+    deploys = hands_over or any(item.changes or is_deployment(item) for item in selected)
+    doubted = {item.job.pipeline for item in selected}
     for identity, job in jobs.items():
         if job.product != "GitHub Actions" or not (_uploads_package(job) or _publishes_release(job)):
             continue
+        may_deploy = deploys or (job.pipeline in doubted and not _uploads_package(job))  # it may deploy the image
         if is_declared(job, audit.scope) or not (may_deploy or _is_preview(job, audit)):
             plain = "/".join(part.partition(" (")[0] for part in identity.split("/"))
             names = [name for full in (identity, plain) for name in (full, full.partition("#")[2])]

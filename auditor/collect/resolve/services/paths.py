@@ -71,7 +71,7 @@ class PathFinder:
         unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
-        published = list(packages.select_publishers(jobs, audit, may_deploy=bool(selected or deployed or senders)))
+        published = list(packages.select_publishers(jobs, selected, audit, hands_over=bool(deployed or senders)))
         paths.is_optional = bool(published) and not any(packages.is_declared(it.job, audit.scope) for it in published)
         selected += published
         locations += [item.job.at for item in published]
