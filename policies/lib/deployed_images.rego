@@ -185,6 +185,15 @@ _is_for_staging(image, deployment) if {
 	not strings.any_suffix_match(deployed, build.tags)
 }
 
+# A command such as `kamal deploy` builds and pushes the image again, so production runs no earlier build.
+_is_for_staging(image, deployment) if {
+	some own in pushed_by[deployment.job]
+	[own.at, own.image] == [deployment.touch.at, image.image]
+	own.job != image.job
+	some touch in input.job[image.job].touches
+	[touch.at, touch.tool] == [image.at, deployment.touch.tool]
+}
+
 # Another pipeline builds the image.  If a repository releases images, these are the ones in production.
 _of_others contains image if {
 	some deployment in _deployments

@@ -63,6 +63,24 @@ test_an_image_with_a_tag_for_staging_counts_only_if_it_is_deployed if {
 	_names(_after_two_builds("qa")) == {"r/web", "r/demo"}
 }
 
+_after_staging(builds) := {image.job | some image in found} if {
+	doc := _document({
+		"o/r#ship/first": _job("o/r#ship", {
+			"builds": [_build("r/web", "abc")], "touches": [_deploy("staging", "tag", "abc")],
+		}),
+		"o/r#ship/second": _job("o/r#ship", {
+			"after": ["o/r#ship/first"], "builds": builds, "touches": [_deploy("prod", "tag", "abc")],
+		}),
+	})
+	found := data.lib.deployed_images.images with input as doc
+}
+
+test_a_deployment_that_builds_the_image_again_does_not_run_that_of_staging if {
+	_after_staging([_build("r/web", "abc")]) == {"o/r#ship/second"}
+	_after_staging([_build("r/worker", "abc")]) == {"o/r#ship/first", "o/r#ship/second"}
+	_after_staging([]) == {"o/r#ship/first"}
+}
+
 _promoted(key) := {
 	"o/r#build/job": _job("o/r#build", {
 		"builds": [_build("r/web", "abc"), _build("r/worker", "abc")],
