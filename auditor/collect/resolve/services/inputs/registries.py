@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.analysis.people.permissions import Unread
+from auditor.analysis.production.declared import on_production
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs import third_parties
 from auditor.collect.resolve.services.inputs.writes import (
@@ -15,8 +16,9 @@ from auditor.collect.resolve.services.inputs.writes import (
     is_unnamed_image,
     name_of,
 )
+from auditor.model.configuration import Scope
 from auditor.model.facts import pipelines
-from auditor.model.facts.actions import Touch
+from auditor.model.facts.actions import Publish, Touch
 from auditor.readers.text.images import is_first_party, split
 from auditor.words import inflect, join_quoted
 
@@ -52,7 +54,7 @@ def list_publishers(use: Use) -> Iterator[Write]:
     is_tag = use.input.type == "image" and not use.input.fixed and use.job is not None
     if use.input.type == "image" and use.job is not None and any(t.tool == "kamal" for t in use.job.touches or ()):
         is_tag = False  # Kamal cannot deploy a digest, and a waiver does not change the number of people
-        text = _limit_publishers(title if "/" in use.input.name else "the image", name, [job for _, job in publishers])
+        text = _limit_publishers(title if "/" in use.input.name else "the image", name, publishers, use)
     fix = use.fix(text, "digests.deploy_by_digest" if is_tag else "")
     action = f"publish{{es}} {title} from a new branch"
     if use.input.origin != "registry":
@@ -67,20 +69,43 @@ def list_publishers(use: Use) -> Iterator[Write]:
         yield by_any_writer(use, use.repository, action, fix, unknown)
 
 
-def _limit_publishers(title: str, name: str, jobs: list[pipelines.Job]) -> str:
+def _limit_publishers(title: str, name: str, publishers: list[tuple[str, pipelines.Job]], use: Use) -> str:
     """Return how to keep other branches from publishing an image. `name`: "" if it is unknown."""
+    jobs = [job for _, job in publishers]
+    staging = {job.name for job in jobs if _deploys_only_elsewhere(job, use.repository.audit.scope)}
+    separate = "".join(
+        f" Job `{job}` does not deploy to production, so give it a separate image and its own environment, such as "
+        "`staging`. Store a token there that can publish only this separate image."
+        for job in sorted(staging)
+    )
+    if staging and all(job.name in staging for job in jobs):
+        separate += " Publish the production image in a job with the production environment."
     pushes = [(job, each) for job in jobs for each in job.publishes or () if not name or each.image == name]
-    if any(_has_package_access(job, each.image) for job, each in pushes):
+    if any(_has_package_access(job, each.image) or _seems_to_use_token(job, each) for job, each in pushes):
         return (
             f"Publish {title} with a token that only the production environment stores, not with `GITHUB_TOKEN`. "
             "Set `permissions` without `packages: write`. In the settings of the package, do not inherit access from "
-            'the repository, and give it only the role "Read" under "Manage Actions access".'
+            f'the repository, and give it only the role "Read" under "Manage Actions access".{separate}'
         )
-    secrets = sorted({each.credential for _, each in pushes if each.credential})
-    without = sorted({job.name for job in jobs if not job.environment})
+    secrets = sorted({each.credential for job, each in pushes if each.credential and job.name not in staging})
+    without = sorted({job.name for job in jobs if not job.environment} - staging)
     password = join_quoted(secrets) if secrets else "the password of the registry"
     where = f", and set this environment in {inflect(len(without), 'job')} {join_quoted(without)}" if without else ""
-    return f"Store {password} only in the production environment{where}. Other branches then cannot publish {title}."
+    return (
+        f"Store {password} only in the production environment{where}. Other branches then cannot publish {title}."
+        f"{separate}"
+    )
+
+
+def _deploys_only_elsewhere(job: pipelines.Job, scope: Scope) -> bool:
+    """Return whether a job deploys, but not to production. It must not get the production environment."""
+    changes = [touch for touch in job.touches or () if touch.verb != "observe"]
+    return any(touch.verb == "deploy" for touch in changes) and not any(on_production(each, scope) for each in changes)
+
+
+def _seems_to_use_token(job: pipelines.Job, publish: Publish) -> bool:
+    """Return whether a job pushes to an unknown registry with `packages: write`, and without a stored password."""
+    return publish.image.startswith("$") and not publish.credential and "packages" in job.token_writes
 
 
 def list_uncounted_images(job: pipelines.Job, changes: list[Touch]) -> Iterator[str]:
