@@ -26,20 +26,42 @@ approval_gate(id, job) := {
 	is_string(job.environment)
 } else := {
 	"fix": concat("", [
-		sprintf("Add environment `%v` with required reviewers and %v to job `%v`", [
-			_shown(job), _allowed(id, job).rule, key,
+		sprintf("%v environment `%v` with required reviewers and %v to job `%v`", [
+			split_job.start, _shown(job), _allowed(id, job).rule, key,
 		]),
 		{true: ". ", false: ", and move its secrets there. "}[_move_secrets(id, job) == ""],
-		_protect(id, job, environment), _change_subject(id, job, environment), _move_secrets(id, job),
-		_restrict_runner(job), _declare(environment), skip.fix,
+		split_job.fix, _protect(id, job, environment), _change_subject(id, job, environment),
+		_move_secrets(id, job), _restrict_runner(job), _declare(environment), skip.fix,
 		{true: "", false: " Protect each production environment of the matrix."}[_shown(job) == environment],
 		" An audit without access to GitHub cannot verify these settings, and reports `unknown`.",
 	]),
-	"example": sprintf("jobs:\n  %v:\n    environment: %v%v", [key, _written(job), skip.example]),
+	"example": sprintf("jobs:\n  %v:%v\n    environment: %v%v", [
+		key, split_job.comment, _written(job), skip.example,
+	]),
 } if {
 	key := job_key(data.lib.fixes.name(id))
 	environment := new_environment(job)
 	skip := _skip_requests(job)
+	split_job := _split(job)
+}
+
+# The production environment would block the other deployments of a job, or give them its secrets.
+_split(job) := {
+	"start": "Move the non-production deployment to a new job, then add",
+	"fix": "If the production steps have a condition, such as a branch, set it as `if` of this job. ",
+	"comment": " # only the production steps, with their condition as `if`",
+} if {
+	_written(job) == new_environment(job)
+	some touch in data.lib.jobs.deployments(job)
+	not data.lib.jobs.on_production(touch)
+	_is_other_target(job, touch)
+} else := {"start": "Add", "fix": "", "comment": ""}
+
+_is_other_target(job, touch) if {
+	data.lib.jobs.on_stage(touch)
+} else if {
+	some start in input.pipeline[job.pipeline].starts
+	count(start.branches) > 1
 }
 
 _protect(id, job, environment) := sprintf("Set the reviewers %v. %v %v", [

@@ -139,7 +139,7 @@ failures contains {
 	why := data.lib.traces.unsound(setting.trace)
 	absent := data.lib.traces.absent(setting.trace)
 	advice := _advice(deployment, setting)
-	message := sprintf("Job `%v` sets %v to %v%v.", [deployment.name, _key(setting), why, _malformed(setting)])
+	message := sprintf("%v sets %v to %v%v.", [_actor(deployment), _key(setting), why, _malformed(setting)])
 }
 
 failures contains {"subject": deployment.job, "message": message, "at": setting.at, "fix": _first} if {
@@ -148,7 +148,7 @@ failures contains {"subject": deployment.job, "message": message, "at": setting.
 	some setting in deployment.touch.images
 	is_string(setting.why)
 	setting.why != ""
-	ineffective := sprintf("Job `%v` sets `%v`, but the setting has no effect", [deployment.name, setting.key])
+	ineffective := sprintf("%v sets `%v`, but the setting has no effect", [_actor(deployment), setting.key])
 	message := data.lib.reasons.added(ineffective, setting.why)
 }
 
@@ -161,13 +161,19 @@ failures contains {
 	touch.images == []
 	_alone(deployment.job, touch)
 	advice := data.lib.digest_fixes.deploy(deployment.job, touch, {"key": "", "trace": {"text": ""}})
-	message := sprintf("Job `%v` deploys with %v without %v, so %v.", [
-		deployment.name,
+	message := sprintf("%v deploys with %v without %v, so %v.", [
+		_actor(deployment),
 		data.lib.platforms.program(touch),
 		{true: "an option for the image", false: "setting the image"}[touch.tool == "helm"],
 		_instead(touch),
 	])
 }
+
+# The start of a message.  Messages are sorted by text, so those about production are first.
+_actor(deployment) := sprintf("The staging step of job `%v`", [deployment.name]) if {
+	data.lib.jobs.deploys_production[deployment.job]
+	not data.lib.jobs.on_production(deployment.touch)
+} else := sprintf("Job `%v`", [deployment.name])
 
 # `image` also stands for options and arguments with other names.
 _key(setting) := "the image" if {
@@ -190,11 +196,11 @@ _by_tag(deployment, setting) := message if {
 	])
 } else := message if {
 	data.lib.digest_fixes.is_implied(deployment.touch, setting)
-	message := sprintf("Job `%v` deploys with %v, which does not receive the digest of the pushed image.", [
-		deployment.name, data.lib.platforms.program(deployment.touch),
+	message := sprintf("%v deploys with %v, which does not receive the digest of the pushed image.", [
+		_actor(deployment), data.lib.platforms.program(deployment.touch),
 	])
-} else := sprintf("Job `%v` sets the image by tag in `%v`%v.", [
-	deployment.name, setting.key, _besides(deployment.touch),
+} else := sprintf("%v sets the image by tag in `%v`%v.", [
+	_actor(deployment), setting.key, _besides(deployment.touch),
 ])
 
 _instead(touch) := "the restarted Pods pull the tag in their manifest" if {

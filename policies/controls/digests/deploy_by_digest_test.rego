@@ -349,3 +349,9 @@ test_an_unread_build_may_push_an_image if {
 	doc := {"job": {"o/r#cd/build": {"publishes": null}, "o/r#cd/deploy": {"after": ["o/r#cd/build"]}}}
 	data.controls.digests.deploy_by_digest._follows_image("o/r#cd/deploy", {"tool": "ssh"}) with input as doc
 }
+
+test_fail_staging_step_of_a_production_job if {
+	touches := [_deploy("stage", _source("tag", "")), _deploy("prod", _checked)]
+	some message in _said(_with_job("prod/deploy-prod", {"touches": touches}))
+	startswith(message, "The staging step of job `deploy-prod` sets")
+}
