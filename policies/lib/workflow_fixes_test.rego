@@ -270,3 +270,20 @@ test_steps_never_inspect_a_mutable_tag if {
 	version := object.union(latest, {"tag": "1.2.3", "tag_kind": "release"})
 	contains(_sign({"tags": ["latest"]}, {"publishes": [latest, version]}).example, `my-app:1.2.3"`)
 }
+
+test_a_job_that_also_deploys_elsewhere_is_split if {
+	touches := [_touch({}), _touch({"namespace": "other", "credential": ""})]
+	doc := data.lib.github_sample_test.deploying({"environment": "", "touches": touches})
+	startswith(_gate(doc).fix, "Add environment")
+	starts := {"pipeline": {"o/r#deploy.yml": {"starts": [{"cause": "push", "branches": ["main", "next"]}]}}}
+	startswith(_gate(object.union(doc, starts)).fix, "Move the non-production deployment")
+	startswith(_gate(object.union(doc, {"scope": {"stage": {"namespaces": ["other"]}}})).fix, "Move the")
+}
+
+test_release_tags_follow_the_signature if {
+	publish := {"image": _build({}).image, "by": "build", "tag_kind": "release"}
+	publishes := [object.union(publish, {"tag": tag}) | some tag in ["v1", "$(cat VERSION)"]]
+	fields := {"publishes": publishes, "builds": [_build({}), _build({"image": "other"})]}
+	example := _sign({}, fields).example with data.lib.pipelines.release as {"o/r#deploy.yml": {}}
+	regex.match(`(?s):\$\{\{ github.sha.*cosign sign.*--tag "\S+:FILL_IN_TAG".*--tag "\S+:v1"`, example)
+}

@@ -103,19 +103,54 @@ steps(job, image, purpose) := {"fix": fix, "example": ""} if {
 	fix := data.lib.fixes.push_first("deploy it from the registry")
 } else := {
 	"fix": concat("", [
-		sprintf("%v in job `%v`, after the push.", [_purposes[purpose].action, job.name]),
+		sprintf("%v in job `%v`, %v.", [_purposes[purpose].action, job.name, order.when]), order.first,
 		digest.first, _in_caller(job), _before_deployment(job),
 		_purposes[purpose].note, " ", data.lib.fixes.guide(_purposes[purpose].part),
 	]),
-	"example": sprintf("jobs:\n  %v:\n    permissions: # and any others\n%v\n    steps: # after the push%v%v", [
-		data.lib.github_actions.job_key(job.name), _permissions(job, build, purpose), digest.steps,
+	"example": sprintf("jobs:\n  %v:\n    permissions: # and any others\n%v\n    %v%v%v%v", [
+		data.lib.github_actions.job_key(job.name), _permissions(job, build, purpose),
+		"steps: # after the push", digest.steps,
 		replace(replace(_purposes[purpose].steps, "<digest>", digest.value), "<image>", name(build)),
+		replace(order.steps, "<digest>", digest.value),
 	]),
 } if {
 	data.lib.ci.is_github(job)
 	build := [other | some other in job.builds; other.image == image; other.pushes == true][0]
-	digest := digest_of(job, build)
+	order := _order(job, build, purpose)
+	digest := digest_of(object.union(job, order.job), order.build)
 }
+
+# A release tag must follow the signature.  `job` and `build` have the tags after this change.
+_order(job, build, purpose) := {
+	"when": "and move its release tags from the push to a step after the signature",
+	"first": sprintf(" Push only `%v:${{ github.sha }}`.", [name(build)]),
+	"steps": concat("", [
+		"\n      - run: >-\n          docker buildx imagetools create --prefer-index=false",
+		concat("", {sprintf("\n          --tag \"%v:%v\"", [name(build), tag]) | some tag in tags}),
+		sprintf("\n          \"%v@<digest>\"", [name(build)]),
+	]),
+	"job": {"builds": [_with_commit_tag(other, build) | some other in job.builds], "publishes": []},
+	"build": _with_commit_tag(build, build),
+} if {
+	purpose == "sign"
+	data.lib.pipelines.release[job.pipeline]
+	_before_deployment(job) == ""
+	pushed := [each | some each in job.publishes; [each.image, each.by] == [build.image, "build"]]
+
+	# Other tags count as a release only while the image has no signature.
+	some publish in pushed
+	data.lib.pipelines.released(publish)
+	not publish.tag_kind in {"commit", "other"}
+	tags := {_portable_tag(each.tag) | some each in pushed} - {"${{ github.sha }}"}
+} else := {"when": "after the push", "first": "", "steps": "", "job": {}, "build": build}
+
+_with_commit_tag(build, changed) := object.union(build, {"tags": ["${{ github.sha }}"]}) if {
+	build == changed
+} else := build
+
+_portable_tag(tag) := tag if {
+	_is_portable(tag)
+} else := "FILL_IN_TAG"
 
 # Steps after `kamal deploy` would run when the image is already in production.
 _before_deployment(job) := _between if {
