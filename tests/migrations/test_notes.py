@@ -41,6 +41,13 @@ def test_it_says_where_it_looked(tmp_path):
     assert evidence.assumed == []
 
 
+def test_code_that_is_newer_than_the_release_is_not_said_to_be_elsewhere(tmp_path):
+    """The reason names the code that was searched."""
+    evidence = collect(tmp_path, {**FILES, "releases.yaml": "v1.0.0: [migrations/001_users.sql]\n"})
+    (change,) = evidence.schema_change.values()
+    assert change.unsure.startswith("no code of the previous release names its table")
+
+
 def test_older_changes_are_counted(tmp_path):
     """In one line, and not once they are judged: then the code of their time is searched as well."""
     files = {**FILES, "releases.yaml": FIRST + f"v1.1.0: [{', '.join(FILES)}]\n"}

@@ -129,7 +129,8 @@ class ReleaseCode(Struct):
         for name, search in searches.items():
             if name not in files and not search.column and (by := self._library(tree, name)):
                 files[name] = by
-            unknown = trouble or ("" if (name if search.column else "") in tables else _ELSEWHERE)
+            unnamed = _TABLE_NOT_NAMED if search.column else _NO_TABLE_NAMED
+            unknown = trouble or ("" if (name if search.column else "") in tables else unnamed)
             yield name, Usage(by=files[name]) if name in files else Usage(unsure=unknown)
 
     def _models(self, tree: str) -> list[ModelDeclaration]:
@@ -222,7 +223,8 @@ class _FileUsage(Struct, frozen=True):
 
 _MODEL_FILE = compile_lazily(r"(?i)(?<![a-z])(?:entity|entities|models?)[./]|\.prisma$")
 _NO_CODE = _FileUsage(-1)
-_ELSEWHERE = "the code that queries the database seems to be in another repository"
+_TABLE_NOT_NAMED = "no code of the previous release names its table, so the code that queries it is unknown"
+_NO_TABLE_NAMED = "no code of the previous release names a table, so the code that queries the database is unknown"
 
 
 class _Name:
