@@ -23,6 +23,9 @@ _problem(name, commit, repository, gate) := {
 	"fix": sprintf("Open a pull request instead (`gh pr create`), and require approvals for %v. %v", [
 		_branch(commit, repository), gate,
 	]),
+	"alternative": sprintf("Alternatively, open a pull request (`gh pr create`), and %v for %v.", [
+		"require approvals", _branch(commit, repository),
+	]),
 } if {
 	commit.way == "push"
 } else := {

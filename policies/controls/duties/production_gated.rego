@@ -106,9 +106,24 @@ _advice(id, job) := {"fix": _elsewhere(id, job), "example": ""} if {
 	"example": data.lib.ci.environment(job, _ineffective(job)[0].environment),
 } if {
 	count(_ineffective(job)) > 0
+} else := {"fix": concat(" ", [gate.fix, alternative]), "example": gate.example} if {
+	# The fix for the number of people moves the secret of such a job to an environment. Both must agree.
+	data.lib.ci.is_github(job)
+	alternative := data.lib.commits.unreviewed(id, job).alternative
+	_has_stored_key(job)
+	gate := data.lib.ci.approval_gate(id, job)
 } else := {"fix": data.lib.commits.unreviewed(id, job).fix, "example": ""} if {
 	data.lib.commits.unreviewed(id, job)
 } else := data.lib.ci.approval_gate(id, job)
+
+# A job without an environment pushes to another repository with a secret.
+_has_stored_key(job) if {
+	job.environment == ""
+	count(job.secrets) > 0
+	some touch in job.touches
+	some commit in touch.commits
+	commit.repository != ""
+}
 
 # The fix for a job that needs no gate of its own, "" for any other job.
 _elsewhere(id, job) := "Move this step to a job that waits for an approval. Notifications never wait." if {

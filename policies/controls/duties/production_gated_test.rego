@@ -217,3 +217,12 @@ test_fail_only_changes_of_production_are_reported if {
 	[failure] := _ungated([staging, watching, _commit({})])
 	failure.message == "The pull request of job `deploy` in o/gitops can be merged without an approval."
 }
+
+test_fail_push_with_a_secret_gets_an_environment if {
+	touches := [_commit({"way": "push"})]
+	fields := {"environment": "", "gates": [], "secrets": [{"name": "PUSH"}], "touches": touches}
+	doc := data.lib.github_sample_test.deploying(fields)
+	some failure in data.controls.duties.production_gated.failures with input as doc
+	startswith(failure.fix, "Add environment `production`")
+	contains(failure.fix, "Alternatively, open a pull request")
+}
