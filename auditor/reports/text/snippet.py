@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from msgspec.structs import replace
 from rich.cells import cell_len
 from rich.text import Text
 
@@ -27,7 +28,9 @@ def gutter(finding: Finding) -> int:
 
 
 def location(report: Report, finding: Finding, width: int) -> list[Line]:
-    """Return the line that names the file or the page of a finding."""
+    """Return the line that names the file or the page of a finding, with the number of the line that `quote` shows."""
+    if _has_quote(report, finding):
+        finding = replace(finding, at=replace(finding.at, line=_find_span(finding)[0]))
     where, size = shared.location(report, finding), gutter(finding)
     text = Text.assemble(("┌─ ", "dim"), (where, "cyan"))
     if size + 4 + cell_len(where) > width:  # a link only works on one line
@@ -36,10 +39,8 @@ def location(report: Report, finding: Finding, width: int) -> list[Line]:
 
 
 def quote(report: Report, finding: Finding, width: int, label: str = "") -> list[Line]:
-    """Return the line of a finding, and the marks below it with a label. Settings on a server and whole workflows
-    have no line to quote."""
-    is_whole_file = finding.at.line == 1 and not finding.at.pointer and finding.quoted_line.startswith("name:")
-    if shared.is_live(report, finding.at) or is_whole_file or not finding.quoted_line.strip():
+    """Return the line of a finding, and the marks below it with a label."""
+    if not _has_quote(report, finding):
         return [Line(Text(label), gutter(finding) + 1)] if label else []
     size = gutter(finding)
     room = width - size - 3
@@ -65,6 +66,12 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
     if label and marked.cell_len + 1 + cell_len(label) <= width:
         return [*lines, Line(marked.append(f" {label}"))]
     return [*lines, Line(marked), *([Line(Text(label), size + 1, keeps_code=True)] if label else [])]
+
+
+def _has_quote(report: Report, finding: Finding) -> bool:
+    """Return whether a finding has a line to quote. Settings on a server and whole workflows have none."""
+    is_whole_file = finding.at.line == 1 and not finding.at.pointer and finding.quoted_line.startswith("name:")
+    return not (shared.is_live(report, finding.at) or is_whole_file) and bool(finding.quoted_line.strip())
 
 
 def _find_span(finding: Finding) -> tuple[int, int, int]:
