@@ -140,6 +140,8 @@ class Login(Struct, frozen=True):
     """The role that is in effect afterward, also if the job assumes it with a key or with an earlier role."""
     is_optional: bool = False
     """Whether an earlier login at the same cloud can remain in effect."""
+    chained: CloudLogin | None = None
+    """The role that the job assumes with an earlier role or with a key."""
 
 
 class Checkout(NamedTuple):

@@ -8,7 +8,7 @@ from typing import Literal
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.names import PRODUCTION_WORDS, names_other_environment
 from auditor.analysis.steps.secret_names import platform_of_tool
-from auditor.collect.resolve.production_roles import find_push_role
+from auditor.collect.resolve.production_roles import list_push_roles
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import HOSTS, Publish, Touch
 from auditor.model.facts.pipelines import Job
@@ -46,8 +46,9 @@ def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str
             if isinstance(name, str) and not names_other_environment(name):
                 yield identity, "secret", name
         is_only_build = publishers == [identity] and not job.touches  # all stages then share its registry
-        for role in dict.fromkeys(find_push_role(job, image) for image in images if not image.credential):
-            if role and identity in before_production and (is_only_build or not names_other_environment(role)):
+        roles = (role for image in images if not image.credential for role in list_push_roles(job, image))
+        for role in dict.fromkeys(roles):
+            if identity in before_production and (is_only_build or not names_other_environment(role)):
                 yield identity, "role", role
 
 

@@ -24,7 +24,7 @@ from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.analysis.steps.secret_names import APPLICATION, POSSIBLE_KEY, SECRET_MANAGER
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys
-from auditor.collect.resolve.production_roles import is_deployment_role, list_session_roles
+from auditor.collect.resolve.production_roles import is_deployment_role, list_assumed_roles, list_session_roles
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Credential, ProductionCredential, Touch
@@ -66,7 +66,7 @@ def resolve_production_credentials(
 ) -> Iterator[tuple[str, Job] | Gap]:
     """Yield the jobs that receive a production credential, and a gap if it may only have the same name. The IDs
     of `jobs` are sorted."""
-    holders = with_entries(jobs, "secrets", "cloud_logins", single="all_secrets")
+    holders = with_entries(jobs, "secrets", "cloud_logins", "chained_roles", single="all_secrets")
     for _, own in groupby(holders, key=lambda item: item[0].partition("#")[0]):
         for of_product in group_by(own, lambda item: item[1].product).values():
             yield from _resolve_repository(dict(of_product), pipelines, scope, stored)
@@ -208,7 +208,7 @@ def _list_possible_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]
     if is_question and not job.runs_request_code and stages_of_job(job) != {"other"}:
         names = [each.name for each in job.secrets if each.named and not each.setting and may_deploy_with(each.name)]
         names = names or list_decryption_keys([each.name for each in job.secrets if each.named])
-        roles = [login.role for login in job.cloud_logins if job.id_tokens and login.role]
+        roles = [login.role for login in list_assumed_roles(job) if login.role]
         for name in list(filter(is_for_infrastructure, names)) or ([] if roles else names):
             if not names_other_environment(name):
                 yield _Use("secret", name, identity, job, is_certain=False, has_known_target=False)
@@ -316,7 +316,7 @@ def _find_received(job: Job, use: _Use) -> ProductionCredential | None:
     name = _normalize(use.name, job)
     found = ProductionCredential(kind=use.kind, name=use.name, used_by=use.identity, at=job.at)
     if use.kind == "role":
-        logins = (login for login in job.cloud_logins if job.id_tokens and _normalize(login.role, job) == name)
+        logins = (login for login in list_assumed_roles(job) if _normalize(login.role, job) == name)
         return next((replace(found, at=login.at) for login in logins), None)
     for secret in job.secrets:
         if _normalize(secret.name, job) == name:

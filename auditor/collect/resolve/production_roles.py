@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from auditor.analysis.production.names import names_other_environment, names_production, names_reader
 from auditor.model.facts.actions import Publish, Touch
+from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.pipelines import Job
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
@@ -14,13 +15,20 @@ _FOR_BUILDS = compile_lazily(r"(?i)cache|code-?artifact|(?<![a-z])(?:maven|npm|p
 _REGISTRIES = {"aws": (".amazonaws.com",), "azure": (".azurecr.io",), "gcp": ("gcr.io", ".pkg.dev")}
 
 
+def list_assumed_roles(job: Job) -> list[CloudLogin]:
+    """Return the roles that a job can assume: first those for its OIDC token, and then the chained roles."""
+    if job.cloud_logins and not job.id_tokens:
+        return []
+    return [*job.cloud_logins, *(job.chained_roles or ())]
+
+
 def list_session_roles(job: Job, touch: Touch) -> Iterator[str]:
     """Yield the roles that are in effect for a deployment with another key."""
     if touch.unread and "/.github/workflows/" in touch.tool:  # the roles are inputs of the call
         roles = [login.role for login in job.cloud_logins if job.id_tokens and _may_deploy(login.role)]
         yield from (role for role in roles if not names_other_environment(role))
     elif touch.verb == "deploy" and not any(item.kind == "role" for item in touch.access or ()):
-        clouds = {login.cloud for login in job.cloud_logins}
+        clouds = {login.cloud for login in list_assumed_roles(job)}
         yield from (role for role in _list_roles(job, touch.at, clouds) if not names_other_environment(role))
 
 
@@ -30,22 +38,30 @@ def is_deployment_role(role: str, touch: Touch) -> bool:
     return names_production(role) or bool(touch.unread) or touch.tool == "kamal"
 
 
-def find_push_role(job: Job, image: Publish) -> str:
-    """Return the role with which a job pushes an image to the registry of a cloud, "" if there is none."""
+def list_push_roles(job: Job, image: Publish) -> list[str]:
+    """Return the chain of roles with which a job pushes an image to the registry of a cloud."""
     host = image.image.partition("/")[0]
     clouds = [cloud for cloud, endings in _REGISTRIES.items() if host.endswith(endings)]
     is_unknown = not clouds and host.startswith("$") and "github." not in host
-    return next(_list_roles(job, image.at, _REGISTRIES if is_unknown else clouds), "")
+    chains = (list(_list_roles(job, image.at, [cloud])) for cloud in sorted(_REGISTRIES if is_unknown else clouds))
+    return next(filter(None, chains), [])
 
 
 def _list_roles(job: Job, at: At, clouds: Iterable[str]) -> Iterator[str]:
-    """Yield the last role of each cloud before a location, unless its name shows that it only reads or builds."""
-    logins = job.cloud_logins if job.id_tokens else ()
-    last: dict[str, str] = {
-        each.cloud: each.role for each in logins if each.at.source != at.source or each.at.line <= at.line
-    }
-    roles = (last.get(cloud, "") for cloud in sorted(clouds))
-    return filter(_may_deploy, roles)
+    """Yield the last chain of roles of each cloud before a location, except roles that only read or build."""
+    chains: dict[str, list[CloudLogin]] = {}
+    for login in list_assumed_roles(job):
+        if not _may_precede(login.at, at):
+            continue
+        if login in job.cloud_logins:
+            chains[login.cloud] = [login]
+        elif all(_may_precede(first.at, login.at) for first in chains.get(login.cloud, [])[:1]):
+            chains.setdefault(login.cloud, []).append(login)
+    return filter(_may_deploy, (login.role for cloud in sorted(clouds) for login in chains.get(cloud, ())))
+
+
+def _may_precede(first: At, second: At) -> bool:
+    return first.source != second.source or first.line <= second.line
 
 
 def _may_deploy(role: str) -> bool:

@@ -28,6 +28,7 @@ from auditor.analysis.steps.setting_names import (
     list_login_names,
     may_be_browser_value,
 )
+from auditor.collectors.github_actions.chained_roles import list_current_chain
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.passed_roles import list_passed_roles
 from auditor.collectors.github_actions.runners import is_hosted
@@ -202,6 +203,7 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         keys += _list_fetching_keys(secrets)
     clouds = [login.cloud for login in logins if login.cloud is not None and runner.has_identity]
     roles = [Credential(kind="role", name=cloud.role, at=cloud.at) for cloud in clouds if cloud.role]
+    roles += list_current_chain(reach.logins) if logins else []
     usable = [login for login in logins if not _is_at_other_cloud(login, platform)]
     uses_identity = runner.has_identity and any(login.method == "identity" for login in usable)
     if touch.verb == "migrate":

@@ -33,6 +33,7 @@ from auditor.collectors.github_actions.authentication import (
 from auditor.collectors.github_actions.caches import writes_cache
 from auditor.collectors.github_actions.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.cancellation import mark_cancelled_waiting
+from auditor.collectors.github_actions.chained_roles import list_chained_roles
 from auditor.collectors.github_actions.earlier_jobs import EarlierJobs
 from auditor.collectors.github_actions.event_origins import list_source_branches
 from auditor.collectors.github_actions.expand import JobNode
@@ -436,6 +437,7 @@ def _build_job(
             accounts=job.reader.accounts.found or msgspec.UNSET,
             id_tokens=[IdentityToken(name="id-token", audiences=[], at=at)] if job.has_identity else [],
             cloud_logins=list_cloud_logins(actions, job.lookup),
+            chained_roles=list_chained_roles(actions.logins) or msgspec.UNSET,
             authentication=authentication,
             unread=actions.unknown_effects,
             possible_release=actions.possible_release or msgspec.UNSET,

@@ -90,7 +90,7 @@ class RoleInstallation(Record, frozen=True, kw_only=True):
 
 
 class CloudLogin(Record, frozen=True, kw_only=True):
-    """A step that exchanges the OIDC token of its job for cloud credentials."""
+    """A step that exchanges the OIDC token of its job, or earlier credentials, for a cloud role."""
 
     cloud: Literal["gcp", "aws", "azure"]
     """Cloud provider."""

@@ -239,6 +239,8 @@ class Job(Fact, frozen=True, kw_only=True):
     """OIDC tokens that the job receives."""
     cloud_logins: list[CloudLogin] = []
     """Steps that log in to a cloud with an OIDC token. Empty for gocdnext."""
+    chained_roles: list[CloudLogin] | UnsetType = UNSET
+    """AWS roles that the job assumes with an earlier role or an access key. Missing if there are none."""
     touches: list[Touch] | None
     """Deployments, migrations and other actions on external systems."""
     possible_changes: list[PossibleChange] | UnsetType = UNSET

@@ -56,7 +56,7 @@ class Credentials:
         if item.secret is None and (job.authentication == "identity" or (job.touches is None and job.cloud_logins)):
             return self._by_identity(item, repository, own_refs)
         if job.environment:  # a job with a stored key can also use a role
-            if any(credential.kind == "role" for touch in item.changes for credential in touch.access or ()):
+            if job.cloud_logins and any(each.kind == "role" for touch in item.changes for each in touch.access or ()):
                 by_role, not_evaluated = self._by_identity(item, repository, own_refs)
                 return [Entrance(ANY_REF, job.environment), *by_role], not_evaluated
             by_role = self._list_role_entrances(item, repository) if item.secret is None else []

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Literal
 
+from msgspec.structs import replace
+
 from auditor.analysis.steps.commands import kube_contexts
 from auditor.analysis.steps.context import Login
 from auditor.analysis.steps.leaked_secrets import is_public_name
@@ -46,9 +48,10 @@ def _record_login(
     platform = "kubernetes" if target == "cluster" else _CLOUDS.get(step.name.partition("/")[0], "")
     if earlier is not None and target != "cloud" and not stored:
         platform, at = earlier.platform, earlier.at
+    chained = _read_chained_role(step, earlier) if role and (cloud is None or written.strip()) else None
     role, cloud = role or (cloud.role if cloud else ""), None if written.strip() else cloud
     is_optional = bool(step.value("aws-profile")) or step.is_enabled("output-credentials")
-    login = Login(target, method, secret, at, cloud, platform, role=role, is_optional=is_optional)
+    login = Login(target, method, secret, at, cloud, platform, role=role, is_optional=is_optional, chained=chained)
     step.context.actions.logins.append(login)
 
 
@@ -65,6 +68,16 @@ def _read_role(
     values = [remove_secrets(" ".join(step.value(name).split()))[:300] for name in (role, provider)]
     at = step.input_location(role if values[0] else provider)
     return CloudLogin(cloud=cloud, role=values[0], provider=values[1], at=at) if any(values) else None
+
+
+def _read_chained_role(step: ActionStep, earlier: Login | None) -> CloudLogin | None:
+    """Return the AWS role that a step assumes without an OIDC token. A name without an account is in the account of the
+    earlier role. Return None if that account is unknown."""
+    found = _read_role(step, "aws", "role-to-assume")
+    if found is None or found.role.startswith(("arn:", "$")):
+        return found
+    prefix, separator, _ = (earlier.role if earlier is not None else "").partition(":role/")
+    return replace(found, role=f"{prefix}:role/{found.role}") if separator else None
 
 
 def log_in_to_registry(step: ActionStep) -> None:
