@@ -59,6 +59,8 @@ class _Use(Struct, frozen=True):
     has_known_target: bool = True
     """False if it is an open question whether the job changes production."""
     is_for_application: bool = False
+    request_to: str = ""
+    """The repository in which the job opens a pull request with it, if the rules of the branch are unknown."""
 
 
 def resolve_production_credentials(
@@ -139,6 +141,12 @@ def _has_no_caller(pipeline: Pipeline | None) -> bool:
 
 def _explain_doubt(name: str, user: Job, job: Job, uses: list[_Use]) -> tuple[str, str]:
     """Return why it is unknown whether a job receives a credential of the production job `user`, and what to do."""
+    if target := uses[0].request_to:
+        reason = (
+            f"The job receives `{name}`, with which job `{user.name}` opens pull requests in {target}. It is unknown "
+            "whether the branch rules keep this secret from changing production without a review."
+        )
+        return reason, f"Give this job a read-only secret, or add {target} to the source `github`."
     if not uses[0].has_known_target:
         reason = f"The job receives `{name}`, with which job `{user.name}` may change production."
         if uses[0].kind == "role":
@@ -165,8 +173,8 @@ def _explain_doubt(name: str, user: Job, job: Job, uses: list[_Use]) -> tuple[st
 
 
 def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
-    """Yield the credentials that reach the steps with which a job changes production. The token of a pull request does not
-    count, because the rules of its branch apply."""
+    """Yield the credentials that reach the steps with which a job changes production. The token of a pull request counts
+    only if its branch is known to need no review."""
     names = [secret.name for secret in job.secrets] if job.touches else []
     unused = {secret.name for secret in job.secrets if not secret.named or (secret.setting and job.cloud_logins)}
     ignored = _list_other_stage_twins(names) | _list_database_names(names) | _list_passphrases(job)
@@ -174,7 +182,8 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
         if touch.verb == "observe" or not on_production(touch, scope):
             continue
         if touch.commits:
-            yield from (_Use("secret", name, identity, job, authenticates=False) for name in _list_push_keys(touch))
+            keys = _list_request_keys(job, touch) if touch.commits[0].needs_review is False else _list_push_keys(touch)
+            yield from (_Use("secret", name, identity, job, authenticates=False) for name in keys)
         elif isinstance(touch.access, list):
             roles = list_session_roles(job, touch)
             yield from (_Use("role", role, identity, job) for role in roles if is_deployment_role(role, touch))
@@ -220,6 +229,10 @@ def _list_possible_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]
             yield _Use("role", role, identity, job, is_certain=False, has_known_target=False)
         for name in _list_push_keys(touch) if touch.namespace is None else ():
             yield _Use("secret", name, identity, job, is_certain=False, has_known_target=False)
+        if touch.commits and (commit := touch.commits[0]).needs_review is UNSET and on_production(touch, scope):
+            target = commit.repository or identity.partition("#")[0]
+            for name in _list_request_keys(job, touch):
+                yield _Use("secret", name, identity, job, is_certain=False, has_known_target=False, request_to=target)
         is_open = touch.namespace is None or touch.verb in (job.possible_changes or ())
         is_possible = is_open and touch.verb in {"deploy", "migrate"} and not touch.commits
         if is_possible and touch.credential and not (is_public_name(touch.credential) or on_production(touch, scope)):
@@ -232,6 +245,17 @@ def _list_push_keys(touch: Touch) -> list[str]:
         return []
     names = [touch.credential] if touch.credential else [item.name for item in touch.access or ()]
     return [name for name in names if name.upper() != "GITHUB_TOKEN"]
+
+
+def _list_request_keys(job: Job, touch: Touch) -> list[str]:
+    """Return the stored keys with which a change pushes the branch of a pull request, opens it or merges it."""
+    commit = touch.commits[0]
+    if commit.way != "pull request":
+        return []
+    own = (use for use in job.accounts or () if use.repository.lower() == commit.repository.lower())
+    names = [use.secret for use in own if use.action in {"push", "open", "merge", "auto-merge"}]
+    names += [touch.credential, *(item.name for item in touch.access or ())]
+    return [name for name in dict.fromkeys(names) if name.upper() not in {"", "GITHUB_TOKEN"}]
 
 
 def _list_other_stage_twins(secrets: list[str]) -> set[str]:

@@ -50,16 +50,32 @@ def resolve_review_gates(
         changes = [
             touch for touch in job.touches if touch.verb != "observe" and on_production(touch, repositories.scope)
         ]
-        if not changes or not all(touch.commits and touch.commits[0].way == "pull request" for touch in changes):
+        requests = [touch for touch in changes if touch.commits and touch.commits[0].way == "pull request"]
+        if not requests:
             continue
         own_merges = merges.get(identity, [])
-        reviews = [_find_review(identity, touch, own_merges, rules, facts, index, repositories) for touch in changes]
-        touches = [reviews[changes.index(touch)].touch if touch in changes else touch for touch in job.touches]
+        reviews = [_find_review(identity, touch, own_merges, rules, facts, index, repositories) for touch in requests]
+        if requests != changes:  # the review is no gate for the other changes
+            marked = [_mark_review(touch, review) for touch, review in zip(requests, reviews, strict=True)]
+            yield identity, _replace_touches(job, requests, marked)
+            continue
+        job = _replace_touches(job, requests, [_mark_review(review.touch, review) for review in reviews])
         weakest = min(reviews, key=lambda review: (review.required, review.unread is not None))
-        if weakest.required and (other := _find_other_change(identity, job, changes)) is not None:
+        if weakest.required and (other := _find_other_change(identity, facts["job"][identity], changes)) is not None:
             weakest = replace(weakest, required=0, unread=other)
-        yield from _add_gate(identity, replace(job, touches=touches), weakest, facts, index)
+        yield from _add_gate(identity, job, weakest, facts, index)
     index.remove_taken()
+
+
+def _replace_touches(job: Job, old: list[Touch], new: list[Touch]) -> Job:
+    return replace(job, touches=[new[old.index(touch)] if touch in old else touch for touch in job.touches or ()])
+
+
+def _mark_review(touch: Touch, review: _Review) -> Touch:
+    """Return a change with `needs_review`, if the rules of its branch show it."""
+    if not review.required and review.unread is not None:
+        return touch
+    return replace(touch, commits=[replace(touch.commits[0], needs_review=review.required > 0), *touch.commits[1:]])
 
 
 def _merges_by_job(facts: Mapping[str, Any]) -> dict[str, list[Merge]]:

@@ -131,6 +131,9 @@ class Commit(Record, frozen=True, kw_only=True):
     """Whether the job pushes to another branch than the one that it checked out."""
     skips_review: Literal["", "approval", "bypass"] = ""
     """How the pipeline avoids the review of the pull request, as in `merges`. Empty if it does not."""
+    needs_review: bool | UnsetType = UNSET
+    """Whether the rules of the branch keep the token of the job from changing production without a review. Missing for a
+    push, and if the rules were not read."""
     on_gitlab: bool | UnsetType = UNSET
     """`true` for a merge request on GitLab, whose approval rules are not read. Missing otherwise."""
 

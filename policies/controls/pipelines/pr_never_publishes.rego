@@ -7,6 +7,8 @@
 #     not use this role, even for `terraform plan`. `secrets: inherit` passes a production secret too.
 #   - The result is unknown if a job with an open question has the same key or role.
 #   - Every role of a chain counts, as with `role-chaining` at AWS.
+#   - A token that opens pull requests for production counts unless their branch requires a review. The
+#     result is unknown if the branch rules were not read.
 #   - An API key that a deployment only passes to the application does not count. `credentials.scoped`
 #     reports it.
 #   - In gocdnext, the plugins `buildx`, `docker` and `kaniko` push images unless `push: "false"` is set.
