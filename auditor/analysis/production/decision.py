@@ -53,6 +53,7 @@ from auditor.analysis.production.options import apply_selection, mark_other_opti
 from auditor.analysis.production.other_stages import (
     is_shared_staging,
     publishes_documentation,
+    remove_inherited_environment,
     remove_shared_namespaces,
     remove_weak_signs,
 )
@@ -158,6 +159,7 @@ def _classify_jobs(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool)
     undeclared = [job for job in jobs if job.declaration(scope) != "production"]
     for job in undeclared:
         mark_byproducts(job, scope)
+        remove_inherited_environment(job)
     side_sites = remove_weak_signs(undeclared, has_declared_targets=has_declared_targets(scope))
     if not has_declared_targets(scope):
         remove_shared_namespaces([job for job in jobs if not job.declaration(scope)])

@@ -6,8 +6,8 @@ from collections.abc import Collection, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import is_for_infrastructure
-from auditor.analysis.production.declared import list_targets
+from auditor.analysis.production.access import is_for_infrastructure, may_deploy_with
+from auditor.analysis.production.declared import list_targets, on_production
 from auditor.analysis.production.names import (
     ends_with_other_environment,
     names_other_environment,
@@ -24,6 +24,7 @@ from auditor.analysis.production.purposes import (
 )
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
@@ -136,6 +137,45 @@ def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -
             elif sites and (_has_own_project(touch, job) or _uploads_documentation(touch, job)):
                 side_sites.add((job.identity, touch.at))
     return side_sites
+
+
+def remove_inherited_environment(job: JobSigns) -> None:
+    """Remove the production environment of a job from the changes whose target and key are both named after another
+    stage, if the job also deploys to production with the same tool."""
+    touches, environment = job.context.actions.touches, job.context.environment
+    if len(touches) < 2 or not names_production(environment):
+        return
+    others = {index for index, touch in enumerate(touches) if _has_own_stage_key(touch, job)}
+    tools = {touch.tool for index, touch in enumerate(touches) if index not in others and touch.verb == "deploy"}
+    for index in others:
+        if touches[index].tool in tools and touches[index].environment == environment:
+            touches[index] = replace(touches[index], environment="")
+
+
+def _has_own_stage_key(touch: Touch, job: JobSigns) -> bool:
+    """Return whether the target and the key of a change are named after another stage. A slot can be swapped with
+    production."""
+    arguments = job.clues(touch.at).arguments
+    keys = [touch.credential] if touch.credential else list(filter(may_deploy_with, job.clues(touch.at).passed))
+    if not keys or not all(map(names_other_environment, keys)):
+        return False
+    if touch.commits or any("slot" in word for word in arguments):
+        return False
+    if touch.namespace and stages_of_name(touch.namespace):
+        return ends_with_other_environment(touch.namespace)
+    return stages_of_arguments(arguments) == {"other"}
+
+
+def omit_other_stages(touches: list[Touch], scope: Scope) -> list[Touch]:
+    """Return the actions of a production job without the changes that have a target and keys of another stage."""
+
+    def is_for_other_stage(touch: Touch) -> bool:
+        keys = [item.name for item in touch.access or () if item.kind == "key"]
+        is_apart = bool(keys) and touch.namespace is not None and not on_production(touch, scope)
+        return is_apart and all(map(names_other_environment, keys))
+
+    kept = [touch for touch in touches if not is_for_other_stage(touch)]
+    return kept if any(touch.verb == "deploy" and on_production(touch, scope) for touch in kept) else touches
 
 
 def remove_shared_namespaces(jobs: Sequence[JobSigns]) -> None:

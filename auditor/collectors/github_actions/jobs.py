@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.declared import find_job_declaration, matches_any, on_production
 from auditor.analysis.production.mentions import UNDECLARED
+from auditor.analysis.production.other_stages import omit_other_stages
 from auditor.analysis.production.purposes import stages_of_title
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
@@ -364,7 +365,9 @@ def _build_job(
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
         yield job_gap(job.id, "touches.namespace", *job.signs.question)
-    authentication, problem = find_authentication(job.actions, lists["touches"], runner)
+    authentication, problem = find_authentication(
+        job.actions, lists["touches"] and omit_other_stages(lists["touches"], repository.scope), runner
+    )
     lacks_login = authentication is None and bool(lists["touches"]) and not job.has_identity
     if authentication is None:
         yield job_gap(job.id, "authentication", *problem, actions.unreadable_at or at)

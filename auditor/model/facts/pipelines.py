@@ -287,7 +287,8 @@ class Job(Fact, frozen=True, kw_only=True):
     authentication: Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"] | None = "none"
     """How the job authenticates when it changes external systems. `none`: it changes none; `secret`: with a secret;
     `identity`: with an OIDC token; `kubeconfig`, `token`, `in_cluster`: with the credentials that the server has for
-    the cluster; in GitHub Actions, `token` is the `GITHUB_TOKEN`. `null` if only the server or the agent has this information."""
+    the cluster; in GitHub Actions, `token` is the `GITHUB_TOKEN`. `null` if only the server or the agent has this information.
+    For a production job, the keys of other stages do not count."""
     unread: list[UnknownCommand] = []
     """Commands whose effect cannot be determined from the files, such as a variable that is used as a command."""
 

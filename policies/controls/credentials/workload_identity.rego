@@ -12,6 +12,7 @@
 #     names, user names, and the secrets of chat and error tracking services.
 #   - A token that fetches the deployment key from a secret manager is a stored key. So are the provider keys
 #     in a saved Terraform plan. The result is unknown if an unread command gets both a role and a key.
+#   - A key does not count if both its name and its target show another stage, such as staging.
 #   - The key that decrypts files for a deployment, such as that of git-crypt or SOPS, is a stored key too.
 #   - A job that only sets `cluster` has an unknown result, because only the gocdnext server knows whether the
 #     cluster uses a kubeconfig.
@@ -207,6 +208,8 @@ _with_keys(job) := touches if {
 		key.kind == "key"
 	}
 	count(touches) > 0
+} else := [] if {
+	job.authentication in {"identity", null} # the keys are only for other stages
 } else := job.touches
 
 # The stored keys of each step that changes something, for each platform.

@@ -59,6 +59,12 @@ _with_keys(verb, keys) := [failure |
 	some failure in found
 ]
 
+test_pass_key_of_another_stage if {
+	staging := object.union(_touch(""), {"namespace": "staging", "access": [_key("STG", "kubernetes")]})
+	messages := _said(_deploying({"authentication": "identity", "touches": [_touch(""), staging]}))
+	messages == set()
+}
+
 test_fail_key_of_a_cloud_with_its_login if {
 	[failure] := _with_keys("change", [_key("SHIP", "gcp")])
 	contains(failure.fix, "workload_identity_provider")
