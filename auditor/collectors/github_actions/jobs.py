@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.declared import find_job_declaration, matches_any, on_production
 from auditor.analysis.production.mentions import UNDECLARED
+from auditor.analysis.production.other_stages import omit_other_stages
 from auditor.analysis.production.purposes import stages_of_title
 from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
 from auditor.analysis.steps import across_jobs
@@ -33,6 +34,7 @@ from auditor.collectors.github_actions.authentication import (
 from auditor.collectors.github_actions.caches import writes_cache
 from auditor.collectors.github_actions.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.cancellation import mark_cancelled_waiting
+from auditor.collectors.github_actions.chained_roles import list_chained_roles
 from auditor.collectors.github_actions.earlier_jobs import EarlierJobs
 from auditor.collectors.github_actions.event_origins import list_source_branches
 from auditor.collectors.github_actions.expand import JobNode
@@ -363,7 +365,9 @@ def _build_job(
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
         yield job_gap(job.id, "touches.namespace", *job.signs.question)
-    authentication, problem = find_authentication(job.actions, lists["touches"], runner)
+    authentication, problem = find_authentication(
+        job.actions, lists["touches"] and omit_other_stages(lists["touches"], repository.scope), runner
+    )
     lacks_login = authentication is None and bool(lists["touches"]) and not job.has_identity
     if authentication is None:
         yield job_gap(job.id, "authentication", *problem, actions.unreadable_at or at)
@@ -436,6 +440,7 @@ def _build_job(
             accounts=job.reader.accounts.found or msgspec.UNSET,
             id_tokens=[IdentityToken(name="id-token", audiences=[], at=at)] if job.has_identity else [],
             cloud_logins=list_cloud_logins(actions, job.lookup),
+            chained_roles=list_chained_roles(actions.logins) or msgspec.UNSET,
             authentication=authentication,
             unread=actions.unknown_effects,
             possible_release=actions.possible_release or msgspec.UNSET,

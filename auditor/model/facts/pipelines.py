@@ -239,6 +239,8 @@ class Job(Fact, frozen=True, kw_only=True):
     """OIDC tokens that the job receives."""
     cloud_logins: list[CloudLogin] = []
     """Steps that log in to a cloud with an OIDC token. Empty for gocdnext."""
+    chained_roles: list[CloudLogin] | UnsetType = UNSET
+    """AWS roles that the job assumes with an earlier role or an access key. Missing if there are none."""
     touches: list[Touch] | None
     """Deployments, migrations and other actions on external systems."""
     possible_changes: list[PossibleChange] | UnsetType = UNSET
@@ -285,7 +287,8 @@ class Job(Fact, frozen=True, kw_only=True):
     authentication: Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"] | None = "none"
     """How the job authenticates when it changes external systems. `none`: it changes none; `secret`: with a secret;
     `identity`: with an OIDC token; `kubeconfig`, `token`, `in_cluster`: with the credentials that the server has for
-    the cluster; in GitHub Actions, `token` is the `GITHUB_TOKEN`. `null` if only the server or the agent has this information."""
+    the cluster; in GitHub Actions, `token` is the `GITHUB_TOKEN`. `null` if only the server or the agent has this information.
+    For a production job, the keys of other stages do not count."""
     unread: list[UnknownCommand] = []
     """Commands whose effect cannot be determined from the files, such as a variable that is used as a command."""
 
