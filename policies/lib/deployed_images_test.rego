@@ -328,8 +328,8 @@ _released_names(touches) := [image.name | some image in images] if {
 _hidden_after(name) := count(found) if {
 	touch := {"verb": "deploy", "tool": "zork", "unread": true, "images": [], "production": "named", "at": {}}
 	jobs := {"a": {"name": name, "publishes": []}, "b": {"name": "b", "after": ["a"], "touches": [touch]}}
-	found := data.lib.deployed_images.hidden with input as {"job": jobs}
-		with data.lib.scope.production_repository as true
+	doc := {"job": jobs, "scope": data.lib.sample_test.sound.scope}
+	found := data.lib.deployed_images.hidden with input as doc
 }
 
 test_an_unread_command_may_deploy_the_image_of_an_unread_build if {

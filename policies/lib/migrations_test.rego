@@ -1,9 +1,10 @@
 package lib.migrations_test
 
 _hidden(touch, command, migrations) := count(found) if {
-	job := {"name": "j", "touches": [object.union({"at": {}}, touch)], "unread": [{"at": {}, "command": command}]}
-	found := data.lib.migrations.hidden with input as {"job": {"o/r#p/j": job}, "migration": migrations}
-		with data.lib.scope.production_repository as true
+	unread := [{"at": {}, "command": command}]
+	job := {"name": "j", "touches": [object.union({"at": {}}, touch)], "unread": unread}
+	doc := {"job": {"o/r#p/j": job}, "migration": migrations, "scope": data.lib.sample_test.sound.scope}
+	found := data.lib.migrations.hidden with input as doc
 }
 
 test_a_dispatch_may_run_the_migrations if {

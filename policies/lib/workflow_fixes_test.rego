@@ -284,6 +284,7 @@ test_release_tags_follow_the_signature if {
 	publish := {"image": _build({}).image, "by": "build", "tag_kind": "release"}
 	publishes := [object.union(publish, {"tag": tag}) | some tag in ["v1", "$(cat VERSION)"]]
 	fields := {"publishes": publishes, "builds": [_build({}), _build({"image": "other"})]}
-	example := _sign({}, fields).example with data.lib.pipelines.release as {"o/r#deploy.yml": {}}
-	regex.match(`(?s):\$\{\{ github.sha.*cosign sign.*--tag "\S+:FILL_IN_TAG".*--tag "\S+:v1"`, example)
+	doc := data.lib.github_sample_test.deploying(fields)
+	example := _sign({}, fields).example with input as doc
+	regex.match(`(?s):\$\{\{ github.sha.*cosign sign.*--tag "[^"]+:FILL_IN_TAG".*--tag "[^"]+:v1"`, example)
 }
