@@ -301,3 +301,19 @@ def test_a_forced_command_of_a_server_may_test_the_release(tmp_path, command, ex
     report = audit(tmp_path, cd=flow(PUSH, deploy=job(step, **PRODUCTION)))
 
     assert status(report, "rollouts.smoke_and_rollback", "cd.yml/deploy") == expected
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("gh release create v1 --draft", "pass"),
+        ("gh release create v1 --draft=false", "fail"),
+        ("gh release create v1 --draft\ngh release edit v1 --draft=false", "fail"),
+        ("gh release edit v1 --draft=${{ vars.KEEP }}", "fail"),
+        ("gh release edit v1 --notes Fixed", "pass"),
+    ],
+)
+def test_a_draft_is_a_release_only_when_it_is_published(tmp_path, script, expected):
+    report = audit(tmp_path, cd=flow(PUSH, notes=job(run(script))), ship=flow(TAG, deploy=SCRIPT))
+
+    assert status(report, "pipelines.main_never_releases", "cd.yml") == expected

@@ -28,6 +28,10 @@ def programs(call, script):
         ("./ci.sh test", 'if [ "$1" = push ]; then upload; elif [[ $1 == "test" ]]; then unit; else usage; fi', "unit"),
         ("./ci.sh test", 'if test "$1" != test; then upload; else unit; fi', "unit"),
         ("./ci.sh test", 'if ! [ "$1" = test ]; then upload; fi; unit', "unit"),
+        ("./ci.sh a b", 'if [[ ("$1" == "a" && "$2" == "b") || $1 == c ]]; then upload; else unit; fi', "upload"),
+        ("./ci.sh a b", "if [[ $1 == a&&$2 == b ]]; then upload; else unit; fi", "upload"),
+        ("./ci.sh a b", "if [[ !($1 == b||$2 == a) ]]; then upload; else unit; fi", "upload"),
+        ("./ci.sh a b", "if [[ ($1 == b) || ($2 =~ ^(a|c)$ ) ]]; then upload; else unit; fi", "unit"),
     ],
 )
 def test_only_the_selected_branch_runs_and_it_always_runs(call, script, expected):

@@ -6,6 +6,9 @@ from auditor.readers.shell.spacing import skip_separators
 from auditor.readers.shell.tree import Piece, SimpleCommand, Word
 from auditor.readers.shell.words import Cursor, parse_word
 
+_BLANKS = frozenset(" \t\n")
+_COMPARISONS = frozenset({"=", "==", "!="})
+
 
 def parse_test(cursor: Cursor) -> SimpleCommand:
     line = cursor.line()
@@ -15,10 +18,24 @@ def parse_test(cursor: Cursor) -> SimpleCommand:
         if _closes_test(cursor):
             cursor.pos += 2
             return SimpleCommand((), tuple(words), line)
-        argument = parse_word(cursor, breaks=frozenset(" \t\n"))
+        argument = _parse_operand(cursor, words[-1].raw)
         if argument is None:
             raise cursor.fail("unclosed `[[`")
         words.append(argument)
+
+
+def _parse_operand(cursor: Cursor, previous: str) -> Word | None:
+    """Return the next word of `[[`. Operators need no blanks, but patterns can contain their characters."""
+    start = cursor.pos
+    if previous != "=~":
+        operators = ("&&", "||", "(", ")", *(() if previous in _COMPARISONS or cursor.peek(2) != "!(" else ("!",)))
+        if operator := next(filter(cursor.skip, operators), ""):
+            return Word((Piece("text", operator),), operator, cursor.line())
+        word = parse_word(cursor, breaks=_BLANKS | frozenset("()&|"))
+        if word is not None and cursor.peek(1) != "(":
+            return word
+        cursor.pos = start
+    return parse_word(cursor, breaks=_BLANKS)
 
 
 def _closes_test(cursor: Cursor) -> bool:

@@ -156,7 +156,12 @@ def gh(command: Command, context: JobContext) -> None:
     words = [word for word in command.words[1:] if word not in {"-R", "--repo"}]
     if _record_github_command(command, context):
         return
-    if words[:2] == ["release", "create"]:
+    if words[:2] == ["release", "create"] and command.name == "gh" and {"--draft", "--draft=true", "-d"} & set(words):
+        return  # a draft creates its tag when it is published
+    publishes_draft = words[:2] == ["release", "edit"] and any(
+        word.startswith("--draft=") and word != "--draft=true" for word in words
+    )
+    if words[:2] == ["release", "create"] or publishes_draft:
         arguments = options.parse(
             words[2:], frozenset({"--target", "--ref", "-t", "--title", "-n", "--notes", "-F", "--notes-file"})
         )
