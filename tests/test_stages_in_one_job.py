@@ -39,6 +39,8 @@ SWAP = run("az webapp deployment slot swap --name shop --slot staging", AZURE_CR
         ([helm("shop-staging", "KUBECONFIG_STG"), helm("shop-prod", "KUBECONFIG_STG")], "KUBECONFIG_STG", "fail"),
         ([helm("shop-staging", "KUBECONFIG"), *LIVE], "KUBECONFIG", "fail"),
         ([helm("portal", "KUBECONFIG_DEV"), *LIVE], "KUBECONFIG_DEV", "fail"),
+        ([fly("shop", "FLY"), fly("dev-portal", "FLY_DEV_PORTAL")], "FLY_DEV_PORTAL", "fail"),
+        ([helm("staging --kube-context prod", "KUBECONFIG_STG"), *LIVE], "KUBECONFIG_STG", "fail"),
         ([SLOT, SWAP], "KEY_STG", "fail"),
     ],
 )

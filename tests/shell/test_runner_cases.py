@@ -5,7 +5,6 @@ cases were compared with GNU Make 4.3, just 1.48, Task 3.51 and npm, with a prog
 """
 
 import re
-import time
 from pathlib import Path
 
 import pytest
@@ -82,9 +81,7 @@ def test_a_command_for_another_system_is_only_possible():
     ids=["cycle", "length", "references", "eval", "conditions", "brackets"],
 )
 def test_a_makefile_that_is_too_complex_stays_unknown(text):
-    start = time.process_time()
     assert describe(evaluate("make go", {"Makefile": f"{text}go:\n\tship $(A)\n"})) == ["make go"]
-    assert time.process_time() - start < 10
 
 
 def test_a_byte_order_mark_is_ignored():

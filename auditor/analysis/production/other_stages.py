@@ -154,16 +154,16 @@ def remove_inherited_environment(job: JobSigns) -> None:
 
 def _has_own_stage_key(touch: Touch, job: JobSigns) -> bool:
     """Return whether the target and the key of a change are named after another stage. A slot can be swapped with
-    production."""
+    production, and `dev-portal` is the name of an application."""
     arguments = job.clues(touch.at).arguments
     keys = [touch.credential] if touch.credential else list(filter(may_deploy_with, job.clues(touch.at).passed))
     if not keys or not all(map(names_other_environment, keys)):
         return False
-    if touch.commits or any("slot" in word for word in arguments):
+    if touch.commits or any("slot" in word or names_production(word) for word in arguments):
         return False
     if touch.namespace and stages_of_name(touch.namespace):
         return ends_with_other_environment(touch.namespace)
-    return stages_of_arguments(arguments) == {"other"}
+    return stages_of_arguments(arguments) == {"other"} and any(map(ends_with_other_environment, arguments))
 
 
 def omit_other_stages(touches: list[Touch], scope: Scope) -> list[Touch]:

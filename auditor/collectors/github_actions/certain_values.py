@@ -38,12 +38,9 @@ class CertainValues(Struct):
     written: dict[str, Options] = {}
     """Variable -> its values. They include UNSET if it may not be written."""
 
-    def list_constants(
-        self, script: Text, lookup: Lookup, *, may_be_replaced: bool, is_complete: bool = False
-    ) -> Constants:
+    def list_constants(self, script: Text, lookup: Lookup, *, may_be_replaced: bool) -> Constants:
         """Return the values that a script receives. `may_be_replaced`: whether an earlier step may have written other
-        variables to GITHUB_ENV, which replaces all values except those in `env` of this step. `is_complete`: as in
-        `Constants`."""
+        variables to GITHUB_ENV, which replaces all values except those in `env` of this step."""
         reads_results: bool | None = None  # few scripts need it
 
         def evaluate(text: Text, position: Lookup) -> Options:
@@ -81,7 +78,6 @@ class CertainValues(Struct):
             "GITHUB_EVENT_NAME",
             _SHORT_REFS,
             {name: "true" for name in ("CI", "GITHUB_ACTIONS") if not any(name in layer for layer in lookup.env)},
-            is_complete and not may_be_replaced and "BASH_ENV" not in environment,
         )
 
     def _add_written(self, environment: dict[str, Options]) -> dict[str, Options]:

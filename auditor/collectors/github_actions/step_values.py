@@ -57,8 +57,6 @@ class StepValues(Struct):
     certain: CertainValues = field(default_factory=CertainValues)
     may_be_replaced: bool = False
     """Whether a step may have written variables to GITHUB_ENV that `written` lacks."""
-    has_other_variables: bool = False
-    """Whether an action or a script that was not read can have added variables."""
     _commands: list[Command] = []
     """The commands of earlier steps."""
     _optional: set[str] = set()
@@ -170,14 +168,6 @@ class StepValues(Struct):
             if content and all(map(_LITERAL_VARIABLE.fullmatch, filter(None, content.splitlines()))):
                 state.files = {**state.files, ENVIRONMENT: content}
                 actions.files = {**actions.files, ENVIRONMENT: content}
-
-    def has_all_variables(self, lookup: Lookup) -> bool:
-        """Return whether the job has only the known variables and those of a standard machine."""
-        if self.has_other_variables or not self.written.keys() <= self.certain.written.keys():
-            return False
-        return self.context.actions.has_temporary_machine and all(
-            role == "service" for role, _ in lookup.node.job.images
-        )
 
     def record_variables(self, script: str, state: State, *, is_optional: bool) -> None:
         """Keep the variables that the last script wrote to GITHUB_ENV. `is_optional`: whether the step can be skipped."""

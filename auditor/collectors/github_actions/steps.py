@@ -72,7 +72,6 @@ from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, StepVa
 from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_outputs, step_outputs_key
 from auditor.collectors.github_actions.weakening import count_actions, ignore_tests, mark_tested_outputs, weaken
 from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Script, Step, local_path, split_reference
-from auditor.collectors.github_actions.written_variables import may_set_variables
 from auditor.model.facts.actions import JobImage, Trace
 from auditor.model.facts.pipelines import Notification
 from auditor.readers.github_expressions import Prefix
@@ -302,7 +301,6 @@ class StepReader(Struct, kw_only=True):
 
             if (translated := translate_or_record(script, shell, lookup, self.context)) is None:
                 self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
-                self.values.has_other_variables = True
                 return
             script, errexit, pipefail = translated, False, True
         actions.files = {name: text for name, text in actions.files.items() if name not in {OUTPUTS, ENVIRONMENT}}
@@ -322,10 +320,7 @@ class StepReader(Struct, kw_only=True):
             errexit=errexit,
             pipefail=pipefail,
             constants=self.values.certain.list_constants(
-                Text(script.text, script.at),
-                lookup,
-                may_be_replaced=may_be_replaced,
-                is_complete=self.values.has_all_variables(lookup),
+                Text(script.text, script.at), lookup, may_be_replaced=may_be_replaced
             ),
             note_work=lookup.run.budget.evaluate,
         )
@@ -407,7 +402,6 @@ class StepReader(Struct, kw_only=True):
         )
         record_fetched_files(action, lookup)
         loaded_secrets.note_action(action.name, self.context)
-        self.values.has_other_variables |= may_set_variables(step, action.name)
         if action.name == "actions/checkout":
             self._check_out(step, action, lookup)
         self.has_upstream_files |= request_code.downloads_into_workspace(step)

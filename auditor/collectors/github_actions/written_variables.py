@@ -31,7 +31,7 @@ _STARTS_CODE = compile_lazily(
 _APPEND = compile_lazily(r"""(?:>>|\btee -a) *["']?\$(?:GITHUB_ENV\b|\{GITHUB_ENV\})""")
 _OTHER_WRITE = compile_lazily(r"(?im)github[._]env\b|(?:^|[;&|]|\bthen|\bdo)[ \t]*(?:\.|eval|exec|source) ")
 _READS_VARIABLE = compile_lazily(r"\$\{?(?!GITHUB_)[A-Za-z_]|\benv\.")
-_EXPORTING_ACTION = compile_lazily(r"doppler|env|infisical|parameter|release|secret|ssm|vault|var")
+_EXPORTING_ACTION = compile_lazily(r"devbox|doppler|env|infisical|mise|parameter|release|secret|ssm|vault|var")
 _CODE_INPUT = compile_lazily(r"(?i)cmd|command|run$|script")
 
 
@@ -40,7 +40,7 @@ def runs_unread_code(state: State) -> bool:
     return bool(state.unread) or any(_is_unread(each) for each in state.commands if not each.is_expanded)
 
 
-def may_set_variables(step: Step, uses: str) -> bool:
+def _may_set_variables(step: Step, uses: str) -> bool:
     """Return whether an action can set any variable, because it is unknown, loads settings or runs given code."""
     name = uses.partition("@")[0].lower()
     return (
@@ -82,7 +82,7 @@ class WrittenVariables(Struct):
 
     def record_action(self, step: Step, uses: str) -> None:
         """Note an action whose steps are not read."""
-        if may_set_variables(step, uses):
+        if _may_set_variables(step, uses):
             self.forget()
 
     def record_skipped(self, script: str) -> None:

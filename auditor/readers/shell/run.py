@@ -100,7 +100,7 @@ def run_once(
     }
     values = (start.files, given.expressions, given.defaults, variables if needs_all_variables else {})
     settings = (start.folder, start.errexit, start.pipefail, given.guesses, needs_all_variables)
-    key = (text, start.locate, *settings, given.is_complete, *(tuple(each.items()) for each in values))
+    key = (text, start.locate, *settings, *(tuple(each.items()) for each in values))
     try:
         return repository.memo.evaluate(key, sources, evaluate)
     except Unreadable as error:

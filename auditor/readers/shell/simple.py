@@ -206,9 +206,7 @@ def _find_tasks(name: str, words: list[str], call: Invocation, state: State) -> 
         return None
     environment = Environment(state, call.prefix)
     read_file = state.find_script if RUNNERS[name] == "makefile" else state.repository.read_file
-    return read_tasks(
-        Call(name, words[1:], state.folder, environment.find, state.repository, read_file, environment.is_unset)
-    )
+    return read_tasks(Call(name, words[1:], state.folder, environment.find, state.repository, read_file))
 
 
 def _describe_call(words: list[str], state: State) -> str:
@@ -228,9 +226,7 @@ def _run_tasks(tasks: list[Task], words: list[str], call: Invocation, context: C
     printed = _record_command(words, call, state.locate(call.line), context, state)
     runner, first, outer = state.commands[-1], len(state.commands), (state.shell, state.folder)
     state.in_files.append(_describe_call(words, state))
-    had_unknown_variables = state.has_unknown_variables
     for task in tasks:
-        state.has_unknown_variables = had_unknown_variables or not task.has_all_variables
         state.shell, state.folder = TaskShell(task.folder), task.folder
         inner = context.ignore_failures("the task ignores its failure") if task.ignores_failure else context
         inner = inner.as_conditional() if task.is_optional else inner
@@ -244,7 +240,6 @@ def _run_tasks(tasks: list[Task], words: list[str], call: Invocation, context: C
                 state.add_unread(message, task.script.locate(error.line), clip(" ".join(words)), is_hidden=False)
     state.in_files.pop()
     state.shell, state.folder = outer
-    state.has_unknown_variables = had_unknown_variables
     runner.is_expanded, runner.started_count = True, len(state.commands) - first
     return printed
 

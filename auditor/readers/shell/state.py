@@ -222,8 +222,6 @@ class Constants(Struct, frozen=True):
     """Reference to the Git ref of the run or to its name -> the variable with the name, without `refs/tags/`."""
     defaults: Mapping[str, str] = {}
     """The variables that have the same value in all jobs, such as `CI`."""
-    is_complete: bool = False
-    """Whether `environment` has all variables except those of a standard machine and of well-known actions."""
 
 
 class Arm(Struct):

@@ -192,20 +192,19 @@ class Makefile(Struct):
                 self._include(path)
         elif "=" in text[position : position + 2]:  # the name of the variable contains references
             name = text[:position].rstrip("?+!")
-            self.variables.is_complete &= self.assign(" ".join(self.variables.list_words(name)) + text[len(name) :])
+            self.assign(" ".join(self.variables.list_words(name)) + text[len(name) :])
         elif position < len(text):
             self._add_rule(text[:position], text[position + 1 :], line)
         elif self.variables.list_words(text):
-            self.is_complete = self.variables.is_complete = False
+            self.is_complete = False
 
     def _include(self, path: str) -> None:
         file = self.read_file(path) if self._depth < MAX_INCLUDES else None
         if _SETTINGS.search(path):
-            self.variables.is_complete = False  # jobs often write this file
             for name, value in list_settings(file).items():
                 self.assign(f"{name} = ${value}")
         elif file is None:
-            self.is_complete = self.variables.is_complete = False
+            self.is_complete = False
         else:
             self._depth += 1
             self.add_file(path, file)
@@ -292,8 +291,7 @@ def _evaluate_condition(kind: str, text: str, variables: Variables) -> bool | No
         sides = split_arguments(text[1:-1], 2)
     else:
         return None
-    with variables.testing():
-        pairs = variables.expand_all("\0".join(sides))
+    pairs = variables.expand_all("\0".join(sides))
     results = set[bool | None]()
     for pair in pairs:
         left, _, right = (side.strip() for side in variables.resolve(pair).partition("\0"))

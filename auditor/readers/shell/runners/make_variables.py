@@ -59,19 +59,12 @@ class Variables(Struct):
     values: dict[str, Value]
     max_work: int
     """The approximate number of characters that may be processed."""
-    is_unset: Callable[[str], bool]
-    """Returns whether it is certain that the environment lacks a variable."""
-    is_complete: bool = True
-    """False if unknown text, such as a file that the job creates, can have set other variables."""
-    has_error: bool = False
-    """Whether `$(error …)` can have run."""
     evaluate: Callable[[str], object] = str
     """Processes the text of `$(eval TEXT)`."""
     local: Mapping[str, Value] = {}
     """The variables of a target, and the arguments of a macro."""
     work: int = 0
     _depth: int = 0
-    _is_testing: bool = False
     _choice: int = 0
     """The index of the text that is used for a variable with several texts."""
     _choice_count: int = 1
@@ -89,13 +82,6 @@ class Variables(Struct):
         self.spend(len(self.local))
         yield
         self.local = outer
-
-    @contextmanager
-    def testing(self) -> Iterator[None]:
-        """Evaluate a condition, in which a variable that is certainly not set is empty."""
-        outer, self._is_testing = self._is_testing, True
-        yield
-        self._is_testing = outer
 
     def assign(self, name: str, operator: str, text: str, into: dict[str, Value], *, overrides: bool = False) -> None:
         """Set a variable. `operator`: the characters before `=`."""
@@ -191,8 +177,6 @@ class Variables(Struct):
         value = self.local.get(name) or self.values.get(name)
         if value is None and name == "MAKECMDGOALS":
             return self.resolve("${MAKECMDGOALS}")
-        if value is None and self._is_testing and self.is_complete and name.isidentifier() and self.is_unset(name):
-            return ""
         if value is None:
             return "" if name.isdigit() else f"${{{name}}}" if name.isidentifier() else UNKNOWN
         self._choice_count = max(self._choice_count, len(value.texts))
@@ -200,7 +184,6 @@ class Variables(Struct):
 
     def _call_function(self, name: str, text: str, written: str) -> str:
         if name in {"error", "info", "warning"}:
-            self.has_error |= name == "error"
             return ""
         if name == "shell":
             return f"$({self._expand(text)})"
@@ -219,8 +202,7 @@ class Variables(Struct):
             part, words = map(self._expand, split_arguments(text, 2))
             return " ".join(part + each if name == "addprefix" else each + part for each in self._split(words))
         if name == "or":
-            with self.testing():
-                first = next(filter(None, (self._expand(each).strip() for each in split_arguments(text))), "")
+            first = next(filter(None, (self._expand(each).strip() for each in split_arguments(text))), "")
             return first if "$" not in self.resolve(first) and self.resolve(first) else "${or}" if first else ""
         if name in FUNCTIONS:
             return self._transform(name, [self._expand(each) for each in split_arguments(text, FUNCTIONS[name][0])])
@@ -244,8 +226,7 @@ class Variables(Struct):
 
     def _choose(self, condition: str, first: str, second: str) -> str:
         """Evaluate `$(if …)`. With an unknown condition, the assignments of both branches are possible."""
-        with self.testing():
-            tested = self.resolve(self._expand(condition)).strip()
+        tested = self.resolve(self._expand(condition)).strip()
         if "$" not in tested:
             return self._expand(first if tested else second)
         is_set = _REFERENCE.fullmatch(tested) is None

@@ -52,19 +52,13 @@ def read_tasks(call: Call) -> list[Task] | None:
     own = replace(
         call, find_variable=lambda name: (" ".join(goals),) if name == "MAKECMDGOALS" else call.find_variable(name)
     )
-    cautious = replace(own, is_unset=lambda _: False)
-    may_set_others = "$" in "".join(goals) or "=" in "".join(call.find_variable("MAKEFLAGS") or ())
-    tasks = None
     try:
-        for attempt in (cautious,) if may_set_others else (own, cautious):
-            if (makefile := _read_makefile(attempt, folder, paths, given)) is None:
-                return None
-            tasks = _Run(makefile, folder, paths, given).list_tasks(goals or _find_default_goal(makefile))
-            if not makefile.variables.has_error:  # an error suggests that the job has a variable that seems unset
-                break
+        makefile = _read_makefile(own, folder, paths, given)
+        if makefile is None:
+            return None
+        return _Run(makefile, folder, paths, given).list_tasks(goals or _find_default_goal(makefile))
     except TooComplexError:
         return None
-    return tasks
 
 
 def _find_default_goal(makefile: Makefile) -> list[str]:
@@ -82,7 +76,7 @@ def _read_makefile(call: Call, folder: str, paths: list[str], given: Mapping[str
 
     def parse(readers: Readers) -> tuple[Makefile | None, int]:
         values = {"MAKE": literal("make")} | {name: literal(text, is_fixed=True) for name, text in given.items()}
-        variables = Variables(readers["variable"], values, MAX_PARSING_WORK, readers["unset"])
+        variables = Variables(readers["variable"], values, MAX_PARSING_WORK)
         makefile = Makefile(variables, _include_from(call, folder, readers))
         try:
             _parse_makefile(files, makefile)
@@ -94,13 +88,11 @@ def _read_makefile(call: Call, folder: str, paths: list[str], given: Mapping[str
         "script": call.read_file,
         "file": call.repository.read_file,
         "variable": call.find_variable,
-        "unset": call.is_unset,
     }
     parsed = call.repository.memo.evaluate((*files.items(), folder, *given.items()), sources, parse)
     if parsed is None:
         return None
-    variables = Variables(call.find_variable, dict(parsed.variables.values), MAX_RUN_WORK, call.is_unset)
-    variables.is_complete, variables.has_error = parsed.variables.is_complete, parsed.variables.has_error
+    variables = Variables(call.find_variable, dict(parsed.variables.values), MAX_RUN_WORK)
     return replace(
         parsed, variables=variables, read_file=_include_from(call, folder, sources), exports=dict(parsed.exports)
     )
@@ -220,7 +212,6 @@ class _Run(Struct):
             errexit=bool(_ERREXIT.search(shell)),
             pipefail="pipefail" in shell,
             is_optional=is_optional,
-            has_all_variables=variables.is_complete and not variables.has_error,
         )
         self._tasks += (replace(task, script=script, ignores_failure=ignores) for script, ignores in commands)
 

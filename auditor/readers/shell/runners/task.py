@@ -28,8 +28,6 @@ class Task(Struct, frozen=True):
     ignores_failure: bool = False
     is_optional: bool = False
     """Whether the runner can skip the commands."""
-    has_all_variables: bool = False
-    """Whether the runner sets no other variables than `variables`."""
 
 
 class Call(Struct, frozen=True):
@@ -43,8 +41,6 @@ class Call(Struct, frozen=True):
     """Returns the possible values of a variable, None if it is not set."""
     repository: Repository
     read_file: Callable[[str], Script | None]
-    is_unset: Callable[[str], bool] = lambda _: False
-    """Returns whether it is certain that a variable is not set."""
 
     def read(self, folder: str, names: Iterable[str]) -> Script | None:
         """Return the first of these files in a folder, None if there is none. Raises Unreadable."""
