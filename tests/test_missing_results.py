@@ -146,8 +146,8 @@ def test_the_role_of_an_unread_deployment_is_a_production_credential(tmp_path, k
     assert status(report, SCOPED, "b.yml") == expected
 
 
-@pytest.mark.parametrize(("name", "expected"), [("CLUSTER_DEPLOY_KEY", "unknown"), ("OTHER_KEY", None)])
-def test_a_pull_request_may_have_the_key_that_pushes_manifests(tmp_path, name, expected):
+@pytest.mark.parametrize(("name", "expected"), [("CLUSTER_DEPLOY_KEY", "fail"), ("OTHER_KEY", None)])
+def test_a_pull_request_must_not_have_the_key_that_pushes_manifests(tmp_path, name, expected):
     checkout = action("actions/checkout", repository="acme/k8s", ssh_key=secret("CLUSTER_DEPLOY_KEY"))
     script = 'sed -i "s/tag: .*/tag: $GITHUB_SHA/" shop/values.yaml\ngit commit -am Update\ngit push origin main'
     tests = flow("pull_request", test=job(run("pytest", KEY=name)))

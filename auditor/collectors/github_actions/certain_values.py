@@ -26,7 +26,8 @@ _RUN_VALUES = ("event_name", "ref", "ref_name", "ref_type", "head_ref", "base_re
 _HIDDEN = compile_lazily(r"(?i)\b(?:vars|secrets|steps|needs|jobs|env|matrix)\b")
 VARIABLE = compile_lazily(r"\$\{\{ *env\.(\w+) *\}\}")
 _RUN_VARIABLES = {f"GITHUB_{key.upper()}": f"${{{{ github.{key} }}}}" for key in _RUN_VALUES}
-_RUN_VARIABLES |= {"CI": "true", "GITHUB_ACTIONS": "true"}
+_DEFAULTS = {"CI": "true", "GITHUB_ACTIONS": "true"}
+_RUN_VARIABLES |= _DEFAULTS
 _SHORT_REFS = dict.fromkeys(
     ("${GITHUB_REF}", "${GITHUB_REF_NAME}", "${{ github.ref }}", "${{ github.ref_name }}"), "GITHUB_REF_NAME"
 )
@@ -77,7 +78,7 @@ class CertainValues(Struct):
             frozenset(guesses),
             "GITHUB_EVENT_NAME",
             _SHORT_REFS,
-            {name: "true" for name in ("CI", "GITHUB_ACTIONS") if not any(name in layer for layer in lookup.env)},
+            {name: text for name, text in _DEFAULTS.items() if not any(name in layer for layer in lookup.env)},
         )
 
     def _add_written(self, environment: dict[str, Options]) -> dict[str, Options]:

@@ -163,8 +163,7 @@ def _list_removed_variables(written: list[str], words: list[str], call: Invocati
         return {}
     wrapper = written[: -len(words)]
     removes = not call.has_environment or ("env" in wrapper and any(word.startswith("-") for word in wrapper))
-    names = ("CI", "GITHUB_ACTIONS") if removes else ()
-    return {name: f"${{{name}}}" for name in names if name in state.constants.variables}
+    return {name: f"${{{name}}}" for name in state.constants.defaults} if removes else {}
 
 
 def _run_launched(words: list[str], launched: list[str], call: Invocation, context: Context, state: State) -> str:
