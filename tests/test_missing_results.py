@@ -317,3 +317,12 @@ def test_a_draft_is_a_release_only_when_it_is_published(tmp_path, script, expect
     report = audit(tmp_path, cd=flow(PUSH, notes=job(run(script))), ship=flow(TAG, deploy=SCRIPT))
 
     assert status(report, "pipelines.main_never_releases", "cd.yml") == expected
+
+
+@pytest.mark.parametrize(("name", "expected"), [("deploy", "fail"), ("mirror", None)])
+def test_a_job_that_deploys_by_copying_an_image_to_a_private_registry_needs_a_gate(tmp_path, name, expected):
+    script = f"docker load -i image.tar\ndocker tag shop {ECR}:latest\ndocker push {ECR}:latest"
+
+    report = audit(tmp_path, main=flow(PUSH, **{name: job(run(script, **AWS))}))
+
+    assert status(report, GATED, f"main.yml/{name}") == expected

@@ -72,7 +72,7 @@ def _is_internal(image: Publish, job: JobSigns, *, is_named: bool) -> bool:
     can be public, the job must be named like a deployment, or tag the image with its commit and no version."""
     actions = job.context.actions
     is_internal = all(_CLOUD_REGISTRY.search(each.image) for each in actions.publishes) and not actions.uploads
-    if image.by != "build" or not is_internal:
+    if not is_internal or not (image.by == "build" or any(map(names_deployment, job.names))):  # a copy can be a mirror
         return False
     kinds = {each.tag_kind for each in actions.publishes}
     is_continuous = "commit" in kinds and "release" not in kinds and "push" in job.causes
