@@ -177,7 +177,7 @@ def test_a_test_after_another_deployment_may_not_wait(tmp_path):
 )
 def test_messages_name_what_the_pipeline_runs(tmp_path, deployment, name):
     write(tmp_path, {"deploy": job(deployment)})
-    assert f"with {name}." in messages(tmp_path, "pipelines.main_never_releases")
+    assert f"with `{name}`." in messages(tmp_path, "pipelines.main_never_releases")
 
 
 @pytest.mark.parametrize(
