@@ -326,3 +326,13 @@ def test_a_job_that_deploys_by_copying_an_image_to_a_private_registry_needs_a_ga
     report = audit(tmp_path, main=flow(PUSH, **{name: job(run(script, **AWS))}))
 
     assert status(report, GATED, f"main.yml/{name}") == expected
+
+
+@pytest.mark.parametrize(("build", "expected"), [(push("v1"), "fail"), (run("npm test"), "unknown")])
+def test_a_commit_hands_over_the_image_of_an_earlier_job(tmp_path, build, expected):
+    checkout = action("actions/checkout", repository="acme/gitops", token=secret("GITOPS_TOKEN"))
+    commit = job(checkout, run("date > shop/stamp.yaml\ngit commit -am Update\ngit push origin main"), needs="build")
+
+    report = audit(tmp_path, main=flow(PUSH, build=job(build), bump=commit))
+
+    assert status(report, GATED, "main.yml/bump") == expected

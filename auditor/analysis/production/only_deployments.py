@@ -90,10 +90,7 @@ def _is_answer(change: Change, scope: Scope) -> bool:
 def _may_use_image(change: Change) -> bool:
     """Return whether a change may deploy a pushed image, so that the push itself is no deployment."""
     touch, job = change.touch, change.job
-    follows_push = job.context.actions.publishes or any(
-        each.pushed_images for each in job.context.earlier_jobs.values()
-    )
-    return bool(touch.commits or touch.images or follows_push) or any(map(names_deployment, job.names))
+    return bool(touch.commits or touch.images) or _follows_image(job) or any(map(names_deployment, job.names))
 
 
 def _may_deploy(change: Change) -> bool:
@@ -107,7 +104,8 @@ def _is_release(job: JobSigns, scope: Scope) -> bool:
 
 
 def _follows_image(job: JobSigns) -> bool:
-    return any(actions.publishes for actions in (job.context.actions, *job.context.earlier_jobs.values()))
+    """Return whether a job or an earlier one pushes an image."""
+    return bool(job.context.actions.publishes) or any(each.pushed_images for each in job.context.earlier_jobs.values())
 
 
 def _is_handover(change: Change) -> bool:
