@@ -9,8 +9,10 @@ from types import SimpleNamespace as Named
 import pytest
 
 from auditor.errors import BundleError
+from auditor.policy import evaluation, library
+from auditor.policy.engine.embedded import EmbeddedEngine
 from auditor.runs.bundle import reevaluate, signing, verifying
-from tests import real
+from tests import auditing, real
 from tests.bundle import making
 
 
@@ -138,3 +140,22 @@ def test_verification_as_json(tmp_path):
     result = json.loads(msgspec.json.encode(verify(making.make_bundle(), tmp_path)))
     assert {"schema_version", "conclusion", "file", "sha256", "manifest", "checks", "exit_code"} == result.keys()
     assert {"what", "state", "said", "details", "hint"} == result["checks"][0].keys()
+
+
+def test_run_without_guarded_rule_heads_is_verified_only_for_another_build(tmp_path, monkeypatch):
+    (tmp_path / "custom/team").mkdir(parents=True)
+    name = "policies/controls/duties/gate_quorum.rego"
+    metadata = auditing.library().modules[name].partition("\npackage ")[0]
+    (tmp_path / "custom/team/lost.rego").write_text(
+        f"{metadata}\npackage controls.team.lost\nsubjects contains id if some id, _ in input.job\n"
+        'failures contains {"subject": id, "message": note.text, "at": job.at} if {\n'
+        '\tid := min(subjects)\n\tjob := input.job[id]\n\tsome note in [{"text": "Failed."}, {}]\n}\n'
+    )
+    policies = library.load([tmp_path / "custom"])
+    with monkeypatch.context() as patch:
+        patch.setattr(EmbeddedEngine, "guards_heads", False)
+        report = evaluation.evaluate(making.daily_runs()[1][0], policies)
+    data = making.make_forged_bundle(report, policies.modules)
+    assert "pass in the report, fail in the new evaluation" in judgement(verify(data, tmp_path)).details[0]
+    monkeypatch.setattr(reevaluate.package_data, "build_hash", lambda: "another")
+    assert verify(data, tmp_path).exit_code == 0

@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Self
 
+from auditor import package_data
 from auditor.errors import CompileError, EngineError, EvaluationError
 from auditor.installation import package_hint
 from auditor.policy.engine import Answers, NoValue, Outcome, Policies, QueryFailure, QueryValue
@@ -35,6 +36,8 @@ class EmbeddedEngine:
     name = "embedded"
     links = True
     """Whether built-in controls are evaluated in linked modules."""
+    guards_heads = True
+    """Whether custom modules are loaded with the additions of `rule_heads.guard_heads`."""
 
     def __init__(self, library: str, number: str) -> None:
         self.library, self._number = library, number
@@ -128,6 +131,7 @@ class EmbeddedPolicies(Policies):
     ) -> None:
         check_loadable(modules, data)
         self._engine, self._modules, self._data, self._coverage = engine, dict(modules), data, coverage
+        self._guarded = _guard_custom_modules(modules, built_in) if engine.guards_heads else {}
         self._queries = ControlQueries(modules)
         self.size = len(data) + sum(map(len, modules.values()))
         self._lock = threading.Lock()
@@ -184,8 +188,10 @@ class EmbeddedPolicies(Policies):
             process = self._idle.pop() if self._idle else self._engine.start()
             self._all.add(process)
         if with_modules and process not in self._with_modules:
-            reply = self.send_modules(process, self._modules, {"do": "load", "coverage": self._coverage})
-            if reply:
+            header = {"do": "load", "coverage": self._coverage}
+            if reply := self.send_modules(process, self._modules | self._guarded, header):
+                if self._guarded and reply["failed"] == "error":  # only the original text gives the right column
+                    reply = self.send_modules(process, self._modules, header) or reply
                 process.kill()
                 raise engine_error(reply, self._modules, CompileError)
             self._with_modules.add(process)
@@ -298,6 +304,18 @@ class _DocumentSession:
 
     def __exit__(self, *_: object) -> None:
         self._drop()
+
+
+def _guard_custom_modules(modules: Mapping[str, str], built_in: Collection[str]) -> dict[str, str]:
+    """Return the text to load for each module that is not part of `auditor`. Built-in rules have no undefined heads."""
+    root = package_data.data_folder("policies").parent
+    if custom := modules.keys() - set(built_in):
+        custom -= {path.relative_to(root).as_posix() for path in root.glob("policies/**/*.rego")}
+    if not custom:
+        return {}
+    from auditor.policy.engine.rule_heads import guard_heads
+
+    return {path: guard_heads(modules[path]) for path in custom}
 
 
 def _repair_hint() -> str:

@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from itertools import groupby
-from typing import Any
+from typing import Any, cast
 
 import msgspec
 from msgspec import Struct
@@ -25,6 +25,7 @@ from auditor.model.report import Report
 from auditor.model.run import Run, Tree
 from auditor.policy import evaluation
 from auditor.policy import library as policies
+from auditor.policy.engine.embedded import EmbeddedEngine
 from auditor.policy.library import MAX_MODULE_BYTES, MAX_MODULES, Library
 from auditor.reports import json
 from auditor.runs.bundle import parallel
@@ -101,7 +102,18 @@ class _Evaluator:
             progress=functools.partial(progress, run),
             cache=self._answers,
         )
-        return _evaluate_again(run, *load_documents(store, run, self._sizes), evaluate), time.monotonic() - start
+        evidence, report = load_documents(store, run, self._sizes)
+        try:
+            is_identical = _evaluate_again(run, evidence, report, evaluate)
+        except InvalidBundle:
+            has_custom_policies = self._library.modules.keys() - _builtin_library().modules.keys()
+            if run.build == package_data.build_hash() or not has_custom_policies:
+                raise
+            with evaluation.LoadedPolicies() as unguarded:  # not every build guards the heads of custom rules
+                cast("EmbeddedEngine", unguarded.start("embedded")).guards_heads = False
+                _evaluate_again(run, evidence, report, functools.partial(evaluate, loaded=unguarded, cache=None))
+            is_identical = False
+        return is_identical, time.monotonic() - start
 
 
 def check(
