@@ -30,6 +30,7 @@ for e in dev prod; do n=app-$e; ship $e $n; done; ship $e
 for e in a b c d; do [ $e = a ] && continue; ship $e; [ $e = c ] && break; done; true
 t=; for x in a b; do t="$t -t $x"; done; ship $t
 l=; for x in $l; do ship never; done; IFS=,; l=a,b; for x in $l; do ship $x; done
+shopt -s lastpipe; n=dev; echo x | { n=prod; }; ship $n
 IFS=. read -r a b <<< 1.2.3; ship $a $b
 ship $(printf -- '-f %s ' a b) $(echo c && echo d)
 echo a b | xargs -n1 ship
@@ -74,6 +75,11 @@ def read(script):
 @pytest.mark.parametrize("script", DECIDED.strip().splitlines())
 def test_constants_decide_all_commands(script, run_bash):
     assert read(script) == [(line, False) for line in run_bash(script)]
+
+
+@pytest.mark.parametrize("script", ["if ready; then n=dev; fi; ship ${n:-prod}", "ready && IFS=,; l=a,b; ship $l"])
+def test_a_variable_that_one_branch_sets_can_be_unset(script, run_bash):
+    assert {line for line, _ in read(script)} == {*run_bash(script), *run_bash(script.replace("ready", "! ready"))}
 
 
 @pytest.mark.parametrize("script", POSSIBLE.strip().splitlines())

@@ -16,7 +16,7 @@ from auditor.readers.shell.tree import Case, If, Item, Pipe, SimpleCommand
 from auditor.readers.shell.unread_output import tests_unread_program
 
 _OWN_FIELDS = (
-    *("errexit", "pipefail", "ended", "may_end", "is_in_rounds", "functions", "function_scripts", "traps"),
+    *("errexit", "pipefail", "lastpipe", "ended", "may_end", "is_in_rounds", "functions", "function_scripts", "traps"),
     *("folder", "has_left_folder", "earlier_folders", "previous_folder"),
 )
 """The fields of `State` that each shell has for itself. Their values are replaced and never modified."""

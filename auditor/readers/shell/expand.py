@@ -15,6 +15,7 @@ from auditor.readers.text.references import mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
 
 Substitute = Callable[[Piece], str]
+_DEFAULTS = frozenset({":-", "-", ":=", "="})
 _KEY = compile_lazily(r"(?s)\[([^]]*)\](\+?)=(.*)")
 _ARGUMENTS = compile_lazily(r'"\$(?:@|\{@(?::([1-9]))?\})"')
 _REF_PREFIX = compile_lazily(r"(?:(##?refs/(?:\*|heads|tags)/|##\*/|#\*/\*/|:1[01]$)|##?)([\w.-]*)")
@@ -88,7 +89,8 @@ def list_values(name: str, state: State) -> tuple[str, ...]:
 
 def expand_arguments(words: tuple[Word, ...], state: State, substitute: Substitute) -> list[list[str]]:
     """Return the possible argument lists, one for each combination of variable values."""
-    return [_expand_words(words, chosen, state, substitute) for chosen in choose_values(words, state)]
+    variants = [_expand_words(words, chosen, state, substitute) for chosen in choose_values(words, state)]
+    return list({tuple(each): each for each in variants}.values()) if "IFS" in state.variables else variants
 
 
 def _expand_words(
@@ -168,8 +170,12 @@ def choose_values(words: tuple[Word, ...], state: State) -> list[dict[str, str]]
     values = dict[str, tuple[str, ...]]()
     for piece in _find_variables(words, 0):
         name = piece.text
-        if len(state.variables.get(name, ())) > 1:
-            values[name] = list_values(name, state)
+        if "IFS" in state.variables and not piece.quoted:
+            values["IFS"] = list_values("IFS", state) + (" ",) * _may_be_unset("IFS", state)
+        if piece.operator in _DEFAULTS and _may_be_unset(name, state):
+            values[name] = (*list_values(name, state), "")
+        elif len(state.variables.get(name, ())) > 1:
+            values.setdefault(name, list_values(name, state))
         elif piece.operator == ":+" and _may_be_filled(name, state):
             values[name] = (f"${{{name}}}", "")
     if not values:
@@ -182,6 +188,12 @@ def choose_values(words: tuple[Word, ...], state: State) -> list[dict[str, str]]
             count //= len(values[name])
             values[name] = (f"${{{name}}}",)
     return [dict(zip(names, chosen, strict=True)) for chosen in itertools.product(*values.values())]
+
+
+def _may_be_unset(name: str, state: State) -> bool:
+    """Return whether only some branches have set a variable."""
+    values, options = state.variables.get(name, ()), state.certain.get(name, ())
+    return bool(values) and constants.ANY in options and all(value and value in options for value in values)
 
 
 def _may_be_filled(name: str, state: State) -> bool:
@@ -221,7 +233,7 @@ def split_word(word: Word, chosen: Mapping[str, str], state: State, substitute: 
             continue
         quoted = quoted or piece.quoted or piece.kind == "text"
         is_split = not piece.quoted and (piece.kind == "variable" or (piece.kind == "command" and "$(" not in value))
-        if is_split and "$" not in value and len(separators := state.variables.get("IFS", ())) == 1:
+        if is_split and "$" not in value and len(separators := _list_separators(chosen, state)) == 1:
             value = value.replace(separators[0], " ") if len(separators[0]) == 1 else value
         if not is_split or not _can_split(value):
             arguments[-1] += value
@@ -234,6 +246,10 @@ def split_word(word: Word, chosen: Mapping[str, str], state: State, substitute: 
                 arguments.append("")
             arguments[-1] += part
     return arguments if arguments != [""] or quoted or not word.pieces else []
+
+
+def _list_separators(chosen: Mapping[str, str], state: State) -> tuple[str, ...]:
+    return (chosen["IFS"],) if "IFS" in chosen else state.variables.get("IFS", ())
 
 
 def _can_split(value: str) -> bool:
@@ -278,7 +294,7 @@ def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, subs
         value = element if element is not None else str(value) if "$" in value else reference
     elif isinstance(value, Array) and operator == ":":
         value = create_array(["${0}", *value.elements.values()])
-    if operator in {":-", "-", ":=", "="}:
+    if operator in _DEFAULTS:
         is_filled = all(any(constants.known_parts(each)) for each in state.certain.get(name, ("",)))
         default = "" if value and is_filled else expand(piece.argument)  # it can run commands
         return value or default

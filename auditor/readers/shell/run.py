@@ -299,7 +299,8 @@ def _run_pipe(pipe: Pipe, context: Context, state: State) -> str:
                 stops=context.status,
                 why="" if fails_job and context.stops else context.why or "`!` turns its failure into success",
             )
-        with branches.separate_shell(state) if len(pipe.parts) > 1 else nullcontext():
+        is_current_shell = index == len(pipe.parts) - 1 and (state.lastpipe or not index)
+        with nullcontext() if is_current_shell else branches.separate_shell(state):
             printed = _run_part(part, part_context, state, printed)
         if len(pipe.parts) > 1:
             statuses[f"PIPESTATUS[{index}]"] = _list_variants(part, state.commands[first:]) or state.last_commands

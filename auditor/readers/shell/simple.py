@@ -209,6 +209,8 @@ def _note_changes(name: str, words: list[str], state: State) -> None:
         state.earlier_folders += (current,) if name == "pushd" else ()
     elif name in {"break", "continue"} and not state.is_in_rounds:
         state.left.append((name, state.copy_values()))
+    elif name == "shopt" and "lastpipe" in words and "nocasematch" not in words:
+        state.lastpipe = "-s" in words or (state.lastpipe and "-u" not in words)
     elif name == "getopts" or (name == "shopt" and "nocasematch" in words):
         branches.forget_variables(state, {*words, "OPTARG", "OPTIND"}.__contains__)
         state.guesses |= {""} if name == "shopt" else set()

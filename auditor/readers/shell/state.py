@@ -343,6 +343,8 @@ class State(Struct):
     """Command that reads a registry -> how often it ran."""
     errexit: bool = True
     pipefail: bool = False
+    lastpipe: bool = False
+    """Whether the last command of a pipe runs in the current shell."""
     level: int = 0
     """The current number of nested scripts and substitutions."""
     in_files: list[str] = []
