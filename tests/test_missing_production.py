@@ -282,3 +282,20 @@ def test_a_released_image_is_evaluated_without_production(tmp_path):
     workflow = "on: {push: {tags: [v*]}}\njobs: {image: {runs-on: ubuntu-latest, steps: [{run: %s}]}}\n"
     report = audit(tmp_path, {".github/workflows/release.yml": workflow % step, "k/web.yaml": deployment()})
     assert {"signatures.release_signs_digest", "attestations.sbom_attested"} <= auditing.controls_with(report, "fail")
+
+
+@pytest.mark.parametrize(
+    ("folder", "namespace", "is_production"),
+    [
+        ("k8s/prod", "", True),
+        ("k8s/prod", "shop", True),
+        ("k8s/prod", "shop-staging", False),
+        ("k8s/pre-prod", "", False),
+        ("k8s/live-chat", "", False),
+    ],
+)
+def test_a_production_folder_needs_no_namespace(tmp_path: Path, folder: str, namespace: str, is_production: bool):
+    files = {f"{folder}/web.yaml": deployment(namespace), "k8s/staging/other.yaml": deployment(name="other")}
+    results = audit(tmp_path, files | GIT).results
+    failed = [each for each in results if (each.control, each.status) == ("digests.workloads_by_digest", "fail")]
+    assert len(failed) == is_production

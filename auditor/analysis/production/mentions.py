@@ -10,6 +10,7 @@ from msgspec import Struct, field
 from auditor.analysis.production import purposes
 from auditor.analysis.production.built_images import name_pattern
 from auditor.analysis.production.names import (
+    ends_with_production,
     is_platform_namespace,
     names_other_environment,
     names_production,
@@ -66,7 +67,7 @@ class Mentions(Struct):
     manifests: dict[str, set[str]] = {}
     """Path in its repository -> namespaces of the workloads, without other environments and cluster components."""
     deployed_namespaces: set[str] = set()
-    """The only namespace of `manifests`, if production jobs deploy them."""
+    """The only namespace of `manifests` if production jobs deploy them, or else those of a folder such as `k8s/prod`."""
     built_images: set[str] = set()
     """Images that jobs and scripts build. `*/NAME` if a variable sets the account."""
 
@@ -123,6 +124,9 @@ class Mentions(Struct):
         namespaces = _without_other_environments(name for names in self.manifests.values() for name in names)
         if len(namespaces) == 1 and namespaces.isdisjoint(shared) and self._deploy_manifests(jobs, namespaces):
             self.deployed_namespaces = namespaces
+        else:
+            files = (file for file in self.manifests if any(map(ends_with_production, file.split("/")[:-1])))
+            self.deployed_namespaces = {name for file in files for name in self.manifests[file] & namespaces} - shared
         for job, touch in touches:
             namespace, environments = touch.namespace or "", set(filter(_is_name, [touch.environment, touch.cluster]))
             self.has_production_names |= any(map(names_production, {namespace, *environments, touch.credential}))
