@@ -299,3 +299,20 @@ def test_a_production_folder_needs_no_namespace(tmp_path: Path, folder: str, nam
     results = audit(tmp_path, files | GIT).results
     failed = [each for each in results if (each.control, each.status) == ("digests.workloads_by_digest", "fail")]
     assert len(failed) == is_production
+
+
+@pytest.mark.parametrize(
+    ("files", "status"),
+    [
+        ({}, "unknown"),
+        ({"auditor.yaml": "scope: {production: {images: [ghcr.io/my-org/web]}}"}, "fail"),
+        ({"k/policy.yaml": POLICY.replace("Enforce", "Audit")}, "fail"),
+        ({"k/project.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: AppProject\nmetadata: {name: a}\n"}, "fail"),
+    ],
+)
+def test_an_inferred_image_does_not_prove_a_missing_policy(tmp_path: Path, files: dict[str, str], status: str):
+    rollout = deployment("prod").replace("apps/v1", "argoproj.io/v1alpha1").replace("Deployment", "Rollout")
+    push = "docker buildx build --push -t ghcr.io/my-org/web:$GITHUB_REF_NAME ."
+    workflow = f"on: {{push: {{tags: ['v*']}}}}\njobs: {{build: {{runs-on: ubuntu-latest, steps: [run: '{push}']}}}}"
+    report = audit(tmp_path, {"k/web.yaml": rollout, ".github/workflows/release.yml": workflow} | files | GIT)
+    assert {each.status for each in report.results if each.control == "signatures.admission_policy"} == {status}

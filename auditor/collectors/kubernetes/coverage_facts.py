@@ -71,6 +71,9 @@ class CoverageFacts:
         self.running: _Images = image_patterns(images) if bare else evaluated
         self.elsewhere = unread_deployment(manifests, context) if evaluated else ""
         """Why a policy for the images that run there may be in another repository."""
+        is_inferred = self.patterns and context.scope.built_images and "production.images" not in context.scope.places
+        if is_inferred and not coverages["signature"].rules:
+            self.elsewhere = policies_elsewhere(manifests, context)
         certain = bare and not supposed and manages_cluster(manifests)
         self.bare = [view for view in views if certain and not self.running.get(view.name)]
         """Namespaces where nothing is verified, and of which it is not known whose images run there."""
