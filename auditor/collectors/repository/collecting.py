@@ -10,7 +10,7 @@ from functools import partial
 from itertools import filterfalse
 from pathlib import Path
 
-from msgspec import UNSET, Struct, structs
+from msgspec import UNSET, Struct, UnsetType, structs
 
 from auditor.analysis.migrations import MADE
 from auditor.analysis.migrations.collecting import facts
@@ -223,6 +223,11 @@ def _repository_facts(
                 hint = repository.git_hint or _HINT_READABLE
                 yield Gap(kind=kind, path=repository.name, reason=sentence(repository.git_trouble), hint=hint)
     others = list(_unsupported_pipeline_gaps(repository, context))
+    other_scans: bool | UnsetType = UNSET
+    if others and all(gap.unsupported for gap in others) and repository.root == repository.codeowners_root:
+        from auditor.collectors.repository.other_scans import may_scan
+
+        other_scans = may_scan(repository.root, files, context.products)
     unread = list[Gap]()
     automerge = find_automerge(repository, context, files, unread)
     yield from (*others, *unread)
@@ -236,6 +241,7 @@ def _repository_facts(
             named=repository.named,
             has_pipelines=any((repository.root / folder).is_dir() for folder in pipeline_folders()),
             other_pipelines=None if others else [],
+            other_pipelines_may_scan=other_scans,
             renovate_merges=automerge,
             build_tools=find_build_tools(files) or UNSET,
         ),

@@ -26,6 +26,9 @@ class Repository(Fact, frozen=True, kw_only=True):
     """Whether the repository contains a `.gocdnext` folder or another configured pipeline path."""
     other_pipelines: list[str] | None = []
     """Empty if there are no pipelines of other CI systems. `null` if there are, because they are not read."""
+    other_pipelines_may_scan: bool | UnsetType = UNSET
+    """Whether the text of these pipelines names a security scan or includes other pipelines. Missing if it was not
+    searched."""
     renovate_merges: At | UnsetType | None = UNSET
     """Location at which the configuration of Renovate turns on `automerge`. Missing if it does not."""
     build_tools: dict[str, str] | UnsetType = UNSET
