@@ -277,7 +277,9 @@ def _without_rendering(
         and all(_is_third_party(item.images, outline.owner) for item in outline.workloads)
     ):
         return result  # unknown values can replace the default images
-    return replace(result, objects=workloads, switches=[], needs=[], may_have_deployments=outline.may_have_deployments)
+    is_deployed = _has_deployment_values(spec) or bool(context.deployed(context.fact_id(folder)))
+    may_have_deployments = outline.may_have_deployments and is_deployed  # others are not evaluated if they are rendered
+    return replace(result, objects=workloads, switches=[], needs=[], may_have_deployments=may_have_deployments)
 
 
 def _has_deployment_values(spec: ChartSpec) -> bool:
