@@ -316,3 +316,31 @@ def test_an_inferred_image_does_not_prove_a_missing_policy(tmp_path: Path, files
     workflow = f"on: {{push: {{tags: ['v*']}}}}\njobs: {{build: {{runs-on: ubuntu-latest, steps: [run: '{push}']}}}}"
     report = audit(tmp_path, {"k/web.yaml": rollout, ".github/workflows/release.yml": workflow} | files | GIT)
     assert {each.status for each in report.results if each.control == "signatures.admission_policy"} == {status}
+
+
+@pytest.mark.parametrize(
+    ("image", "rollout"),
+    [
+        ("$(IMAGE)", "fail"),
+        ("${APP_IMAGE}:v1", "fail"),
+        ("$(CACHE_IMAGE)", "unknown"),
+        ("${IMAGE_PROXY}", "not_applicable"),
+    ],
+)
+def test_a_variable_for_the_application_hides_only_its_digest(tmp_path: Path, image: str, rollout: str):
+    files = {
+        "k/web.yaml": deployment("prod").replace("ghcr.io/my-org/web:v1", image),
+        "k/kustomization.yaml": "resources: [web.yaml]\nvars: [{name: IMAGE}, {name: CACHE_IMAGE}]\n",
+    }
+    statuses = {each.control: each.status for each in audit(tmp_path, files | GIT).results}
+    assert statuses["rollouts.production_uses_rollouts"] == rollout
+    assert statuses["digests.workloads_by_digest"] == "unknown"
+
+
+@pytest.mark.parametrize(("files", "status"), [({}, "not_applicable"), ({"charts/web/prod.yaml": "a: b"}, "unknown")])
+def test_a_chart_without_a_deployment_needs_no_rollout_if_helm_fails(
+    tmp_path: Path, files: dict[str, str], status: str
+):
+    template = '{{ if required "missing" .Values.web }}\n' + DEPLOYMENT % "" + "{{ end }}\n"
+    results = audit(tmp_path, CHART | {"charts/web/templates/web.yaml": template} | files | GIT).results
+    assert {each.status for each in results if each.control == "rollouts.production_uses_rollouts"} == {status}

@@ -21,6 +21,9 @@ from auditor.readers.text.yaml import Node, text_of
 
 _COMMIT_TAG = compile_lazily(r"(?i):\$[({]?\w{0,40}?(?:COMMIT|GIT|GITHUB|SHORT)_?(?:SHA|HASH)[)}]?$")
 """A variable for a commit as the tag. It cannot contain a digest."""
+_APPLICATION_VARIABLE = compile_lazily(
+    r"(?i)\$[({]?(?:(?:API|APP|BACKEND|CONTAINER|DOCKER|FRONTEND|FULL|WEB)_)?IMAGE(?:_(?:NAME|REF|TAG|URI|URL))?[)}]?(?:[:@]|$)"
+)
 TEMPLATES: dict[tuple[str, str], tuple[str, ...]] = {
     ("", "Pod"): ("spec",),
     ("", "ReplicationController"): ("spec", "template", "spec"),
@@ -41,6 +44,11 @@ ROLES = {"initContainers": "init", "containers": "container", "ephemeralContaine
 def is_workload(obj: Object) -> bool:
     """Return whether an object is a Pod or creates Pods."""
     return (obj.group, obj.kind) in TEMPLATES
+
+
+def is_application_variable(image: str) -> bool:
+    """Return whether an image is a variable such as `$IMAGE`, which stands for the application of the repository."""
+    return _APPLICATION_VARIABLE.match(image) is not None
 
 
 def pod_of(obj: Object) -> Node | None:
@@ -83,7 +91,9 @@ def workloads(
                 *_ephemeral_containers(manifests, makers, owner, images),
             )
         ]
-        is_first_party = any(container.own for container in containers if container.role == "container")
+        is_first_party = any(
+            each.own or is_application_variable(each.image) for each in containers if each.role == "container"
+        )
         rolled = rollout_mode(obj.kind, driven=obj.name in by_rollouts.get(namespace, ())) if is_first_party else ""
         variable = next((container for container in containers if container.digest is None), None)
         if variable is not None:

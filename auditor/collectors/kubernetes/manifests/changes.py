@@ -6,13 +6,14 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object
-from auditor.collectors.kubernetes.manifests.evaluated_fields import EvaluatedFields, Field, fields_with_text
+from auditor.collectors.kubernetes.manifests.evaluated_fields import EvaluatedFields, Field, fields_with_text, is_image
 from auditor.collectors.kubernetes.manifests.images import ImageReplacement
 from auditor.collectors.kubernetes.manifests.patches import UnknownResult, apply_patch, with_node
 from auditor.collectors.kubernetes.manifests.relevance import RELEVANT
 from auditor.collectors.kubernetes.manifests.replacements import Replacement
 from auditor.collectors.kubernetes.manifests.selecting import History, Target
 from auditor.collectors.kubernetes.manifests.substitution import Variables
+from auditor.collectors.kubernetes.workloads import is_application_variable
 from auditor.readers.text.yaml import Node, TextError
 
 _KEPT = frozenset({"Namespace", "CustomResourceDefinition", "APIService"})
@@ -100,8 +101,12 @@ class Change(Struct, frozen=True):
         evaluated = EvaluatedFields(obj)
         if self.replacement is not None and self.fields[0] in evaluated:
             return with_node(obj, self.replacement.apply(obj.node))
+        others = frozenset(name for name in self.variables if not is_application_variable(name))
+        replaced = set(fields_with_text(obj.node, others)) if others else set()
         for field in fields_with_text(obj.node, self.variables) if self.variables else self.fields:
-            if field in evaluated:
+            # The workload reports a variable for its own image as a gap of the digest.
+            is_reported = self.variables and is_image(field) and field not in replaced
+            if field in evaluated and not is_reported:
                 raise UnknownResult
             history.unknown.add(field)
         return obj
