@@ -185,7 +185,6 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
     folder = _working_folder(chart, command, values, root)
     files = [path for name in values if (path := Path(normpath(folder / name))).is_relative_to(root)]
     settings: dict[str, str] = {}
-    hidden: list[str] = []
     is_unknown = (
         is_edited or options.has("--set-file", "--set-json") or any(_REFERENCE.search(value) for value in values)
     )
@@ -194,19 +193,12 @@ def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: 
         if _REPOSITORY_KEY.search(key) and _REFERENCE.search(value):
             if _IMAGE_NAME_KEY.search(key) and not has_image_name(key.strip(), [chart / "values.yaml", *files]):
                 settings[key.strip()] = "IMAGE"  # a valid name could count as that of another publisher
-            hidden.append(key.strip())
             continue  # otherwise, the repository of the chart's own values stands for it
         known = _known_value(key, value)
         if known is None and _IMAGE_KEY.search(key) and not _LOGIN_KEY.search(key):
             is_unknown = True
         if known is not None and not redact.is_secret_setting(key, known):
             settings[key.strip()] = known
-        else:
-            hidden.append(key.strip())
-    if hidden:
-        from auditor.collectors.helm.required_values import select_required
-
-        settings = dict.fromkeys(select_required(hidden, chart), "example") | settings
     if options.has("--post-renderer"):
         values = [f"{UNREAD_VALUES}{file.name}{POST_RENDERED}"]
     elif is_unknown or options.has(*_REUSED):  # values files override the values of the previous release

@@ -9,7 +9,6 @@ import pytest
 from auditor.collectors.helm.command_charts import build_deliveries, find_commands
 from auditor.collectors.helm.gitops import Delivery
 from auditor.collectors.helm.value_entries import UNREAD_VALUES
-from tests.collectors.helm.example import write
 
 
 def deliver(root: Path, script: str, values: str = "") -> Delivery:
@@ -55,26 +54,3 @@ def test_an_unknown_release_has_the_name_of_one_with_the_same_values(tmp_path: P
     script = f"helm upgrade shop chart -f a.yaml\nhelm upgrade $NAME chart -f {file}"
     commands = list(find_commands(script.encode(), tmp_path / "ship.sh"))
     assert build_deliveries(tmp_path / "chart", commands, tmp_path)[1].release == expected
-
-
-@pytest.mark.parametrize(
-    ("use", "expected"),
-    [
-        ('note: {"password": a}', "example"),
-        ('  value: {{ required "missing" .Values.db.password }}', "example"),
-        ("image: web:{{ .Values.db.password }}", None),
-        ('{{ with .Values.db }}{{ if eq .password "a" }}{{ end }}{{ end }}', None),
-        ('{{ $copy := index .Values.db "password" | b64enc }}', None),
-        ("apiVersion: argoproj.io/v1alpha1\n  value: {{ .Values.db.password }}", None),
-    ],
-)
-def test_an_example_replaces_a_required_value_that_is_only_copied(tmp_path: Path, use: str, expected: str | None):
-    secret = "kind: Secret\ndata:\n  a: {{ .Values.db.password | b64enc }}\n  b: {{ .Values.optional }}"
-    secret += "\n  c: {{ b64enc .Values.username }}"
-    files = {"templates/secret.yaml": secret, "templates/web.yaml": f"kind: Deployment\n{use}"}
-    write(tmp_path / "chart", files | {"Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n"})
-    commands = list(
-        find_commands(b"helm upgrade shop chart --set db.password=$A,username=$C,optional=$B", tmp_path / "ship.sh")
-    )
-    (delivery,) = build_deliveries(tmp_path / "chart", commands, tmp_path)
-    assert delivery.settings == {"username": "example"} | ({"db.password": expected} if expected else {})
