@@ -127,3 +127,55 @@ def test_an_unread_playbook_needs_evidence_of_an_image(tmp_path, file, arguments
 def test_a_playbook_outside_the_repository_may_test_and_roll_back(tmp_path, command, expected):
     play(tmp_path, START, run=step(command, "SSH_KEY") | {"name": "Deploy"})
     assert results(tmp_path, "rollouts.smoke_and_rollback") == {expected}
+
+
+@pytest.mark.parametrize(
+    ("option", "check", "expected"),
+    [
+        ("--tags web", CHECK | {"tags": "web"}, "pass"),
+        ("--tags web", CHECK, "fail"),
+        ("--tags web", CHECK | {"tags": ["always"]}, "pass"),
+        ("-t web,up", {"block": [CHECK], "tags": "up"}, "pass"),
+        ("--skip-tags up", {"block": [CHECK], "tags": "up"}, "fail"),
+        ("--skip-tags up", CHECK, "pass"),
+        ("--tags web", {"import_tasks": "up.yml", "tags": "web"}, "pass"),
+        ("--tags web", {"include_tasks": "up.yml", "tags": "web"}, "fail"),
+        ("--tags web", {"include_tasks": {"file": "up.yml", "apply": {"tags": "web"}}, "tags": "web"}, "pass"),
+        ("--skip-tags up", CHECK | {"tags": "{{ name }}"}, "unknown"),
+        ("--skip-tags $TAGS", CHECK, "unknown"),
+        ("--skip-tags untagged", CHECK, "unknown"),
+    ],
+)
+def test_tags_select_tasks(tmp_path, option, check, expected):
+    play(tmp_path, START | {"tags": ["web"]}, check, run=PLAY | {"run": f"{PLAY['run']} {option}"})
+    (tmp_path / "ops/roles/web/tasks/up.yml").write_text(json.dumps([CHECK]))
+    assert results(tmp_path, "rollouts.watched") == {expected}
+
+
+@pytest.mark.parametrize(("folder", "expected"), [("~/roles:./ops/roles", "pass"), ("other", "unknown")])
+def test_the_configuration_names_the_folders_of_roles(tmp_path, folder, expected):
+    play(tmp_path, START, CHECK, run=PLAY | {"run": "ansible-playbook site.yml"})
+    (tmp_path / "ops/site.yml").rename(tmp_path / "site.yml")
+    (tmp_path / "ansible.cfg").write_text(f"[defaults]\nroles_path = {folder}\n")
+    assert results(tmp_path, "rollouts.watched") == {expected}
+
+
+def test_a_notification_does_not_wait(tmp_path):
+    play(tmp_path, START, {"slack": {"msg": "done"}})
+    assert results(tmp_path, "rollouts.watched") == {"fail"}
+
+
+@pytest.mark.parametrize(
+    ("image", "expected"),
+    [
+        ("acme/shop:{{ version }}", "fail"),
+        ("{{ image }}", "unknown"),
+        ("acme/shop@{{ version }}", "unknown"),
+        ("acme/shop:1{% if pin %}{{ pin }}{% endif %}", "unknown"),
+    ],
+)
+def test_a_template_contains_the_compose_file(tmp_path, image, expected):
+    play(tmp_path, {"template": {"src": "app.j2", "dest": "{{ home }}/compose.yml"}}, {"shell": "docker compose up -d"})
+    (tmp_path / "ops/roles/web/templates").mkdir()
+    (tmp_path / "ops/roles/web/templates/app.j2").write_text(f"services:\n  web:\n    image: {image}\n")
+    assert results(tmp_path, "digests.deploy_by_digest") == {expected}

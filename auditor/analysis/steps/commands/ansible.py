@@ -14,6 +14,7 @@ from auditor.analysis.steps.commands.remote import SSH_KEY
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME, record_probe
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -22,6 +23,7 @@ from auditor.readers.text.regex import compile_lazily
 _SELECTIONS = ("--skip-tags", "--start-at-task", "--tags", "-t")
 _OPTIONS = frozenset({*_SELECTIONS, "--extra-vars", "--inventory", "--inventory-file", "-e", "-i"})
 _NAMES_IMAGE = compile_lazily(r"(?i)compose\b|container|digest|docker|helm|image|k8s|kube|podman")
+_ROLES_PATH = compile_lazily(r"(?m)^roles_path *= *(\S+)")
 _ONLY_READS = ("--check", "--list-hosts", "--list-tasks", "--syntax-check", "--version", "-C")
 
 
@@ -34,7 +36,7 @@ def ansible(command: Command, context: JobContext) -> None:
     paths = [word for word in arguments.positional if word.endswith((".yml", ".yaml"))]
     names = [path.rpartition("/")[2] for path in (*paths, context.identity)]
     is_named = any(map(names_deployment, [*names, context.actions.current.get(STEP_NAME, "")]))
-    commands = _list_commands([] if arguments.has(*_SELECTIONS) else paths, arguments, command, context)
+    commands = _list_commands([] if arguments.has("--start-at-task") else paths, arguments, command, context)
 
     def record(verb: str = "", **details: Any) -> None:
         if is_named and not details:
@@ -79,14 +81,12 @@ def _mark_unread_variable(image: ImageSetting) -> ImageSetting:
 
 def _list_commands(paths: list[str], arguments: options.Options, client: Command, context: JobContext) -> list[Command]:
     """Return the commands that playbooks run on a server."""
-    variables, script = " ".join(arguments.all("--extra-vars", "-e")), ""
+    script = ""
     try:
-        playbooks = (
-            Playbook(
-                context.resolve_path(path), context.workspace, variables, is_limited=arguments.has("--limit", "-l")
-            )
-            for path in paths
-        )
+        configuration = context.resolve_path(client.variable("ANSIBLE_CONFIG") or "ansible.cfg")
+        folders = ":".join(_ROLES_PATH.findall(context.workspace.text(configuration, {}) or "")).split(":")[:10]
+        roles = [join_path(configuration, f"../{folder}") for folder in folders if folder[:1] not in "/~"]
+        playbooks = (Playbook(context.resolve_path(path), context.workspace, arguments, roles) for path in paths)
         script = "\n".join(playbook.to_script() for playbook in playbooks)
     except Unreadable as trouble:
         context.mark_unknown(("touches",), trouble.reason, client.at, "Correct the file, or make it readable.")

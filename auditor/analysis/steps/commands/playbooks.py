@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import json
 import shlex
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import takewhile
 
 from auditor.analysis.steps.commands.nested import MAX_TEXT
+from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.workspace import Workspace, join_path
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -28,6 +30,11 @@ _VARIABLE = compile_lazily(r"\{\{ ?(\w+) ?\}\}")
 _SETTING = compile_lazily(r"(?<!\S)(\w+)=(\S+)")
 _SUCCEEDS = compile_lazily(r"\w+(?:\.rc ?== ?0|\.status ?== ?200| is succe\w+)")
 _FAILS = compile_lazily(r"\w+(?:\.rc ?(?:!=|>) ?0|\.status ?!= ?200| is failed)(?: or .*)?")
+_PLAIN_TAG = compile_lazily(r"(?!(?:all|tagged|untagged)$)[\w.:-]+")
+_GROUPS = frozenset({"block", "hosts", "import_playbook", "import_role", "import_tasks", "include"})
+"""Their tasks inherit their tags."""
+_COMPOSE_FILE = compile_lazily(r"[\w.-]*compose[\w.-]*\.ya?ml")
+_CONTROL_LINE = compile_lazily(r"(?m)^ *\{%-? *(?:el|end|for|if)[^%\n]*%\} *$")
 _TRUE = frozenset({"true", "yes"})
 _SERVICE_STATES = {"reloaded": "reload", "restarted": "restart", "started": "start", "stopped": "stop"}
 
@@ -35,13 +42,17 @@ _SERVICE_STATES = {"reloaded": "reload", "restarted": "restart", "started": "sta
 class Playbook:
     """One playbook with its local roles and task files."""
 
-    def __init__(self, path: str, workspace: Workspace, extra_variables: str, *, is_limited: bool) -> None:
-        """`is_limited`: an option selects hosts, so that any of several plays can be skipped."""
-        self._is_limited, self._hosts = is_limited, set[str]()
+    def __init__(self, path: str, workspace: Workspace, arguments: Options, role_folders: list[str]) -> None:
+        self._is_limited, self._hosts = arguments.has("--limit", "-l"), set[str]()  # any play can be skipped
+        self._role_folders, self._compose_files = role_folders, dict[str, str]()
+        self._selected = _split_tags(arguments.all("--tags", "-t"))
+        self._skipped = _split_tags(arguments.all("--skip-tags"))
+        self._tags: set[str] | None = set() if self._selected or self._skipped else None
+        """The inherited tags, None if all tasks run."""
         self._path, self._workspace, self._count = path, workspace, 0
         self._handlers: list[Node] = []
         self._notified: set[str] = set()
-        self._extra_variables, self._variables = extra_variables, dict[str, str]()
+        self._extra_variables, self._variables = " ".join(arguments.all("--extra-vars", "-e")), dict[str, str]()
 
     def to_script(self) -> str:
         """Return a script for a shell that stops at the first failure. Raises Unreadable."""
@@ -67,14 +78,30 @@ class Playbook:
                 yield UNREAD_TASKS
                 return
             lines = self._read_role(task, level + 1) if are_roles else self._read_task(task, path, level + 1)
-            if script := "\n".join(lines):
+            if script := self._select(task, lines, is_role=are_roles):
                 yield _apply_keywords(script, task)
+
+    def _select(self, task: Node, lines: Iterator[str], *, is_role: bool) -> str:
+        """Return the commands of a task, or "" without reading `lines` if `--tags` or `--skip-tags` excludes it."""
+        if (inherited := self._tags) is None:
+            return "\n".join(lines)
+        tags = inherited | _split_tags(_list_names(task, "tags"))
+        if not all(map(_PLAIN_TAG.fullmatch, tags | self._selected | self._skipped)):
+            return UNREAD_TASKS
+        if not is_role and _GROUPS.isdisjoint(key.rpartition(".")[2] for key, _ in task.pairs()):
+            if tags & self._skipped or (self._selected and not tags & {"always", *self._selected}):
+                return ""
+            applied = filter(None, (value.get("apply") for _, value in task.pairs()))
+            tags = inherited | _split_tags(name for each in applied for name in _list_names(each, "tags"))
+        self._tags = tags
+        script, self._tags = "\n".join(lines), inherited
+        return script
 
     def _read_role(self, role: Node, level: int) -> Iterator[str]:
         name = role.text_at("role") or role.text_at("name") or role.text
-        folder = join_path(self._path, f"../roles/{name}")
-        if "/" in name and self._parse(f"{folder}/tasks/main") is None:  # a path from the playbook
-            folder = join_path(self._path, f"../{name}")
+        roots = [join_path(self._path, "../roles"), *self._role_folders, join_path(self._path, "..")]
+        folders = [join_path(root, name) for root in roots]
+        folder = next((each for each in folders if self._parse(f"{each}/tasks/main") is not None), folders[0])
         self._handlers += self._parse(f"{folder}/handlers/main") or ()
         yield from self._read_file(f"{folder}/tasks/{role.text_at('tasks_from') or 'main'}", level)
 
@@ -114,13 +141,46 @@ class Playbook:
             elif module in {"import_playbook", "import_tasks", "include", "include_tasks"}:
                 yield from self._read_file(join_path(path, f"../{value.text_at('file') or value.text}"), level)
             elif key not in _KEYWORDS and not key.startswith(("become", "with_")):
-                yield _translate(module, value, self._variables)
+                yield self._write_compose_file(module, value, path) or _translate(module, value, self._variables)
+
+    def _write_compose_file(self, module: str, settings: Node, path: str) -> str:
+        """Return a command that writes the images of a copied Compose file, "" for other tasks."""
+        source, target = settings.text_at("src"), settings.text_at("dest")
+        name = target.rpartition("/")[2]
+        if module not in {"copy", "template"} or not _COMPOSE_FILE.fullmatch(name):
+            return ""
+        folder = "files" if module == "copy" else "templates"
+        places = (join_path(path, f"{each}/{source}") for each in (f"../../{folder}", f"../{folder}", ".."))
+        text = next(filter(None, (self._workspace.text(place, {}) for place in places)), "")
+        is_only = self._compose_files.setdefault(name, target) == target
+        services = _list_services(_fill(_CONTROL_LINE.sub("", text), self._variables)) if is_only else {}
+        return f"echo {shlex.quote(json.dumps({'services': services}))} > {name}" if services or not is_only else ""
 
     def _run_handlers(self, path: str, level: int) -> Iterator[str]:
         """Yield the commands of the notified handlers, which can notify later ones."""
         notified = (each for each in self._handlers[:MAX_TASKS] if self._notified & _list_names(each, "listen", "name"))
+        tags, self._tags = self._tags, None
         yield from self._read_tasks(notified, path, level)
+        self._tags = tags
         self._notified.clear()
+
+
+def _list_services(text: str) -> dict[str, dict[str, str]]:
+    """Return `image` and `build` of each service in a Compose file, {} if its template can select other images."""
+    try:
+        services = [pair for tree in parse(text) for pair in tree.pairs("services")]
+    except TextError:
+        return {}
+    images = [image for _, service in services if (image := service.text_at("image"))]
+    if "{%" in "".join(images) or len(images) < text.count(" image:") or len(dict(services)) < len(services):
+        return {}
+    return {
+        name: {key: each.text for key, each in node.pairs() if key in {"build", "image"}} for name, node in services
+    }
+
+
+def _split_tags(texts: Iterable[str]) -> set[str]:
+    return {tag.strip() for text in texts for tag in text.split(",")}
 
 
 def _list_names(task: Node, *keys: str) -> set[str]:

@@ -8,14 +8,19 @@ keywords: [any_errors_fatal, args, async, changed_when, check_mode, connection, 
 # Module -> a command with the same effect.
 commands:
   debug: echo
+  discord: echo
   docker_prune: docker image prune
   find: ls
   git: git pull
+  mail: echo
+  mattermost: echo
   meta: echo
   pause: sleep 1
   setup: ls
+  slack: echo
   slurp: cat file
   stat: ls
+  telegram: echo
   wait_for: wait_for condition
 
 # Modules that change files, packages or accounts, and neither start nor test a service.
