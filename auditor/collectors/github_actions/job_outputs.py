@@ -8,7 +8,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.steps import origins
-from auditor.analysis.steps.context import Actions, JobContext, TagKind
+from auditor.analysis.steps.context import Actions, JobContext, TagKind, remove_marks
 from auditor.analysis.steps.digest_origin import output_origin
 from auditor.analysis.steps.implied_images import note_digests
 from auditor.analysis.steps.origins import Origin
@@ -56,6 +56,11 @@ def finish_variant(lookup: Lookup, context: JobContext) -> Variant:
         else:
             outputs[name] = origin
             name_output(name, origin, context)
+    tag_values = {name: list_tag_values(text, context) for name, text in values.items()}
+    pushed = {text for each in actions.publishes if each.tag for text in (each.tag, f"{each.image}:{each.tag}")}
+    for name, origin in outputs.items():  # a pushed tag is no digest, whichever program has computed it
+        if origin.kind == "unknown" and pushed.issuperset(map(remove_marks, tag_values[name])):
+            outputs[name] = Trace(kind="tag", text=origin.text)
     texts = [outputs[name] for name, text in lookup.node.job.outputs.items() if not _COMPARISON.fullmatch(text.text)]
     note_digests(actions, texts, _list_texts(lookup.node))
     commit_cases = frozenset[tuple[str, str, str]]()
@@ -69,7 +74,7 @@ def finish_variant(lookup: Lookup, context: JobContext) -> Variant:
         actions.storage,
         list_tag_kinds(values, context),
         list_passed_tags(values, context),
-        {name: list_tag_values(text, context) for name, text in values.items()},
+        tag_values,
         commit_cases,
     )
     actions.files, actions.storage, actions.image_settings, actions.edited_texts = {}, Storage(), [], {}
