@@ -45,6 +45,10 @@ from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
 
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
+_UPLOADS_INSTALLER = compile_lazily(
+    r"(?i)\b(?:gsutil|s3|storage) cp (?:(?!://| -).){0,300}"
+    r"(?:\.(?:aab|apk|appimage|dmg|ipa|msix?|pkg|vsix)|(?:installer|setup)[^/]{0,80}\.(?:exe|run)) (?:\$|gs://|s3://)"
+)
 _LOGIN_URL = compile_lazily(r"^https?://\S+/(?:tokens?|login|access_tokens?)/?$")
 
 
@@ -101,6 +105,7 @@ def _is_unexplained(touch: Touch, job: JobSigns) -> bool:
         return False
     is_elsewhere = _find_target_stage(touch) == "other" or job.is_elsewhere(touch.at)
     is_for_packages = bool(job.context.actions.uploads) or not _REGISTRIES.isdisjoint(clues.arguments)
+    is_for_packages |= _UPLOADS_INSTALLER.search(" ".join([touch.tool, *clues.arguments])) is not None
     return bool(list_credentials(touch, job)) and not (is_elsewhere or is_for_packages or _is_other_work(touch, job))
 
 

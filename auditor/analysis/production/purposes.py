@@ -54,7 +54,7 @@ _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
 _COPIED_BUILD = compile_lazily(r"(?i)^(?:copy|r?sync|transfer) (?:the )?build\b")
 _NO_CHANGE = compile_lazily(
     r"^mix assets\.deploy$|--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation|\.(?:spec|test)\.[cm]?[jt]s$"
-    r"|(?i:^(?:mark|record|tag|track) (?:the )?deployment$)"
+    r"|(?i:^(?:mark|record|tag|track) (?:the )?deployment$|^[\w-]+/(?:record|track)-deployment(?:-action)?(?:@|$))"
     r"|(?i:^(?:start|stop)[ _-](?:(?:aws|ec2|self.hosted|the)[ _-]){0,3}runner$)"
 )
 _PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")

@@ -14,10 +14,12 @@ adriangonz97/refined-cf-pages-action: {platform: source, waits: always}
 alex-ac/github-action-ssh-docker-compose: {platform: other, waits: never}
 aliyun-oss: {platform: source, waits: always}
 aliyun-oss-website: {platform: source, waits: always}
+amplify publish: {platform: source, waits: always}
 ampx pipeline-deploy: {platform: source, waits: always}
 ansible-playbook: {action: "true"}
 appleboy/lambda-action: {platform: source, waits: never}
 aptible deploy: {platform: other, waits: always}
+aptible/aptible-deploy-action: {platform: other, waits: always}
 arc: {platform: source, waits: always}
 aws amplify start-deployment: {platform: source, waits: never, deploys: "true"}
 aws amplify start-job: {platform: source, waits: never, deploys: "true"}
@@ -90,11 +92,13 @@ copilot: {platform: source, waits: unless --detach}
 coscli: {platform: source, waits: always}
 coscmd: {platform: source, waits: always}
 curl: {platform: other, waits: never}
+databricks bundle deploy: {platform: source, waits: always}
 dbt build: {platform: source, waits: always, deploys: "true"}
 dbt run: {platform: source, waits: always, deploys: "true"}
 deno deploy: {platform: source, waits: unless --no-wait}
 denoland/deployctl: {platform: source, waits: always}
 deployctl deploy: {platform: source, waits: always}
+dfx deploy: {platform: source, waits: always}
 digitalocean-spaces: {platform: source, waits: always}
 digitalocean/app_action: {platform: other, waits: always}
 digitalocean/app_action/deploy: {waits: always}
@@ -106,6 +110,7 @@ doctl apps create: {platform: other, waits: with --wait, deploys: "true"}
 doctl apps create-deployment: {platform: other, waits: with --wait, deploys: "true"}
 doctl apps update: {platform: other, waits: with --wait, deploys: "true"}
 doctl serverless deploy: {platform: source, waits: always}
+docusaurus deploy: {platform: source, waits: always}
 dokku: {platform: source, waits: always, action: "true"}
 donaldpiret/ecs-deploy: {platform: other, waits: unless timeout=-1}
 dotnet lambda deploy-serverless: {platform: other, waits: unless --stack-wait=false -sw=false}
@@ -115,6 +120,7 @@ eb: {platform: source, waits: unless --nohang -nh --timeout=0}
 ecs deploy: {platform: other, waits: unless --timeout=-1}
 ecs-cli compose service up: {platform: other, waits: unless --timeout=0, deploys: "true"}
 ecspresso: {platform: other, waits: unless --no-wait}
+edgeone pages deploy: {platform: source, waits: always}
 fastly compute deploy: {platform: source, waits: always}
 fastly compute publish: {platform: source, waits: always, deploys: "true"}
 firebase: {platform: source, waits: always}
@@ -125,6 +131,7 @@ ftp: {platform: source, waits: always, action: "true"}
 func azure functionapp publish: {platform: source, waits: always, deploys: "true"}
 gcloud app: {platform: source, waits: always}
 gcloud compute instances update-container: {platform: containers, waits: never, deploys: "true"}
+gcloud deploy releases create: {platform: other, waits: never}
 gcloud functions: {platform: source, waits: always}
 gcloud run: {platform: source, waits: unless --async}
 gcloud run jobs: {platform: task}
@@ -154,6 +161,7 @@ lftp-mirror: {platform: source, waits: always}
 mariamrf/py-lambda-action: {platform: source, waits: never}
 mc cp: {platform: source, waits: always}
 mc mirror: {platform: source, waits: always}
+mkdocs gh-deploy: {platform: source, waits: always}
 modal deploy: {platform: source, waits: always}
 msdeploy: {platform: source, waits: "unless -source:recycleApp"}
 msdeploy.exe: {platform: source, waits: "unless -source:recycleApp"}
@@ -171,7 +179,9 @@ ossutil: {platform: source, waits: always}
 ossutil64: {platform: source, waits: always}
 partykit deploy: {platform: source, waits: always}
 philibea/scaleway-containers-deploy: {platform: other, waits: never}  # it also succeeds in the state `error`
+platform push: {platform: source, waits: unless --no-wait -W}
 pm2: {platform: other, waits: never}  # `--wait-ready` also succeeds after its timeout
+pos-cli deploy: {platform: source, waits: always}
 qovery application deploy: {platform: other, waits: with --watch -w}
 qovery application redeploy: {platform: other, waits: with --watch -w}
 r2: {platform: source, waits: always}
@@ -209,8 +219,10 @@ systemctl: {platform: other, waits: never}
 tcb hosting deploy: {platform: source, waits: always}
 tencent-cos: {platform: source, waits: always}
 "terminus env:deploy": {platform: source, waits: always}
+tk apply: {platform: other, waits: never}
 trigger.dev: {platform: source, waits: always}
 "twilio serverless:deploy": {platform: source, waits: always}
+upsun push: {platform: source, waits: unless --no-wait -W}
 vapor deploy: {platform: source, waits: unless --without-waiting}
 vercel: {platform: source, waits: unless --no-wait}
 webfactory/create-aws-codedeploy-deployment: {platform: other, waits: always}

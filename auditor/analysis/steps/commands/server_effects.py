@@ -16,8 +16,9 @@ WRITES_FILES = compile_lazily(
     r"(?:\[\[?|:|apt(?:-get)?|asdf|awk|cat|cd|chgrp|chmod|chown|cp|date|echo|export|false|find|git|grep|gzip|head|hugo|ln"
     r"|ls|mise|mkdir|mv|nvm|printf|pwd|rm|rsync|sed|set|sleep|tail|tar|tee|test|touch|true|unzip|whoami|xargs(?: -\S+)* rm"
     r"|(?:bun|bundle|composer|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|dump-autoload|i|install|prune|rebuild|sync|update"
-    r"|(?:run )?(?:build\S*|generate|prod|production))|yarn$|(?:npx )?prisma|drush|wp"
-    r"|php\S* (?:artisan|bin/console) (?:down|up|migrate|optimize|storage:link|\S+:(?:cache|clear|install|migrate|warmup))"
+    r"|(?:run )?(?:build\S*|generate|prod|production))|yarn$|(?:npx )?prisma|(?:\S*vendor/bin/)?(?:drush|wp)"
+    r"|(?:php\S* )?(?:\./)?(?:artisan|bin/console)"
+    r" (?:down|up|migrate|optimize|storage:link|\S+:(?:cache|clear|install|migrate|warmup))"
     r"|(?:php\S* )?\S*composer(?:2|\.phar)? (?:dump-autoload|install)|php\S* craft (?:up|(?:clear-caches|migrate)/all)"
     r"|python\S* manage\.py (?:collectstatic|compilemessages|migrate))(?: |$)"
 )

@@ -86,7 +86,20 @@ class ServerFiles:
         source = path.partition(f"/{repository}/")[2]  # `git clone` names its folder after the repository
         if self._copies:
             return None
-        return self._context.find_script(source) if source else self._find_updating_script(path)
+        script = self._context.find_script(source) if source else self._find_updating_script(path)
+        return script or self._find_installed_script(path)
+
+    def _find_installed_script(self, path: str) -> Script | None:
+        """Return the only script with the name of a full path whose comments, but not its commands, contain this path."""
+        if not (path.startswith("/") and path.endswith(".sh")):
+            return None
+        workspace, name, found = self._context.workspace, posixpath.basename(path), []
+        for file in [each for each in workspace.all_files() if posixpath.basename(each) == name][:_MAX_COPIES]:
+            script = workspace.script(file)
+            lines = [line for line in script.text.splitlines() if name in line] if script else []
+            if all(line.lstrip().startswith("#") for line in lines) and path in _FULL_PATH.findall(" ".join(lines)):
+                found.append(script)
+        return found[0] if len(found) == 1 else None
 
     def _find_updating_script(self, path: str) -> Script | None:
         """Return the script at the end of a path if it updates a clone and names the folder at the start of the path."""
