@@ -201,7 +201,10 @@ _purposes := {
 	},
 	"provenance": {
 		"action": "Attest provenance", "part": "attest", "permissions": ["attestations", "id-token"],
-		"note": " In private repositories, this action needs GitHub Enterprise Cloud.",
+		"note": concat(" ", [
+			" In private repositories, this action needs GitHub Enterprise Cloud.",
+			"`attestations.isolated_builder` then requires the job to be in another repository's reusable workflow.",
+		]),
 		"steps": `
       - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2
         with:

@@ -59,7 +59,7 @@
 #     cra-2024-2847: [II(7)]
 #   remediation: |
 #     Attest the provenance of each image digest. Use the SLSA provenance version that your admission policy
-#     requires.
+#     requires. Then isolate this job, as `attestations.isolated_builder` describes.
 #   remediation_examples:
 #     gocdnext: |
 #       slsa-provenance:
