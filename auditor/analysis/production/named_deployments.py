@@ -34,6 +34,9 @@ _PIPELINE = compile_lazily(
     r"\b(?:builds triggers run|pipelines (?:release create|run)|ssm send-command|start-pipeline-execution)\b"
 )
 """Commands that start a pipeline or a script through the API of a cloud."""
+_PIPELINE_URL = compile_lazily(
+    r"(?i:bamboo|buildkite|circleci|jenkins|rundeck|teamcity)|/buildWithParameters|/rest/api/\w+/queue/|/trigger/pipeline"
+)
 _DETAIL = compile_lazily(r"(?i)\([^()]*\)|\brestart\b")
 _OUTPUT_FOLDER = compile_lazily(rf"(?:^|/){OUTPUTS}[/*]*$")
 _BUCKET = compile_lazily(r"(?:gs|s3)://[^/]+")
@@ -79,8 +82,10 @@ def mark_named_deployment(job: JobSigns) -> None:
                 command="rollout" if is_rollout else touch.command,
             )
     mark_later_probes(at, actions)
-    if is_forced:
-        actions.probes.append(Smoke(tool="ssh", fails=True, rolls_back=True, follows=["deploy"], possible=True, at=at))
+    if is_forced or _starts_unread_pipeline(changes[-1], job):
+        actions.probes.append(
+            Smoke(tool=changes[-1].tool, fails=True, rolls_back=True, follows=["deploy"], possible=True, at=at)
+        )
 
 
 def _starts_forced_command(touch: Touch, job: JobSigns) -> bool:
@@ -100,6 +105,12 @@ def _may_deploy(touch: Touch, job: JobSigns) -> bool:
 
 def _starts_pipeline(touch: Touch, job: JobSigns) -> bool:
     return _PIPELINE.search(" ".join(job.clues(touch.at).arguments)) is not None
+
+
+def _starts_unread_pipeline(touch: Touch, job: JobSigns) -> bool:
+    """Return whether another CI product continues the deployment, so that it can also test it and roll it back."""
+    words = job.clues(touch.at).arguments
+    return "ssm" not in words and (_starts_pipeline(touch, job) or any(map(_PIPELINE_URL.search, words)))
 
 
 def _is_named_request(touch: Touch, job: JobSigns) -> bool:

@@ -13,7 +13,7 @@
 #   - A possible test, such as an unread step or a test suite without an address, also needs a rollback.
 #     With one, the result is unknown.
 #   - The result is also unknown if the script that deploys exists only on the server or in a secret.
-#     This includes forced SSH commands and external playbooks such as `deploy.yml`.
+#     This includes forced SSH commands, external playbooks and pipelines of other CI products.
 #   - On a server or its runner, a rollback restores a saved image, commit, link or file, and starts it.
 #     A restart is no rollback. In GitHub Actions, a rollback on another server gives an unknown result.
 #     So does a rollback to a name such as `prev`, if the workflow saves no version under this name.
