@@ -39,7 +39,7 @@ def test_redirected_output_selects_the_stage(tmp_path, start, expected):
     ("hook", "command", "is_unread"),
     [
         ("husky && patch-package", "npm ci", False),
-        ("node scripts/postinstall.js", "yarn", False),
+        ("node scripts/postinstall.js", "yarn", True),
         ("node scripts/deploy.js", "npm ci", True),
         ("node scripts/postinstall.js", "npm run postinstall", True),
         ("node scripts/postinstall.js", "yarn postinstall", True),
@@ -49,6 +49,13 @@ def test_an_install_hook_that_sets_up_tools_causes_no_doubt(tmp_path, hook, comm
     (tmp_path / "package.json").write_text(f'{{"scripts": {{"postinstall": "{hook}"}}}}')
     write(tmp_path, {"go": job({"uses": "actions/checkout@v4"}, step(command))})
     assert [bool(each.unread) for each in auditing.collect(tmp_path).job.values()] == [is_unread]
+
+
+@pytest.mark.parametrize("secret", ["", "NPM_TOKEN", "GITHUB_TOKEN"])
+def test_an_install_hook_without_a_deployment_key_causes_no_doubt(tmp_path, secret):
+    (tmp_path / "package.json").write_text('{"scripts": {"postinstall": "node scripts/postinstall.js"}}')
+    write(tmp_path, {"go": job({"uses": "actions/checkout@v4"}, step("yarn", secret), step("echo done"))})
+    assert [each.unread for each in auditing.collect(tmp_path).job.values()] == [[]]
 
 
 @pytest.mark.parametrize("separator", [",", "|"])

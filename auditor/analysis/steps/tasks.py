@@ -10,6 +10,7 @@ from collections.abc import Callable, Sequence
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
 from auditor.analysis.steps.unknown_effects import may_deploy
 from auditor.model.facts.actions import Check
@@ -20,6 +21,9 @@ from auditor.words import clip
 _IDLE = frozenset({":", "echo", "printf", "true"})
 _DELIVERS = compile_lazily(r"deploy|publish|promote|rollout|upload|push|\bship", re.IGNORECASE)
 _INSTALLS = compile_lazily(r"(?:p?npm|yarn) (?:ci|i|install)|yarn")
+_SETS_UP = compile_lazily(
+    r"\b(?:build|codegen|generate|git-hooks|husky|install|is-ci|ngcc|only-allow|patch-package|prepare|svelte-kit)\b"
+)
 _RUNS_SCRIPT = compile_lazily(
     r"(?:(?:python[\d.]*|node|tsx|ts-node(?:-esm)?|bun|deno)(?: (?:run|-[AuB]|-r dotenv/config|--(?:allow|env-file|experimental-strip)\S*))* )?"
     r"(?!-)([\w./-]+\.(?:py|[cm]?[jt]s))(?: |$)"
@@ -52,16 +56,42 @@ def interpret_commands(commands: Sequence[Command], context: JobContext, interpr
         command = commands[index]
         if command.shell is not shell and command.shell is not None:
             shell, current["folder"] = command.shell, command.shell.folder
+        checks, count = context.actions.checks, len(context.actions.checks)
+        previous = commands[max(index - 2, 0) : index]
         index += 1 + command.started_count
         if command.is_expanded:
             _interpret_runner(command, commands[index - command.started_count : index], context, interpret)
         else:
             interpret(command)
+        if checks[count:] and previous and _only_requires_input(previous, command, context):
+            checks[count:] = [
+                replace(each, blocks=True, why="") if each.why == SOMETIMES else each for each in checks[count:]
+            ]
     for command in commands:  # the summary of a script does not apply to other commands in its line
         clues = context.actions.clues.get(command.at)
         if clues and clues.waits is not None and (clues.waits or find_script_path(command)):
             is_alone = sum(effect.at == command.at for effect in context.actions.unknown_effects) <= 1
             clues.waits = clues.waits if is_alone else None
+
+
+def _only_requires_input(previous: Sequence[Command], command: Command, context: JobContext) -> bool:
+    """Return whether the only condition of a command is that a folder in its arguments exists, and it does."""
+    *earlier, test = previous
+    if not all(each.aborts for each in earlier):  # they can belong to the condition
+        return False
+    match test.words:
+        case ["[" | "[[" | "test", "-d", path, *end] if len(end) <= 1 and path in command.words:
+            is_only = len(command.guards) == 1 and not (
+                test.conditional or command.is_expanded or command in test.on_failure
+            )
+            return is_only and context.workspace.path(context.resolve_path(path)) is not None
+    return False
+
+
+def _has_deployment_key(context: JobContext) -> bool:
+    """Return whether a variable of the step contains a secret that may deploy."""
+    texts = (text for values in context.variables.values() for text in values)
+    return any(may_deploy_with(name) for text in texts for name in context.secrets_in(text))
 
 
 def _interpret_runner(
@@ -73,7 +103,12 @@ def _interpret_runner(
     actions.current["folder"] = folder
     unknown, actions.unknown_effects = actions.unknown_effects, []
     if _INSTALLS.fullmatch(" ".join(runner.words[:2])):  # its hooks set up tools, like those of the dependencies
-        unknown = [effect for effect in unknown if _DELIVERS.search(effect.command)]
+        unknown = [
+            effect
+            for effect in unknown
+            if _DELIVERS.search(effect.command)
+            or (_has_deployment_key(context) and not _SETS_UP.search(effect.command))
+        ]
     places, count = {command.at for command in started}, len(actions.checks)
     own_checks = [check for check in actions.checks if check.at in places]
     working = [command for command in started if command.name not in _IDLE]

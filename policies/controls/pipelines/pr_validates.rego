@@ -10,6 +10,7 @@
 #   - A check is reported as missing only if no unread command, task or action can be that check. Each of them
 #     can lint, test or build, unless its name shows another purpose. A scan needs a name that indicates it.
 #     If there is no other finding, the result is then unknown.
+#   - The same applies to checks that the settings of Maven, .NET, Next.js, pytest or Rake may add.
 #   - An unread workflow can run any check, unless its name shows another purpose, such as end-to-end tests.
 #   - `pre-commit run` counts as the hooks that it selects. The default hooks of Gitleaks and TruffleHog do
 #     not count, because they scan only uncommitted changes.
@@ -294,6 +295,7 @@ _may_check(command, kind) if {
 	not regex.match(`^(aws|az|curl|flyctl|gcloud|gh|kubectl|wget)( |$)|^(node -p|python3? -c) `, command)
 	not regex.match(`(^|[^a-z])(assign|cache|comment|delete|deploy|docs|download|install|javadoc|label)`, name)
 	not regex.match(`(^|[^a-z])(db:|login|merge|migrat|notif|secret|seed|setup|slack|upload|wait)`, name)
+	not regex.match(`(^|[^a-z])(codegen|generate|toolchain)([^a-z]|$)`, name)
 	not _names_secret_scan(command)
 	_is_general(name)
 }
@@ -302,7 +304,7 @@ _is_general(name) if regex.match(`(^|[/:_ -])(all|ci|checks?|verify|validate)(\.
 
 _is_general(name) if every kind, _ in _nouns { not _names(name, kind) }
 
-_names(command, "lint") if regex.match(`lint|(^|[^-])format|fmt|style`, command)
+_names(command, "lint") if regex.match(`lint|(^|[^-])format|fmt|style|type-?check`, command)
 
 _names(command, "tests") if regex.match(`(^|[^a-z])((py|vi)?test|jest|r?spec|e2e)`, command)
 
@@ -318,6 +320,9 @@ _unread_scan(kind) := ["unread checks"] if {
 	kind in {"secrets", "vulnerabilities"}
 	some command in _unread_commands
 	regex.match(`(?i)(^|[^a-z])(devsecops|sca)([^a-z]|$)`, command)
+} else := ["unread checks"] if {
+	kind == "vulnerabilities"
+	kind in _unread_commands
 } else := []
 
 _names_secret_scan(command) if {

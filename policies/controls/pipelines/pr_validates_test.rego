@@ -290,3 +290,9 @@ test_unknown_unread_task_may_run_checks if {
 	jobs := {"o/r#pr/all": {"pipeline": "o/r#pr", "checks": [], "unread_tasks": ["verify"]}}
 	"unread checks" in _absent(object.union(object.remove(_sound, ["job"]), {"job": jobs}))
 }
+
+test_unknown_settings_may_add_a_blocking_scan if {
+	report := object.union(_check("vulnerabilities"), {"blocks": false})
+	jobs := {"o/r#pr/all": {"pipeline": "o/r#pr", "checks": [report], "unread_tasks": ["vulnerabilities"]}}
+	"unread checks" in _absent(object.union(object.remove(_sound, ["job"]), {"job": jobs}))
+}

@@ -216,6 +216,10 @@ def runs_own_program(command: Command) -> bool:
 def record_check_command(command: Command, context: JobContext) -> None:
     """Record the check of a program that also does other work, such as `rails test` or `terraform validate`."""
     name, given = command.name, set(command.words[1:])
+    if name in {"dotnet", "mvn", "mvnw", "next", "pytest", "rake"}:
+        from auditor.analysis.steps.commands.configured_checks import note_configured_checks
+
+        note_configured_checks(command, context)
     for kind, words in _PHRASES if name in _PHRASE_PROGRAMS else ():
         if words[0] == name and given.issuperset(words[1:]) and given.isdisjoint({"--version", "version"}):
             _add_check(kind, command, context)

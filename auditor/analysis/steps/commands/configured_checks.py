@@ -1,0 +1,59 @@
+"""Note the checks that the settings of a build tool or test runner may add to its command."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps.context import JobContext
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+
+_SCAN = "vulnerabilities"
+_MAVEN = (
+    ("pom.xml",),
+    {
+        "lint": compile_lazily(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)(?:-maven)?-plugin"),
+        _SCAN: compile_lazily(r"dependency-check-maven"),
+    },
+)
+_SETTINGS = {
+    "dotnet": (
+        ("Directory.Build.props",),
+        {
+            "lint": compile_lazily(r"(?i)<(?:EnforceCodeStyleInBuild|TreatWarningsAsErrors)[^<>]{0,200}>true"),
+            _SCAN: compile_lazily(r"(?i)<TreatWarningsAsErrors[^<>]{0,200}>true|<WarningsAsErrors[^<]{0,200}NU190"),
+        },
+    ),
+    "mvn": _MAVEN,
+    "mvnw": _MAVEN,
+    "next": (("package.json",), {"lint": compile_lazily(r'"(?:eslint|typescript)" *:')}),
+    "pytest": (
+        ("pyproject.toml", "pytest.ini", "setup.cfg", "tox.ini"),
+        {"lint": compile_lazily(r"--(?:black|flake8|flakes|isort|mypy|pycodestyle|pylint|ruff)\b")},
+    ),
+    "rake": (
+        ("Rakefile",),
+        {
+            "lint": compile_lazily(r"(?i)lint|rubocop|standard/rake"),
+            "build": compile_lazily(r"build|compile"),
+            _SCAN: compile_lazily(r"(?i)brakeman|bundler?\W{1,2}audit"),
+        },
+    ),
+}
+"""Program -> its files, and the texts in them that suggest each task."""
+
+
+def note_configured_checks(command: Command, context: JobContext) -> None:
+    """Note these checks as unread tasks, so that they count neither as present nor as missing."""
+    name, words = command.name, command.words[1:]
+    if name == "next" and "build" not in words:
+        return
+    if name == "rake" and any(word != "default" and not word.startswith("-") for word in words):
+        return  # the name of the task shows its purpose
+    files, patterns = _SETTINGS[name]
+    try:
+        lines = [line for file in files for line in (context.read_text(file, command.files) or "").splitlines()]
+    except Unreadable:
+        context.actions.unread_tasks += patterns
+        return
+    text = "\n".join(line for line in (*words, *lines) if not line.lstrip().startswith("#"))
+    context.actions.unread_tasks += [task for task, pattern in patterns.items() if pattern.search(text)]
