@@ -343,3 +343,14 @@ test_the_image_of_a_staging_job_is_not_meant_if_an_unread_job_can_push_another i
 	image := {"job": "o/r#a/staging", "pipeline": "o/r#a"}
 	data.lib.deployed_images._has_production_twin(image, {"touch": {"images": []}}, set()) with input as doc
 }
+
+test_mutable_tags_of_production_are_final if {
+	image := data.lib.sample_test.image
+	pushed := [data.lib.sample_test.publish(tag, "moving", "build") | some tag in ["latest", "main", "edge"]]
+	doc := _document({"o/r#build/job": _job("o/r#build", {
+		"builds": [_build(image, "main")], "publishes": pushed,
+		"touches": [_deploy("prod", "image", concat(":", [image, "main"]))],
+	})})
+	found := data.lib.releases.final_tags with input as doc
+	{each.publish.tag | some each in found} == {"latest", "main"}
+}

@@ -13,6 +13,39 @@ publications contains {"id": id, "pipeline": job.pipeline, "job": job, "publish"
 	not data.lib.pipelines.mirrored(publish)
 }
 
+# The same, and the mutable tags that take the place of a release tag in other pipelines.
+final_tags contains publication if some publication in publications
+
+final_tags contains {"id": id, "pipeline": job.pipeline, "job": job, "publish": publish} if {
+	some id, job in data.lib.jobs.with_publishes
+	not job.pipeline in _publishing
+	some publish in job.publishes
+	publish.tag_kind == "moving"
+	not publish.for_stage
+	_is_final(job, publish)
+	some builder in data.lib.jobs.up_to(id)
+	[builder, publish.image] in _in_production
+}
+
+_publishing contains publication.pipeline if some publication in publications
+
+_is_final(job, publish) if {
+	publish.tag == "latest"
+	count([name | name := job.environment; is_string(name); data.lib.stages.is_name(lower(name))]) == 0
+} else if concat(":", [publish.image, publish.tag]) in _deployed_references
+
+_in_production contains [image.job, image.image] if {
+	some image in data.lib.deployed_images.images
+	image.absent in {[], ["pipeline.name"]}
+}
+
+_deployed_references contains setting.trace.text if {
+	some job in data.lib.jobs.deploys_production
+	some touch in data.lib.jobs.deployments(job)
+	data.lib.jobs.on_production(touch)
+	some setting in touch.images
+}
+
 # Jobs of release pipelines that build an image and push it: id -> job.
 building[id] := job if {
 	some id, job in data.lib.jobs.with_builds
@@ -44,6 +77,7 @@ image_scans(job) := [scan |
 	some scan in job.scans
 	scan.subject == "image"
 	scan.finds == "vulnerabilities"
+	not scan.cause == "bypassed"
 ]
 
 # A job scans the image of job `build` (an ID).  The scan of a tag counts, because it may be of this image.

@@ -32,6 +32,10 @@ def weaken_job(actions: Actions, counts: dict[str, int], lookup: Lookup, graph: 
             msgspec.structs.replace(check, blocks=False, why=why, cause="skippable")
             for check in actions.checks[counts["checks"] :]
         ]
+    if actions.scans and job.condition is not None:
+        from auditor.collectors.github_actions.bypassed_scans import mark_bypassed_job
+
+        mark_bypassed_job(actions, counts, lookup, graph)
 
 
 def _explain_skipping(lookup: Lookup, graph: JobGraph) -> str:

@@ -162,7 +162,8 @@ class StepReader(Struct, kw_only=True):
     def _run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
         """Evaluate steps. `level`: the number of composite actions that contain them."""
         written, budget = self.values.written, lookup.run.budget
-        ordered = _order(tuple(steps))
+        ordered, actions = _order(tuple(steps)), self.context.actions
+        evaluated, counts = list[tuple[Step, Lookup]](), list[dict[str, int]]()
         for position, step in enumerate(ordered):
             outer = lookup.env
             if written:
@@ -173,17 +174,25 @@ class StepReader(Struct, kw_only=True):
                 budget.spend(STEP + len(self.context.variables))
                 before = count_effects(self.context.actions)
                 audience = self.outsiders.enter_step(step, inner, self.value_inputs.code)
-                self._run_step(step, inner, level, ordered[position + 1 :])
+                evaluated.append((step, inner))
+                counts.append(count_actions(actions))
+                self._run_step(step, inner, level, ordered[position + 1 :], counts[-1])
                 self.outsiders.leave_step(step, inner, self.value_inputs.code, audience)
                 self.credentials.add(step, inner, self.context.actions, before, is_optional=self._in_optional_action)
                 self.accounts.add(step, inner, self.context)
                 self.credentials.accounts = self.accounts.found
             if not level:
                 budget.finish_step(step, budget.operations - spent)
+        if (actions.scans or actions.signs or actions.attests) and any(step.condition for step, _ in evaluated):
+            from auditor.collectors.github_actions.bypassed_scans import mark_bypassed_steps
 
-    def _run_step(self, step: Step, lookup: Lookup, level: int, later_steps: list[Step]) -> None:
+            mark_bypassed_steps(evaluated, [*counts, count_actions(actions)], actions)
+
+    def _run_step(
+        self, step: Step, lookup: Lookup, level: int, later_steps: list[Step], counts: dict[str, int]
+    ) -> None:
         actions = self.context.actions
-        counts, dispatch_count = count_actions(actions), len(actions.dispatches)
+        dispatch_count = len(actions.dispatches)
         unknown_count, local_count = len(actions.unknown_effects), len(actions.local_changes)
         handles_failure = step.condition is not None and not is_possible(step.condition, lookup, SUCCEEDED)
         why = self._weakness(step, lookup)
@@ -289,12 +298,13 @@ class StepReader(Struct, kw_only=True):
         if is_checkout or (step.run is not None and "git " in step.run.text and _CHANGES_COMMIT.search(step.run.text)):
             for tests in self._tests:
                 tests.clear()
-        if self._tests[-1].protects(step, lookup, self.values.written) and is_own:
+        is_build = step.uses is not None and step.uses.text.startswith("docker/build-push-action@")
+        checks = actions.checks[counts["checks"] :] if step.run is not None or is_build else ()
+        has_tests = has_inner_tests or any(each.of == "tests" and each.blocks for each in checks)
+        if (self._tests[-1].protects(step, lookup, self.values.written) or (is_build and has_tests)) and is_own:
             tags, images = counts["tag_creations"], counts["publishes"]
             actions.tag_creations[tags:] = [replace(tag, tested=True) for tag in actions.tag_creations[tags:]]
             actions.publishes[images:] = [replace(image, tested=True) for image in actions.publishes[images:]]
-        checks = actions.checks[counts["checks"] :] if step.run is not None else ()
-        has_tests = has_inner_tests or any(each.of == "tests" and each.blocks for each in checks)
         if has_tests and is_own and not self._has_other_code:
             self._tests[-1].add(step, lookup, later_steps, self.values.written)
 

@@ -359,8 +359,8 @@ class Publish(Record, frozen=True, kw_only=True):
     """Locations of the scans, signatures and attestations that run earlier in the same job. For a build, only the scans
     of the local image. Always empty for gocdnext."""
     tested: bool | UnsetType = UNSET
-    """`true` if the step runs only after tests in an earlier step of its job have passed. Missing otherwise, and for
-    gocdnext."""
+    """`true` if the step runs only after tests in an earlier step of its job have passed, or if its Dockerfile runs
+    tests. Missing otherwise, and for gocdnext."""
     credential: str | UnsetType = UNSET
     """Name of the secret with which the job logs in at the registry. Missing if the files show none, and for gocdnext."""
     at: At
@@ -379,7 +379,7 @@ class Upload(Record, frozen=True, kw_only=True):
     at: At
 
 
-ScanCause = Literal["exit_code", "report_only", "system_packages"] | UnsetType
+ScanCause = Literal["exit_code", "report_only", "system_packages", "bypassed"] | UnsetType
 
 
 class Scan(Record, frozen=True, kw_only=True):
@@ -403,7 +403,8 @@ class Scan(Record, frozen=True, kw_only=True):
     """Reason why a finding does not fail the job. Empty if it does."""
     cause: ScanCause = UNSET
     """Type of `why`: the exit code is not set for findings, another option or setting makes the scanner only report
-    them, or only the packages of the operating system are scanned. Missing for other reasons."""
+    them, only the packages of the operating system are scanned, or an `if` bypasses the scan. Missing for other
+    reasons."""
     at: At
 
 

@@ -5,6 +5,8 @@
 #     Actions, all jobs without `needs` run at the same time.
 #   - The control also fails if the scan, the signature, the SBOM or the provenance is missing.
 #   - If the build itself pushes the release tag, the control always fails.
+#   - If a pipeline builds an image for production without a version, `latest` counts as its release tag. So
+#     does another mutable tag that a job deploys to production.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/distributing-provenance
 #     description: SLSA, distributing provenance
@@ -55,10 +57,10 @@ package controls.attestations.promotion_waits
 
 import future.keywords.not
 
-subjects contains publication.id if some publication in data.lib.releases.publications
+subjects contains publication.id if some publication in data.lib.releases.final_tags
 
 failures contains {"subject": id, "message": message, "at": publish.at, "absent": absent, "fix": fix} if {
-	some publication in data.lib.releases.publications
+	some publication in data.lib.releases.final_tags
 	id := publication.id
 	publish := publication.publish
 	origin := data.lib.releases.origin(publication)

@@ -10,6 +10,7 @@
 #   - The result is unknown if a job creates a release, but no earlier job creates its tag. The tag could then
 #     be created at another commit.
 #   - A job that only mirrors existing tags to another Git host creates no tag.
+#   - A pipeline that only copies a released image, as a mirror or rollback does, creates no release.
 #   - If a pipeline releases without a new tag, the check must run before the image is published.
 #   - If a pushed tag starts the release, the check belongs in the pipeline that creates the tag, also with
 #     a tool such as release-please or semantic-release.
@@ -19,6 +20,8 @@
 #     fail if the command finds no run.
 #   - If no pipeline creates tags, the check belongs in the release pipeline. Otherwise, anyone who can push a
 #     tag can release.
+#   - If a pipeline builds an image for production without a version, `latest` counts as its release tag. So
+#     does another mutable tag that a job deploys to production.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -157,7 +160,7 @@ _cuts contains _cut(job, creation, what) if {
 }
 
 _cuts contains _cut(publication.job, publish, what) if {
-	some publication in data.lib.releases.publications
+	some publication in data.lib.releases.final_tags
 	publish := publication.publish
 	causes := _causes(publication.pipeline)
 	"tag" in causes
@@ -168,11 +171,31 @@ _cuts contains _cut(publication.job, publish, what) if {
 }
 
 _cuts contains _cut(publication.job, publish, what) if {
-	some publication in data.lib.releases.publications
+	some publication in data.lib.releases.final_tags
 	publish := publication.publish
 	causes := _causes(publication.pipeline)
 	not "tag" in causes
+	not _copies_release(publication)
 	what := sprintf("publishes %v", [data.lib.releases.describe(publish)])
+}
+
+# A mirror or rollback copies an existing release, which does not come from the commit of the run.
+_copies_release(publication) if {
+	publication.publish.source.kind == "tag"
+	contains(publication.publish.source.text, "/")
+	_has_released_source(publication.publish)
+	every job in data.lib.pipelines.jobs(publication.pipeline) {
+		job.builds == []
+		is_array(job.publishes)
+	}
+}
+
+_has_released_source(publish) if {
+	publish.tag_kind == "release"
+	endswith(publish.source.text, concat("", [":", publish.tag]))
+} else if {
+	publish.tag_kind == "moving"
+	regex.match(`(?i):v?\$\{\{ [a-z.]*inputs\.[a-z_-]*(release|version)[a-z_-]* \}\}$`, publish.source.text)
 }
 
 _cut(job, action, what) := {
@@ -262,7 +285,7 @@ _wrong_image(cut, check) := [message |
 _released(id) := {image | some image in _published[id]}
 
 _published[publication.pipeline] contains publication.publish.image if {
-	some publication in data.lib.releases.publications
+	some publication in data.lib.releases.final_tags
 	is_string(publication.publish.image)
 }
 

@@ -439,3 +439,17 @@ test_release_tools_create_the_tags_of_versions if {
 	}
 	created == {"release-please-action", "semantic-release"}
 }
+
+_copying(source, tag, kind) := object.union(object.remove(_sound, ["job"]), {"job": jobs}) if {
+	origin := {"kind": "tag", "job": "", "text": concat(":", ["quay.io/o/app", source])}
+	publish := data.lib.sample_test.publish(tag, kind, "promotion")
+	copy := object.union(publish, {"source": origin, "released": true})
+	job := object.union(_sound.job["o/r#release/promote"], {"publishes": [copy], "after": []})
+	jobs := {"o/r#release/promote": job}
+}
+
+test_not_applicable_copy_of_a_release if {
+	_said(_copying("${TAG}", "${TAG}", "release")) == set()
+	_said(_copying("${{ inputs.version }}", "latest", "moving")) == set()
+	count(_said(_copying("pre-${TAG}", "${TAG}", "release"))) == 1
+}

@@ -6,6 +6,8 @@
 #   - The control fails if the image is copied by tag instead of by digest.
 #   - `pipelines.scan_blocks` evaluates whether the scan can fail. `signatures.release_signs_digest` evaluates
 #     what is signed.
+#   - If a pipeline builds an image for production without a version, `latest` counts as its release tag. So
+#     does another mutable tag that a job deploys to production.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -74,10 +76,10 @@ package controls.pipelines.scan_before_publish
 
 import future.keywords.not
 
-subjects contains publication.pipeline if some publication in data.lib.releases.publications
+subjects contains publication.pipeline if some publication in data.lib.releases.final_tags
 
 failures contains {"subject": publication.pipeline, "message": message, "at": publication.publish.at} if {
-	some publication in data.lib.releases.publications
+	some publication in data.lib.releases.final_tags
 	publication.publish.by == "build"
 	message := sprintf("The build publishes %v before the image is %v.", [
 		_name(publication), _missing(publication),
@@ -85,7 +87,7 @@ failures contains {"subject": publication.pipeline, "message": message, "at": pu
 }
 
 failures contains {"subject": pipeline, "message": message, "at": publish.at, "absent": absent} if {
-	some publication in data.lib.releases.publications
+	some publication in data.lib.releases.final_tags
 	pipeline := publication.pipeline
 	publish := publication.publish
 	publish.by == "promotion"
@@ -95,7 +97,7 @@ failures contains {"subject": pipeline, "message": message, "at": publish.at, "a
 }
 
 failures contains {"subject": pipeline, "message": message, "at": publish.at, "absent": [field]} if {
-	some publication in data.lib.releases.publications
+	some publication in data.lib.releases.final_tags
 	pipeline := publication.pipeline
 	publish := publication.publish
 	publish.by == "promotion"

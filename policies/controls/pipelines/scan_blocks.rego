@@ -22,6 +22,8 @@
 #     forbid this, set the parameter `unfixed` to `judged`.
 #   - In GitHub Actions, `aquasecurity/trivy-action` fails only with `exit-code: "1"`, and uploading results
 #     never fails. `trivy ... | tee report.txt` hides the exit code unless the step has `shell: bash`.
+#   - In GitHub Actions, the control fails if a variable, input or commit message can skip only the scan. It
+#     also fails if a later step publishes the image with `if: always()`.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -200,6 +202,14 @@ _is_complemented(job, scan) if {
 	other.tool == scan.tool
 }
 
+# An optional scan, beside an equivalent scan that always runs.
+_is_complemented(job, scan) if {
+	scan.cause == "bypassed"
+	some other in job.scans
+	other.fails == true
+	[other.subject, other.finds, other.target] == [scan.subject, scan.finds, scan.target]
+}
+
 _jobs[id] := job if {
 	some id, job in data.lib.jobs.with_scans
 	data.lib.scope.production_repository(id)
@@ -209,6 +219,8 @@ _exit_code(id, job, scan) := data.lib.ci.scan_input(id, job, scan, "exit-code", 
 	scan.cause == "exit_code"
 } else := {"fix": _fail_or_repeat, "example": ""} if {
 	scan.cause == "report_only"
+} else := {"fix": "Remove the `if` that skips the scan or publishes after a failure.", "example": ""} if {
+	scan.cause == "bypassed"
 } else := {"fix": "", "example": ""}
 
 _fail_or_repeat := "Make the scanner fail for findings. To keep the report, run it twice in this job."

@@ -280,3 +280,9 @@ test_pass_separate_scans_for_the_severities if {
 	scans := [object.union(_blocking, {"severities": [name]}) | some name in ["HIGH", "CRITICAL"]]
 	count(_said(_with_job("release/trivy-image", {"scans": scans}))) == 0
 }
+
+test_fail_bypassed_scan_without_an_equivalent if {
+	optional := object.union(_scan, {"fails": false, "why": "`vars.X` can skip the step", "cause": "bypassed"})
+	count(_said(_with_job("release/trivy-image", {"scans": [optional]}))) == 1
+	_said(_with_job("release/trivy-image", {"scans": [optional, _scan]})) == set()
+}

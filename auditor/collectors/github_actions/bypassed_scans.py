@@ -1,0 +1,157 @@
+"""Find scans that a setting turns off, and images that are published although a scan or signature has failed."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from itertools import pairwise
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.steps.context import Actions
+from auditor.collectors.github_actions.conditions import FAILED, SUCCEEDED, can_be_skipped, is_possible
+from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.outcomes import JobGraph
+from auditor.collectors.github_actions.workflow import Step
+from auditor.model.place import At
+from auditor.readers.github_expressions import Values, known
+from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
+
+_SWITCH = compile_lazily(
+    r"(?<![\w.])(?:(?:vars|env|(?:github\.event\.)?inputs)\.[\w-]+|github\.event\.head_commit\.message)"
+)
+_LITERAL = compile_lazily(r"'([^']*)'")
+_MAX_ITEMS = 8
+"""Settings and values of one condition that are tried."""
+_MAX_STEPS = 50
+"""Steps with scans, signatures or attestations that are compared with the other steps."""
+
+
+class _Effects(Struct):
+    """The locations of the scans, signatures and attestations of a step, and the positions of its other actions."""
+
+    step: Step
+    lookup: Lookup
+    scans: set[At]
+    proofs: set[At]
+    publishes: range
+    delivers: bool
+
+
+def mark_bypassed_steps(
+    steps: Sequence[tuple[Step, Lookup]], counts: Sequence[Mapping[str, int]], actions: Actions
+) -> None:
+    """Mark the scans that do not protect later steps. `counts`: the numbers of actions before each step and at the end."""
+    effects = []
+    for (step, lookup), (start, end) in zip(steps, pairwise(counts), strict=True):
+        scans, signs, attests = (
+            {each.at for each in getattr(actions, name)[start[name] : end[name]]}
+            for name in ("scans", "signs", "attests")
+        )
+        publishes = range(start["publishes"], end["publishes"])
+        delivers = bool(publishes) or start["touches"] < end["touches"]
+        effects.append(_Effects(step, lookup, scans, scans | signs | attests, publishes, delivers))
+    for position in [index for index, each in enumerate(effects) if each.proofs][:_MAX_STEPS]:
+        own = effects[position]
+        if own.scans and (switch := _find_switch(own, effects)):
+            _mark_scans(actions, counts[0], own.scans, f"`{switch}` can skip the step")
+        results = {own.step.id: "failure"}
+        for later in effects[position + 1 :]:
+            if not _runs_after_failure(later, results):
+                results[later.step.id] = "skipped"
+                continue
+            for index in later.publishes:
+                image = actions.publishes[index]
+                why = "a later step publishes the image even if the scan fails"
+                _mark_scans(actions, counts[0], own.scans.intersection(image.follows), why)
+                actions.publishes[index] = replace(image, follows=[at for at in image.follows if at not in own.proofs])
+
+
+def mark_bypassed_job(actions: Actions, counts: Mapping[str, int], lookup: Lookup, graph: JobGraph) -> None:
+    """Mark the scans of a job that a setting can skip, if a job that its failure would stop then runs anyway."""
+    node = lookup.node
+    settings = _list_skipping_settings(node.job.condition, lookup) if graph.can_be_skipped(node) else []
+    later = (name for name, other in graph.nodes.items() if node.id in other.needs)
+    if settings and any(graph.stops(node.id, name) and not graph.is_required(node.id, name) for name in later):
+        _mark_scans(actions, counts, {scan.at for scan in actions.scans}, f"`{settings[0][0]}` can skip the job")
+
+
+def _find_switch(scan: _Effects, effects: Sequence[_Effects]) -> str:
+    """Return a setting that skips a scan, but not what the scan protects. Return "" if there is none."""
+    lookup, node = scan.lookup, scan.lookup.node
+    if not can_be_skipped(scan.step, lookup):
+        return ""
+    jobs = node.workflow.jobs
+    later = [job for job in jobs.values() if any(jobs.get(need.text) is node.job for need in job.needs)]
+    delivering = [each.step for each in effects if each.delivers]
+    protected = [*(step.condition for step in delivering), *(job.condition for job in later)]
+    for name, value in _list_skipping_settings(scan.step.condition, lookup):
+        is_replaced = any(
+            each.scans
+            and (other := each.step.condition)
+            and name in other.text
+            and _runs_with(other, each.lookup, name, value)
+            for each in effects
+        )
+        selects_push = any(name in step.inputs["push"].text for step in delivering if "push" in step.inputs)
+        is_exposed = (
+            any(_runs_with(each, lookup, name, value) for each in protected) if protected else "inputs." not in name
+        )
+        if is_exposed and not (is_replaced or selects_push) and _runs_with(node.job.condition, lookup, name, value):
+            return name
+    return ""
+
+
+def _list_skipping_settings(condition: Text | None, lookup: Lookup) -> list[tuple[str, str | bool]]:
+    """Return the settings that people can choose outside of the files, with the values that make a condition false."""
+    text = condition.text if condition is not None else ""
+    values: list[str | bool] = ["", True, False, *_LITERAL.findall(text)[:_MAX_ITEMS]]
+    return [
+        (name, value)
+        for name in _SWITCH.findall(text)[:_MAX_ITEMS]
+        if _is_open(name, lookup)
+        for value in values
+        if not _runs_with(condition, lookup, name, value)
+    ]
+
+
+def _is_open(name: str, lookup: Lookup) -> bool:
+    """Return whether a setting has no fixed value. An environment variable must be a copy of such a setting."""
+    path = tuple(name.split("."))
+    if path[0] == "env" and not any(_SWITCH.search(layer[path[1]].text) for layer in lookup.env if path[1] in layer):
+        return False
+    options = lookup(path).options
+    return len(options) != 1 or not isinstance(options[0], str | int | float | None)
+
+
+def _runs_with(condition: Text | None, lookup: Lookup, name: str, value: str | bool) -> bool:
+    """Return whether a condition can be true for one value of a setting."""
+
+    def read(path: tuple[str, ...]) -> Values:
+        return known(value) if ".".join(path).lower() == name.lower() else lookup(path)
+
+    return condition is None or is_possible(condition, read, SUCCEEDED)
+
+
+def _runs_after_failure(later: _Effects, results: Mapping[str, str]) -> bool:
+    """Return whether a step can run in a failed job. `results`: those of earlier steps, by their IDs."""
+
+    def read(path: tuple[str, ...]) -> Values:
+        match path:
+            case ("job", "status"):
+                return known("failure")
+            case ("steps", name, "outcome" | "conclusion") if name in results:
+                return known(results[name])
+            case ("steps", name, "outputs", _) if results.get(name) == "skipped":
+                return known("")
+        return later.lookup(path)
+
+    return later.step.condition is not None and is_possible(later.step.condition, read, FAILED)
+
+
+def _mark_scans(actions: Actions, counts: Mapping[str, int], places: Collection[At], why: str) -> None:
+    actions.scans[counts["scans"] :] = [
+        replace(scan, fails=False, why=why, cause="bypassed") if scan.fails and scan.at in places else scan
+        for scan in actions.scans[counts["scans"] :]
+    ]

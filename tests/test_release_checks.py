@@ -1,0 +1,169 @@
+"""Results for scans that can be bypassed, for tags that count as releases, and for checks that other tools start."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.test_only_deployments import audit
+from tests.test_ordinary_deployments import messages
+from tests.test_production_jobs import job, step, write
+
+TAGS = {"push": {"tags": ["v*"]}}
+CHECKOUT = {"uses": "actions/checkout@v4"}
+IMAGE = "ghcr.io/acme/shop"
+BUILT = IMAGE + "@${{ needs.build.outputs.digest }}"
+SCAN = {"id": "scan", "run": f"trivy image --exit-code 1 {BUILT}"}
+SIGN = {"id": "sign", "run": f"cosign sign --yes {BUILT}"}
+PROMOTE = {"run": f"crane copy {BUILT} {IMAGE}:$GITHUB_REF_NAME"}
+SWITCH = "vars.SCAN == 'true'"
+
+
+def build(tag: str) -> dict:
+    push = {"id": "push", "uses": "docker/build-push-action@v6", "with": {"push": True, "tags": f"{IMAGE}:{tag}"}}
+    return job(CHECKOUT, push, outputs={"digest": "${{ steps.push.outputs.digest }}"})
+
+
+def when(condition: str, item: dict) -> dict:
+    return item | {"if": condition} if condition else item
+
+
+def scan_results(root, **jobs: dict) -> str:
+    write(root, {"build": build("${{ github.sha }}"), **jobs}, TAGS)
+    found = audit(root)
+    return " ".join([*found["pipelines.scan_blocks"], *found["pipelines.scan_before_publish"]])
+
+
+@pytest.mark.parametrize(
+    ("scan", "promotion", "expected"),
+    [
+        ("", "", "pass pass"),
+        (SWITCH, "", "fail fail"),
+        ("env.SCAN == 'true'", "", "fail fail"),
+        ("!contains(github.event.head_commit.message, 'urgent')", "", "fail fail"),
+        (SWITCH, SWITCH, "pass pass"),
+        (SWITCH, "vars.SCAN != 'true'", "fail fail"),
+        (SWITCH, f"{SWITCH} || vars.FORCE", "fail fail"),
+        (f"{SWITCH} || github.event_name == 'push'", "", "pass pass"),
+        ("", "always()", "fail fail"),
+        ("", "!cancelled()", "fail fail"),
+        ("", "always() && steps.scan.outcome == 'success'", "pass fail"),
+        ("", "always() && steps.sign.conclusion == 'success'", "pass pass"),
+        ("", "always() && job.status == 'success'", "pass pass"),
+    ],
+)
+def test_a_scan_must_protect_the_step_that_publishes(tmp_path, scan, promotion, expected):
+    steps = when(scan, SCAN), SIGN, when(promotion, PROMOTE)
+    assert scan_results(tmp_path, release=job(*steps, needs="build", env={"SCAN": "${{ vars.SCAN }}"})) == expected
+
+
+@pytest.mark.parametrize(
+    ("scan", "release", "expected"),
+    [
+        (job(when(SWITCH, SCAN)), "", "fail fail"),
+        (job(when(SWITCH, SCAN)), SWITCH, "pass pass"),
+        (job(when(SWITCH, SCAN), when("vars.SCAN != 'true'", SCAN | {"id": "other"})), "", "pass pass"),
+        (job(when(SWITCH, SCAN), SCAN | {"id": "other"}), "", "pass pass"),
+        (when(SWITCH, job(SCAN)), "", "pass pass"),
+        (when(SWITCH, job(SCAN)), "!failure()", "fail fail"),
+        (job(SCAN), "always()", "pass fail"),
+    ],
+)
+def test_a_scan_must_protect_the_job_that_publishes(tmp_path, scan, release, expected):
+    later = when(release, job(SIGN, PROMOTE, needs=["build", "scan"]))
+    assert scan_results(tmp_path, scan=scan | {"needs": "build"}, release=later) == expected
+
+
+@pytest.mark.parametrize(
+    ("tag", "namespace", "fails"),
+    [
+        ("latest", "prod", True),
+        ("main", "prod", True),
+        ("latest", "staging", False),
+        ("${{ github.sha }}", "prod", False),
+    ],
+)
+def test_a_mutable_tag_of_production_is_a_release(tmp_path, tag, namespace, fails):
+    deploy = step(f"kubectl -n {namespace} set image deploy/shop shop={IMAGE}:{tag}", "KUBECONFIG")
+    write(tmp_path, {"build": build(tag), "deploy": job(deploy, needs="build")})
+    found = audit(tmp_path)
+    for control in ("pipelines.scan_before_publish", "pipelines.main_green_before_tag", "attestations.promotion_waits"):
+        assert ("fail" in found.get(control, ())) == fails
+
+
+@pytest.mark.parametrize(
+    ("source", "target", "is_new"),
+    [
+        ("${{ inputs.version }}", "${{ inputs.version }}", False),
+        ("${{ inputs.version }}", "latest", False),
+        ("pre-${{ inputs.version }}", "${{ inputs.version }}", True),
+        ("${{ github.sha }}", "${{ inputs.version }}", True),
+        ("main", "latest", True),
+    ],
+)
+def test_a_copy_of_a_release_is_no_new_release(tmp_path, source, target, is_new):
+    copy = step(f"crane copy {IMAGE}:{source} {IMAGE if target == 'latest' else 'quay.io/acme/shop'}:{target}", "")
+    write(tmp_path, {"copy": job(copy)}, {"workflow_dispatch": {"inputs": {"version": {"type": "string"}}}})
+    assert ("fail" in audit(tmp_path).get("pipelines.main_green_before_tag", ())) == is_new
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [
+        ('curl -X POST -u "$API_TOKEN" https://ci.acme.io/rest/api/latest/queue/SHOP', "unknown"),
+        ('curl -X POST -u "$API_TOKEN" https://ci.acme.io/job/shop/buildWithParameters', "unknown"),
+        ("aws codepipeline start-pipeline-execution --name shop", "unknown"),
+        ('curl -X POST "https://api.render.com/deploy/srv-1?key=$API_TOKEN"', "fail"),
+    ],
+)
+def test_the_pipeline_of_another_product_may_run_a_smoke_test(tmp_path, command, expected):
+    write(tmp_path, {"deploy": job(step(command, name="Deploy to production"), environment="production")})
+    assert audit(tmp_path)["rollouts.smoke_and_rollback"] == {expected}
+
+
+@pytest.mark.parametrize(
+    ("command", "file", "text", "check"),
+    [
+        ("uv run pytest", "pyproject.toml", 'addopts = "--ff --ruff"', "linter"),
+        ("bundle exec rake", "Rakefile", "task default: %i[lint spec]", "linter"),
+        ("bundle exec rake", "Rakefile", "task default: %i[spec build]", "build"),
+        ("npx next build", "package.json", '{"devDependencies": {"eslint": "9"}}', "linter"),
+        ("mvn test", "pom.xml", "<artifactId>maven-checkstyle-plugin</artifactId>", "linter"),
+        ("dotnet build", "Directory.Build.props", "<TreatWarningsAsErrors>true<", "vulnerability scan"),
+    ],
+)
+def test_the_settings_of_a_tool_may_add_a_check(tmp_path, command, file, text, check):
+    write(tmp_path, {"check": job(CHECKOUT, step(command, ""))}, "pull_request")
+    for content in (text, f"# {text}"):
+        (tmp_path / file).write_text(content)
+        assert (f"No recognized {check}" in messages(tmp_path, "pipelines.pr_validates")) == (content != text)
+        assert "No recognized secret scan" in messages(tmp_path, "pipelines.pr_validates")
+
+
+@pytest.mark.parametrize(
+    ("script", "runs"),
+    [
+        ("if [ -d tests ]; then pytest tests; else echo none; fi", True),
+        ("if [ -d other ]; then pytest other; fi", False),
+        ("if ! [ -d tests ]; then pytest tests; fi", False),
+        ("if grep -q x flag &&\n[ -d tests ]; then pytest tests; fi", False),
+        ("[ -d tests ] || pytest tests", False),
+        ("if [ -f flag ] && [ -d tests ]; then pytest tests; fi", False),
+    ],
+)
+def test_tests_run_if_their_folder_exists(tmp_path, script, runs):
+    (tmp_path / "tests").mkdir()
+    write(tmp_path, {"check": job(CHECKOUT, step(script, ""))}, "pull_request")
+    assert ("test" not in messages(tmp_path, "pipelines.pr_validates")) == runs
+
+
+@pytest.mark.parametrize(("task", "may_test"), [("codegen", False), ("typecheck", False), ("ci:generated", True)])
+def test_a_generator_hides_no_missing_tests(tmp_path, task, may_test):
+    write(tmp_path, {"check": job(CHECKOUT, step(f"eslint . && npm run {task}", ""))}, "pull_request")
+    assert ("No recognized test" not in messages(tmp_path, "pipelines.pr_validates")) == may_test
+
+
+@pytest.mark.parametrize(("line", "status"), [("pytest", "pass"), ("pytest || true", "fail"), ("ruff check", "fail")])
+def test_the_tests_of_a_dockerfile_precede_its_push(tmp_path, line, status):
+    (tmp_path / "Dockerfile").write_text(f"FROM python:3\nCOPY . .\nRUN {line}\n")
+    write(tmp_path, {"build": build("${{ github.ref_name }}")}, TAGS)
+    assert audit(tmp_path)["pipelines.main_green_before_tag"] == {status}
