@@ -22,7 +22,7 @@
 #     Examples are `-list`, `--help` and a `package.json` script that calls `echo`.
 #   - A formatter counts only with an option such as `--check`, or if `git diff --exit-code` follows it.
 #   - Pipelines of other CI products are not read. If the repository has such pipelines, a check that seems to
-#     be missing could run there. The result is then unknown.
+#     be missing could run there. The result is then unknown. A scan needs a name or an include in their text.
 #   - A Cloud Build file that a workflow submits is part of this workflow. Its other triggers are not read.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -43,6 +43,7 @@
 #     - absent job.pipeline
 #     - absent job.checks
 #     - absent repository.other_pipelines
+#     - absent repository.other_pipelines_may_scan
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
@@ -122,7 +123,7 @@ _evaluated[id] := pipeline if some id, pipeline in _separate
 _evaluated[id] := pipeline if some id, pipeline in _github
 
 failures contains {
-	"subject": id, "message": message, "at": pipeline.at, "absent": array.concat(_absent, _unread(kind)),
+	"subject": id, "message": message, "at": pipeline.at, "absent": array.concat(_absent(kind), _unread(kind)),
 	"fix": _missing(kind, pipeline), "example": _example(id, kind, pipeline),
 } if {
 	some id, pipeline in _evaluated
@@ -276,9 +277,15 @@ _toothless contains check.of if {
 }
 
 # A pipeline of another CI product, which is not read, may contain the missing check.
-_absent := array.concat(_own, ["repository.other_pipelines"]) if count(input.repository) > 0
+_absent(kind) := array.concat(_own, ["repository.other_pipelines"]) if {
+	some repository in input.repository
+	not _lacks_scan(repository, kind)
+} else := _own
 
-_absent := _own if not count(input.repository) > 0
+_lacks_scan(repository, kind) if {
+	kind in {"secrets", "vulnerabilities"}
+	repository.other_pipelines_may_scan == false
+}
 
 _unread(kind) := ["unread checks"] if {
 	some command in _unread_commands

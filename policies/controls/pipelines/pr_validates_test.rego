@@ -91,6 +91,13 @@ test_fail_no_linter if {
 	absent == {"job.pipeline", "pipeline.starts", "repository.other_pipelines"}
 }
 
+test_fail_other_pipelines_without_a_scan if {
+	doc := _with_job("pr/gitleaks", {"checks": []})
+	repositories := {id: {"other_pipelines_may_scan": false} | some id, _ in doc.repository}
+	absent := _absent(object.union(doc, {"repository": repositories}))
+	absent == {"job.pipeline", "pipeline.starts"}
+}
+
 test_fail_no_secret_scan if {
 	doc := _with_job("pr/gitleaks", {"checks": []})
 	messages := _said(doc)
