@@ -27,7 +27,8 @@ OPEN_BLOCKS = 6
 PIECE = 32
 """Records in a piece of the whole."""
 
-_encode = msgspec.json.Encoder(order="sorted").encode
+_as_plain_text = str.__str__  # arguments of commands are subclasses of `str`; other types raise TypeError
+_encode = msgspec.json.Encoder(order="sorted", enc_hook=_as_plain_text).encode
 _raw = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 
 
@@ -37,7 +38,7 @@ def encode(value: Any) -> bytes:
     try:
         return _encode(value)
     except UnicodeEncodeError:
-        return _encode(_escape_strings(msgspec.to_builtins(value, order="sorted")))
+        return _encode(_escape_strings(msgspec.to_builtins(value, order="sorted", enc_hook=_as_plain_text)))
 
 
 def _escape_strings(value: Any) -> Any:

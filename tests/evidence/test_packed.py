@@ -7,6 +7,7 @@ import pytest
 
 from auditor.evidence.compressed import BLOCK, PIECE, PackedRecords, candidates, encode, has_same_record
 from auditor.model import Source
+from auditor.readers.shell.expand import create_field
 
 
 def sources(count):
@@ -117,3 +118,10 @@ def test_candidates_are_found_in_closed_and_open_blocks_while_records_are_replac
             records.add(name, record)
             found.append(name)
         assert found == ["s00000", "s00050", "s00099"]
+
+
+def test_an_argument_of_a_command_is_stored_as_text():
+    assert encode([create_field("prod", 1)]) == b'["prod"]'
+    assert encode([create_field("\udc80", 1)]) == encode(["\udc80"])
+    with pytest.raises(TypeError):
+        encode(object())
