@@ -122,7 +122,7 @@ UPLOAD = step("aws s3 sync dist s3://shop-prod", "")
     ],
 )
 def test_the_key_of_a_vpn_beside_a_role(tmp_path, steps, is_named):
-    assert ("VPN with the long-lived secret `SHOP_" in report_keys(tmp_path, login("shop"), *steps)) is is_named
+    assert ("secret `SHOP_" in report_keys(tmp_path, login("shop"), *steps)) is is_named
 
 
 def test_the_key_of_a_vpn_alone_cannot_change_production(tmp_path):
@@ -141,4 +141,4 @@ def test_only_one_stage_needs_a_vpn(tmp_path, stage, source):
         deploy["strategy"] = {"matrix": {"env": ["staging", "prod"]}}
     inputs = {"env": {"type": "choice", "options": ["staging", "prod"]}}
     write(tmp_path, {"deploy": deploy}, {"workflow_dispatch": {"inputs": inputs}})
-    assert ("VPN" in messages(tmp_path, "credentials.workload_identity")) is (stage == "prod")
+    assert ("SHOP_KEY" in messages(tmp_path, "credentials.workload_identity")) is (stage == "prod")

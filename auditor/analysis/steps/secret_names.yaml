@@ -32,7 +32,7 @@ secret_urls: [BROKER, "(?:CLOUD)?AMQP", CONNECTION, DATABASE, DB, DEPLOY, DIRECT
 
 # Words of values that give access.
 keys:
-  - (?:API|ACCESS|PRIVATE|SSH|DEPLOY)?KEY
+  - (?:API|ACCESS|AUTH|PRIVATE|SSH|DEPLOY)?KEY
   - (?:AUTH|API)?TOKEN
   - (?:KUBE)?CONFIG
   - (?:PG)?PASS(?:PHRASE|WORD|WD)?

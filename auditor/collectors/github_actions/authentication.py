@@ -31,6 +31,7 @@ from auditor.analysis.steps.setting_names import (
 )
 from auditor.collectors.github_actions.chained_roles import list_current_chain
 from auditor.collectors.github_actions.conditions import find_side_branch
+from auditor.collectors.github_actions.key_uses import list_tool_options, names_key_parameter
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.passed_roles import list_passed_roles
 from auditor.collectors.github_actions.runners import is_hosted
@@ -60,21 +61,19 @@ _GITOPS = compile_lazily(r"(?i)gitops|(?<![a-z])(?:argo|flux)|^(?!.*(?:arch|dock
 """Workflows and actions that commit to another repository, which accepts no OIDC token. Images also have manifests."""
 _VALUE = r"""[= ]+["']?(\$\{\{[^}]*|\$\{?\w+)"""
 _DETACHED = compile_lazily(r"\s*(?:sudo )?(?:docker|podman) run\b[^;|&]*\s(?:-d|--detach)\s")
-_TOKEN_OPTION = compile_lazily(rf" --(?:(?:access|api|auth|deploy|deployment|kube)-)?token{_VALUE}")
-_PASSWORD_OPTION = compile_lazily(rf" (?:-p|--password|--api-key){_VALUE}")
 _STORAGE_OPTION = compile_lazily(rf"\s--(?:account-key|connection-string|sas-token){_VALUE}")
 _STORAGE_VARIABLES = "AZURE_STORAGE_CONNECTION_STRING AZURE_STORAGE_KEY AZURE_STORAGE_SAS_TOKEN"
 _DEPLOYED_VALUE = compile_lazily(
     r"\s--(?:set(?:-json|-literal|-string)?|from-literal|docker-password)[= ]+(?:\$\{\{[^{}]*\}\}|[^\s;|&])+"
 )
 _REFERENCED = compile_lazily(r"(?:\$\{?|\b(?:env|secrets)\.)(\w+)")
-_HELM_TOKEN = compile_lazily(rf" --kube-token{_VALUE}")
 _SSH_PASSWORD = compile_lazily(rf"sshpass -p{_VALUE}")
 _CLUSTER_KEY = compile_lazily(
     r"(?i)(?:KUBE|K8S|OPENSHIFT|RANCHER|^CLUSTER)[\w-]{0,40}(?:CONFIG(?!_?MAP)|(?<!MAP_)DATA|TOKEN)"
 )
 _WITH_OTHER_PASSWORDS = frozenset({"docker", "pulumi", "serverless", "terraform"})
 """Tools that use the role of a cloud, and other passwords for registries, licenses or their state."""
+_DECRYPTING_TOOL = compile_lazily(r"(?i)ANSIBLE_VAULT|SOPS")
 _OVER_SSH = frozenset({"docker", "fab", "mina", "pm2"})
 _GENERAL_WORDS = frozenset({"api", "app", "key", "prod", "production", "secret", "the", "token"})
 
@@ -175,20 +174,26 @@ def add_access(touch: Touch, steps: StepCredentials, runner: Runner) -> Touch:
     named = [secret for reach in reaches for secret in reach.secrets if secret.name == touch.credential]
     if named and all(_is_for_container(secret, touch) for secret in named):
         touch = replace(touch, credential="")
-    return replace(touch, access=list(access.values()), vpn_keys=_list_vpn_keys(reaches) or UNSET)
+    return replace(touch, access=list(access.values()), vpn_keys=_list_login_keys(reaches, access) or UNSET)
 
 
-def _list_vpn_keys(reaches: list[Reach]) -> list[Credential]:
-    """Return the stored keys with which a job connects to a VPN before a step."""
+def _list_login_keys(reaches: list[Reach], access: dict[str, Credential]) -> list[Credential]:
+    """Return the stored keys with which a job logs in, connects or decrypts for a step, beside the keys of the step."""
     keys = {
         item.name: Credential(kind="key", name=item.name, at=item.at)
         for reach in reaches
-        for item in reach.vpn
-        if secret_names.names_key(item.variable) or item.variable == "authkey"
-        if not (secret_names.gives_no_access(item.variable, item.variable) or is_harmless(item.name))
-        if not names_other_environment(item.name)
+        for item in (*reach.login_keys, *(each for each in reach.secrets if each.name in access and _opens_secrets(each)))
+        if item.name not in access or access[item.name].kind != "key"
     }
     return list(keys.values())
+
+
+def _opens_secrets(secret: Received) -> bool:
+    """Return whether a step can read other secrets with a secret, and does not pass it to the application."""
+    name = secret.variable or secret.name
+    if secret.origin == "workflow" or secret.is_forwarded or "=" in secret.usage or not secret_names.names_key(name):
+        return False
+    return login_names.names_secret_manager(name) or _DECRYPTING_TOOL.search(name) is not None
 
 
 def _list_push_keys(touch: Touch, steps: StepCredentials) -> list[Credential]:
@@ -222,6 +227,8 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     keys = [_as_key(secret) for secret in possible if _is_read_by(secret, touch, platform)]
     if reach.logins and touch.verb != "migrate":  # a login at a cloud does not replace the key of the tool
         keys += [_as_key(secret, platform) for secret in secrets if _is_own_login(secret, touch, platform)]
+    arguments = [_as_key(secret, platform) for secret in secrets if _is_key_argument(secret, touch, reach.text)]
+    keys += arguments if platform or reach.logins else []
     own = [key for key in keys if platform and key.platform == platform]
     logins = [] if own else _list_last_logins(reach)
     if own or (logins and (platform or touch.unread)):  # the keys of other clouds are for the application
@@ -257,7 +264,7 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     elif platform in {"ssh", *secret_names.HOSTS} and not own:  # the key of a cloud is not enough for this tool
         passed = [item for item in secrets if item.name == touch.credential or _is_stored_key(item)]
         keys += _guess_keys(passed, touch, reach, runner)
-    keys = _adjust_keys(keys, secrets, touch, reach)
+    keys = _adjust_keys(keys + arguments, secrets, touch, reach)
     ignores_variables = bool(keys or roles) and touch.tool in _WITHOUT_VARIABLES
     others = [
         Credential(kind="secret", name=secret.name, platform=_find_manager(secret), at=secret.at)
@@ -272,10 +279,10 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
 
 
 def _adjust_keys(keys: list[Credential], secrets: list[Received], touch: Touch, reach: Reach) -> list[Credential]:
-    """Return the keys of a step with those for playbooks and decryption, without those of applications or other stages."""
-    if touch.tool == "ansible":
-        inputs = (item for item in secrets if item.is_input and item.origin == "step")
-        keys = keys + [_as_key(item, "ssh") for item in inputs if item.variable == "key"]
+    """Return the keys of a step with those of its inputs and for decryption, without those of applications or other stages."""
+    inputs = (item for item in secrets if item.is_input and item.origin == "step" and item.variable != "token")
+    platform = secret_names.platform_of_tool(touch.tool)
+    keys = keys + [_as_key(item, platform) for item in inputs if names_key_parameter(item.variable)]
     forwarded = _list_application_secrets(secrets)
     keys = [key for key in keys if key.platform != "ssh" or key.name not in forwarded] or keys
     proper = {key.platform for key in keys if not names_other_environment(key.name)}
@@ -409,16 +416,21 @@ def _is_passed_as_key(secret: Received, touch: Touch) -> bool:
     return bool(touch.unread) and is_for_deployment and secret_names.names_key(secret.name)
 
 
-def _is_own_login(secret: Received, touch: Touch, platform: str) -> bool:
-    """Return whether a secret is the key of a tool, according to the command or input that receives it."""
+def _is_key_argument(secret: Received, touch: Touch, script: str) -> bool:
+    """Return whether a tool receives a secret in an option for its own key."""
     tool = re.split(r"[ @]", touch.tool)[0]
-    program = rf"(?<![\w-]){re.escape(tool)}\b"
-    for line in (line for line in secret.usage.splitlines() if tool in line and re.search(program, line)):
-        values = _TOKEN_OPTION.findall(line)
-        if f"{tool} login" in line or not (platform or tool in _WITH_OTHER_PASSWORDS):
-            values += _PASSWORD_OPTION.findall(line)
-        if _is_among(secret, values) and tool != "docker":
-            return True
+    if touch.verb == "migrate" or tool in {"docker", "ssh"} or not secret.usage:
+        return False
+    platform = secret_names.platform_of_tool(touch.tool)
+    options = set(list_tool_options(secret, tool, script)) - {"key", "secret"}
+    if platform in _LARGE_CLOUDS or tool in {"helm", *_WITH_OTHER_PASSWORDS}:  # passwords are for their resources
+        options = {option for option in options if option.endswith("token")}
+    return any(map(names_key_parameter, options)) or ("p" in options and not platform)
+
+
+def _is_own_login(secret: Received, touch: Touch, platform: str) -> bool:
+    """Return whether a secret is the key of a tool, according to its name or the command that stores it."""
+    tool = re.split(r"[ @]", touch.tool)[0]
     stored = secret_names.platform_of_login(secret.usage)
     if platform in _LARGE_CLOUDS:
         return stored == platform
@@ -465,8 +477,6 @@ def _is_read_by(secret: Received, touch: Touch, platform: str) -> bool:
         return touch.verb != "migrate" and (platform in {"", read} or (platform == "kubernetes" and read in _CLOUDS))
     if _is_deployed_value(secret, touch):
         return False
-    if touch.tool == "helm" and _is_among(secret, _HELM_TOKEN.findall(secret.usage)):
-        return True
     stored = secret_names.platform_of_login(secret.usage)
     if (
         stored == "kubernetes"

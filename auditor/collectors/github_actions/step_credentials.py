@@ -16,6 +16,7 @@ from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_i
 from auditor.analysis.steps.leaked_secrets import may_be_identifier
 from auditor.analysis.steps.login_names import names_secret_manager
 from auditor.analysis.steps.secret_names import gives_no_access, names_key, platform_of_tool
+from auditor.collectors.github_actions import key_uses
 from auditor.collectors.github_actions.chained_roles import list_script_logins
 from auditor.collectors.github_actions.kubeconfigs import Kubeconfig
 from auditor.collectors.github_actions.lookup import Lookup
@@ -34,11 +35,6 @@ from auditor.readers.text.short_texts import cache_short_texts
 
 # Commands that keep a value for later steps: in a file, an agent or the configuration of a tool.
 _STORES = compile_lazily(r">\s*(?!&|/dev/null)\S|\b(?:tee|ssh-add|log-?in|auth|config|configure)\b")
-# Commands that leave decrypted or downloaded secrets in files. They can read their key from any variable.
-_DECRYPTS = compile_lazily(
-    r"decrypt|\b(?:git[- ]crypt unlock|git secret reveal|transcrypt|op inject|(?:env|dotenv-vault) pull|secrets download)\b"
-    r"|\b(?:age|gpg2?|openssl|sops)\b[^\n|;]{0,200} -d\b"
-)
 # Actions that do so.
 _STORING_ACTION = compile_lazily(
     r"log-?in|auth|credential|ssh|kube|k8s|context|secret|vault|setup|config|file|env|doctl|crypt|sops", re.IGNORECASE
@@ -46,12 +42,8 @@ _STORING_ACTION = compile_lazily(
 _LOGIN_ACTION = compile_lazily(
     r"(?i)/.*(?:log-?in|auth|assume|cred|oidc|kubeconfig|(?:configure|setup)-(?:aws|az|gc)|(?:aws|azure|gcp)-setup)"
 )
-_VPN_ACTION = compile_lazily(
-    r"(?i)^tailscale/github-action$|/(?![^/]*(?:build|deploy|disconnect|test))[^/]*(?:vpn|wireguard)[^/]*$"
-)
 _COPY_ACTION = compile_lazily(r"(?i)rsync|scp")
 _ECR_LOGIN = compile_lazily(r"ecr[ -](?:get-)?login")
-_PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|registry|oras|crane|npm) login|\.npmrc")
 _REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
 _SSH_LOGIN = compile_lazily(r"(?i)(?:ssh[_-]?)?(?:(?:private[_-]?)?key|pass(?:word)?)")
 _REMOTE_INPUTS = frozenset({"command", "envs", "script"})
@@ -77,6 +69,8 @@ class Received(Struct, frozen=True):
     """Whether `variable` is an input of an action."""
     is_forwarded: bool = False
     """Whether an action only passes it to a server, because another input contains its SSH key or password."""
+    reference: str = ""
+    """Its name in an expression of the script, if a variable, input or caller renames it."""
 
     def is_identifier(self) -> bool:
         """Return whether the step uses the secret only in names and addresses."""
@@ -108,8 +102,8 @@ class Reach(Struct, frozen=True):
     """The script that an action receives as an input."""
     decrypting: tuple[Login, ...] = ()
     """The logins with which the job has decrypted files since its previous change."""
-    vpn: tuple[Received, ...] = ()
-    """The secrets of the earlier actions that connect to a VPN."""
+    login_keys: tuple[Received, ...] = ()
+    """The keys of the other logins, connections and decryptions so far."""
 
 
 class StepCredentials(Struct):
@@ -124,7 +118,7 @@ class StepCredentials(Struct):
     script_logins: list[Login] = []
     """The roles that scripts assume, of all variants."""
     _sessions: list[Login] = []
-    _vpn: tuple[Received, ...] = ()
+    _login_keys: tuple[Received, ...] = ()
     _decrypting: tuple[Login, ...] = ()
     _last_roles: list[Login] = []
     """The roles that the current script assumes after its last effect."""
@@ -143,7 +137,7 @@ class StepCredentials(Struct):
     def start_variant(self, actions: Actions) -> None:
         """Forget what the steps of the previous variant have stored."""
         self._stored, self._planned, self._first_login = {}, [], len(actions.logins)
-        self._sessions, self._decrypting, self._vpn, self._kubeconfig = [], (), (), Kubeconfig()
+        self._sessions, self._decrypting, self._login_keys, self._kubeconfig = [], (), (), Kubeconfig()
         self._variant += 1
 
     def add_script(self, commands: list[Command], context: JobContext, *, is_optional: bool) -> None:
@@ -182,9 +176,10 @@ class StepCredentials(Struct):
             texts += ["KUBECONFIG=" for layer in lookup.env if "KUBECONFIG" in layer]
             self._kubeconfig.run_action(texts, logs_in=logs_in)
         replaced = self._kubeconfig.finish_step(has_unknown_command=bool(unknown))
-        vpn = self._vpn
-        if step.uses is not None and not touches and _VPN_ACTION.search(text):
-            self._vpn += tuple(secret for secret in _list_received(step, lookup, text) if secret.origin == "step")
+        if step.run is not None:
+            self._add_script_keys(step, lookup, text)
+        elif not touches and len(actions.logins) == before[2] and key_uses.is_login_action(text, is_unknown=bool(unknown)):
+            self._login_keys += tuple(filter(key_uses.is_key_of_action, _list_received(step, lookup, text)))
         if not (touches or unknown or may_store):
             return
         own = _mark_forwarded(list(_list_received(step, lookup, text)), step, text)
@@ -204,9 +199,8 @@ class StepCredentials(Struct):
         uses_default = all(touch.tool in {"helm", "kubectl"} for touch in touches)
         stored = (secret for secret in self._stored.values() if not (uses_default and secret.name in replaced))
         script = next((value.text for key, value in step.inputs.items() if key.lower().endswith("script")), "")
-        reach = Reach(
-            (*own, *stored, *(self._planned if verbs else ())), logins, text, sessions, script, self._decrypting, vpn
-        )
+        secrets = (*own, *stored, *(self._planned if verbs else ()))
+        reach = Reach(secrets, logins, text, sessions, script, self._decrypting, self._login_keys)
         if any(touch.verb != "observe" for touch in touches):
             self._decrypting = ()
         if verbs == {"observe"}:
@@ -220,6 +214,16 @@ class StepCredentials(Struct):
             self._store(secret for secret in own if _is_stored(secret, step))
         elif unknown and step.uses is not None:  # an unknown action can log in for later steps
             self._store(secret for secret in own if secret.origin == "step" and _is_for_infrastructure(secret))
+
+    def _add_script_keys(self, step: Step, lookup: Lookup, script: str) -> None:
+        """Record the secrets that the logins of a script read."""
+        if commands := key_uses.list_login_commands(script)[:MAX_LOGINS]:
+            known = {secret.name for secret in self._login_keys}
+            self._login_keys += tuple(
+                secret
+                for secret in (*_list_received(step, lookup, script), *self._stored.values())
+                if secret.name not in known and any(key_uses.is_key_of_command(secret, each) for each in commands)
+            )
 
     def _store(self, secrets: Iterator[Received]) -> None:
         for secret in secrets:
@@ -253,12 +257,12 @@ def count_effects(actions: Actions) -> tuple[int, int, int]:
 
 @partial(cache_short_texts, entries=1024, length=5000)
 def _is_storing_script(script: str) -> bool:
-    return bool(_STORES.search(script) or _DECRYPTS.search(script))
+    return bool(_STORES.search(script) or key_uses.DECRYPTS.search(script))
 
 
 @partial(cache_short_texts, entries=1024, length=200)
 def _is_storing_action(name: str) -> bool:
-    return bool(_STORING_ACTION.search(name) or _DECRYPTS.search(name) or names_secret_manager(name))
+    return bool(_STORING_ACTION.search(name) or key_uses.DECRYPTS.search(name) or names_secret_manager(name))
 
 
 def _installs_tool(step: Step, action: str) -> bool:
@@ -290,7 +294,8 @@ def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
         for match in _EXPRESSION.finditer(line):
             variable = re.search(r"([\w-]+)=[\"']?$", line[: match.start()][-100:])
             for name in find_secrets(match[0], lookup):
-                yield Received(name, variable[1] if variable else "", "step", line, step.at)
+                reference = match[0].strip("${} ").partition(".")[2].replace("-", "_")
+                yield Received(name, variable[1] if variable else "", "step", line, step.at, reference=reference)
     seen = {name for value in (*step.inputs.values(), *step.env.values()) for name in _SELECTOR.findall(value.text)}
     seen -= step.env.keys()
     for depth, layer in enumerate(lookup.env):
@@ -325,9 +330,9 @@ def _mark_forwarded(secrets: list[Received], step: Step, action: str) -> list[Re
 
 def _is_stored(secret: Received, step: Step) -> bool:
     """Return whether a step that stores something can store this secret."""
-    if secret.origin != "step" or _PACKAGE_LOGIN.search(secret.usage) or _REMOTE_COMMAND.match(secret.usage):
+    if secret.origin != "step" or key_uses.PACKAGE_LOGIN.search(secret.usage) or _REMOTE_COMMAND.match(secret.usage):
         return False
     if "ssh" in secret.usage and "script" in step.inputs and secret.at == step.inputs["script"].at:
         return False  # the script runs on a server
     script = step.run.text if step.run is not None else ""
-    return not script or "<<" in script or any(each.search(secret.usage or script) for each in (_STORES, _DECRYPTS))
+    return not script or "<<" in script or any(each.search(secret.usage or script) for each in (_STORES, key_uses.DECRYPTS))

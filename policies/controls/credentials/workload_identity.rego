@@ -13,7 +13,8 @@
 #   - A token that fetches the deployment key from a secret manager is a stored key. So are the provider keys
 #     in a saved Terraform plan. The result is unknown if an unread command gets both a role and a key.
 #   - A key does not count if both its name and its target show another stage, such as staging.
-#   - Keys for a VPN action, or that decrypt files for a deployment (git-crypt, SOPS, KMS), count too.
+#   - The key of any login, connection (VPN, tunnel) or decryption (git-crypt, SOPS, KMS) before the
+#     deployment counts too. Values that a job only passes to the application do not count.
 #   - A job that only sets `cluster` has an unknown result, because only the gocdnext server knows whether the
 #     cluster uses a kubeconfig.
 #   - The database password of a migration and the token or App key of a push are stored keys too. The key
@@ -162,7 +163,7 @@ failures contains {"subject": id, "message": message, "at": key.at, "fix": fix} 
 	data.lib.jobs.on_production(touch)
 	not key.name in {login.name | some keys in logins; some login in keys}
 	fix := data.lib.stored_keys.fix({"name": key.name, "platform": "other"})
-	message := sprintf("Job `%v` connects to a VPN with the long-lived secret `%v`.", [
+	message := sprintf("Job `%v` logs in, connects or decrypts with the long-lived secret `%v`.", [
 		data.lib.fixes.name(id), key.name,
 	])
 }

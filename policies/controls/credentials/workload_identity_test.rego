@@ -30,7 +30,7 @@ test_fail_vpn_key if {
 	key := {"kind": "key", "name": "VPN_KEY", "platform": "", "at": _touch("").at}
 	touch := object.union(_touch(""), {"vpn_keys": [key]})
 	messages := _said(_deploying({"authentication": "identity", "touches": [touch]}))
-	messages == {"Job `deploy-prod` connects to a VPN with the long-lived secret `VPN_KEY`."}
+	messages == {"Job `deploy-prod` logs in, connects or decrypts with the long-lived secret `VPN_KEY`."}
 }
 
 test_fail_kubeconfig_secret if {
