@@ -6,7 +6,8 @@ import json
 
 import pytest
 
-from tests.test_ordinary_deployments import messages
+from tests import auditing
+from tests.test_ordinary_deployments import messages, results
 from tests.test_production_jobs import MAIN, job, step, write
 
 CONTROL = "credentials.scoped"
@@ -142,3 +143,38 @@ def test_only_one_stage_needs_a_vpn(tmp_path, stage, source):
     inputs = {"env": {"type": "choice", "options": ["staging", "prod"]}}
     write(tmp_path, {"deploy": deploy}, {"workflow_dispatch": {"inputs": inputs}})
     assert ("SHOP_KEY" in messages(tmp_path, "credentials.workload_identity")) is (stage == "prod")
+
+
+@pytest.mark.parametrize(("paths", "fails"), [("s3://shop-data data", False), ("data s3://shop-data", True)])
+def test_a_role_only_downloads_selected_files(tmp_path, paths, fails):
+    report_keys(tmp_path, login("data"), step(f"aws s3 sync {paths} --exclude '*.md'", ""), login("shop"), UPLOAD)
+    write(tmp_path, {"test": job(login("data"), permissions={"id-token": "write"})}, "pull_request", "ci")
+    assert ("role/data" in messages(tmp_path, CONTROL)) is fails
+
+
+@pytest.mark.parametrize(
+    ("others", "fails"),
+    [("DB_USER DB_PASSWORD", False), ("DB_USER", True), ("DB_PASSWORD", True), ("MQ_USER MQ_PASSWORD", True)],
+)
+def test_the_address_of_a_database_beside_its_login(tmp_path, others, fails):
+    env = {name: f"${{{{ secrets.PROD_{name} }}}}" for name in ("DB_URL", *others.split())}
+    write(tmp_path, {"test": job(step("npm test", "", env=env))}, "pull_request")
+    assert ("PROD_DB_URL" in messages(tmp_path, CONTROL)) is fails
+
+
+@pytest.mark.parametrize(("name", "status"), [("KEY", None), ("KEY_PROD", "unknown")])
+def test_staging_may_lack_its_own_value(tmp_path, name, status):
+    deploy = step("flyctl deploy", "", env={"FLY_API_TOKEN": f"${{{{ secrets.{name} }}}}"})
+    jobs = {stage: job(deploy, environment=stage) for stage in ("staging", "production")}
+    write(tmp_path, jobs)
+    assert results(tmp_path, CONTROL).get(f"staging#{name}") == status
+
+
+def test_a_job_for_both_stages_keeps_its_secret(tmp_path):
+    deploy = job(step("flyctl deploy --app shop-${{ inputs.stage }}", "FLY_API_TOKEN"))
+    write(tmp_path, {"ship": deploy}, {"workflow_call": {"inputs": {"stage": {"type": "string"}}}}, "called")
+    call = {"uses": "./.github/workflows/called.yml", "secrets": "inherit"}
+    write(tmp_path, {stage: call | {"with": {"stage": stage}} for stage in ("staging", "production")})
+    found = repr(list(auditing.collect(tmp_path).service.values()))
+    assert "an environment for each target" in found
+    assert "replace `FLY_API_TOKEN`" not in found

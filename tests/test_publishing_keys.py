@@ -270,3 +270,40 @@ def test_a_stored_key_may_only_publish_a_mirror(tmp_path, tags, status):
     deploy = step("aws ecs update-service --cluster prod --service shop", "")
     write(tmp_path, {"deploy": job(*logins, build, deploy, **OIDC)})
     assert results(tmp_path, IDENTITY) == {"deploy": status}
+
+
+WITH_QA = {"push": {"branches": ["main", "qa"]}}
+ONLY_MAIN = step('if [ "$GITHUB_REF" != refs/heads/main ]; then exit 1; fi', "")
+
+
+@pytest.mark.parametrize(
+    ("earlier", "steps", "fails"),
+    [
+        (CHECKOUT, [ONLY_MAIN, ROLE], False),
+        (CHECKOUT, [{"run": "exit 1", "if": "github.ref_name != 'main'"}, ROLE], False),
+        (ONLY_MAIN, [ROLE], False),
+        (CHECKOUT, [ROLE, ONLY_MAIN], True),
+        (CHECKOUT, [ONLY_MAIN | {"continue-on-error": True}, ROLE], True),
+        (CHECKOUT, [ONLY_MAIN, ROLE | {"if": "always()"}], True),
+        (CHECKOUT, [step('case "$GITHUB_REF_NAME" in main|qa) ;; *) exit 1;; esac', ""), ROLE], True),
+    ],
+)
+def test_a_script_rejects_a_side_branch(tmp_path, earlier, steps, fails):
+    write(tmp_path, {"first": job(earlier), "deploy": job(*steps, HELM, needs="first", **OIDC)}, WITH_QA)
+    assert ("pushes to `qa`" in messages(tmp_path, SCOPED)) == fails
+
+
+@pytest.mark.parametrize(
+    ("value", "keys", "fails"),
+    [
+        ("secrets.SHOP_KEY", {}, True),
+        ("secrets.SHOP_KEY", ON_MAIN, False),
+        ("github.ref_name == 'main' && secrets.SHOP_KEY || secrets.SECOND_KEY", {}, False),
+    ],
+)
+def test_a_side_branch_calls_a_workflow_with_the_production_key(tmp_path, value, keys, fails):
+    trigger = {"workflow_call": {"secrets": {"VERCEL_TOKEN": {}}}}
+    write(tmp_path, {"ship": job(step("vercel deploy --prod", "VERCEL_TOKEN"))}, trigger, "called")
+    call = {"uses": "./.github/workflows/called.yml", "secrets": {"VERCEL_TOKEN": f"${{{{ {value} }}}}"}}
+    write(tmp_path, {"deploy": call | keys}, WITH_QA)
+    assert ("pushes to `qa`" in messages(tmp_path, SCOPED)) == fails

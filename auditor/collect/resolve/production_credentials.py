@@ -449,6 +449,8 @@ def _is_same(
             return True
         if use.authenticates and use.is_certain and not (environment or use.job.unknown_environment):
             return None  # the value of the repository applies, unless the environment replaces it
+        if use.authenticates and names_production(use.name) and names_other_environment(job.environment):
+            return None  # the secret is empty if only the production environment has it
         is_exposed = (job.runs_request_code or job.has_dispatched_request) and use.authenticates
         is_selected = use.job.unknown_environment and bool(use.job.runner)  # a call has no runner
         is_separate = environment or (is_selected and names_other_environment(job.environment))

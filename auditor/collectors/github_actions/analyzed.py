@@ -21,6 +21,7 @@ from auditor.collectors.github_actions.steps import StepReader
 from auditor.collectors.github_actions.workflow import Action, Workflow
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Secret, Touch
+from auditor.model.place import At
 
 
 class Repository(Struct, frozen=True, kw_only=True):
@@ -64,5 +65,7 @@ class AnalyzedJob(Struct, kw_only=True):
     """Its changes without those of unknown commands."""
     unread_steps: list[UnreadStep] = []
     """The unknown commands that deploy or may deploy, which depends on the scope."""
+    side_branches: dict[At, str] = {}
+    """The location of an input -> a pattern of side branches for which it has the same value."""
     has_undecided_start: bool = False
     """Whether the unknown output of a script determines if it runs for pull requests."""

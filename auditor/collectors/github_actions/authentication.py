@@ -30,7 +30,6 @@ from auditor.analysis.steps.setting_names import (
     may_be_browser_value,
 )
 from auditor.collectors.github_actions.chained_roles import list_current_chain
-from auditor.collectors.github_actions.conditions import find_side_branch
 from auditor.collectors.github_actions.key_uses import list_tool_options, names_key_parameter
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.passed_roles import list_passed_roles
@@ -39,6 +38,7 @@ from auditor.collectors.github_actions.secrets import find_secrets
 from auditor.collectors.github_actions.step_credentials import Reach, Received, StepCredentials
 from auditor.model.facts.actions import Credential, Touch
 from auditor.model.facts.federation import CloudLogin
+from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 
@@ -129,7 +129,7 @@ def _names_deployment_key(name: str) -> bool:
     return bool(platform) or is_login or names_production(name) or _PLATFORM.search(name) is not None
 
 
-def list_cloud_logins(actions: Actions, lookup: Lookup) -> list[CloudLogin]:
+def list_cloud_logins(actions: Actions, lookup: Lookup, side_branches: dict[At, str]) -> list[CloudLogin]:
     """Return the logins with an OIDC token, each once. An unread workflow can assume the roles that it receives."""
     logins = dict.fromkeys(login.cloud for login in actions.logins if login.cloud is not None)
     job, path = lookup.node.job, lookup.node.workflow.path
@@ -139,7 +139,7 @@ def list_cloud_logins(actions: Actions, lookup: Lookup) -> list[CloudLogin]:
     def describe(login: CloudLogin) -> CloudLogin:
         is_selected = any(step.condition and text.at == login.at for step in job.steps for text in step.inputs.values())
         is_separate = is_selected and any(each.role != login.role for each in logins)
-        branch = UNSET if is_separate else find_side_branch(lookup, lambda text: text.at == login.at)
+        branch = UNSET if is_separate else side_branches.get(login.at, UNSET)
         return replace(login, workflow=f".github/workflows/{path.rpartition('/')[2]}", side_branch=branch)
 
     return list(map(describe, logins))
@@ -182,7 +182,10 @@ def _list_login_keys(reaches: list[Reach], access: dict[str, Credential]) -> lis
     keys = {
         item.name: Credential(kind="key", name=item.name, at=item.at)
         for reach in reaches
-        for item in (*reach.login_keys, *(each for each in reach.secrets if each.name in access and _opens_secrets(each)))
+        for item in (
+            *reach.login_keys,
+            *(each for each in reach.secrets if each.name in access and _opens_secrets(each)),
+        )
         if item.name not in access or access[item.name].kind != "key"
     }
     return list(keys.values())

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Iterator
 from functools import partial
 
-from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment
-from auditor.collectors.github_actions.lookup import STORED, Lookup, condition_key
+from auditor.collectors.github_actions.lookup import Lookup, condition_key
 from auditor.collectors.github_actions.parallel_runs import ParallelRuns
 from auditor.collectors.github_actions.workflow import Step
 from auditor.readers.github_expressions import (
@@ -114,19 +113,12 @@ def can_be_skipped(step: Step, lookup: Lookup) -> bool:
         return True
 
 
-def find_side_branch(lookup: Lookup, has_credential: Callable[[Text], bool]) -> str | UnsetType:
-    """Return the pattern of side branches for which a job certainly gets a credential. An environment can reject these
-    branches, and a caller can select another credential."""
-    job = lookup.node.job
-    if job.environment is not None or job.uses is not None or lookup.node.caller is not None:
-        return UNSET
+def list_side_pushes(lookup: Lookup) -> Iterator[tuple[str, Lookup]]:
+    """Yield each pattern of side branches that starts a workflow, with the contexts of a job for such a push."""
     for event in (each for each in lookup.run.events if each.name == each.cause == "push"):
         for pattern in _list_side_patterns(event.trigger.branches or ("**",), lookup.run.default_branch):
             push = replace(event, refs=known("refs/heads/" + re.sub(r"\*+", "x", pattern)))
-            side = replace(lookup, run=replace(lookup.run, events=(push,)))
-            if _receives(side, has_credential) and _always_starts(side):
-                return pattern
-    return UNSET
+            yield pattern, replace(lookup, run=replace(lookup.run, events=(push,)))
 
 
 def _list_side_patterns(patterns: tuple[str, ...], default_branch: str) -> list[str]:
@@ -138,24 +130,3 @@ def _list_side_patterns(patterns: tuple[str, ...], default_branch: str) -> list[
         name not in others and not name.startswith(("bugfix", "feat", "fix", "hotfix")) for name in patterns
     )
     return [*others, *(name for name in patterns if name in {"*", "**"})] if has_production else []
-
-
-def _receives(lookup: Lookup, has_credential: Callable[[Text], bool]) -> bool:
-    """Return whether a variable or input contains the credential, and no expression or condition can withhold it."""
-    job = lookup.node.job
-    return any(
-        has_credential(text) and "$" not in STORED.sub("", text.text) and not can_be_skipped(step, lookup)
-        for step in (Step(at=job.at, env={**lookup.node.inherited_env, **job.env}), *job.steps)
-        for text in (*step.env.values(), *step.inputs.values())
-    )
-
-
-def _always_starts(lookup: Lookup) -> bool:
-    """Return whether no condition or environment can stop a job or the jobs that it needs."""
-    unseen, pending = dict(lookup.node.workflow.jobs), [lookup.node.job]
-    while pending:
-        job = pending.pop()
-        if job.environment is not None or can_be_skipped(Step(at=job.at, condition=job.condition), lookup):
-            return False
-        pending += [unseen.pop(need.text) for need in job.needs if need.text in unseen]
-    return True

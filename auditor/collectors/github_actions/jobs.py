@@ -42,6 +42,7 @@ from auditor.collectors.github_actions.caches import writes_cache
 from auditor.collectors.github_actions.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.cancellation import mark_cancelled_waiting
 from auditor.collectors.github_actions.chained_roles import list_chained_roles
+from auditor.collectors.github_actions.conditions import list_side_pushes
 from auditor.collectors.github_actions.earlier_jobs import EarlierJobs
 from auditor.collectors.github_actions.event_origins import list_source_branches, needs_new_release
 from auditor.collectors.github_actions.expand import JobNode
@@ -255,6 +256,10 @@ def _complete_changes(job: AnalyzedJob, repository: Repository) -> None:
         note_unexplained_login(job.signs, job.node)
     actions.touches = [name_target(touch, job.environment or "", job.lookup) for touch in actions.touches]
     job.secrets = mark_unused_secrets(job.secrets, job.lookup, actions, repository.find_action)
+    if (job.secrets or actions.logins) and any(list_side_pushes(job.lookup)):
+        from auditor.collectors.github_actions.side_branches import mark_side_branches
+
+        mark_side_branches(job, repository)
 
 
 def _tag_variables(pipeline: Pipeline) -> dict[str, Any]:
@@ -472,7 +477,7 @@ def _build_job(
             all_secrets=find_all_secrets([job.lookup], repository.find_action),
             accounts=job.reader.accounts.found or msgspec.UNSET,
             id_tokens=[IdentityToken(name="id-token", audiences=[], at=at)] if job.actions.has_identity else [],
-            cloud_logins=list_cloud_logins(actions, job.lookup),
+            cloud_logins=list_cloud_logins(actions, job.lookup, job.side_branches),
             chained_roles=list_chained_roles([*actions.logins, *job.reader.credentials.script_logins]) or msgspec.UNSET,
             authentication=authentication,
             dispatch_targets=_list_dispatch_targets(job, repository) or msgspec.UNSET,

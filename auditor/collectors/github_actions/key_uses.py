@@ -46,7 +46,9 @@ _WRITTEN_FILE = compile_lazily(r"(?:>|\btee )\s*[\"']?(?!&|/dev/|\$\{?GITHUB_(?:
 @partial(cache_short_texts, entries=256, length=20_000)
 def _split_commands(script: str) -> list[str]:
     """Return the commands of a script, each with its pipe. An expression becomes one word with `$` before each name."""
-    text = _REFERENCE.sub(lambda found: re.sub(r"\W+", "$", f" {found[1]}".replace("-", "_")), script.replace("\\\n", " "))
+    text = _REFERENCE.sub(
+        lambda found: re.sub(r"\W+", "$", f" {found[1]}".replace("-", "_")), script.replace("\\\n", " ")
+    )
     return [command for command in re.split(r"\n|;|&&|\|\|", text) if not command.lstrip().startswith("#")]
 
 

@@ -25,7 +25,7 @@ from auditor.analysis.steps.setting_names import (
     list_login_names,
     may_be_browser_value,
 )
-from auditor.collectors.github_actions.conditions import find_side_branch, may_run
+from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.lookup import MAX_LEVELS as MAX_LOOKUP_LEVELS
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
@@ -82,12 +82,7 @@ def list_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Action 
         settings.update(_list_accounts(lookups[0]))
     if secrets and any(is_browser_variable(key) for table in _list_tables(lookups[0]) for key in table):
         settings.update(filter(may_be_browser_value, _list_only_in(lookups, is_browser_variable)))
-
-    def describe(secret: Secret) -> Secret:
-        branch = find_side_branch(lookups[0], lambda text: secret.name in secret_names(text.text))
-        return replace(secret, setting=secret.name in settings or UNSET, side_branch=branch)
-
-    return list(map(describe, secrets.values()))
+    return [replace(secret, setting=secret.name in settings or UNSET) for secret in secrets.values()]
 
 
 def _is_part_of_name(secret: str, text: str, lookup: Lookup) -> bool:

@@ -176,10 +176,8 @@ class StepCredentials(Struct):
             texts += ["KUBECONFIG=" for layer in lookup.env if "KUBECONFIG" in layer]
             self._kubeconfig.run_action(texts, logs_in=logs_in)
         replaced = self._kubeconfig.finish_step(has_unknown_command=bool(unknown))
-        if step.run is not None:
-            self._add_script_keys(step, lookup, text)
-        elif not touches and len(actions.logins) == before[2] and key_uses.is_login_action(text, is_unknown=bool(unknown)):
-            self._login_keys += tuple(filter(key_uses.is_key_of_action, _list_received(step, lookup, text)))
+        if step.run is not None or not (touches or actions.logins[before[2] :]):
+            self._add_login_keys(step, lookup, text, is_unknown=bool(unknown))
         if not (touches or unknown or may_store):
             return
         own = _mark_forwarded(list(_list_received(step, lookup, text)), step, text)
@@ -215,13 +213,15 @@ class StepCredentials(Struct):
         elif unknown and step.uses is not None:  # an unknown action can log in for later steps
             self._store(secret for secret in own if secret.origin == "step" and _is_for_infrastructure(secret))
 
-    def _add_script_keys(self, step: Step, lookup: Lookup, script: str) -> None:
-        """Record the secrets that the logins of a script read."""
-        if commands := key_uses.list_login_commands(script)[:MAX_LOGINS]:
+    def _add_login_keys(self, step: Step, lookup: Lookup, text: str, *, is_unknown: bool) -> None:
+        """Record the secrets with which an action or script logs in."""
+        if step.run is None and key_uses.is_login_action(text, is_unknown=is_unknown):
+            self._login_keys += tuple(filter(key_uses.is_key_of_action, _list_received(step, lookup, text)))
+        elif step.run is not None and (commands := key_uses.list_login_commands(text)[:MAX_LOGINS]):
             known = {secret.name for secret in self._login_keys}
             self._login_keys += tuple(
                 secret
-                for secret in (*_list_received(step, lookup, script), *self._stored.values())
+                for secret in (*_list_received(step, lookup, text), *self._stored.values())
                 if secret.name not in known and any(key_uses.is_key_of_command(secret, each) for each in commands)
             )
 
@@ -335,4 +335,8 @@ def _is_stored(secret: Received, step: Step) -> bool:
     if "ssh" in secret.usage and "script" in step.inputs and secret.at == step.inputs["script"].at:
         return False  # the script runs on a server
     script = step.run.text if step.run is not None else ""
-    return not script or "<<" in script or any(each.search(secret.usage or script) for each in (_STORES, key_uses.DECRYPTS))
+    return (
+        not script
+        or "<<" in script
+        or any(each.search(secret.usage or script) for each in (_STORES, key_uses.DECRYPTS))
+    )

@@ -23,7 +23,7 @@
 #     The same applies to jobs for other environments or side branches, and to jobs that only deployments to
 #     other environments wait for.
 #   - A job without an environment must not use its production key or role for pushes to a branch such as
-#     `qa`, or for previews of all branches.
+#     `qa`, or for previews of all branches. A step that fails for these branches counts like an `if`.
 #   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
 #     secret are unknown, unless its name shows production, a deployment or a platform. If jobs for pull
 #     requests receive it, only the first of them has such a result. A token for GitHub always counts if the
@@ -34,7 +34,8 @@
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not log in with this credential for another environment. Environments may share other secrets,
 #     such as the key of a map service. A secret with the same name in another GitHub environment is a
-#     different secret. For a key, this is unknown if the production job has no environment.
+#     different secret. For a key, this is unknown if the production job has no environment, or if the name
+#     of the key shows production.
 #   - A job without an environment gets the secret of the repository. The result is unknown if production and
 #     another stage use this name in their environments. It is a failure if the name ends with the ID of a
 #     resource, or if this value publishes the production image.
@@ -227,8 +228,22 @@ _held[id] := {"job": job, "job_id": job_id, "secret": secret} if {
 	some secret in job.secrets
 	secret.name in _production_secrets
 	not _is_setting(secret)
+	not _is_address(job, secret.name)
 	data.lib.scope.production_repository(job_id)
 	id := concat("#", [job_id, secret.name])
+}
+
+# The job receives a separate user and password for this URL. The result for the password covers all three.
+_is_address(job, name) if {
+	endswith(name, "_URL")
+	stem := trim_suffix(name, "URL")
+	some user in job.secrets
+	startswith(user.name, concat("", [stem, "USER"]))
+	some password in job.secrets
+	password.name == concat("", [stem, "PASSWORD"])
+	keys := {key.name | some key in data.lib.credentials.of(job); key.authenticates == true}
+	true in {password.name in keys, password.name in _production_secrets}
+	true in {password.name in keys, count(keys & {name}) == 0}
 }
 
 # Only `setting` can exclude a secret whose name is in `_production_secrets`.
@@ -244,6 +259,7 @@ _shared[id] := {"job": job, "job_id": job_id, "credential": credential} if {
 	some credential in data.lib.credentials.of(job)
 	data.lib.scope.production_repository(job_id)
 	not _is_own_role(job_id, credential)
+	not _is_address(job, credential.name)
 	not _repeats_doubt(job_id, credential)
 	id := concat("#", [job_id, _key(credential)])
 }
@@ -515,6 +531,19 @@ _does_not_need(held) if {
 	held.job.pipeline in _other_deployments
 	held.job.pipeline != input.job[held.credential.used_by].pipeline
 	not held.job.publishes in [null, []]
+}
+
+# The job logs in to the registry of production, but publishes only to other registries.
+_does_not_need(held) if {
+	held.credential.indirect == "image"
+	held.credential.kind == "secret"
+	[held.job.unread, held.job.touches, held.job.uploads] == [[], [], []]
+	held.job.pipeline != input.job[held.credential.used_by].pipeline
+	not held.job.publishes in [null, []]
+	every image in held.job.publishes {
+		object.get(image, "credential", "") != held.credential.name
+		regex.match(`^[a-z0-9-]+\.[a-z0-9.-]+/`, image.image)
+	}
 }
 
 # A job for another environment publishes an image, and production builds a separate one.

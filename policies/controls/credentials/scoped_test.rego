@@ -453,3 +453,18 @@ test_fail_all_branches_only_with_previews if {
 	contains(message, "pushes to `**`")
 	_said(object.union(_for_branch("**", "secret", ["prod"]), scope)) == set()
 }
+
+test_a_url_with_a_separate_user_and_password_is_an_address if {
+	secrets := [{"name": "DB_USER"}, {"name": "DB_PASSWORD"}]
+	job := {"secrets": secrets, "production_credentials": [{"name": "DB_PASSWORD", "authenticates": true}]}
+	data.controls.credentials.scoped._is_address(job, "DB_URL")
+	not data.controls.credentials.scoped._is_address(job, "CACHE_URL")
+}
+
+test_a_build_for_another_registry_does_not_need_the_key if {
+	images := [{"image": "ghcr.io/o/r"}]
+	job := {"pipeline": "o/r#qa", "unread": [], "touches": [], "uploads": [], "publishes": images}
+	key := {"name": "KEY", "kind": "secret", "indirect": "image", "used_by": "o/r#prod/deploy-prod"}
+	doc := data.lib.sample_test.sound
+	data.controls.credentials.scoped._does_not_need({"job": job, "credential": key}) with input as doc
+}

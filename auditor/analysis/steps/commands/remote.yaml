@@ -17,7 +17,9 @@ terraform_effects:
 cloud_options:
   - --app
   - --cluster
+  - --exclude
   - --format
+  - --include
   - --name
   - --output
   - --profile

@@ -76,7 +76,7 @@ class Credentials:
             text = (
                 _describe_move(name, item, repository)
                 if item.secret is None
-                else f"In `{item.name}`, replace {name} with a secret that cannot change production, or remove it."
+                else self._describe_replacement(name, item)
             )
             fix = Fix(control="credentials.scoped", text=text, at=(secret or job).at)
             return [Entrance(ANY_REF, fix=fix, secret=secret.name if secret is not None else "")], ""
@@ -85,6 +85,17 @@ class Credentials:
         reason = f"It is unknown whether a workflow on any branch can use the credentials of job `{item.name}`."
         hint = "Use the secrets of an environment, or an OIDC role."
         return [*own, Entrance(ANY_REF, unread=item.unread or doubt(reason, hint, job.at))], ""
+
+    def _describe_replacement(self, secret: str, item: SelectedJob) -> str:
+        """Return how to withhold a secret from a job. Production can run the same lines, and then still needs it."""
+        jobs = self._audit.facts["job"]
+        held = (each for each in item.job.production_credentials or () if item.secret and each.name == item.secret.name)
+        if any(each.used_by != item.identity and jobs[each.used_by].at == item.job.at for each in held):
+            return (
+                f"Give `{item.name}` an environment for each target, each with a separate value of {secret}. "
+                "Then delete the secret of the repository."
+            )
+        return f"In `{item.name}`, replace {secret} with a secret that cannot change production, or remove it."
 
     def _by_shared_role(
         self, item: SelectedJob, role: ProductionCredential, repository: Repository, own_refs: list[str]
