@@ -174,7 +174,8 @@ def test_a_job_for_both_stages_keeps_its_secret(tmp_path):
     deploy = job(step("flyctl deploy --app shop-${{ inputs.stage }}", "FLY_API_TOKEN"))
     write(tmp_path, {"ship": deploy}, {"workflow_call": {"inputs": {"stage": {"type": "string"}}}}, "called")
     call = {"uses": "./.github/workflows/called.yml", "secrets": "inherit"}
-    write(tmp_path, {stage: call | {"with": {"stage": stage}} for stage in ("staging", "production")})
+    for stage, event in (("staging", MAIN), ("production", "release")):
+        write(tmp_path, {stage: call | {"with": {"stage": stage}}}, event, stage)
     found = repr(list(auditing.collect(tmp_path).service.values()))
     assert "an environment for each target" in found
     assert "replace `FLY_API_TOKEN`" not in found

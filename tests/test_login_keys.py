@@ -53,6 +53,7 @@ def test_a_login_before_the_deployment_has_a_key(tmp_path, earlier):
         action("docker/login-action", "password"),
         script('echo "AUTH_KEY=$X" >> .env'),
         script('echo "$X" > src/auth/config.json'),
+        script("cat > app.yaml <<END\nconnection: $X\nproxy = $X\ndecrypt_key=$X\nEND"),
         script("npm run build", "MAPS_KEY"),
         script("npm run build:login", "MAPS_KEY"),
         script("gatectl login\nnpm run build", "MAPS_KEY"),

@@ -30,12 +30,12 @@ from auditor.analysis.steps.setting_names import (
     may_be_browser_value,
 )
 from auditor.collectors.github_actions.chained_roles import list_current_chain
-from auditor.collectors.github_actions.key_uses import list_tool_options, names_key_parameter
+from auditor.collectors.github_actions.key_uses import Received, list_tool_options, names_key_parameter
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.passed_roles import list_passed_roles
 from auditor.collectors.github_actions.runners import is_hosted
 from auditor.collectors.github_actions.secrets import find_secrets
-from auditor.collectors.github_actions.step_credentials import Reach, Received, StepCredentials
+from auditor.collectors.github_actions.step_credentials import Reach, StepCredentials
 from auditor.model.facts.actions import Credential, Touch
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.place import At

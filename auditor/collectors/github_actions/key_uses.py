@@ -4,18 +4,21 @@ from __future__ import annotations
 
 import re
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import Literal
+
+from msgspec import Struct
 
 from auditor.analysis.production.access import is_harmless, may_deploy_with
 from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
+from auditor.analysis.steps.leaked_secrets import may_be_identifier
 from auditor.analysis.steps.login_names import names_secret_manager
 from auditor.analysis.steps.secret_names import gives_no_access, names_key, platform_of_tool
 from auditor.analysis.steps.setting_names import normalize
+from auditor.model.place import At
+from auditor.readers.text.memo import remember
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
-
-if TYPE_CHECKING:
-    from auditor.collectors.github_actions.step_credentials import Received
 
 DECRYPTS = compile_lazily(
     r"decrypt|\b(?:git[- ]crypt unlock|git secret reveal|transcrypt|op inject|(?:env|dotenv-vault) pull|secrets download)\b"
@@ -33,7 +36,8 @@ _LOGIN_COMMAND = compile_lazily(
     r"|\S+ (?:join|up) .{0,200}(?:key|token)[ =]"
 )
 _LAUNCHER = compile_lazily(r"\s*(?:(?:export|if|nohup|npx|sudo|then|-\S+) +|\w+=\"?\$\(|\w+=\S* +){0,9}(?:\S*/)?")
-_WITHOUT_LOGIN = frozenset({"bun", "cat", "cd", "echo", "make", "pnpm", "printf", "skopeo", "yarn"})
+_ASSIGNMENT = compile_lazily(r"\S*[=:]|\S+ +=")
+_WITHOUT_LOGIN = frozenset({"bun", "cat", "cd", "echo", "make", "pnpm", "printf", "sed", "skopeo", "yarn"})
 _KEY_PARAMETER = compile_lazily(
     r"(?:(?:ACCESS|API|AUTH|BEARER|CLIENT|DEPLOY|DEPLOYMENT|KUBE|PRIVATE|PROXY|SECRET|SERVICE|SSH)_?){0,2}"
     r"(?:KEY|PASSWORD|SECRET|TOKEN)(?:_FILE)?"
@@ -41,6 +45,42 @@ _KEY_PARAMETER = compile_lazily(
 _REFERENCE = compile_lazily(r"\$\{\{([^{}]*)\}\}")
 _ARGUMENT = compile_lazily(r"(?:(?<!\S)--?([\w-]+)[= ]+)?([^\s-]\S*)")
 _WRITTEN_FILE = compile_lazily(r"(?:>|\btee )\s*[\"']?(?!&|/dev/|\$\{?GITHUB_(?:ENV|OUTPUT))([^\s\"';>]+)")
+_COPY_ACTION = compile_lazily(r"(?i)rsync|scp")
+_VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
+
+
+class Received(Struct, frozen=True):
+    """A secret that a step can read."""
+
+    name: str
+    variable: str
+    """The variable or input that contains it, "" if it is in the text of a script."""
+    origin: Literal["step", "job", "workflow", "earlier"]
+    """`step`: the step sets or mentions it; `job`, `workflow`: their `env`; `earlier`: an earlier step stored it."""
+    usage: str
+    """The lines of the script that mention it, or the name of the action."""
+    at: At
+    is_input: bool = False
+    """Whether `variable` is an input of an action."""
+    is_forwarded: bool = False
+    """Whether an action only passes it to a server, because another input contains its SSH key or password."""
+    reference: str = ""
+    """Its name in an expression of the script, if a variable, input or caller renames it."""
+
+    def is_identifier(self) -> bool:
+        """Return whether the step uses the secret only in names and addresses."""
+        if not (may_be_identifier(self.name) and may_be_identifier(self.variable)):
+            return False
+        if self.is_input and self.variable in {"local", "remote"} and _COPY_ACTION.search(self.usage):
+            return True
+        return remember(("identifier", self.name, self.variable, self.usage), self._is_used_as_identifier, lambda _: 0)
+
+    def _is_used_as_identifier(self) -> bool:
+        names = {self.name, self.variable}
+        marked = _VARIABLE.sub(
+            lambda found: OTHER_VALUE if names.isdisjoint(re.findall(r"\w+", found[0])) else VALUE, self.usage
+        )
+        return is_only_identifier(marked.split())
 
 
 @partial(cache_short_texts, entries=256, length=20_000)
@@ -62,7 +102,7 @@ def list_login_commands(script: str) -> list[str]:
 def _is_login(command: str) -> bool:
     command = _LAUNCHER.sub("", command, count=1)
     program = command.partition(" ")[0]
-    if program in _WITHOUT_LOGIN:
+    if program in _WITHOUT_LOGIN or _ASSIGNMENT.match(command):
         return False
     if DECRYPTS.search(command) or " --vault-pass" in command:
         return True

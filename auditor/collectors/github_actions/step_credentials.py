@@ -12,12 +12,11 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.steps.context import Actions, JobContext, Login
-from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
-from auditor.analysis.steps.leaked_secrets import may_be_identifier
 from auditor.analysis.steps.login_names import names_secret_manager
 from auditor.analysis.steps.secret_names import gives_no_access, names_key, platform_of_tool
 from auditor.collectors.github_actions import key_uses
 from auditor.collectors.github_actions.chained_roles import list_script_logins
+from auditor.collectors.github_actions.key_uses import Received
 from auditor.collectors.github_actions.kubeconfigs import Kubeconfig
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.passed_roles import list_passed_roles, list_provider_roles
@@ -29,7 +28,6 @@ from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
-from auditor.readers.text.memo import remember
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 
@@ -42,50 +40,14 @@ _STORING_ACTION = compile_lazily(
 _LOGIN_ACTION = compile_lazily(
     r"(?i)/.*(?:log-?in|auth|assume|cred|oidc|kubeconfig|(?:configure|setup)-(?:aws|az|gc)|(?:aws|azure|gcp)-setup)"
 )
-_COPY_ACTION = compile_lazily(r"(?i)rsync|scp")
 _ECR_LOGIN = compile_lazily(r"ecr[ -](?:get-)?login")
 _REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
 _SSH_LOGIN = compile_lazily(r"(?i)(?:ssh[_-]?)?(?:(?:private[_-]?)?key|pass(?:word)?)")
 _REMOTE_INPUTS = frozenset({"command", "envs", "script"})
-_VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
 _VARIABLE_NAME = compile_lazily(r"\$\{?(\w+)")
 _SELECTOR = compile_lazily(r"secrets\[\s*env\.(\w+)")
 """A variable that contains only the name of a secret."""
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
-
-
-class Received(Struct, frozen=True):
-    """A secret that a step can read."""
-
-    name: str
-    variable: str
-    """The variable or input that contains it, "" if it is in the text of a script."""
-    origin: Literal["step", "job", "workflow", "earlier"]
-    """`step`: the step sets or mentions it; `job`, `workflow`: their `env`; `earlier`: an earlier step stored it."""
-    usage: str
-    """The lines of the script that mention it, or the name of the action."""
-    at: At
-    is_input: bool = False
-    """Whether `variable` is an input of an action."""
-    is_forwarded: bool = False
-    """Whether an action only passes it to a server, because another input contains its SSH key or password."""
-    reference: str = ""
-    """Its name in an expression of the script, if a variable, input or caller renames it."""
-
-    def is_identifier(self) -> bool:
-        """Return whether the step uses the secret only in names and addresses."""
-        if not (may_be_identifier(self.name) and may_be_identifier(self.variable)):
-            return False
-        if self.is_input and self.variable in {"local", "remote"} and _COPY_ACTION.search(self.usage):
-            return True
-        return remember(("identifier", self.name, self.variable, self.usage), self._is_used_as_identifier, lambda _: 0)
-
-    def _is_used_as_identifier(self) -> bool:
-        names = {self.name, self.variable}
-        marked = _VARIABLE.sub(
-            lambda found: OTHER_VALUE if names.isdisjoint(re.findall(r"\w+", found[0])) else VALUE, self.usage
-        )
-        return is_only_identifier(marked.split())
 
 
 class Reach(Struct, frozen=True):

@@ -537,7 +537,9 @@ _does_not_need(held) if {
 _does_not_need(held) if {
 	held.credential.indirect == "image"
 	held.credential.kind == "secret"
-	[held.job.unread, held.job.touches, held.job.uploads] == [[], [], []]
+	[held.job.unread, held.job.touches] == [[], []]
+	is_array(held.job.uploads)
+	every upload in held.job.uploads { upload.what == "layers" }
 	held.job.pipeline != input.job[held.credential.used_by].pipeline
 	not held.job.publishes in [null, []]
 	every image in held.job.publishes {
