@@ -229,7 +229,7 @@ class Touch(Record, frozen=True, kw_only=True):
     """Secrets and cloud roles that reach the step, except those that cannot change production. Missing for gocdnext, and
     for actions that change nothing."""
     vpn_keys: list[Credential] | UnsetType = UNSET
-    """Stored keys with which earlier steps connect to a VPN. They cannot make the change alone. Missing if there are none."""
+    """Stored keys with which the job logs in, connects or decrypts for this step. Missing if there are none."""
     name: str = ""
     """Name of the release, rollout or application. Empty if it is not written literally."""
     images: list[ImageSetting] = []
