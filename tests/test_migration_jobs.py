@@ -349,7 +349,12 @@ def test_shared_unread_script_is_reported_for_production(tmp_path, more, staging
 
 @pytest.mark.parametrize(
     ("path", "dependency", "status"),
-    [("sprites", "flask", "not_applicable"), ("sprites", "psycopg", "unknown"), ("api", "flask", "unknown")],
+    [
+        ("sprites", "flask", "not_applicable"),
+        ("storm-maps", "flask", "not_applicable"),
+        ("sprites", "psycopg", "unknown"),
+        ("api", "flask", "unknown"),
+    ],
 )
 def test_submodule_needs_a_sign_of_a_database(tmp_path, path, dependency, status):
     write(tmp_path, {"deploy": job(DEPLOY)})

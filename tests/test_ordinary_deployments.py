@@ -338,6 +338,9 @@ def test_a_service_can_be_named_like_a_workflow_for_messages(tmp_path, name, exp
 def test_an_unread_deployment_with_all_secrets_can_migrate(tmp_path):
     inheriting = {**CALL, "secrets": "inherit"}
     write(tmp_path, {"all": inheriting, "one": CALL, "deploy-prod": inheriting})
+    assert results(tmp_path, "migrations.forward_only") == {}
+    (tmp_path / "migrations").mkdir()
+    (tmp_path / "migrations/001_orders.up.sql").write_text("CREATE TABLE orders (id int);")
     assert results(tmp_path, "migrations.forward_only") == {"all": "unknown", "deploy-prod": "unknown"}
 
 

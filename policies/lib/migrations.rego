@@ -88,6 +88,21 @@ _hides_deployment(job, touch) if {
 	not contains(step.command, "@")
 }
 
+# Jobs that pass all secrets to an unread workflow, if migrations exist or the call names a database.
+inheriting contains id if {
+	some id, job in data.lib.jobs.production
+	job.releases == null
+	is_object(job.all_secrets)
+	_suggests_database(id, job)
+}
+
+_suggests_database(id, job) if {
+	count(input.migration) > 0
+} else if {
+	some name in array.concat([id], [touch.tool | some touch in job.touches])
+	regex.match(`(?i)migrat|database|sql|postgres|(^|[^a-z])db([^a-z]|$)`, name)
+}
+
 # The command reverts migrations, changes their history or deletes data.
 reverts(touch) if {
 	touch.verb == "migrate"

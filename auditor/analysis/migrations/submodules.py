@@ -16,10 +16,10 @@ _WITHOUT_SCHEMA = compile_lazily(
     r"|(?:grafonnet|jsonnet|grafana-dashboards|googletest|forge-std|openzeppelin)[^/]*$|(?:^|[/_-])(?:fonts|icons|locales)$"
 )
 """Paths of submodules with documentation, settings, themes or libraries without a database."""
-_SERVICE = compile_lazily(r"(?i)api|app|back|core|model|schema|serv|stor")
+_SERVICE = compile_lazily(r"(?i)api|app|back|core|model|schema|serv|stor(?:age|e)")
 _DATABASE = compile_lazily(
-    r"(?i)sql|db\b|\bdb_|dbc|database|migrat|postg|\bpg|pg\b|psycopg|lib/pq|(?<!f)orm\b|alembic|cassandra|clickhouse|diesel"
-    r"|django|doctrine|drizzle|entityframework|flyway|hibernate|jpa|knex|laravel|liquibase|mongo|oracle|prisma|rails"
+    r"(?i)sql|db\b|\bdb_|dbc|database|migrat|postg|\bpg|pg\b|psycopg|lib/pq|(?<!f)(?<!st)orm\b|alembic|cassandra"
+    r"|clickhouse|diesel|django|doctrine|drizzle|entityframework|flyway|hibernate|jpa|knex|laravel|liquibase|mongo|oracle|prisma|rails"
     r"|sequel|supabase"
 )
 _DEPENDENCIES = compile_lazily(

@@ -85,12 +85,7 @@ subjects contains doubt.subject if some doubt in data.lib.migrations.hidden
 
 failures contains doubt if some doubt in data.lib.migrations.hidden
 
-# A workflow that was not read can migrate with the secrets that it inherits.
-subjects contains id if {
-	some id, job in data.lib.jobs.production
-	job.releases == null
-	is_object(job.all_secrets)
-}
+subjects contains id if some id in data.lib.migrations.inheriting
 
 failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} if {
 	some id, job in data.lib.migrations.production

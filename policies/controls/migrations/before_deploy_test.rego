@@ -188,7 +188,9 @@ test_unknown_if_an_unread_job_may_deploy if {
 
 test_unknown_if_an_unread_workflow_inherits_all_secrets if {
 	doc := data.lib.github_sample_test.deploying({"releases": null, "all_secrets": {"name": "inherit"}})
-	data.controls.migrations.before_deploy.subjects == {"o/r#deploy.yml/deploy"} with input as doc
+	count(data.controls.migrations.before_deploy.subjects) == 0 with input as doc
+	migrated := object.union(doc, {"migration": {"o/r/db/1.sql": {}}})
+	data.controls.migrations.before_deploy.subjects == {"o/r#deploy.yml/deploy"} with input as migrated
 }
 
 test_pass_update_of_the_migration_task if {

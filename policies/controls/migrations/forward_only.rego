@@ -79,12 +79,7 @@ subjects contains doubt.subject if some doubt in data.lib.migrations.hidden
 
 failures contains doubt if some doubt in data.lib.migrations.hidden
 
-# The job passes all secrets to a workflow that deploys and was not read.
-subjects contains id if {
-	some id, job in data.lib.jobs.deploys_production
-	job.releases == null
-	job.all_secrets.name
-}
+subjects contains id if some id in data.lib.migrations.inheriting
 
 failures contains {"subject": id, "message": message, "at": touch.at} if {
 	some id, job in data.lib.migrations.migrating

@@ -43,7 +43,7 @@ test_unknown_touches_unread if {
 }
 
 test_unknown_workflow_with_all_secrets if {
-	touch := {"verb": "deploy", "production": "named"}
+	touch := {"verb": "deploy", "production": "named", "tool": "deploy-with-db.yml"}
 	job := {"touches": [touch], "releases": null, "all_secrets": {"name": "inherit"}}
 	doc := {"scope": {"production": {"repositories": []}}, "job": {"o/r#p/j": job}}
 	count(data.controls.migrations.forward_only.subjects) == 1 with input as doc
