@@ -86,3 +86,37 @@ def test_environment_among_those_of_tenants_is_production(tmp_path, tenants, exp
         deploy = job(step("kubectl apply -f k8s", "KUBECONFIG"), environment=name)
         write(tmp_path, {f"go{number}": deploy}, {"push": {"tags": [f"v{number}.*"]}}, f"w{number}")
     assert statuses(tmp_path)["go1"] == expected
+
+
+ROLE = step("aws-actions/configure-aws-credentials@v4", "", **{"with": {"role-to-assume": "arn:aws:iam::1:role/a"}})
+OIDC = {"permissions": {"id-token": "write"}}
+TESTS, SETTING = step("cargo test", ""), {"JWT_SECRET": "${{ secrets.JWT_SECRET }}"}
+PURGE = step("az cdn endpoint purge --resource-group shop-prod", "AZURE_KEY")
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "is_dismissed"),
+    [
+        ("go", job(step("flyctl deploy", "FLY_INTERNAL_TOKEN"), environment="internal"), True),
+        ("go", job(step("flyctl deploy", "FLY_API_TOKEN"), environment="internal"), False),
+        ("go", job(step("flyctl deploy", "FLY_EU_TOKEN"), environment="eu"), False),
+        ("go", job(step("kubectl apply -f k8s", "KUBECONFIG"), environment="internal"), False),
+        ("go", job(step("zork --start-server", ""), TESTS, env=SETTING), True),
+        ("go", job(step("zork --start-server", ""), TESTS, env=OWN_KEY), False),
+        ("go", job(TESTS, step("zork --all", ""), env=SETTING), False),
+        ("go", job(step("python sync.py", ""), TESTS, env=SETTING), False),
+        ("go", job(ROLE, step("acme/find-latest-tag@v1", ""), **OIDC), True),
+        ("go", job(ROLE, step("acme/find-latest-tag@v1", "SSH_KEY"), **OIDC), False),
+        ("go", job(ROLE, step("acme/find-and-move-tag@v1", ""), **OIDC), False),
+        ("go", job(ROLE, step("acme/find-latest-tag@v1", ""), step("zork up", ""), **OIDC), False),
+        ("go", job(step("acme/tracker@v1", "LINEAR_ACCESS_KEY")), True),
+        ("dev", job(PURGE), True),
+        ("go", job(PURGE), False),
+        ("dev", job(PURGE, environment="production"), False),
+        ("dev", job(step("az cdn endpoint delete --resource-group shop-prod", "AZURE_KEY")), False),
+    ],
+)
+def test_credentials_and_purpose_limit_the_question(tmp_path, name, content, is_dismissed):
+    write(tmp_path, {"ship": SHIP})
+    write(tmp_path, {name: content}, "workflow_dispatch", "other")
+    assert (statuses(tmp_path)[name] == "no") == is_dismissed

@@ -162,6 +162,8 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> Status:
         return "other"
     if stage == "production" and touch.tool == "curl" and not _requests_deployment(touch, job):
         return "other" if _is_other_work(touch, job) else "question"  # a request can also report an event
+    if stage == "production" and _purges_cdn(arguments) and job.named_stages == {"other"} and not job.has_gate:
+        return "apart"  # stages can share a CDN
     if stage == "other" and _has_copied_name(touch, job):
         return "question"
     if stage is not None:
@@ -195,6 +197,12 @@ def _classify_commit(touch: Touch, job: JobSigns) -> Status:
     has_manifests = touch.images or any(file.endswith((".yaml", ".yml")) for file in commit.files)
     may_deploy = is_named or has_manifests or job.has_gate or may_be_deployed(commit.repository)
     return "unnamed" if may_deploy or "production" in job.named_stages else "unlikely"
+
+
+def _purges_cdn(arguments: list[str]) -> bool:
+    words = set(arguments[:5])
+    is_cdn = not words.isdisjoint({"afd", "cdn", "cloudfront", "url-maps"})
+    return is_cdn and not words.isdisjoint({"create-invalidation", "invalidate-cdn-cache", "purge"})
 
 
 def _only_logs_in(arguments: list[str]) -> bool:
