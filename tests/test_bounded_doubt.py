@@ -36,8 +36,8 @@ def unknown(root, name: str = "go") -> set[str]:
         ({"go": job(step("$COMMAND", KEY))}, GATE | DEPLOYMENT),
         ({"go": call("lint")}, set()),
         ({"go": call("migrate")}, GATE | APPROVERS | MIGRATIONS),
-        ({"go": call("deploy")}, ALL - IMAGES),
-        ({"go": call("deploy") | {"with": {"tag": "1"}}}, ALL),
+        ({"go": call("deploy")}, ALL - IMAGES - MIGRATIONS),
+        ({"go": call("deploy") | {"with": {"tag": "1"}}}, ALL - MIGRATIONS),
         ({"go": call("notify-slack")}, set()),
         ({"go": call("run")}, ALL),
     ],
@@ -67,3 +67,42 @@ def test_a_script_on_a_server_can_test_its_deployment(tmp_path, test, expected):
     inputs = {"with": {"key": "${{ secrets.SSH_KEY }}", "script": f"docker run -d ghcr.io/my-org/shop:1\n{test}"}}
     write(tmp_path, {"deploy": job(step("appleboy/ssh-action@v1", "", **inputs))})
     assert {result.status for result in auditing.audit(tmp_path).results if result.control in DEPLOYMENT} == {expected}
+
+
+def dispatch(repository: str, event: str = "release-published", **keys) -> dict:
+    inputs = {"repository": f"acme/{repository}", "event-type": event, "token": "${{ secrets.GH_PAT }}"}
+    return job(step("peter-evans/repository-dispatch@v3", "", **{"with": inputs}), **keys)
+
+
+@pytest.mark.parametrize(
+    ("later", "expected", "may_wait"),
+    [
+        (dispatch("infra"), GATE, False),
+        (dispatch("shop-docs"), set(), False),
+        (dispatch("infra", "run-renovate"), set(), False),
+        (dispatch("docs-service"), GATE, False),
+        (dispatch("shop-docs", "deploy"), GATE, False),
+        (dispatch("shop-docs", environment="web"), GATE, False),
+        (job(step("zork frob", "ZORK_TOKEN")), GATE, False),
+        (job(step("zork frob", "KUBECONFIG")), GATE, True),
+    ],
+)
+def test_question_affects_a_deployment_only_with_its_key(tmp_path, later, expected, may_wait):
+    ship = job(step("kubectl set image deploy/shop shop=acme/shop:1 -n production", "KUBECONFIG"))
+    write(tmp_path, {"ship": ship, "go": later | {"needs": "ship"}})
+    assert unknown(tmp_path) & ALL == expected
+    assert unknown(tmp_path, "ship") & DEPLOYMENT == (DEPLOYMENT if may_wait else set())
+
+
+@pytest.mark.parametrize(
+    ("inputs", "is_unknown"),
+    [
+        ({"image": "ghcr.io/acme/shop:v1"}, False),
+        ({"image": "ghcr.io/acme/shop:v1", "digest": "${{ inputs.digest }}"}, True),
+        ({"image": "${{ inputs.image }}"}, True),
+        ({"image": "ghcr.io/acme/shop:v1", "dockerfile": "Dockerfile"}, True),
+    ],
+)
+def test_unread_deployment_needs_a_digest_to_compare(tmp_path, inputs, is_unknown):
+    write(tmp_path, {"go": call("deploy") | {"with": inputs}}, "workflow_dispatch")
+    assert ("digests.preflight_match" in unknown(tmp_path)) == is_unknown

@@ -32,7 +32,7 @@ def unknown_controls(root, name):
         (call("prepare", "OTHER_KEY"), True),
         (call("prepare"), True),
         (job(step("gh api repos/acme/app/dispatches -f event_type=schema-changed", "GH_PAT")), True),
-        (job(step("gh api repos/acme/app/dispatches -f event_type=deploy", "GH_PAT")), False),
+        (job(step("gh api repos/acme/app/dispatches -f event_type=deploy", "GH_PAT")), True),
         (call("prepare", "FLY_API_TOKEN"), True),
         (call("prepare", "PROD_KEY"), True),
         (call("prepare", environment="production"), False),

@@ -15,7 +15,12 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.production.purposes import names_deployment, names_test_suite, stages_of_title
+from auditor.analysis.production.purposes import (
+    names_deployment,
+    names_documentation_site,
+    names_test_suite,
+    stages_of_title,
+)
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
@@ -53,18 +58,24 @@ def resolve_dispatches(
     for identity in senders:
         job = facts["job"][identity]
         unknown = [problem for dispatch in job.dispatches if (problem := workflows.follow(identity, job, dispatch))]
+        has_deployment = identity.partition("#")[0] in deploying
+        targets = {touch.at: touch for touch in job.dispatch_targets or () if touch.production}
+        if has_deployment and not targets:
+            unknown = [problem for problem in unknown if not _starts_side_work(job, problem[0])]
         if not unknown or job.touches is None or any(touch.tool.endswith("_dispatch") for touch in job.touches):
             continue
-        targets = {touch.at: touch for touch in job.dispatch_targets or () if touch.production}
         dispatch, reason, hint = min(unknown, key=lambda problem: problem[0].at not in targets)
         if dispatch.at in targets and not workflows.has_receivers(identity, dispatch):
             yield from _assume_deployment(identity, job, targets[dispatch.at], reason, hint)
-        elif identity.partition("#")[0] in deploying and not any(
-            _suggests_deployment(job, each[0]) for each in unknown
-        ):
+        elif has_deployment and not any(_suggests_deployment(job, each[0]) for each in unknown):
             yield build_gap("job.touches.production", identity, dispatch.at, reason, hint)
         else:
-            yield from _mark_unknown(identity, job, dispatch, reason, hint)
+            is_evaluated = any(
+                each.namespace is None or on_production(each, repositories.scope) for each in job.touches
+            )
+            yield from _mark_unknown(
+                identity, job, dispatch, reason, hint, is_question=has_deployment and not is_evaluated
+            )
     for receiver, links in workflows.links.items():
         yield from workflows.add_starts(receiver)
         for identity in workflows.jobs.get(receiver, ()):
@@ -243,6 +254,17 @@ def receives(pipeline: Pipeline, dispatch: Dispatch) -> bool | None:
     return False if is_other and (pipeline.title or dispatch.name.endswith((".yml", ".yaml"))) else None
 
 
+def _starts_side_work(job: Job, dispatch: Dispatch) -> bool:
+    """Return whether a dispatch is for documentation or Renovate, and nothing suggests production or an image."""
+    receivers = (dispatch.repository.rpartition("/")[2], dispatch.name.partition(".")[0])
+    purposes = [name.lower().replace("_", "-").rpartition("-")[2] for name in receivers if "$" not in name]
+    has_image = any(word in value.name.lower() for value in dispatch.values for word in ("digest", "image"))
+    if has_image or dispatch.environment or job.environment or any(map(names_production, (*receivers, job.name))):
+        return False
+    is_named = any(word == "renovate" or names_documentation_site(word) for word in purposes)
+    return is_named and not any(map(names_deployment, receivers))
+
+
 def _suggests_deployment(job: Job, dispatch: Dispatch) -> bool:
     """Return whether a dispatch passes a value or an environment, or a name around it suggests a deployment."""
     names = (dispatch.name, dispatch.repository, job.name, job.pipeline.partition("#")[2])
@@ -266,9 +288,9 @@ def _assume_deployment(
 
 
 def _mark_unknown(
-    identity: str, job: Job, dispatch: Dispatch, reason: str, hint: str
+    identity: str, job: Job, dispatch: Dispatch, reason: str, hint: str, *, is_question: bool
 ) -> Iterator[tuple[str, Job] | Gap]:
-    """Yield a sender with a change of an unknown target."""
+    """Yield a sender with a change of an unknown target. `is_question`: it gets only one open question instead."""
     touch = Touch(
         verb="change", tool=dispatch.event, namespace=None, environment="", cluster="", credential="", at=dispatch.at
     )
@@ -276,8 +298,8 @@ def _mark_unknown(
     if job.gates == [identity + PULL_REQUEST] and job.approved is not None:  # the review does not cover the dispatch
         job = replace(job, gates=None)
         yield build_gap("job.gates", identity, dispatch.at, reason, hint)
-    yield identity, replace(job, touches=[*(job.touches or ()), touch], unread=unread)
-    yield build_gap(UNKNOWN_TARGET, identity, dispatch.at, reason, hint)
+    yield identity, replace(job, touches=job.touches if is_question else [*(job.touches or ()), touch], unread=unread)
+    yield build_gap("job.touches.production" if is_question else UNKNOWN_TARGET, identity, dispatch.at, reason, hint)
 
 
 def _trace_image(image: ImageSetting, links: list[_Link], facts: Mapping[str, Any]) -> ImageSetting:

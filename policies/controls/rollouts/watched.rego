@@ -89,7 +89,10 @@ package controls.rollouts.watched
 
 import future.keywords.not
 
-_absent := ["job.touches", "job.touches.production", "job.after"]
+_absent(deployment) := array.concat(
+	["job.touches", "job.after"],
+	data.lib.rollouts.open_questions(input.job[deployment.job]),
+)
 
 subjects contains deployment.job if some deployment in _deployments
 
@@ -161,7 +164,8 @@ failures contains {
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": array.concat(_absent, ["job.smokes"]), "fix": _fix(deployment, example), "example": example,
+	"absent": array.concat(_absent(deployment), ["job.smokes"]),
+	"fix": _fix(deployment, example), "example": example,
 } if {
 	some deployment in _untested
 	at := deployment.touch.at
@@ -175,7 +179,8 @@ failures contains {
 }
 
 failures contains {
-	"subject": deployment.job, "message": message, "at": at, "absent": _absent, "fix": _repair(watch),
+	"subject": deployment.job, "message": message, "at": at, "absent": _absent(deployment),
+	"fix": _repair(watch),
 } if {
 	some deployment in _untested
 	some watch in _watches[deployment]
@@ -204,7 +209,9 @@ _with_tested_output(deployment) := {watch |
 	watch.touch.cause == "output_tested"
 }
 
-failures contains {"subject": deployment.job, "message": message, "at": at, "absent": _absent} if {
+failures contains {
+	"subject": deployment.job, "message": message, "at": at, "absent": _absent(deployment),
+} if {
 	some deployment in _deployments
 	at := deployment.touch.at
 	count(_sound(deployment)) > 0

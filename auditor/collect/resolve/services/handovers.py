@@ -62,9 +62,11 @@ class Handovers:
         return tuple(
             gap
             for identity, job in senders.items()
-            for touch in job.touches or ()
-            if touch.tool.endswith("_dispatch")
-            for gap in self._audit.gaps_around(identity, "job.gates" if touch.production else "job.touches.namespace")
+            for command in job.unread
+            if command.runs == "deployment" and command.command.endswith("_dispatch")
+            for kind in ("job.gates", "job.touches.namespace", "job.touches.production")
+            if kind != "job.gates" or any(each.production and each.at == command.at for each in job.touches or ())
+            for gap in self._audit.gaps_around(identity, kind)
         )
 
     def follow(self, sender: str, dispatch: Dispatch) -> Iterator[tuple[tuple[Gate, ...], Unread, list[Touch]]]:
