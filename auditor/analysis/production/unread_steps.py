@@ -48,6 +48,7 @@ from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.analysis.steps.terraform_modules import read_module
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Touch, Trace, UnknownCommand
 from auditor.model.place import At
@@ -58,6 +59,7 @@ _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
 _ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
 _DEPLOY_ACTION = compile_lazily(r"\./\S+/deploy|[\w.-]+/[\w./-]*(?<![a-z])deploy@\S+")
 """An action whose name ends with the verb. Others only record a deployment on GitHub."""
+_APPLIES_TERRAFORM = compile_lazily(r"(?:terraform|tofu)[-/]apply(?:-action)?/?$")
 _SERVES = compile_lazily(
     r"(?i)inetpub|^iisreset|^(?:Stop|Start|Restart)-(?:WebAppPool|Website|IISSite)"
     rf"|^(?:{'|'.join(sorted(SERVICE_MANAGERS))})(?!.* (?:containerd|docker|mysql|postgres|redis)).* (?:re)?(?:start|load)"
@@ -265,6 +267,11 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     words = clues.arguments or effect.command.split()
     if _ACTION.fullmatch(effect.command):
         target = find_action_target(tool)
+        if (
+            _APPLIES_TERRAFORM.search(tool)
+            and read_module("${folder}", job.context.workspace).find_waiting() == "deployment"
+        ):
+            return {"waits": "deployment", "why": clues.why}
     else:
         target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else effect.command.split()[1:])
     if clues.waits is None and not target.waits:

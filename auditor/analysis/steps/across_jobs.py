@@ -14,7 +14,7 @@ from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.smoke_targets import check_target
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Check, Publish
+from auditor.model.facts.actions import Check, Publish, Smoke
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
@@ -59,8 +59,18 @@ def mark_package_deployments(jobs: Collection[Actions], scope: Scope) -> None:
     for job in owners:
         for index, touch in enumerate(job.touches):
             if touch.verb == "change" and (waits := job.package_deployments.get(touch.at)) is not None:
-                job.touches[index] = msgspec.structs.replace(touch, verb="deploy", platform="source", waits=waits)
                 mark_later_probes(touch.at, job)
+                if waits == "unread":  # the module can also configure a health check with a rollback
+                    job.touches[index] = msgspec.structs.replace(
+                        touch, verb="deploy", platform="other", waits="unknown"
+                    )
+                    job.probes.append(
+                        Smoke(
+                            tool=touch.tool, fails=True, rolls_back=True, follows=["deploy"], possible=True, at=touch.at
+                        )
+                    )
+                else:
+                    job.touches[index] = msgspec.structs.replace(touch, verb="deploy", platform="source", waits=waits)
 
 
 def note_pulled_branch(actions: Actions) -> None:

@@ -369,7 +369,7 @@ class Actions(Struct):
     """The images of `publishes` in the summary of an earlier job."""
     file_secrets: dict[str, list[str]] = {}
     """File that a script wrote, or `=NAME` for a variable in such a file -> the secrets in it."""
-    package_deployments: dict[At, Literal["", "deployment", "unknown"]] = {}
+    package_deployments: dict[At, Literal["", "deployment", "unknown", "unread"]] = {}
     """Change of infrastructure that also updates code -> what it waits for."""
     services: dict[At, Services] = {}
     """Change of infrastructure -> the services or tasks that it updates."""

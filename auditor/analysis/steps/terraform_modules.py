@@ -50,6 +50,8 @@ class Module(NamedTuple):
     is_complete: bool
     """Whether the folder is a module, and all local files were read."""
     has_remote_modules: bool = False
+    is_missing: bool = False
+    """Whether the repository lacks the folder, so that the job generates or downloads the module."""
 
     def has_only_outputs(self) -> bool:
         return self.is_complete and not self.has_remote_modules and not any(map(_RESOURCE.search, self.texts))
@@ -86,14 +88,18 @@ def _may_run_service(block: str) -> bool:
 
 
 def note_package(module: Module, at: At, context: JobContext) -> None:
-    """Note that the command at this location deploys code, if its module has a package."""
-    if module.deploys_package():
+    """Note that the command at this location deploys code, if its module has a package or may have one."""
+    if module.is_missing:
+        context.actions.package_deployments[at] = "unread"
+    elif module.deploys_package():
         context.actions.package_deployments[at] = module.find_waiting()
 
 
 def read_module(folder: str, workspace: Workspace) -> Module:
     """Return the files of the module in a folder, or else of its subfolders, and those of the local modules."""
     try:
+        if "$" not in folder and workspace.folder(folder) is None:
+            return Module([], is_complete=False, is_missing=True)
         only_module = _find_only_module(workspace) if "$" in folder else ""
         return _read_folders(only_module or folder, workspace, is_exact=not only_module)
     except Unreadable:
