@@ -65,6 +65,8 @@ _COUNTER = compile_lazily(r"\b(\w++) ?(?:\+\+|--|[-+*/]?=(?!=))")
 _COMMAND_LINE = compile_lazily(r"(?m)^[ \t]*+(?!export )(?>\w+=[\w./:-]* +)*+[\w./-]++(?![=+])")
 _SHELL_WRAPPERS = frozenset({"command", "exec", "builtin", "time"})
 _XARGS = frozenset({"-n", "-I", "-P", "-L", "-d", "-a", "-E", "-s", "--max-args", "--replace", "--max-procs"})
+_PIPED_FILE = compile_lazily(r"\$\((?:cat |git show (?=[^:|]+:))((?:[^:|]+:)?[\w./-]+)\)")
+"""The output of a command that prints `PATH` or `COMMIT:PATH`."""
 _ONE_WORD_FIRST = frozenset({"timeout", "flock"})
 
 
@@ -500,6 +502,10 @@ def _run_shell(words: list[str], stdin: str, at: At, context: Context, state: St
         text = arguments[0] if arguments else ""
     elif arguments and "s" not in flags and (script := _find_script(state, arguments[0])) is not None:
         return _run_script_file(script, arguments, at, context, state)
+    elif (
+        not (arguments or flags) and (file := _PIPED_FILE.fullmatch(stdin)) and (script := _find_script(state, file[1]))
+    ):
+        return _run_script_file(script, [file[1]], at, context, state)
     elif (not arguments or "s" in flags) and stdin and "$(" not in stdin:
         text = stdin
     if not text or text.startswith("$"):

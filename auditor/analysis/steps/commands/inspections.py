@@ -37,6 +37,10 @@ _COMPONENT = compile_lazily(r"(?<=[^/])/(?:all|api|app|cache|database|db|details
 _WITHOUT_FILE = compile_lazily(r"--spider|O ?(?:-|/dev/null)")
 _SETTINGS = compile_lazily(r"^/etc/|\.(?:conf|env|service|sh)$")
 _HEALTH = compile_lazily(r"\.Health\b")
+_LISTS_APPLICATION = compile_lazily(
+    r"docker[ -]compose(?: -\S+ \S+){0,4} ps (?:api|app|backend|frontend|server|web)(?: --format \S+)?"
+)
+_IS_LISTED_HEALTHY = compile_lazily(r"(?:-[Fiq]+ )*\(healthy\)")
 _IS_ACTIVE = compile_lazily(r"= active\b")
 _IS_HEALTHY = compile_lazily(r"""(?:= |-\w*[wx]\w* |\^)["']*healthy\b""")
 
@@ -73,13 +77,18 @@ def _checks_health(request: Command, text: str) -> bool:
 def requires_health(commands: list[Command]) -> bool:
     """Return whether a script fails unless the health check of a container has succeeded."""
     return any(
-        _HEALTH.search(" ".join(command.words))
-        and command.is_output_tested
-        and _IS_HEALTHY.search(command.expected_output)
-        and (command.is_polled or not command.is_test_conditional)
+        command.is_output_tested and _expects_health(command) and (command.is_polled or not command.is_test_conditional)
         for command in commands
         if _READS_STATE.match(" ".join(command.words[:16]))
     )
+
+
+def _expects_health(command: Command) -> bool:
+    """Return whether the test of an output rejects an unhealthy container. In a list, any container can match."""
+    text = " ".join(command.words)
+    if _LISTS_APPLICATION.fullmatch(text) and _IS_LISTED_HEALTHY.fullmatch(command.expected_output):
+        return True
+    return bool(_HEALTH.search(text) and _IS_HEALTHY.search(command.expected_output))
 
 
 def reads_unit(command: Command) -> bool:

@@ -184,6 +184,7 @@ def _list_slots(commands: Iterable[Command]) -> set[str]:
 def _is_unknown_program(command: Command, commands: list[Command]) -> bool:
     """Return whether the only change of a script is a program of the server: one that is named like a deployment, or a
     single word or a stage with its arguments, as for a forced command."""
+    commands = [each for each in commands if each is command or not each.nested]
     is_alone = all(each is command or server_effects.starts_nothing(each) for each in commands)
     is_word = len(commands) == len(command.words) == 1 and _PROGRAM_NAME.fullmatch(command.words[0]) is not None
     is_stage = "${{" in command.name or names_production(command.name) or names_stage(command.name)

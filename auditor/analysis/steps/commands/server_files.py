@@ -32,6 +32,7 @@ _GIT_OPTIONS = frozenset({"--branch", "--depth", "-C", "-b", "-c"})
 _HOME = compile_lazily(r"(?:\$HOME|\$\{HOME\}|/home/[^/]+)(?=/|$)")
 _UPDATES_CLONE = compile_lazily(r"\bgit (?:-C \S+ )?(?:checkout|pull|reset)\b")
 _FULL_PATH = compile_lazily(r"(?:~|\$HOME|\$\{HOME\})?/[\w./-]+")
+_OWN_COMMIT = compile_lazily(r"^(?:HEAD|\$\{GITHUB_SHA\}|\$\{\{ ?github\.sha ?\}\}):")
 _MAX_COPIES = 100
 
 
@@ -76,7 +77,7 @@ class ServerFiles:
             return self._context.find_script(path)
         clones, self._folder = _find_clones(self._folder, earlier[self._followed :])
         self._copies += [ServerCopy("", clone, ".") for clone in clones]
-        self._followed, path = len(earlier), _resolve(self._folder, path)
+        self._followed, path = len(earlier), _resolve(self._folder, _OWN_COMMIT.sub("", path))
         for copy in reversed(self._copies[-_MAX_COPIES:]):
             if path == copy.target or path.startswith(f"{copy.target}/"):
                 source = posixpath.normpath(copy.source + path.removeprefix(copy.target))
