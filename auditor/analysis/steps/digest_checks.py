@@ -13,6 +13,7 @@ from auditor.readers.text.regex import compile_lazily
 
 # Commands that shorten a digest.
 _CUT = compile_lazily(r" \| (?:cut -[cb]|head -c|tail -c|awk [^|]*substr\()")
+_NAMES_DIGEST = compile_lazily(r"(?i)digest|sha256")
 _WRONG = {
     "tag": "it compares the current digests of two tags",
     "input": "the expected digest is a variable that is set manually",
@@ -30,6 +31,8 @@ def record_comparison(command: Command, context: JobContext) -> bool:
     current, released = (left, right) if _is_lookup(left) else (right, left)
     if not _is_lookup(current) or released in {"None", "null"}:  # this only tests whether the tag exists
         return False
+    if " | jq " in current and "$" not in released and not _NAMES_DIGEST.search(current + released):
+        return False  # it compares another field, such as the platform
     stops = command.fails if equal else command.stops
     kind = "tag" if _is_lookup(released) else digest_origin(_digest(released), context, command.files).kind
     why = _WRONG.get(kind, "") or (

@@ -92,7 +92,7 @@ subjects contains id if some id, _ in _publishing
 failures contains {"subject": id, "message": message, "at": pipeline.at, "absent": _absent} if {
 	some id, pipeline in _publishing
 	count(_deploying[id]) == 0
-	message := sprintf("Pipeline `%v` publishes a release without deploying it to staging.", [pipeline.name])
+	message := sprintf("Pipeline `%v` publishes a release%v.", [pipeline.name, _missing_stage(id)])
 }
 
 failures contains {"subject": id, "message": message, "at": pipeline.at, "absent": absent} if {
@@ -121,6 +121,14 @@ failures contains {"subject": id, "message": message, "at": smoke.at, "absent": 
 		smoke.elsewhere,
 	)
 }
+
+# A command that was not read can have more targets than those that are known.
+_missing_stage(id) := ", and no deployment to staging (`scope.stage`) was recognized" if {
+	some job in data.lib.pipelines.jobs(id)
+	is_array(job.touches)
+	some touch in job.touches
+	touch.unread == true
+} else := " without deploying it to staging"
 
 # After a commit to a deployment repository, Argo CD or Flux can run the test.
 _tested_elsewhere(id) := ["tests of Argo CD or Flux" |

@@ -102,3 +102,9 @@ test_not_applicable_workflow_only_publishes if {
 		count(data.controls.rollouts.stage_first.subjects) == expected with input as workflow
 	}
 }
+
+test_an_unread_command_may_have_other_targets if {
+	doc := _document("o/r#release", [object.union(_touch("prod"), {"unread": true})], [])
+	failures := data.controls.rollouts.stage_first.failures with input as doc
+	[endswith(failure.message, "was recognized.") | some failure in failures] == [true]
+}

@@ -51,7 +51,7 @@ def release_from_commits(kind: Literal["tag", "release"]) -> Callable[[ActionSte
     def record(step: ActionStep) -> None:
         _record(step, kind, git.normalize_revision(step.value("commit_sha")))
         for output in _VERSION_OUTPUTS:
-            step.outputs[output] = Trace(kind="tag", text=output)
+            step.outputs[output] = Trace(kind="tag", text=f"${{{output}}}")
 
     return record
 
