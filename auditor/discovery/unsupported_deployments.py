@@ -18,6 +18,13 @@ from auditor.readers.text.regex import compile_lazily
 COMPOSE = "Docker Compose"
 _NAMES = {
     "helmfile": ("helmfile.yaml", "helmfile.yml", "helmfile.yaml.gotmpl", "helmfile.d/*.yaml*", "helmfile.d/*.yml*"),
+    "Generated Helm charts": (
+        "Chart.yaml.in",
+        "Chart.yaml.j2",
+        "Chart.yaml.template",
+        "Chart.yaml.tmpl",
+        "Chart.yaml.tpl",
+    ),
     "Skaffold": ("skaffold*.yaml", "skaffold*.yml"),
     COMPOSE: ("*compose*.yaml", "*compose*.yml", "docker-stack*.yaml", "docker-stack*.yml"),
     "Nomad": ("*.nomad", "*.nomad.hcl", "*.nomad.json"),

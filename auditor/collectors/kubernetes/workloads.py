@@ -220,15 +220,17 @@ def _containers(spec: Node | None, obj: Object, owner: str, images: Sequence[str
 
 def _container(name: str, role: str, image: str, at: At, owner: str, images: Sequence[str]) -> WorkloadContainer:
     tag, digest = tag_and_digest(image)
+    own = is_own_image(image, owner, images)
     fixed = _COMMIT_TAG.sub("", image)
+    is_variable = mask_references(fixed) != fixed or "{{" in fixed or ("$" in split(fixed)[0] and not (own and tag))
     return WorkloadContainer(
         name=name,
         role=role,
         image=image,
         tag=tag,
-        digest=None if not digest and (mask_references(fixed) != fixed or "{{" in fixed) else digest,
+        digest=None if not digest and is_variable else digest,
         at=at,
-        own=is_own_image(image, owner, images),
+        own=own,
     )
 
 

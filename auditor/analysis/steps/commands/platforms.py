@@ -247,7 +247,9 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
     builds = words[:1] in (["deploy"], ["redeploy"], ["setup"]) and not skips_push
     if command.name == "kamal" and skips_push:
         context.actions.current[SKIPPED_PUSH] = command.name
-    if command.name == "kamal" and (builds or words[:2] in (["build", "push"], ["build", "deliver"])):
+    if command.name == "kamal" and (
+        builds or words[:1] == ["push"] or words[:2] in (["build", "push"], ["build", "deliver"])
+    ):
         from auditor.analysis.steps.commands import kamal_settings
 
         if any("$" in word for word in options.parse(command.words, kamal_settings.OPTIONS).positional):
