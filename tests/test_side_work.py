@@ -97,10 +97,7 @@ PURGE = step("az cdn endpoint purge --resource-group shop-prod", "AZURE_KEY")
 @pytest.mark.parametrize(
     ("name", "content", "is_dismissed"),
     [
-        ("go", job(step("flyctl deploy", "FLY_INTERNAL_TOKEN"), environment="internal"), True),
-        ("go", job(step("flyctl deploy", "FLY_API_TOKEN"), environment="internal"), False),
-        ("go", job(step("flyctl deploy", "FLY_EU_TOKEN"), environment="eu"), False),
-        ("go", job(step("kubectl apply -f k8s", "KUBECONFIG"), environment="internal"), False),
+        ("go", job(step("flyctl deploy", "FLY_CANADA_TOKEN"), environment="canada"), False),
         ("go", job(step("zork --start-server", ""), TESTS, env=SETTING), True),
         ("go", job(step("zork --start-server", ""), TESTS, env=OWN_KEY), False),
         ("go", job(TESTS, step("zork --all", ""), env=SETTING), False),

@@ -11,8 +11,6 @@ from auditor.analysis.production.changes import (
     PAGES_TOOLS,
     Change,
     Status,
-    has_declared_targets,
-    has_production_credential,
     is_deployment,
     list_credentials,
 )
@@ -22,7 +20,6 @@ from auditor.analysis.production.names import (
     names_other_environment,
     names_production,
     production_counterparts,
-    resembles_production,
 )
 from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.other_stages import (
@@ -67,8 +64,6 @@ class Repository(NamedTuple):
     """Whether several of them exist, so that environments are named after customers or components."""
     has_environment: bool
     """Whether a job that is named production has an environment."""
-    selects_production: bool
-    """Whether a job, an input or an option selects the environment `production`."""
     has_only_releases: bool
     """Whether no push starts a job that is named production."""
     branches: set[str]
@@ -122,7 +117,6 @@ def describe_repository(changes: list[Change], scope: Scope, *, is_complete: boo
         counterparts=counterparts,
         has_tenants=sum(name in counterparts and not names_production(name) for name in environments) > 1,
         has_environment=any(change.job.context.environment for change in named),
-        selects_production=any(change.touch.environment.lower() in PRODUCTION_WORDS for change in named),
         has_only_releases=all(_EACH_PUSH.isdisjoint(change.job.causes) for change in named),
         branches={name for change in named for name in _list_pushed_branches(change.job)},
         deployed_branches={
@@ -193,24 +187,10 @@ def compare_with_production(change: Change, others: Repository, scope: Scope) ->
         return change.status
     if has_only_channels(job) and _identify_tool(change) in others.releases:
         return "apart"
-    if _has_separate_access(touch, job, others, scope) and not find_assumption(touch, job, scope, others):
-        return "apart"
     if others.has_named:
         return "apart" if _is_beside_production(touch, job, others) else "unnamed"
     is_site = publishes_documentation(job) and not (touch.images or touch.builds_image or touch.tool in _FOR_SERVICES)
     return "apart" if others.has_application and (is_site or has_early_branches(job)) else "unnamed"
-
-
-def _has_separate_access(touch: Touch, job: JobSigns, others: Repository, scope: Scope) -> bool:
-    """Return whether a change has another environment and other credentials than the environment `production`."""
-    name = touch.environment
-    if not (others.has_named and others.selects_production and others.credentials) or has_declared_targets(scope):
-        return False
-    if "$" in name or MAY_BE_PRODUCTION.search(name) or resembles_production(name) or touch.commits:
-        return False
-    own = list_credentials(touch, job)
-    has_access = job.has_own_runner or job.has_all_secrets or has_production_credential(touch, job)
-    return bool(own) and own.isdisjoint(others.credentials) and not has_access
 
 
 def _find_pushed_branch(touch: Touch, job: JobSigns) -> str | None:
