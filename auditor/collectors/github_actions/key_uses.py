@@ -25,10 +25,10 @@ DECRYPTS = compile_lazily(
     r"|\b(?:age|gpg2?|openssl|sops)\b[^\n|;]{0,200} -d\b"
 )
 """Commands that leave decrypted or downloaded secrets in files. They can read their key from any variable."""
-PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|registry|oras|crane|npm) login|\.npmrc")
+PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|buildah|\bko|nerdctl|registry|oras|crane|npm) login|\.npmrc")
 _CONNECTION = r"vpn|wireguard|tailscale|tunnel|proxy|(?<!dis)connect"
 _LOGIN_ACTION = compile_lazily(
-    rf"(?i)/(?!.*(?:app|build|cr-|deploy|disconnect|test))(?:.*(?:{_CONNECTION}|log-?in|auth\b|crypt|sops|secrets\b))"
+    rf"(?i)/(?!.*(?:app|build|cr-|deploy|detect|disconnect|scan|test))(?:.*(?:{_CONNECTION}|log-?in|auth\b|crypt|sops|secrets\b))"
 )
 _VENDOR_ACTION = compile_lazily(r"(?i)[\w-]+/(?:github-)?action")
 _LOGIN_COMMAND = compile_lazily(
@@ -102,7 +102,7 @@ def list_login_commands(script: str) -> list[str]:
 def _is_login(command: str) -> bool:
     command = _LAUNCHER.sub("", command, count=1)
     program = command.partition(" ")[0]
-    if program in _WITHOUT_LOGIN or _ASSIGNMENT.match(command):
+    if program in _WITHOUT_LOGIN or "test" in program or _ASSIGNMENT.match(command):
         return False
     if DECRYPTS.search(command) or " --vault-pass" in command:
         return True
