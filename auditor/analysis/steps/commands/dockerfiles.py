@@ -31,6 +31,8 @@ _SETTING = compile_lazily(
 """A variable that can turn off tests."""
 _FOLDER = compile_lazily(r"(?m)^[ \t]*WORKDIR[ \t]+(\S+)")
 _SOURCE = compile_lazily(r"[-,=]from=([\w.-]+)")
+_COPIES_CODE = compile_lazily(r"(?m)^[ \t]*(?:ADD|COPY) +(?:--(?!from)\S+ +)*(?:\.|(?:\./)?src)/? ")
+"""Earlier instructions only prepare dependencies, even if they start a test runner."""
 _RUN = compile_lazily(r"(?m)^[ \t]*RUN[ \t]+(?:--\S+[ \t]+)*(.+)")
 _MAY_CHECK = compile_lazily(r"(?i)check|clippy|flake8|gradle|lint|mvn|mypy|rspec|rubocop|ruff|test|\bvet\b")
 _FLY_OTHER_BUILD = compile_lazily(
@@ -77,7 +79,8 @@ def _list_scripts(text: str, target: str) -> Iterator[str]:
         if not needed.isdisjoint({str(number), (name or "").lower()}):
             needed.update(map(str.lower, [base, *_SOURCE.findall(body)]))
             start, folder, inside, *_ = *_FOLDER.split(body), "", ""  # other folders may not be the context
-            yield from _RUN.findall(start + (inside if folder.startswith("/") else ""))
+            instructions = start + (inside if folder.startswith("/") else "")
+            yield from _RUN.findall(_COPIES_CODE.split(instructions, maxsplit=1)[-1])
 
 
 def _evaluate(script: str, folder: str, command: Command, context: JobContext) -> list[Command]:
