@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 import pytest
 
 from tests.test_only_deployments import audit
@@ -71,6 +73,30 @@ def test_a_scan_must_protect_the_step_that_publishes(tmp_path, scan, promotion, 
 def test_a_scan_must_protect_the_job_that_publishes(tmp_path, scan, release, expected):
     later = when(release, job(SIGN, PROMOTE, needs=["build", "scan"]))
     assert scan_results(tmp_path, scan=scan | {"needs": "build"}, release=later) == expected
+
+
+@pytest.mark.parametrize(
+    ("names", "expected"),
+    [(["notify"], "pass"), (["deploy"], "fail"), (["deploy-and-notify"], "fail"), (["notify", "deploy"], "fail")],
+)
+def test_a_switch_for_the_whole_release_bypasses_no_scan(tmp_path, names, expected):
+    candidate, watch = f"crane copy {BUILT} {IMAGE}:$GITHUB_SHA", "kubectl -n prod rollout status deploy/shop"
+    steps = {"run": candidate}, when(SWITCH, SCAN), SIGN, when(SWITCH, PROMOTE), {"run": watch}
+    later = {name: job({"run": "true"}, needs=need) for need, name in pairwise(["release", *names])}
+    assert scan_results(tmp_path, release=job(*steps, needs="build"), **later) == f"{expected} {expected}"
+
+
+@pytest.mark.parametrize(
+    ("condition", "copy", "expected"),
+    [
+        ("failure()", f"{IMAGE}:previous {IMAGE}:latest", "pass pass"),
+        ("failure()", f"{BUILT} {IMAGE}:$GITHUB_REF_NAME", "pass fail"),
+        ("success() || failure()", f"{BUILT} {IMAGE}:latest", "fail fail"),
+    ],
+)
+def test_a_rollback_bypasses_no_scan(tmp_path, condition, copy, expected):
+    steps = SCAN, SIGN, PROMOTE, when(condition, {"run": f"crane copy {copy}"})
+    assert scan_results(tmp_path, release=job(*steps, needs="build")) == expected
 
 
 @pytest.mark.parametrize(
@@ -165,5 +191,18 @@ def test_a_generator_hides_no_missing_tests(tmp_path, task, may_test):
 @pytest.mark.parametrize(("line", "status"), [("pytest", "pass"), ("pytest || true", "fail"), ("ruff check", "fail")])
 def test_the_tests_of_a_dockerfile_precede_its_push(tmp_path, line, status):
     (tmp_path / "Dockerfile").write_text(f"FROM python:3\nCOPY . .\nRUN {line}\n")
+    write(tmp_path, {"build": build("${{ github.ref_name }}")}, TAGS)
+    assert audit(tmp_path)["pipelines.main_green_before_tag"] == {status}
+
+
+@pytest.mark.parametrize(
+    ("lines", "status"),
+    [
+        ("COPY pom.xml .\nRUN mvn verify\nCOPY src src\nRUN mvn package -DskipTests", "fail"),
+        ("COPY src src\nRUN mvn verify\nCOPY . .", "pass"),
+    ],
+)
+def test_a_dockerfile_must_test_the_code(tmp_path, lines, status):
+    (tmp_path / "Dockerfile").write_text(f"FROM maven\n{lines}\n")
     write(tmp_path, {"build": build("${{ github.ref_name }}")}, TAGS)
     assert audit(tmp_path)["pipelines.main_green_before_tag"] == {status}

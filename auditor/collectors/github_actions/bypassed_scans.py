@@ -22,6 +22,7 @@ _SWITCH = compile_lazily(
     r"(?<![\w.])(?:(?:vars|env|(?:github\.event\.)?inputs)\.[\w-]+|github\.event\.head_commit\.message)"
 )
 _LITERAL = compile_lazily(r"'([^']*)'")
+_REPORTING_JOB = compile_lazily(r"(?i)(?:(?:clean-?up|failure|notif[a-z]+|on|report|slack|status|summary)[_-]?){1,4}")
 _MAX_ITEMS = 8
 """Settings and values of one condition that are tried."""
 _MAX_STEPS = 50
@@ -50,21 +51,25 @@ def mark_bypassed_steps(
             for name in ("scans", "signs", "attests")
         )
         publishes = range(start["publishes"], end["publishes"])
-        delivers = bool(publishes) or start["touches"] < end["touches"]
+        touches = actions.touches[start["touches"] : end["touches"]]
+        delivers = bool(publishes) or any(touch.verb != "observe" for touch in touches)
         effects.append(_Effects(step, lookup, scans, scans | signs | attests, publishes, delivers))
     for position in [index for index, each in enumerate(effects) if each.proofs][:_MAX_STEPS]:
         own = effects[position]
-        if own.scans and (switch := _find_switch(own, effects)):
+        if own.scans and (switch := _find_switch(effects, position)):
             _mark_scans(actions, counts[0], own.scans, f"`{switch}` can skip the step")
         results = {own.step.id: "failure"}
         for later in effects[position + 1 :]:
             if not _runs_after_failure(later, results):
                 results[later.step.id] = "skipped"
                 continue
+            # A step that runs only after a failure rolls back or keeps the image for an analysis.
+            is_regular = later.step.condition and is_possible(later.step.condition, later.lookup, SUCCEEDED)
             for index in later.publishes:
                 image = actions.publishes[index]
-                why = "a later step publishes the image even if the scan fails"
-                _mark_scans(actions, counts[0], own.scans.intersection(image.follows), why)
+                if is_regular:
+                    why = "a later step publishes the image even if the scan fails"
+                    _mark_scans(actions, counts[0], own.scans.intersection(image.follows), why)
                 actions.publishes[index] = replace(image, follows=[at for at in image.follows if at not in own.proofs])
 
 
@@ -77,15 +82,19 @@ def mark_bypassed_job(actions: Actions, counts: Mapping[str, int], lookup: Looku
         _mark_scans(actions, counts, {scan.at for scan in actions.scans}, f"`{settings[0][0]}` can skip the job")
 
 
-def _find_switch(scan: _Effects, effects: Sequence[_Effects]) -> str:
+def _find_switch(effects: Sequence[_Effects], position: int) -> str:
     """Return a setting that skips a scan, but not what the scan protects. Return "" if there is none."""
+    scan = effects[position]
     lookup, node = scan.lookup, scan.lookup.node
     if not can_be_skipped(scan.step, lookup):
         return ""
     jobs = node.workflow.jobs
-    later = [job for job in jobs.values() if any(jobs.get(need.text) is node.job for need in job.needs)]
+    needed = {need.text for job in jobs.values() for need in job.needs}
+    others = (job for name, job in jobs.items() if name in needed or not _REPORTING_JOB.fullmatch(name))
+    later = [job for job in others if any(jobs.get(need.text) is node.job for need in job.needs)]
     delivering = [each.step for each in effects if each.delivers]
-    protected = [*(step.condition for step in delivering), *(job.condition for job in later)]
+    following = [each.step for each in effects[position + 1 :] if each.delivers]
+    protected = [*(step.condition for step in following or delivering), *(job.condition for job in later)]
     for name, value in _list_skipping_settings(scan.step.condition, lookup):
         is_replaced = any(
             each.scans
