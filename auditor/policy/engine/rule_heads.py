@@ -43,16 +43,25 @@ def _insertions(definition: list[Term]) -> Iterator[tuple[int, str]]:
         return
     tested = [term for term in definition[:operator] if term[0][0] == "[" and len(term[1:-1]) > 1]
     value = [token for term in definition[operator + 1 : end] for token in term]
-    if value and words[operator] == "contains":
+    is_member = words[operator : operator + 1] == ["contains"]
+    tested += [value] if value and not is_member else []
+    names = [(token.end(), _suffix(token)) for term in tested for token in term if _suffix(token)]
+    yield from names
+    if value and is_member:
         yield from ((value[0].start(), "[("), (value[-1].end(), ") | true][_]"))
-    elif value:
-        tested.append(value)
-    if tested and (body := definition[end + 1 :]):
-        condition = f"; is_array([{', '.join(map(_in_one_line, tested))}])"
+    condition = f"; is_array([{', '.join(map(_in_one_line, tested))}])"
+    if names and end == len(words):
+        yield definition[-1][-1].end(), f" if {{true{condition}}}"
+    elif tested and (body := definition[end + 1 :]):
         if words[end + 1 :] == ["{"]:
             yield next(token for token in body[0][-2::-1] if token[0] != ";").end(), condition
         else:
             yield from ((body[0][0].start(), "{true; "), (body[-1][-1].end(), condition + "}"))
+
+
+def _suffix(token: re.Match[str]) -> str:
+    """Return the text that turns the wildcard in `[_]` into a variable, which the head can share with the body."""
+    return f"index{token.start()}" if token.string[token.start() - 1 : token.end() + 1] == "[_]" else ""
 
 
 def _in_one_line(tokens: Term) -> str:
@@ -62,7 +71,7 @@ def _in_one_line(tokens: Term) -> str:
         space = left.string[left.end() : right.start()]
         ends = left[0] not in _NEEDS_OPERAND and left[0] not in "([{:;"
         starts = (right[0][0].isalnum() or right[0][0] in '_"`([{') and right[0] not in {"in", "with", "as"}
-        texts[index] += "; " if "\n" in space and ends and starts else " " * bool(space)
+        texts[index] += _suffix(left) + ("; " if "\n" in space and ends and starts else " " * bool(space))
     return "".join(texts)
 
 
