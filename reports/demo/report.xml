@@ -828,7 +828,7 @@ How to fix it: First, add the image digest to the outputs of job `build` (`audit
 my-org/shop/.gocdnext/release.yaml:167: Job `attest-slsa` attests provenance of type https://slsa.dev/provenance/v0.2, but ClusterPolicy `require-attestations` requires https://slsa.dev/provenance/v1.
 my-org/shop/.gocdnext/release.yaml:167: The predicate file of job `attest-slsa` contains provenance v1, but the job attests it as type https://slsa.dev/provenance/v0.2.
 How to fix it: Attest the provenance of each image digest. Use the SLSA provenance version that your admission policy
-requires.
+requires. Then isolate this job, as `attestations.isolated_builder` describes.
 
     slsa-provenance:
       stage: attest
