@@ -11,6 +11,7 @@
 #     be created at another commit.
 #   - A job that only mirrors existing tags to another Git host creates no tag.
 #   - A pipeline that only copies a released image, as a mirror or rollback does, creates no release.
+#     A copy from a staging repository is a release.
 #   - If a pipeline releases without a new tag, the check must run before the image is published.
 #   - If a pushed tag starts the release, the check belongs in the pipeline that creates the tag, also with
 #     a tool such as release-please or semantic-release.
@@ -184,10 +185,18 @@ _copies_release(publication) if {
 	publication.publish.source.kind == "tag"
 	contains(publication.publish.source.text, "/")
 	_has_released_source(publication.publish)
+	_stage_words(publication.publish.source.text) - _stage_words(publication.publish.image) == set()
 	every job in data.lib.pipelines.jobs(publication.pipeline) {
 		job.builds == []
 		is_array(job.publishes)
 	}
+}
+
+# The words of an image that name a stage before production.  `pkg.dev` is the domain of a registry.
+_stage_words(image) := {word |
+	is_string(image)
+	some word in regex.split(`[^a-z]+`, replace(lower(image), ".dev/", "/"))
+	regex.match(`^(dev|development|qa|stage|stg|test|uat)$|nonprod|preprod|staging`, word)
 }
 
 _has_released_source(publish) if {

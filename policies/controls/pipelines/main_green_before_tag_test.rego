@@ -453,3 +453,8 @@ test_not_applicable_copy_of_a_release if {
 	_said(_copying("${{ inputs.version }}", "latest", "moving")) == set()
 	count(_said(_copying("pre-${TAG}", "${TAG}", "release"))) == 1
 }
+
+test_a_source_can_name_an_earlier_stage if {
+	data.controls.pipelines.main_green_before_tag._stage_words("ghcr.io/o/uat/app:v1") == {"uat"}
+	data.controls.pipelines.main_green_before_tag._stage_words("eu-docker.pkg.dev/o/devices:latest") == set()
+}
