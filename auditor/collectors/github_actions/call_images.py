@@ -21,34 +21,15 @@ _PLACEHOLDER = compile_lazily(r"[$<{%]|__")
 
 
 def find_tagged_images(call: ActionStep, *, follows_build: bool) -> list[ImageSetting]:
-    """Return the images that a call deploys by tag. The list is empty if the call may use a digest. A call
-    without a digest cannot compare one, so its digest checks are no longer unknown."""
-    images = _list_tags(call, follows_build=follows_build)
-    if images or _follows_push_without_digest(call):
-        call.context.actions.unknown_lists.pop("digest_checks", None)
-    return images
-
-
-def _list_tags(call: ActionStep, *, follows_build: bool) -> list[ImageSetting]:
+    """Return the images that a call deploys by tag. The list is empty if the call may use a digest."""
     context, texts = call.context, [f"{name}={value.text}" for name, value in call.inputs.items()]
-    if _may_use_digest(call):
+    if names_digest(texts) or has_build_inputs(call.inputs) or any("@sha256:" in text for text in texts):
         return []
     images = find_input_images(call.command([]), call.inputs, context)
     images = [each for each in images if each.form == "tag" or not is_well_known(split(each.trace.text)[0])]
     if images and (follows_build or not context.workspace.has_dockerfile()):  # otherwise, the call may build the tag
         return images if all(image.trace.kind == "tag" for image in images) else []
     return [] if any("outputs." in text for text in texts) else _find_template_image(context.workspace)
-
-
-def _follows_push_without_digest(call: ActionStep) -> bool:
-    """Return whether an earlier job pushes the image, and no input of a call can contain its digest."""
-    is_pushed = any(each.pushed_images for each in call.context.earlier_jobs.values())
-    return is_pushed and not _may_use_digest(call) and all("$" not in value.text for value in call.inputs.values())
-
-
-def _may_use_digest(call: ActionStep) -> bool:
-    texts = [f"{name}={value.text}" for name, value in call.inputs.items()]
-    return names_digest(texts) or has_build_inputs(call.inputs) or any("sha256:" in text for text in texts)
 
 
 def _find_template_image(workspace: Workspace) -> list[ImageSetting]:
