@@ -98,10 +98,8 @@ PURGE = step("az cdn endpoint purge --resource-group shop-prod", "AZURE_KEY")
     ("name", "content", "is_dismissed"),
     [
         ("go", job(step("flyctl deploy", "FLY_CANADA_TOKEN"), environment="canada"), False),
-        ("go", job(step("zork --start-server", ""), TESTS, env=SETTING), True),
-        ("go", job(step("zork --start-server", ""), TESTS, env=OWN_KEY), False),
-        ("go", job(TESTS, step("zork --all", ""), env=SETTING), False),
-        ("go", job(step("python sync.py", ""), TESTS, env=SETTING), False),
+        ("go", job(step("sccache --start-server", ""), TESTS, env=SETTING), True),
+        ("go", job(step("zork --yes", ""), TESTS, env=SETTING), False),
         ("go", job(ROLE, step("acme/find-latest-tag@v1", ""), **OIDC), True),
         ("go", job(ROLE, step("acme/find-latest-tag@v1", "SSH_KEY"), **OIDC), False),
         ("go", job(ROLE, step("acme/find-and-move-tag@v1", ""), **OIDC), False),

@@ -16,12 +16,10 @@ from auditor.analysis.production.purposes import (
     stages_of_secret,
 )
 from auditor.analysis.production.signs import JobSigns
-from auditor.model.facts.actions import UnknownCommand
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
 _ACTION = compile_lazily(r"(?!.*/\.github/workflows/)[\w-][\w.-]*/[\w./-]+@\S+")
-_ONLY_OPTIONS = compile_lazily(r"[\w-]+(?: -[\w-]+)+")
 _LOOKS_UP = compile_lazily(
     r"(?i)[\w-][\w.-]*/(?:(?:actions?|gh|github)-){0,2}(?:find|get|lookup)-(?:(?!and-)[a-z]+-){0,2}"
     r"(?:branch|commit|pr|release|tag|version)s?(?:-action)?@\S+"
@@ -50,8 +48,6 @@ def is_side_work(job: JobSigns, at: At, production_credentials: Collection[str])
         return False
     if job.named_stages == {"other"} or (action and not (job.is_releasing or "schedule" in job.causes)):
         return not is_named
-    if effects and not (has_access or is_named) and all(_prepares_tests(effect, keys, job) for effect in effects):
-        return True
     if has_access or is_shared or not action or any(effect.runs for effect in effects):
         return False
     sends_data = _DATA.search(action.partition("@")[0].partition("/")[2]) or publishes_documentation(job)
@@ -64,19 +60,6 @@ def _only_looks_up(job: JobSigns, at: At) -> bool:
     if any(map(may_deploy_with, clues.passed)) or any(map(names_deployment, clues.titles[:1])):
         return False
     return {bool(_LOOKS_UP.fullmatch(effect.command)) for effect in effects if effect.at == at} == {True}
-
-
-def _prepares_tests(effect: UnknownCommand, keys: set[str], job: JobSigns) -> bool:
-    """Return whether a program in a job with tests only inherits their secrets. A script can read each variable, and a
-    tool reads those with its name."""
-    is_meant = any(name.partition("_")[0].lower() in effect.command.lower() for name in keys)
-    if is_meant or effect.runs or not keys.isdisjoint(job.clues(effect.at).passed):
-        return False
-    program = effect.command.partition(" ")[0]
-    starts = [each.at for each in job.context.actions.unknown_effects if each.command.partition(" ")[0] == program]
-    tests = (check.at for check in job.context.actions.checks if check.of == "tests")
-    is_before = any(test.source == starts[0].source and test.line > starts[0].line for test in tests)
-    return is_before and _ONLY_OPTIONS.fullmatch(effect.command) is not None
 
 
 def _only_inherits(secret: str, action: str, job: JobSigns, at: At, production_credentials: Collection[str]) -> bool:

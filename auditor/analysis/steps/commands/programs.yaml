@@ -131,6 +131,7 @@ harmless:
   - rm
   - rmdir
   - rustup
+  - sccache
   - sed
   - semver
   - seq
