@@ -8,7 +8,8 @@ from tests import auditing
 from tests.test_production_jobs import job, step, write
 
 GATE = {"duties.production_gated"}
-DEPLOYMENT = {"rollouts.watched", "rollouts.smoke_and_rollback"}
+WATCHED = {"rollouts.watched"}
+DEPLOYMENT = WATCHED | {"rollouts.smoke_and_rollback"}
 APPROVERS = {"duties.gate_quorum", "duties.author_excluded", "duties.gate_approvers"}
 IMAGES = {"digests.deploy_by_digest", "digests.preflight_match"}
 MIGRATIONS = {"migrations.forward_only", "migrations.before_deploy"}
@@ -75,34 +76,51 @@ def dispatch(repository: str, event: str = "release-published", **keys) -> dict:
 
 
 @pytest.mark.parametrize(
-    ("later", "expected", "may_wait"),
+    ("later", "expected", "affected"),
     [
-        (dispatch("infra"), GATE, False),
-        (dispatch("shop-docs"), set(), False),
-        (dispatch("infra", "run-renovate"), set(), False),
-        (dispatch("docs-service"), GATE, False),
-        (dispatch("shop-docs", "deploy"), GATE, False),
-        (dispatch("shop-docs", environment="web"), GATE, False),
-        (job(step("zork frob", "ZORK_TOKEN")), GATE, False),
-        (job(step("zork frob", "KUBECONFIG")), GATE, True),
+        (dispatch("infra"), GATE, WATCHED),
+        (dispatch("shop-docs"), set(), set()),
+        (dispatch("infra", "run-renovate"), set(), set()),
+        (dispatch("docs-service"), GATE, WATCHED),
+        (dispatch("shop-docs", "deploy"), GATE, WATCHED),
+        (dispatch("shop-docs", environment="web"), GATE, WATCHED),
+        (job(step("zork frob", "ZORK_TOKEN")), GATE, DEPLOYMENT),
     ],
 )
-def test_question_affects_a_deployment_only_with_its_key(tmp_path, later, expected, may_wait):
+def test_a_later_job_with_an_open_question_may_wait(tmp_path, later, expected, affected):
     ship = job(step("kubectl set image deploy/shop shop=acme/shop:1 -n production", "KUBECONFIG"))
     write(tmp_path, {"ship": ship, "go": later | {"needs": "ship"}})
     assert unknown(tmp_path) & ALL == expected
-    assert unknown(tmp_path, "ship") & DEPLOYMENT == (DEPLOYMENT if may_wait else set())
+    assert unknown(tmp_path, "ship") & DEPLOYMENT == affected
+
+
+@pytest.mark.parametrize(("repository", "expected"), [("infra", "unknown"), ("shop-docs", "fail")])
+def test_a_dispatch_may_deploy_to_staging(tmp_path, repository, expected):
+    image = "ghcr.io/acme/shop:${{ github.ref_name }}"
+    jobs = {
+        "build": job(step(f"docker build --push -t {image} .", "")),
+        "go": dispatch(repository, needs="build"),
+        "ship": job(step(f"kubectl set image deploy/shop shop={image} -n production", "KUBECONFIG"), needs="go"),
+    }
+    write(tmp_path, jobs, {"push": {"tags": ["v*"]}})
+    results = auditing.audit(tmp_path).results
+    assert {result.status for result in results if result.control == "rollouts.stage_first"} == {expected}
+
+
+def test_an_unread_workflow_can_look_up_the_released_digest(tmp_path):
+    write(tmp_path, {"go": call("deploy") | {"with": {"image": "ghcr.io/acme/shop:v1"}}}, "workflow_dispatch")
+    assert unknown(tmp_path) & IMAGES == {"digests.preflight_match"}
 
 
 @pytest.mark.parametrize(
-    ("inputs", "is_unknown"),
+    ("event", "script"),
     [
-        ({"image": "ghcr.io/acme/shop:v1"}, False),
-        ({"image": "ghcr.io/acme/shop:v1", "digest": "${{ inputs.digest }}"}, True),
-        ({"image": "${{ inputs.image }}"}, True),
-        ({"image": "ghcr.io/acme/shop:v1", "dockerfile": "Dockerfile"}, True),
+        ("push", 'kubectl set image deploy/shop shop=acme/shop:1 -n "$(./namespace)"'),
+        ("pull_request", 'if [ "$(python3 due.py)" = 1 ]; then helm upgrade web oci://example.com/web -n prod; fi'),
     ],
 )
-def test_unread_deployment_needs_a_digest_to_compare(tmp_path, inputs, is_unknown):
-    write(tmp_path, {"go": call("deploy") | {"with": inputs}}, "workflow_dispatch")
-    assert ("digests.preflight_match" in unknown(tmp_path)) == is_unknown
+def test_an_unknown_value_beside_a_deployment_is_one_question(tmp_path, event, script):
+    write(tmp_path, {"ship": job(step("flyctl deploy", "FLY_API_TOKEN"), environment="production")})
+    on = {name: {"branches": ["main"]} for name in ("push", event)}
+    write(tmp_path, {"go": job(step(script, "KUBECONFIG"))}, on, "other")
+    assert unknown(tmp_path) & (GATE | DEPLOYMENT) == GATE

@@ -169,10 +169,8 @@ def test_a_sender_can_be_declared(tmp_path, key, status):
     assert Audit(tmp_path, workflow(request("infra")), production={key: [JOB]}).status(DIGEST) == status
 
 
-@pytest.mark.parametrize(
-    ("needs", "status"), [("build", "fail"), ("[build, ship]", "fail"), ("[build, ship]\n    if: failure()", "unknown")]
-)
-def test_only_a_dispatch_after_a_failure_may_roll_back(tmp_path, needs, status):
+@pytest.mark.parametrize(("needs", "status"), [("build", "fail"), ("[build, ship]", "unknown")])
+def test_only_a_later_dispatch_may_roll_back(tmp_path, needs, status):
     ship = "  ship: {runs-on: x, steps: [{run: helm upgrade pay c -n prod --wait}, {run: 'curl -f https://pay.example/health'}]}"
     text = workflow(request("infra")).replace("needs: build", f"needs: {needs}") + ship
     assert Audit(tmp_path, text).status("rollouts.smoke_and_rollback", f"{PIPELINE}/ship") == status

@@ -158,28 +158,3 @@ asks_another(smoke) if {
 	is_string(smoke.elsewhere)
 	smoke.elsewhere != ""
 }
-
-# The open question about a later job affects a deployment only if that job may have access to production.
-open_questions(job) := ["job.touches.production" | job.pipeline in _with_possible_access]
-
-_with_possible_access contains job.pipeline if {
-	some job in input.job
-	job.possible_changes
-	some field in ["all_secrets", "environment", "production_credentials"]
-	not job[field] in {null, "", []}
-	job[field]
-}
-
-_with_possible_access contains job.pipeline if {
-	some job in input.job
-	job.possible_changes
-	some secret in job.secrets
-	regex.match(`(?i)ssh|kube|deploy|prod|argo|aws|azure|gcp`, secret.name)
-}
-
-# A job that runs after a failure can start a rollback in another system.
-_with_possible_access contains job.pipeline if {
-	some job in input.job
-	job.unread[0]
-	job.ignored_failures[0]
-}

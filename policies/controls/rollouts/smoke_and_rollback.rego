@@ -91,16 +91,18 @@ package controls.rollouts.smoke_and_rollback
 
 import future.keywords.not
 
-_absent(deployment) := array.concat(
-	["job.touches", "job.smokes", "job.after"],
-	data.lib.rollouts.open_questions(input.job[deployment.job]),
-)
+_absent := ["job.touches", "job.touches.production", "job.smokes", "job.after"]
 
 # The unknown target of another job cannot add a smoke test.
-_no_test(job) := array.concat(
-	["job.touches.verb", "job.smokes", "job.after"],
-	data.lib.rollouts.open_questions(job),
-)
+_no_test(job) := array.concat(["job.touches.verb", "job.smokes", "job.after"], ["job.touches.production" |
+	job.pipeline in _with_unread_commands
+])
+
+_with_unread_commands := {job.pipeline |
+	some job in input.job
+	some unread in job.unread
+	not endswith(unread.command, "_dispatch")
+}
 
 subjects contains deployment.job if some deployment in data.lib.rollouts.deployments
 
@@ -123,8 +125,7 @@ failures contains {
 # Without a rollback, it does not matter whether the step is a smoke test.
 failures contains {
 	"subject": deployment.job, "message": message, "at": found.smoke.at,
-	"absent": array.concat(_absent(deployment), _unread_test(found, deployment)),
-	"fix": _condition(found, deployment),
+	"absent": array.concat(_absent, _unread_test(found, deployment)), "fix": _condition(found, deployment),
 } if {
 	some deployment in data.lib.rollouts.deployments
 	count(data.lib.rollouts.smokes(deployment)) == 0
@@ -134,8 +135,7 @@ failures contains {
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": array.concat(_absent(deployment), _unread_rollback(found, deployment)),
-	"fix": _condition(found, deployment),
+	"absent": array.concat(_absent, _unread_rollback(found, deployment)), "fix": _condition(found, deployment),
 } if {
 	some deployment in _unsound
 	some found in _strongest(data.lib.rollouts.smokes(deployment))

@@ -252,3 +252,8 @@ test_fix_for_a_job_with_several_targets if {
 		{contains(failure.fix, "do not use a fixed target") | some failure in failures} == {expected}
 	}
 }
+
+test_a_dispatch_is_no_unread_test if {
+	jobs := {name: {"pipeline": name, "unread": [{"command": name}]} | some name in ["zork", "workflow_dispatch"]}
+	data.controls.rollouts.smoke_and_rollback._with_unread_commands == {"zork"} with input as {"job": jobs}
+}

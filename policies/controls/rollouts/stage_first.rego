@@ -24,6 +24,7 @@
 #     - job.smokes.elsewhere
 #     - absent job.pipeline
 #     - absent job.touches
+#     - absent job.touches.production
 #     - absent job.smokes
 #     - absent job.after
 #     - absent pipeline.starts
@@ -89,9 +90,10 @@ _absent := ["job.pipeline", "job.touches", "job.smokes", "job.after", "pipeline.
 
 subjects contains id if some id, _ in _publishing
 
-failures contains {"subject": id, "message": message, "at": pipeline.at, "absent": _absent} if {
+failures contains {"subject": id, "message": message, "at": pipeline.at, "absent": absent} if {
 	some id, pipeline in _publishing
 	count(_deploying[id]) == 0
+	absent := array.concat(_absent, _deployed_elsewhere(id))
 	message := sprintf("Pipeline `%v` publishes a release%v.", [pipeline.name, _missing_stage(id)])
 }
 
@@ -129,6 +131,12 @@ _missing_stage(id) := ", and no deployment to staging (`scope.stage`) was recogn
 	some touch in job.touches
 	touch.unread == true
 } else := " without deploying it to staging"
+
+# The pipeline starts an unread workflow, which can deploy to staging.
+_deployed_elsewhere(id) := ["job.touches.production" |
+	some job in data.lib.pipelines.jobs(id)
+	endswith(job.unread[_].command, "_dispatch")
+]
 
 # After a commit to a deployment repository, Argo CD or Flux can run the test.
 _tested_elsewhere(id) := ["tests of Argo CD or Flux" |

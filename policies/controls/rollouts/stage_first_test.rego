@@ -108,3 +108,11 @@ test_an_unread_command_may_have_other_targets if {
 	failures := data.controls.rollouts.stage_first.failures with input as doc
 	[endswith(failure.message, "was recognized.") | some failure in failures] == [true]
 }
+
+test_unknown_a_dispatch_may_deploy_to_staging if {
+	doc := _document("o/r#release", [_touch("prod")], [])
+	jobs := {id: {"unread": [{"command": "repository_dispatch"}]} | some id, _ in doc.job}
+	sending := object.union(doc, {"job": jobs})
+	some failure in data.controls.rollouts.stage_first.failures with input as sending
+	"job.touches.production" in failure.absent
+}

@@ -89,10 +89,7 @@ package controls.rollouts.watched
 
 import future.keywords.not
 
-_absent(deployment) := array.concat(
-	["job.touches", "job.after"],
-	data.lib.rollouts.open_questions(input.job[deployment.job]),
-)
+_absent := ["job.touches", "job.touches.production", "job.after"]
 
 subjects contains deployment.job if some deployment in _deployments
 
@@ -164,8 +161,7 @@ failures contains {
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": array.concat(_absent(deployment), ["job.smokes"]),
-	"fix": _fix(deployment, example), "example": example,
+	"absent": array.concat(_absent, ["job.smokes"]), "fix": _fix(deployment, example), "example": example,
 } if {
 	some deployment in _untested
 	at := deployment.touch.at
@@ -179,8 +175,7 @@ failures contains {
 }
 
 failures contains {
-	"subject": deployment.job, "message": message, "at": at, "absent": _absent(deployment),
-	"fix": _repair(watch),
+	"subject": deployment.job, "message": message, "at": at, "absent": _absent, "fix": _repair(watch),
 } if {
 	some deployment in _untested
 	some watch in _watches[deployment]
@@ -209,9 +204,7 @@ _with_tested_output(deployment) := {watch |
 	watch.touch.cause == "output_tested"
 }
 
-failures contains {
-	"subject": deployment.job, "message": message, "at": at, "absent": _absent(deployment),
-} if {
+failures contains {"subject": deployment.job, "message": message, "at": at, "absent": _absent} if {
 	some deployment in _deployments
 	at := deployment.touch.at
 	count(_sound(deployment)) > 0

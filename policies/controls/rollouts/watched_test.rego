@@ -272,15 +272,3 @@ test_fail_poll_with_another_secret if {
 	doc := _polling("OTHER")
 	count(data.controls.rollouts.watched.failures) == 1 with input as doc
 }
-
-_open_questions(fields) := found if {
-	other := _job([], object.union({"possible_changes": ["change"], "environment": ""}, fields))
-	found := data.lib.rollouts.open_questions(_deploy) with input as {"job": {"o/r#prod/other": other}}
-}
-
-test_unknown_only_if_an_open_question_has_access if {
-	_open_questions({"secrets": [{"name": "TRACKER_KEY"}]}) == []
-	_open_questions({"secrets": [{"name": "SSH_KEY"}]}) != []
-	_open_questions({"environment": "web"}) != []
-	_open_questions({"unread": [{}], "ignored_failures": ["o/r#prod/deploy"]}) != []
-}
