@@ -32,6 +32,7 @@ def test_the_image_that_kamal_pushes_needs_a_signature(tmp_path, command, expect
         (f"out apply\n{CHECK}", "unknown", "fail"),
         ("out apply -destroy", None, None),
         ("dns apply", None, None),
+        ("network apply", None, None),
     ],
 )
 def test_generated_terraform_may_deploy_the_application(tmp_path, arguments, waits, smoke):

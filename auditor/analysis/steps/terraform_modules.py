@@ -32,6 +32,7 @@ BLOCK_START = compile_lazily(r"(?m)^(?=(?:data|locals|module|output|resource|var
 _REMOTE_SOURCE = compile_lazily(r'(?m)^[ \t]*source[ \t]*=[ \t]*"(?!\.)(?:app\.terraform\.io)?([^"\n]{0,300})')
 _SERVICE_NAME = compile_lazily(r"\b(?:app|application|ecs|fargate|service)(?![a-z]|-account|_(?!app|fargate|service))")
 _IMAGE_INPUT = compile_lazily(r"(?m)^[ \t]*(?:container_|docker_)?image(?:_tag|_uri)?[ \t]*=")
+_BUILD_OUTPUT = compile_lazily(r"(?:^|[/.])(?:build|dist|generated|out|target)(?:/|$)")
 _PACKAGE = compile_lazily(
     r"(?m)^[ \t]*(?:(?:local|s3)_existing_package|source_archive_object|source_code_hash|storage_source|zip_deploy_file)"
     r"[ \t]*[={]"
@@ -50,8 +51,8 @@ class Module(NamedTuple):
     is_complete: bool
     """Whether the folder is a module, and all local files were read."""
     has_remote_modules: bool = False
-    is_missing: bool = False
-    """Whether the repository lacks the folder, so that the job generates or downloads the module."""
+    is_generated: bool = False
+    """Whether the folder is the output of a build, which the repository does not contain."""
 
     def has_only_outputs(self) -> bool:
         return self.is_complete and not self.has_remote_modules and not any(map(_RESOURCE.search, self.texts))
@@ -89,7 +90,7 @@ def _may_run_service(block: str) -> bool:
 
 def note_package(module: Module, at: At, context: JobContext) -> None:
     """Note that the command at this location deploys code, if its module has a package or may have one."""
-    if module.is_missing:
+    if module.is_generated:
         context.actions.package_deployments[at] = "unread"
     elif module.deploys_package():
         context.actions.package_deployments[at] = module.find_waiting()
@@ -98,8 +99,8 @@ def note_package(module: Module, at: At, context: JobContext) -> None:
 def read_module(folder: str, workspace: Workspace) -> Module:
     """Return the files of the module in a folder, or else of its subfolders, and those of the local modules."""
     try:
-        if "$" not in folder and workspace.folder(folder) is None:
-            return Module([], is_complete=False, is_missing=True)
+        if "$" not in folder and _BUILD_OUTPUT.search(folder) and workspace.folder(folder) is None:
+            return Module([], is_complete=False, is_generated=True)
         only_module = _find_only_module(workspace) if "$" in folder else ""
         return _read_folders(only_module or folder, workspace, is_exact=not only_module)
     except Unreadable:
