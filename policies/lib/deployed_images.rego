@@ -100,6 +100,44 @@ _builder(tool) := ["The server", "pull it on the server"] if {
 	option := object.get({"azd": "--from-package"}, tool, "--image")
 }
 
+# Each production deployment of the repository that can run an image of job `builder` uses a digest.
+is_pinned(builder, name) if {
+	{_has_digest(settings) |
+		some touch in _deployments_in[data.lib.scope.repository_of(builder)]
+		settings := [setting | some setting in touch.images; _may_set(setting, builder, name)]
+		true in {settings != [], touch.images == []}
+	} == {true}
+}
+
+_deployments_in[repository] contains deployment.touch if {
+	some deployment in _deployments
+	repository := data.lib.scope.repository_of(deployment.job)
+}
+
+_may_set(setting, builder, name) if {
+	not data.lib.traces.of_other_build(setting.trace, builder)
+	not _names_other_image(setting, name)
+}
+
+_names_other_image(setting, name) if {
+	_names_image(setting)
+	data.lib.releases.other_image(regex.replace(setting.trace.text, `@.*|:[^/]*$`, ""), name)
+}
+
+# A digest takes precedence over a separate tag.
+_has_digest(settings) if {
+	{_is_digest(setting) | some setting in settings; setting.form != "tag"} == {true}
+} else := false
+
+_is_digest(setting) if {
+	setting.why == ""
+	data.lib.traces.sound(setting.trace)
+} else if {
+	setting.why == ""
+	setting.trace.kind in {"input", "literal"}
+	contains(setting.trace.text, "@")
+} else := false
+
 # The images that a job, and the jobs that it waits for, build and push.
 pushed_before(id) := {image |
 	count(_pushing) > 0
@@ -207,7 +245,7 @@ _of_others contains image if {
 	unstaged := _preferred(candidates, {one | some one in candidates; not _is_for_staging(one, deployment)})
 	some image in intersection({_preferred(candidates, named), merged, unstaged})
 	_is_meant(image, deployment, names)
-	not _has_production_twin(image, deployment, named)
+	not _has_production_twin(image, deployment, candidates)
 }
 
 # The image is built in another environment, and the deployment names the tag of another build.
@@ -231,6 +269,16 @@ _has_tag(deployment, image) if {
 	some publish in input.job[image.job].publishes
 	some setting in deployment.touch.images
 	setting.trace.text == sprintf("%v:%v", [image.image, publish.tag])
+}
+
+# In production, a tag such as `${STAGE}-latest` stands for `production-latest`.
+_has_tag(deployment, image) if {
+	is_array(input.job[image.job].publishes)
+	some publish in input.job[image.job].publishes
+	some setting in deployment.touch.images
+	some stage in [":prod-", ":production-"]
+	reference := regex.replace(setting.trace.text, `:\$\{?[A-Za-z_]+\}?-`, stage)
+	endswith(reference, sprintf("%v:%v", [regex.replace(image.image, `^.*/`, "/"), publish.tag]))
 }
 
 # Production pulls the literal tag that another pipeline pushes.

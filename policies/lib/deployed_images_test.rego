@@ -354,3 +354,40 @@ test_mutable_tags_of_production_are_final if {
 	found := data.lib.releases.final_tags with input as doc
 	{each.publish.tag | some each in found} == {"latest", "main"}
 }
+
+_final_tags(traces) := {each.publish.tag | some each in found} if {
+	doc := _document({"o/r#build/job": _job("o/r#build", {
+		"builds": [_build(data.lib.sample_test.image, "latest")],
+		"publishes": [data.lib.sample_test.publish("latest", "moving", "build")],
+		"touches": [object.union(_deploy("prod", "", ""), {"images": images}) |
+			some trace in traces
+			images := [{"form": "reference", "why": "", "trace": trace}]
+		],
+	})})
+	found := data.lib.releases.final_tags with input as doc
+}
+
+test_a_mutable_tag_is_not_final_if_production_uses_only_digests if {
+	built := {"kind": "build", "job": "o/r#build/job", "text": "$DIGEST"}
+	_final_tags([built]) == set()
+	_final_tags([{"kind": "input", "text": "$IMAGE@$DIGEST"}]) == set()
+	_final_tags([built, {"kind": "tag", "text": "redis:7"}]) == set()
+	_final_tags([built, {"kind": "tag", "text": "$IMAGE"}]) == {"latest"}
+}
+
+_stages_for(tag) := {doc.job[image.job].environment | some image in found} if {
+	builders := {concat("/", ["o/r#build", stage]): _job("o/r#build", {
+		"environment": stage, "builds": [_build("ghcr.io/o/app", "$SHA")],
+		"publishes": [{"tag": concat("-", [stage, "latest"])}],
+	}) |
+		some stage in ["production", "staging"]
+	}
+	touch := _deploy("prod", "image", concat(":", ["$REGISTRY/app", tag]))
+	doc := _document(object.union(builders, {"o/r#ship/job": _job("o/r#ship", {"touches": [touch]})}))
+	found := data.lib.deployed_images.images with input as doc
+}
+
+test_a_variable_selects_the_tag_of_production if {
+	_stages_for("${STAGE}-latest") == {"production"}
+	every tag in ["${TAG}", "${TAG}-arm", "staging-latest"] { "staging" in _stages_for(tag) }
+}

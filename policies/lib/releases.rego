@@ -22,15 +22,16 @@ final_tags contains {"id": id, "pipeline": job.pipeline, "job": job, "publish": 
 	some publish in job.publishes
 	publish.tag_kind == "moving"
 	not publish.for_stage
-	_is_final(job, publish)
 	some builder in data.lib.jobs.up_to(id)
 	[builder, publish.image] in _in_production
+	_is_final(job, publish, builder)
 }
 
 _publishing contains publication.pipeline if some publication in publications
 
-_is_final(job, publish) if {
-	publish.tag == "latest"
+_is_final(job, publish, builder) if {
+	regex.match(`^(latest|prod(uction)?([_.-].+)?)$`, publish.tag)
+	not data.lib.deployed_images.is_pinned(builder, publish.image)
 	count([name | name := job.environment; is_string(name); data.lib.stages.is_name(lower(name))]) == 0
 } else if concat(":", [publish.image, publish.tag]) in _deployed_references
 

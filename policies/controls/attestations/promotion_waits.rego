@@ -6,7 +6,7 @@
 #   - The control also fails if the scan, the signature, the SBOM or the provenance is missing.
 #   - If the build itself pushes the release tag, the control always fails.
 #   - If a pipeline builds an image for production without a version, `latest` counts as its release tag. So
-#     does another mutable tag that a job deploys to production.
+#     does another mutable tag that a job deploys to production. Neither counts if production uses the digest.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/distributing-provenance
 #     description: SLSA, distributing provenance

@@ -7,7 +7,7 @@
 #   - `pipelines.scan_blocks` evaluates whether the scan can fail. `signatures.release_signs_digest` evaluates
 #     what is signed.
 #   - If a pipeline builds an image for production without a version, `latest` counts as its release tag. So
-#     does another mutable tag that a job deploys to production.
+#     does another mutable tag that a job deploys to production. Neither counts if production uses the digest.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
