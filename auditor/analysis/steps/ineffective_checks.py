@@ -70,7 +70,7 @@ def ineffective_reason(kind: str, command: Command, context: JobContext) -> str:
     try:
         if kind == "sonar":
             return _reason_for_sonar(words, command, context)
-        complete = replace(command, words=[name, *words, *_words_from_settings(name, command, context)])
+        complete = replace(command, words=[name, *words, *list_added_words(command, context)])
         reason = _reason_in_words(kind, name, complete.words[1:])
         idle = exit_codes.idle_argument(complete)
         if not reason and idle and (kind, idle) != ("build", "--version"):  # as in `cargo install NAME --version 1`
@@ -84,10 +84,10 @@ def ineffective_reason(kind: str, command: Command, context: JobContext) -> str:
         return ""
 
 
-def _words_from_settings(name: str, command: Command, context: JobContext) -> list[str]:
+def list_added_words(command: Command, context: JobContext) -> list[str]:
     """Return the options that variables and settings files add to the command line."""
-    texts = [command.variable(variable) for variable in _VARIABLES.get(name, ())]
-    texts += [context.read_text(file, command.files) or "" for file in _FILES.get(name, ())]
+    texts = [command.variable(variable) for variable in _VARIABLES.get(command.name, ())]
+    texts += [context.read_text(file, command.files) or "" for file in _FILES.get(command.name, ())]
     return [word for text in texts for word in text.split()]
 
 

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import checks, launchers
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.ineffective_checks import list_added_words
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.run import run
@@ -29,6 +30,11 @@ _SETTING = compile_lazily(
     r"(?im)^[ \t]*(?:ARG|ENV)[ \t].*(?:skip.?tests|test\.skip|failure\.ignore)|-D(?:skipTests|maven\.test\.skip)=\W?\$"
 )
 """A variable that can turn off tests."""
+_DECLARATION = compile_lazily(r"(?im)^[ \t]*(ARG|ENV)[ \t]+(.+)")
+_ASSIGNMENT = compile_lazily(r"""(\w+)(?:=("[^"]*"|'[^']*'|\S*)|[ \t]+([-$"'].*))?""")
+_VARIABLE = compile_lazily(r"\$\{(\w+)[^${}]*\}|\$(\w+)")
+_ANY_VALUE = "${BUILD_ARGUMENT}"
+"""The value of a build argument that the files do not show."""
 _FOLDER = compile_lazily(r"(?m)^[ \t]*WORKDIR[ \t]+(\S+)")
 _SOURCE = compile_lazily(r"[-,=]from=([\w.-]+)")
 _COPIES_CODE = compile_lazily(r"(?m)^[ \t]*(?:ADD|COPY) +(?:--(?!from)\S+ +)*(?:\.|(?:\./)?src)/? ")
@@ -58,8 +64,11 @@ def record_checks(command: Command, context: JobContext, folder: str, file: str,
         return
     try:
         text = context.read_text(file or join_path(folder, "Dockerfile"), command.files) or ""
-        scripts = [each for each in _list_scripts(text, target.lower()) if _MAY_CHECK.search(each)]
-        found = [each for script in scripts[:_MAX_ITEMS] for each in _evaluate(script, folder, command, context)]
+        text = _HEREDOC.sub("", _CONTINUATION.sub(" ", _COMMENT.sub("", text.replace("\r\n", "\n"))))
+        scripts = [each for each in _list_scripts(text, target.lower()) if _MAY_CHECK.search(each)][:_MAX_ITEMS]
+        values = _read_variables(text, command) if scripts else {}
+        found = [each for script in scripts for each in _evaluate(script, folder, values, command, context)]
+        found = [each for each in found if _ANY_VALUE not in (*each.words, *list_added_words(each, context))]
     except (ShellError, Unreadable):
         return
     why = command.weakness
@@ -71,7 +80,6 @@ def record_checks(command: Command, context: JobContext, folder: str, file: str,
 
 def _list_scripts(text: str, target: str) -> Iterator[str]:
     """Yield the `RUN` instructions of a stage and of those that it needs. BuildKit skips all others."""
-    text = _HEREDOC.sub("", _CONTINUATION.sub(" ", _COMMENT.sub("", text.replace("\r\n", "\n"))))
     parts = _STAGE.split(text)
     stages = list(enumerate(zip(parts[1::3], parts[2::3], parts[3::3], strict=True)))
     needed = {target or str(len(stages) - 1)}
@@ -83,9 +91,28 @@ def _list_scripts(text: str, target: str) -> Iterator[str]:
             yield from _RUN.findall(_COPIES_CODE.split(instructions, maxsplit=1)[-1])
 
 
-def _evaluate(script: str, folder: str, command: Command, context: JobContext) -> list[Command]:
+def _read_variables(text: str, command: Command) -> dict[str, str]:
+    """Return the variables of `ARG` and `ENV` for a build. A variable with several values has the words of all."""
+    arguments = options.parse(command.words[1:], frozenset({"--build-arg"})).all("--build-arg")
+    parts = (argument.strip('"').partition("=") for argument in arguments)
+    passed = {name: value if equals and "$" not in value else _ANY_VALUE for name, equals, value in parts}
+    is_open = any("$" in name for name in passed) or any(word.startswith("--build-arg-file") for word in command.words)
+    values = dict[str, str]()
+    for instruction, line in _DECLARATION.findall(text):
+        for name, assigned, rest in _ASSIGNMENT.findall(line):
+            value = _VARIABLE.sub(lambda it: values.get(it[1] or it[2], it[0]), (assigned or rest).strip("\"'"))
+            if instruction.upper() == "ARG":
+                value = _ANY_VALUE if is_open else passed.get(name, value)
+            if value not in {"", values.get(name)}:
+                value = f"{values.get(name, '')} {value}".strip()
+                values[name] = value if len(value) < 1000 else _ANY_VALUE
+    return values
+
+
+def _evaluate(script: str, folder: str, values: dict[str, str], command: Command, context: JobContext) -> list[Command]:
     """Return the commands of an instruction, with the tasks that it starts in the context of the build."""
     state = State(lambda _: command.at, context.find_script, str, errexit=False)
+    state.variables = {name: (value,) for name, value in values.items()}
     state.folder = context.resolve_path(folder).removesuffix(".")
     state.repository = Repository(read_file=context.workspace.task_file, find_launched=launchers.list_started_words)
     run(script, state)

@@ -35,6 +35,7 @@ def build_and_push(step: ActionStep) -> None:
     for option, values in (
         ("--tag", tags),
         ("--output", destinations),
+        *((f"--{name}", step.value(f"{name}s").splitlines()) for name in ("build-arg", "build-context")),
         ("--cache-to", step.value("cache-to").splitlines()),
         ("--platform", [",".join(step.items("platforms"))]),
         *((f"--{name}", [step.value(name)]) for name in ("call", "file", "target")),
