@@ -34,6 +34,7 @@ from auditor.readers.text.regex import compile_lazily
 _WITH_PREVIEWS = frozenset({"azure/static-web-apps-deploy", "cloudflare/pages-action", "nwtgck/actions-netlify"})
 _SWITCHES = frozenset({"push", "load", "publish", "dry-run", "dry_run", "skip", "prod", "production", "deploy"})
 """Inputs of actions whose value changes what a step does."""
+_REF_AS_TAG = compile_lazily(r"[\w}](?<!HEAD):\$(?:\{\{ *github\.ref_name|\{?GITHUB_REF_NAME)")
 _TAGS = compile_lazily(r"(?i)refs/(?:tags|\*|heads/\*)|ref_type|ref_name|GITHUB_REF##|git describe")
 _JobSignature = tuple[str, tuple[tuple[int, tuple[str, ...]], ...], str]
 """The ID of a job, the number and switches of each step that can run, and the target."""
@@ -93,6 +94,7 @@ def divide(
     for run in [run for run in runs if run.jobs] or runs:  # an event that runs no job is no pipeline
         event = run.event
         has_own_tags = has_pushes and event.cause in {"tag", "pull_request"} and _derives_image_tags(run.jobs)
+        has_own_tags = has_own_tags or (has_pushes and _names_image_after_release(run))
         # `pull_request_target` is always separate, because its jobs have the secrets of the repository.
         is_target = event.name == "pull_request_target" and not event.merged
         summaries: dict[str, Summary] = {}
@@ -239,6 +241,14 @@ def _derives_image_tags(nodes: Mapping[str, JobNode]) -> bool:
         for node in nodes.values()
         for step in node.job.steps
     )
+
+
+def _names_image_after_release(run: _Run) -> bool:
+    """Return whether a release or a selected Git tag starts a run in which the name of the ref is the tag of an image."""
+    if run.event.cause != "tag" or not (run.event.name == "release" or run.event.trigger.tags):
+        return False
+    steps = (step for node in run.jobs.values() for step in node.job.steps)
+    return any(_REF_AS_TAG.search(text.text) for step in steps if (text := step.run or step.inputs.get("tags")))
 
 
 def _is_combined_switch(name: str) -> bool:
