@@ -130,7 +130,7 @@ def image_setting(command: Command, word: str, key: str, value: str, context: Jo
         if value == "null":
             value = ""
         return ImageSetting(key=str(key), form="digest", trace=digest_trace(value, context, command), at=at)
-    if last in {"tag", "imagetag", "image_tag"} or (last == "version" and "image" in path):
+    if last in {"tag", "imagetag", "image_tag", "newtag"} or (last == "version" and "image" in path):
         if "@" in mask_references(value):
             return ImageSetting(
                 key=str(key), form="digest", trace=image_origin("x/x:" + value, context, command.files), at=at

@@ -26,6 +26,7 @@ from auditor.readers.text.regex import compile_lazily
 
 _TAG_INPUT = compile_lazily(r"(?:docker|container|image|(?:docker|container)image)tag|imageversion")
 _IMAGE_INPUT = compile_lazily(r"(?:app|container|deploy|docker|ecr|new){0,2}image(?:name|path|ref|reference|uri|url)?")
+_REPOSITORY_INPUT = compile_lazily(r"(?:container|docker|ecr|image)repo(?:sitory)?(?:name)?")
 _IMAGE_VALUE = compile_lazily(r"(?<![\w.])[\w.]{0,80}image\.(?:digest|tag)=(?:\$\{\{.{0,200}?\}\}|[^\s,])+")
 NAMES_IMAGE_PUSH = compile_lazily(
     r"(?i)build.*push|(?:build|push|publish).*(?:container|docker|\becr|image)"
@@ -81,6 +82,8 @@ def find_input_images(command: Command, inputs: Mapping[str, Text], context: Job
     has_image = any(map(_IMAGE_INPUT.fullmatch, names.values()))
     keys = {name: "image" for name, word in names.items() if _IMAGE_INPUT.fullmatch(word)}
     keys |= {name: "tag" for name, word in names.items() if _TAG_INPUT.fullmatch(word) or (has_image and word == "tag")}
+    if any(map(_REPOSITORY_INPUT.fullmatch, names.values())) and not any("digest" in name for name in names):
+        keys |= {name: "tag" for name in names if name == ("tag" if "tag" in names else "version") and not keys}
     keys |= {
         name: "digest" for name, word in names.items() if word == "imagedigest" or (has_image and word == "digest")
     }

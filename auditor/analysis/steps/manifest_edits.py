@@ -96,7 +96,7 @@ def _list_replaced_manifests(command: Command, context: JobContext) -> list[str]
 
 def record_values(command: Command, file: str, values: list[tuple[str, str, str]], context: JobContext) -> None:
     """Record an edit of a file. `values`: the argument, key and new value of each changed setting."""
-    images = [image_setting(command, word, key.replace("newTag", "tag"), value, context) for word, key, value in values]
+    images = [image_setting(command, word, key, value, context) for word, key, value in values]
     _add_edit(file, [] if any(images) and _is_metadata(file, context) else images, context)
 
 

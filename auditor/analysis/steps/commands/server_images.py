@@ -17,6 +17,7 @@ from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
+_MAX_DEPTH = 10
 _PULL = compile_lazily(r"(?:docker|podman)(?: image)? pull ")
 _OTHER_IMAGE = compile_lazily(r"(?i)digest|sha256:|^(?:docker|podman).* (?:--)?build(?: |$)")
 _DIGEST = compile_lazily(r"(?i)digest|sha256:|@\$")
@@ -104,8 +105,22 @@ def _is_pushed(image: str, context: JobContext) -> bool:
 def _select(services: list[tuple[str, Node]], arguments: options.Options) -> list[tuple[str, Node]]:
     """Return the services that `up` can start. Named services can depend on others."""
     names = set(arguments.positional[arguments.positional.index("up") + 1 :])
-    is_exact = names and arguments.has("--no-deps") and names <= {name for name, _ in services}
-    return [pair for pair in services if pair[0] in names] if is_exact else services
+    known = {name for name, _ in services}
+    for _ in range(_MAX_DEPTH if names else 0):
+        selected = [pair for pair in services if pair[0] in names]
+        needed = {name for _, service in selected for name in _list_dependencies(service)}
+        if names <= known and (needed <= names or arguments.has("--no-deps")):
+            return selected
+        names |= needed
+    return services
+
+
+def _list_dependencies(service: Node) -> list[str]:
+    """Return the services that start with a service. `*` stands for any service."""
+    is_linked = any(service.get(key) is not None for key in ("extends", "links", "volumes_from"))
+    if is_linked or any(service.text_at(key).startswith(("$", "service:")) for key in ("ipc", "network_mode", "pid")):
+        return ["*"]
+    return [name for name, _ in service.pairs("depends_on")] or service.texts_at("depends_on")
 
 
 def _is_replaced(image: str, arguments: options.Options, command: Command) -> bool:
