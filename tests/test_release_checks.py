@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import json
 from itertools import pairwise
 
 import pytest
 
+from tests import auditing
 from tests.test_only_deployments import audit
-from tests.test_ordinary_deployments import messages
+from tests.test_ordinary_deployments import messages, over_ssh
 from tests.test_production_jobs import job, step, write
 
 TAGS = {"push": {"tags": ["v*"]}}
@@ -206,3 +208,114 @@ def test_a_dockerfile_must_test_the_code(tmp_path, lines, status):
     (tmp_path / "Dockerfile").write_text(f"FROM maven\n{lines}\n")
     write(tmp_path, {"build": build("${{ github.ref_name }}")}, TAGS)
     assert audit(tmp_path)["pipelines.main_green_before_tag"] == {status}
+
+
+def list_checks(root, *steps: dict) -> set[str]:
+    write(root, {"check": job(CHECKOUT, *steps)}, "pull_request")
+    (found,) = auditing.collect(root).job.values()
+    return {check.of for check in found.checks if check.blocks}
+
+
+@pytest.mark.parametrize(
+    ("lines", "inputs", "is_tested"),
+    [
+        ("ARG O\nRUN mvn package $O", {"build-args": "A=1\nO=-B -DskipTests"}, False),
+        ("ARG O\nRUN mvn package $O", {"build-args": "O=${{ vars.OPTIONS }}"}, False),
+        ("ARG O\nRUN mvn package $O", {"build-args": "${{ vars.ARGUMENTS }}"}, False),
+        ('ARG O\nENV A=1 B="-B $O"\nRUN mvn package $B', {"build-args": "O=-DskipTests"}, False),
+        ("ARG MAVEN_ARGS\nRUN mvn package", {"build-args": "MAVEN_ARGS=-DskipTests"}, False),
+        ("ARG MAVEN_ARGS\nRUN mvn package", {"build-args": "MAVEN_ARGS=${{ vars.OPTIONS }}"}, False),
+        ('ARG O="-x test"\nRUN gradle build $O', {}, False),
+        ("ARG O\nRUN mvn package $O", {"build-args": "O=-B"}, True),
+        ("ARG O\nRUN mvn package $O", {}, True),
+        ("ARG V\nRUN mvn package -Drevision=$V", {"build-args": "V=${{ github.ref_name }}"}, True),
+        ("FROM base AS full\nRUN mvn package", {"target": "base"}, False),
+        ("FROM base AS full\nRUN mvn package", {"target": "${{ vars.FAST && 'base' || 'full' }}"}, False),
+        ("FROM base AS full\nRUN mvn package", {"target": "${{ vars.TARGET || 'full' }}"}, False),
+        ("FROM base AS full\nRUN mvn package", {"target": "full"}, True),
+        ("RUN mvn package\nFROM base", {"build-contexts": "base=out"}, False),
+    ],
+)
+def test_inputs_of_a_build_can_skip_its_tests(tmp_path, lines, inputs, is_tested):
+    (tmp_path / "Dockerfile").write_text(f"FROM maven AS base\n{lines}\n")
+    assert ("tests" in list_checks(tmp_path, {"uses": "docker/build-push-action@v6", "with": inputs})) == is_tested
+
+
+@pytest.mark.parametrize("rest", ["tsc --noEmit", "jest", "node --test", "./run.js", "diff a b"])
+def test_a_script_that_only_lints_is_no_test(tmp_path, rest):
+    scripts = {"lint": "eslint .", "test": f"npm run lint && {rest}"}
+    (tmp_path / "package.json").write_text(json.dumps({"scripts": scripts}))
+    assert ("tests" in list_checks(tmp_path, step("npm test", ""))) == (rest != "tsc --noEmit")
+
+
+@pytest.mark.parametrize(("option", "expected"), [("--build", {"build"}), ("--no-build", set())])
+def test_a_deployment_to_netlify_can_build(tmp_path, option, expected):
+    assert list_checks(tmp_path, step(f"npx netlify deploy {option}")) == expected
+
+
+@pytest.mark.parametrize("command", ["test", "test || true", "code test", "iac test", "test --file=web/yarn.lock"])
+def test_monitoring_can_follow_a_scan_of_the_same_target(tmp_path, command):
+    write(tmp_path, {"build": build("1.0.0"), "scan": job(CHECKOUT, step(f"snyk {command}"), step("snyk monitor"))})
+    assert audit(tmp_path)["pipelines.scan_blocks"] == {"pass" if command == "test" else "fail"}
+
+
+@pytest.mark.parametrize(
+    ("tag", "images", "status"),
+    [
+        ("latest", [BUILT], "not_applicable"),
+        ("latest", [IMAGE + ":${{ github.sha }}"], "fail"),
+        ("latest", [BUILT, IMAGE + ":$TAG"], "fail"),
+        ("latest", [IMAGE + f"@$(crane digest {IMAGE}:latest)"], "fail"),
+        ("latest", ["ghcr.io/acme/other@sha256:" + "a" * 64], "fail"),
+        ("production-latest", [IMAGE + ":${STAGE}-latest"], "fail"),
+        ("production-latest", [BUILT], "not_applicable"),
+    ],
+)
+def test_a_mutable_tag_is_no_release_if_production_uses_the_digest(tmp_path, tag, images, status):
+    steps = [step(f"kubectl -n production set image deploy/shop shop={image}", "KUBECONFIG") for image in images]
+    write(tmp_path, {"build": build(tag), "ship": job(*steps, needs="build", environment="production")})
+    assert audit(tmp_path)["pipelines.scan_before_publish"] == {status}
+
+
+@pytest.mark.parametrize(("events", "status"), [({"release": None}, "fail"), ({}, "not_applicable")])
+def test_the_ref_of_a_release_is_a_version_beside_pushes(tmp_path, events, status):
+    write(tmp_path, {"build": build("${{ github.ref_name }}")}, {"push": {"branches": ["main"]}, **events})
+    assert audit(tmp_path)["pipelines.scan_before_publish"] == {status}
+
+
+@pytest.mark.parametrize(
+    "keys",
+    [{}, {"depends_on": ["app"]}, {"depends_on": {"app": {}}}, {"links": ["app:a"]}, {"network_mode": "service:app"}],
+)
+def test_compose_starts_only_named_services_and_their_dependencies(tmp_path, keys):
+    services = {"app": {"image": f"{IMAGE}:latest"}, "edge": {"image": "nginx:1", **keys}}
+    (tmp_path / "compose.yaml").write_text(json.dumps({"services": services}))
+    write(tmp_path, {"ship": job(over_ssh("docker compose up -d edge"), environment="production")})
+    assert audit(tmp_path)["digests.deploy_by_digest"] == {"fail" if keys else "not_applicable"}
+
+
+@pytest.mark.parametrize("name", ["ecr-repository", "repository"])
+def test_the_version_for_an_image_repository_is_a_tag(tmp_path, name):
+    action = step("acme/deploy-action@v1") | {"with": {name: "shop", "version": "${{ inputs.version }}"}}
+    write(tmp_path, {"ship": job(action, environment="production")}, {"workflow_dispatch": {"inputs": {"version": {}}}})
+    assert (audit(tmp_path)["digests.deploy_by_digest"] == {"fail"}) == (name != "repository")
+
+
+def test_a_finding_names_the_key_of_kustomize(tmp_path):
+    script = "yq -i '.images[0].newTag = \"v1\"' prod/kustomization.yaml\ngit commit -am Deploy\ngit push"
+    write(tmp_path, {"ship": job(CHECKOUT, step(script), environment="production")})
+    assert "newTag`" in messages(tmp_path, "digests.deploy_by_digest")
+
+
+@pytest.mark.parametrize("pattern", ["**/*", "release/*"])
+def test_a_program_that_runs_for_each_branch_may_test(tmp_path, pattern):
+    on = {"branches": ["main", pattern]}
+    write(tmp_path, {"build": build("1.0.0")}, TAGS)
+    write(tmp_path, {"ci": job(CHECKOUT, step("cargo run -p tool", ""))}, {"push": on}, "ci")
+    write(tmp_path, {"lint": job(CHECKOUT, step("ruff check", ""))}, "pull_request", "lint")
+    assert ("No recognized test" in messages(tmp_path, "pipelines.pr_validates")) == (pattern != "**/*")
+
+
+@pytest.mark.parametrize("name", ["scripts/verify-env.ts", "scripts/check-e2e.ts", "scripts/test.ts", "verify"])
+def test_a_file_that_verifies_something_else_is_no_test(tmp_path, name):
+    assert ("tests" in list_checks(tmp_path, step(f"bun {name}", ""))) == ("env" not in name)

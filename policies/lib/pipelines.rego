@@ -326,7 +326,8 @@ validating[id] := pipeline if {
 }
 
 _covers_new_branches(branches) if {
-	"**" in branches
+	some pattern in ["**", "**/*"]
+	pattern in branches
 } else if count([branch | some branch in branches; not startswith(branch, "!")]) == 0
 
 # Workflows of GitHub Actions that run for pull requests and check something, or may do so.

@@ -99,6 +99,7 @@ def _interpret_runner(
 ) -> None:
     actions, folder = context.actions, context.actions.current.get("folder", "")
     earlier, actions.unknown_effects = actions.unknown_effects, []
+    first = len(actions.checks)
     interpret_commands(started, context, interpret)
     actions.current["folder"] = folder
     unknown, actions.unknown_effects = actions.unknown_effects, []
@@ -122,6 +123,9 @@ def _interpret_runner(
     interpret(replace(runner, is_expanded=not unknown))
     actions.is_migration_task = False
     named = actions.checks[count:]
+    programs = sum(not command.is_expanded for command in working)
+    if programs and not unknown and [check.of for check in actions.checks[first:count]] == ["lint"] * programs:
+        named = [check for check in named if check.of != "tests"]
     may_check = any(command.fails and command.at == effect.at for command in working for effect in unknown)
     actions.checks[count:] = [check for check in named if _is_needed(check, own_checks, may_check=may_check)]
     if named and not _DELIVERS.search(" ".join(runner.words)):  # the unknown commands are tools for this check

@@ -73,6 +73,8 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
         ),
     ),
 )
+_CHECKING_FILE = compile_lazily(r"^(?:check|verify)[_-](?=[\w-]+\.(?:py|[cm]?[jt]s)$)")
+"""The verb in a name such as `verify-env.ts`, which does not indicate tests."""
 _DEPLOYS = compile_lazily(r"deploy|prod(?!uct)|release|promote|rollout|ship", re.IGNORECASE)
 _DEPLOY_TASK = compile_lazily(r"(?:[\w:-]*:(?<!test:)(?<!build:))?(?:deploy[\w-]*|(?!pre(?:pare)?[A-Z])[a-z]\w*Deploy)")
 _MAVEN_CHECKS = frozenset({"package", "install", "verify", "deploy"})
@@ -403,7 +405,7 @@ def _kinds(word: str) -> list[str]:
     if word in TESTERS:
         return ["tests"]
     for kind, pattern in _KIND_PATTERNS:
-        if pattern.search(word):
+        if pattern.search(_CHECKING_FILE.sub("", word)):
             return [kind]
     return []
 

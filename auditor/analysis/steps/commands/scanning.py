@@ -200,6 +200,11 @@ def snyk(command: Command, context: JobContext) -> None:
     why = "`snyk monitor` only reports findings" if "monitor" in words else ""
     if exit_codes.idle_argument(command) or not {"test", "monitor"} & set(words[:2]):
         return
+    target = " ".join(["snyk", *(word for word in words if word not in {"monitor", "test"}), *arguments.all("--file")])
+    if not why:
+        context.actions.current[target] = "tested"
+    elif target in context.actions.current:  # the earlier scan decides whether findings stop the job
+        return
     if words[:1] == ["container"]:
         trace = image_origin(words[-1], context, command.files)
         _record_scan(command, context, "snyk", "image", "vulnerabilities", severities, trace, why)
