@@ -71,3 +71,20 @@ def test_a_job_that_changes_production_only_for_another_event(tmp_path):
 def test_public_values_can_be_arguments(tmp_path, secret, count):
     write(tmp_path, {"go": job(step(f"zork up ${secret}", secret))})
     assert len(messages(tmp_path, "credentials.not_on_argv")) == count
+
+
+def test_a_member_in_powershell_is_quoted_without_its_translation(tmp_path):
+    options = " ".join(f'--{name} "$($info.{name})"' for name in ("client", "tenant", "region", "owner", "secret"))
+    script = f"$info = $Env:AZURE_CREDENTIALS | ConvertFrom-Json\nazd auth login {options}"
+    write(tmp_path, {"go": job(step(script, "AZURE_CREDENTIALS", shell="pwsh"))})
+    (message,) = messages(tmp_path, "credentials.not_on_argv")
+    assert message.endswith("`azd auth login ... --secret ${AZURE_CREDENTIALS}.secret`.")
+
+
+@pytest.mark.parametrize(
+    ("script", "count"),
+    [('A="${B:-${API_TOKEN:-}}"', 1), ('A="${B:-}"', 0), ('unset API_TOKEN; A="${API_TOKEN:-}"', 0)],
+)
+def test_a_secret_with_an_empty_default_stays_a_secret(tmp_path, script, count):
+    write(tmp_path, {"go": job(step(f'{script}\nzork set "KEY=$A"'))})
+    assert len(messages(tmp_path, "credentials.not_on_argv")) == count

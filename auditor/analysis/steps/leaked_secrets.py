@@ -121,6 +121,8 @@ _NEXT_ASSIGNMENT = compile_lazily(r"[,|;@~#](?=[A-Z_][A-Z0-9_]{0,79}=)")
 _VALUE = compile_lazily(r"""(?:\$\{\{[^{}]*\}\}|\$\([^()]*\)|[^\s"'])+""")
 """One value in a text with several, such as the body of a request."""
 _HOOK = compile_lazily(r"SLACK|TEAMS|DISCORD|HOOK|MATTERMOST|GOOGLE_CHAT|NOTIF|ALERT", re.IGNORECASE)
+_MEMBER = compile_lazily(r"\$\((?:Get-Value|echo) (\$\{\w+\}) (?:\| grep )?(\.\w+)\)")
+"""The translation of `$object.member` in PowerShell."""
 _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 
@@ -393,6 +395,7 @@ def _shorten(command: str, secret: str, exposure: str) -> str:
     words = split_words(command[:MAX_WORD])
     indexes = [index for index, word in enumerate(words) if secret in word] or [0]
     indexes = [index for index in indexes if f"{secret}_" not in words[index]] or indexes  # `KEY`, not `KEY_ID`
+    indexes = [index for index in indexes if words[index - 1].endswith(("-password", "-secret", "-token"))] or indexes
     index = next((index for index in indexes if ("://" in words[index]) == (exposure == "url")), indexes[0])
     if len(words[index]) > MAX_COMMAND:  # of a list `A=1,B=2`, only the item with the secret remains
         items = _NEXT_ASSIGNMENT.split(words[index])
@@ -408,6 +411,6 @@ def record_disclosure(secret: str, exposure: str, text: str, at: At, context: Jo
     if len(context.actions.disclosures) < MAX_DISCLOSURES and not any(
         (disclosure.secret, disclosure.at) == (secret, at) for disclosure in context.actions.disclosures
     ):
-        command = _shorten(remove_marks(text), secret, exposure)
+        command = _shorten(_MEMBER.sub(r"\1\2", remove_marks(text)).replace("$(Get-Value ", "$("), secret, exposure)
         new_disclosure = Disclosure(secret=secret, where=exposure, command=command, at=at)  # type: ignore[arg-type]
         context.actions.disclosures.append(new_disclosure)

@@ -297,7 +297,8 @@ def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, subs
     if operator in _DEFAULTS:
         is_filled = all(any(constants.known_parts(each)) for each in state.certain.get(name, ("",)))
         default = "" if value and is_filled else expand(piece.argument)  # it can run commands
-        return value or default
+        is_given = value is None and name in state.constants.environment and state.certain.get(name, ("",)) != ("",)
+        return value or default or (reference if is_given else "")  # a secret has no text
     if operator in {":+", "+"}:
         is_empty = constants.evaluate_variable(name, state) == ("",) if value is None else not value
         return "" if is_empty and (operator == ":+" or piece.is_list) else expand(piece.argument)
