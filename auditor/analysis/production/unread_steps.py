@@ -273,7 +273,12 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
         ):
             return {"waits": "deployment", "why": clues.why}
     else:
+        # All calls of a shell function have the same location.
+        own = [each for each in clues.variants if each[:2] == effect.command.split()[:2]]
+        words = [word for each in own for word in each] or words
         target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else effect.command.split()[1:])
+        if not own and (named := find_target(tool, effect.command.split()[1:])).waits == "never":
+            target = named  # the clues have a limit, and the shortened command suffices without options
     if clues.waits is None and not target.waits:
         return {}
     waits = target.waiting(words) if clues.waits is None else clues.waits

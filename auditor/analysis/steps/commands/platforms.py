@@ -34,6 +34,11 @@ _WAITERS = compile_lazily(
 )
 _STATIC_SITE = compile_lazily(r"(?i)/.*\bstatic-(?:assets|files|(?:web)?site)\b|gh-deploy|gh-pages|github-pages")
 """Actions that upload files, which are served as soon as they are written."""
+_UPLOADS_SITE = compile_lazily(
+    r"(?:cdn|pages|static) (?:deploy|publish|sync|upload) (?:\S*/)?(?:_site|build|dist|out|public)/?(?!\S)"
+    r"(?!.*--(?:async|detach|no-wait))"
+)
+"""Arguments with which any tool uploads the built folder of a static site."""
 _NAMES_IMAGE = compile_lazily(r"docker|container|image")
 _BUILD_TOOL = compile_lazily(r"(?:\./)?(gradle|mvn)w?")
 _WAITING_INPUT = compile_lazily(
@@ -100,7 +105,8 @@ def find_target(program: str, arguments: list[str]) -> Target:
     phrases = [" ".join(words[:length]) for length in range(5, 0, -1)]
     if builder := _BUILD_TOOL.fullmatch(program):  # a goal can follow other goals
         phrases = [f"{builder[1]} {word}" for word in arguments]
-    return next((_targets()[phrase] for phrase in phrases if phrase in _targets()), Target())
+    default = Target("source", "always") if _UPLOADS_SITE.match(" ".join(words[1:])) else Target()
+    return next((_targets()[phrase] for phrase in phrases if phrase in _targets()), default)
 
 
 def waits_for_deployment(command: Command, words: list[str]) -> bool:

@@ -15,6 +15,7 @@ CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
 WRITES_FILES = compile_lazily(
     r"(?:\[\[?|:|apt(?:-get)?|asdf|awk|cat|cd|chgrp|chmod|chown|cp|date|echo|export|false|find|git|grep|gzip|head|hugo|ln"
     r"|ls|mise|mkdir|mv|nvm|printf|pwd|rm|rsync|sed|set|sleep|tail|tar|tee|test|touch|true|unzip|whoami|xargs(?: -\S+)* rm"
+    r"|7z|bzip2|gunzip|install|mktemp|realpath|restorecon|rmdir|setfacl|sha256sum|stat|unlink|xz|zip|zstd"
     r"|(?:bun|bundle|composer|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|dump-autoload|i|install|prune|rebuild|sync|update"
     r"|(?:run )?(?:build\S*|generate|prod|production))|yarn$|(?:npx )?prisma|(?:\S*vendor/bin/)?(?:drush|wp)"
     r"|(?:php\S* )?(?:\./)?(?:artisan|bin/console)"

@@ -53,9 +53,10 @@ _RECIPES = {
 }
 """Program or action -> its main file, and the folders with further tasks."""
 _WAITING_RECIPE = compile_lazily(
-    r"(?i)\b(?:(?:curl|wget)(?!.*(?:POST|Authorization|/download/))|health|smoke|is-active|wait(?!: \d)"
+    r"(?i)\b(?:(?:curl|wget)(?!.*(?:POST|Authorization|/download/))|health|smoke|wait(?!: \d)"
     r"|Net::HTTP|fetch\(['\"]?(?:http|\$|\{))|\.sh\b"
 )
+_PAUSE = compile_lazily(r"sleep|\b(?:loop|retry|times|until|while)\b")
 _MAX_TASK_FILES = 200
 _MAX_EARLIER = 200
 
@@ -257,16 +258,20 @@ def _may_wait(command: Command) -> bool:
 def note_recipe(program: str, at: At, context: JobContext) -> None:
     """Note that Deployer or Capistrano does not wait, unless a task in the repository may do so."""
     program = "cap" if "capistrano" in program.partition("/")[2] else program
-    if program not in _RECIPES:
-        return
+    text = read_recipe(program, context) if program in _RECIPES else ""
+    if text and not (_WAITING_RECIPE.search(text) or ("is-active" in text and _PAUSE.search(text))):
+        context.actions.clues.setdefault(at, Clues()).waits = ""
+
+
+def read_recipe(program: str, context: JobContext) -> str:
+    """Return the text of all tasks of Deployer or Capistrano, "" if it cannot be read."""
     file, folders = _RECIPES[program]
     try:
         paths = [join_path(folder, name) for folder in folders for name in context.workspace.files(folder)]
         texts = [context.workspace.text(path, {}) for path in [file, *paths[:_MAX_TASK_FILES]]]
     except Unreadable:
-        return
-    if texts[0] and len(paths) <= _MAX_TASK_FILES and not any(_WAITING_RECIPE.search(text or "") for text in texts):
-        context.actions.clues.setdefault(at, Clues()).waits = ""
+        return ""
+    return "\n".join(filter(None, texts)) if texts[0] and len(paths) <= _MAX_TASK_FILES else ""
 
 
 def _find_deployment(

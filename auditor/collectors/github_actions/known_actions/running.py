@@ -115,7 +115,10 @@ def run_named_client(step: ActionStep) -> bool:
         run_playbook(step)
         return True
     names = [name for name in step.inputs if _ARGUMENT_INPUT.fullmatch(name) and step.value(name)]
-    if not program or len(names) != 1 or not all(name in names or _ACCESS_INPUT.search(name) for name in step.inputs):
+    if program and (client := step.value("cli")):
+        program = client if client in TOOLS else ""
+    others = (name for name in step.inputs if name not in {*names, "cli"})
+    if not program or len(names) != 1 or not all(map(_ACCESS_INPUT.search, others)):
         return False
     count, text = len(actions.touches), step.value(names[0])
     has_program = re.search(rf"(?m)(?:^|[;&|]) *{program} ", text) is not None
