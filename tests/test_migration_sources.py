@@ -13,6 +13,7 @@ from tests.test_requests_and_templates import write_file
 
 FORWARD = "migrations.forward_only"
 JOB = "gcloud run jobs deploy shop-migrate --image gcr.io/shop/migrations:1 --execute-now --wait"
+DELEGATES = "pnpm --filter db run migrate"
 LIBRARY = 'import { migrate } from "drizzle-orm/node-postgres/migrator";\nawait migrate(db);\n'
 
 
@@ -37,6 +38,9 @@ def status(root, steps: list[dict], files: dict[str, str]) -> str:
         ({"package.json": package(migrate="knex migrate:latest", premigrate="knex migrate:rollback")}, "fail"),
         ({"package.json": package(migrate="knex migrate:latest && zork")}, "unknown"),
         ({"package.json": package(migrate="npm run migrate")}, "unknown"),
+        ({"package.json": package(migrate=DELEGATES), "db/package.json": package(migrate="goose up")}, "pass"),
+        ({"package.json": package(migrate=DELEGATES), "db/package.json": package(migrate="goose down")}, "fail"),
+        ({"package.json": package(migrate=DELEGATES)}, "unknown"),
         ({"package.json": package(migrate="goose ${DIRECTION:-up}")}, "unknown"),
         ({"package.json": package(migrate="goose up && psql -c 'DELETE FROM orders'")}, "unknown"),
         ({"package.json": package(migrate="node dist/run.js"), "src/run.ts": LIBRARY}, "pass"),
@@ -203,3 +207,108 @@ def test_a_container_in_terraform_can_replace_the_command_of_its_image(tmp_path,
     module = f'resource "aws_ecs_task_definition" "migrate" {{\n  container_definitions = jsonencode([{container}])\n}}'
     files = {"ecs.tf": module, "Dockerfile.migrate": "FROM a\nCMD goose up"}
     assert status(tmp_path, [step("docker push ghcr.io/my-org/migrate:1"), RUN_TASK], files) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("await db.insert(plans).values({ id: name.trim() });", "pass"),
+        ("settings[key] = value;", "pass"),
+        ("import { createRequire } from 'module';\nconst require = createRequire(import.meta.url);", "pass"),
+        ("import { createRequire } from 'module';\nconst load = createRequire(import.meta.url);", "unknown"),
+        ("const action = db[key];\naction();", "unknown"),
+        ("import { prepare } from '@shop/db';\nawait prepare(db);", "unknown"),
+        ("import { rmSync as tidy } from 'node:fs';\ntidy('shop.db');", "unknown"),
+        ("await sql`BEGIN; DELETE FROM orders`;", "unknown"),
+        ("await sql.file('a.sql');", "unknown"),
+        ("await migrator.migrateTo(first);", "unknown"),
+        ("await runner.clearDatabase();", "unknown"),
+    ],
+)
+def test_a_script_with_known_packages_can_do_other_work_that_removes_nothing(tmp_path, text, expected):
+    assert status(tmp_path, [step("npx tsx migrate.ts", "DATABASE_URL")], {"migrate.ts": LIBRARY + text}) == expected
+
+
+RELEASE = """defmodule Shop.Release do
+  def migrate do
+    prepare()
+    Ecto.Migrator.with_repo(Shop.Repo, &Ecto.Migrator.run(&1, :up, all: true))
+  end
+
+  def back(repo), do: Ecto.Migrator.run(repo, :down, step: 1)
+
+  defp prepare do
+    %s
+  end
+end
+"""
+
+
+@pytest.mark.parametrize(
+    ("command", "code", "expected"),
+    [
+        ("/app/bin/migrate", "Application.load(:shop)", "pass"),
+        ("bin/shop eval 'Shop.Release.migrate()'", "Application.load(:shop)", "pass"),
+        ("/app/bin/migrate", "back(Shop.Repo)", "unknown"),
+        ("/app/bin/migrate", "Shop.Data.prepare()", "unknown"),
+        ("/app/bin/migrate", "repo().query!(text)", "unknown"),
+        ("/app/bin/migrate", "Ecto.Migrator.run(repo, direction, all: true)", "unknown"),
+    ],
+)
+def test_an_elixir_release_has_the_direction_of_its_function(tmp_path, command, code, expected):
+    script = '#!/bin/sh\ncd -P -- "$(dirname -- "$0")"\nexec ./shop eval Shop.Release.migrate\n'
+    files = {"rel/overlays/bin/migrate": script, "lib/shop/release.ex": RELEASE % code}
+    assert status(tmp_path, [over_ssh(f"docker exec shop {command}")], files) == expected
+
+
+@pytest.mark.parametrize(("verb", "expected"), [("${{ vars.COMMAND }}", "unknown"), ("upgrade ${TARGET}", "pass")])
+def test_a_variable_can_select_the_direction_of_a_kubernetes_job(tmp_path, verb, expected):
+    pod = {"spec": {"containers": [{"image": "shop", "command": ["sh", "-lc", f"alembic {verb}"]}]}}
+    manifest = yaml.safe_dump({"kind": "Job", "metadata": {"name": "a"}, "spec": {"template": pod}})
+    assert status(tmp_path, [step(f"cat <<END | kubectl apply -f -\n{manifest}END", "KUBECONFIG")], {}) == expected
+
+
+@pytest.mark.parametrize(("container", "expected"), [("migrate", "unknown"), ("copy", None)])
+def test_the_name_of_its_container_shows_that_a_job_migrates(tmp_path, container, expected):
+    pod = {"spec": {"containers": [{"name": container, "image": "shop"}]}}
+    manifest = {"kind": "Job", "metadata": {"name": "shop-migrate"}, "spec": {"template": pod}}
+    write(tmp_path, {"deploy": job(step("kubectl apply -f job.yaml", "KUBECONFIG"))})
+    write_file(tmp_path, "job.yaml", yaml.safe_dump(manifest))
+    assert results(tmp_path, FORWARD).get("deploy") == expected
+
+
+@pytest.mark.parametrize("cluster", ["production", "staging"])
+def test_a_job_migrates_in_the_cluster_of_its_client(tmp_path, cluster):
+    script = f"aws eks update-kubeconfig --name {cluster}\nkubectl apply -f job.yaml"
+    write(tmp_path, {"go": job(step(script, "AWS_SECRET_ACCESS_KEY"))})
+    write_file(tmp_path, "job.yaml", "kind: Job\nmetadata: {name: migrate}\n")
+    assert bool(results(tmp_path, "migrations.before_deploy")) == (cluster == "production")
+
+
+CAPFILE = {"Capfile": "require 'capistrano/rails'\n", "config/deploy.rb": "set :application, 'shop'\n"}
+FLY = 'flyctl deploy --build-secret DATABASE_URL="$DATABASE_URL"'
+BUILD = "FROM a\nRUN --mount=type=secret,id=DATABASE_URL \\\n  npx prisma migrate deploy\n"
+
+
+@pytest.mark.parametrize(
+    ("command", "files", "expected"),
+    [
+        ("bundle exec cap production deploy", CAPFILE, "pass"),
+        ("cap production deploy", CAPFILE | {"config/deploy.rb": "execute :rake, 'db:reset'"}, "unknown"),
+        ("cap production deploy", CAPFILE | {"Capfile": "require 'capistrano/rails/assets'"}, None),
+        ("cap production deploy", CAPFILE | {"Capfile": "# require 'capistrano/rails'"}, None),
+        (FLY, {"Dockerfile": BUILD}, "pass"),
+        (FLY, {"Dockerfile": BUILD.replace("deploy", "reset")}, "fail"),
+        (FLY, {"Dockerfile": BUILD + "FROM b\n"}, None),
+        ("flyctl deploy", {"Dockerfile": BUILD}, None),
+        ("docker build --secret id=DATABASE_URL . && flyctl deploy", {"Dockerfile": BUILD}, "pass"),
+        ("docker build --build-arg DATABASE_URL=file:a.db . && flyctl deploy", {"Dockerfile": BUILD}, None),
+    ],
+)
+def test_a_deployment_runs_the_migrations_of_its_configuration(tmp_path, command, files, expected):
+    keys = {name: f"${{{{ secrets.{name} }}}}" for name in ("DATABASE_URL", "DEPLOY_KEY")}
+    write(tmp_path, {"deploy": job(step(command, env=keys), environment="production")})
+    for name, text in files.items():
+        write_file(tmp_path, name, text)
+    assert results(tmp_path, FORWARD).get("deploy") == expected
+    assert "deploy" in results(tmp_path, "rollouts.watched")

@@ -227,7 +227,8 @@ def list_jobs(name: str, command: Command, context: JobContext) -> list[Node]:
     """Return the Jobs in a file or folder. `applied_images` reports the files that cannot be read."""
     try:
         text = _manifest_text(name, command, context) or ""
-        documents = parse(_REFERENCE.sub("", text)) if "Job" in _KIND.findall(text) else []
+        lines = (_REFERENCE.sub("$VALUE", line) for line in text.splitlines() if _REFERENCE.sub("", line).strip())
+        documents = parse("\n".join(lines)) if "Job" in _KIND.findall(text) else []
     except (TextError, Unreadable):
         return []
     return [document for document in documents if document.text_at("kind") == "Job"]

@@ -12,8 +12,8 @@
 #     A cloud task is assumed to run its `--command`, or else that of the only task definition for migrations,
 #     unless the run replaces this command.
 #   - The result is unknown for a migration script in a programming language, unless a script in Python,
-#     JavaScript or TypeScript only calls the forward function of a library. If a production job runs the same
-#     line, the jobs outside of production do not repeat this result.
+#     JavaScript, TypeScript or Elixir calls the forward function of a library and removes nothing.
+#     If a production job runs the same line, the jobs outside of production do not repeat this result.
 #   - Migrations that run in Helm hooks, in init containers or in the application are not checked.
 #   - The result is unknown if no job is known to run the migrations, and an unread script or another
 #     repository deploys.

@@ -124,6 +124,7 @@ _PACKAGE_MANAGERS = frozenset({"bundle", "cargo", "npm", "pnpm", "uv", "yarn"})
 _RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
 _TASKS_OR_PROGRAMS = frozenset({"hatch", "pdm", "pipenv", "pixi", "rye"})
 _TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
+_BUILD_SECRET = compile_lazily(r" --(?:build-arg[ =]\w+=\$|(?:build-)?secret)")
 _TEST_SCRIPT = compile_lazily(
     rf"(?:^|/)(?:(?:run|check|verify)[-_]?)?(?i:test(?![-_]?data)|{_TESTS.pattern})[^/]*\.\w+$"
     r"|(?<![-_]to)(?:[-_.](?:tests?|e2e|smoke)|Tests?)\.\w+$"
@@ -187,6 +188,10 @@ def interpret(command: Command, context: JobContext) -> None:
         from auditor.analysis.steps.commands.dockerfiles import record_fly_checks
 
         record_fly_checks(command, context)
+    if name == "cap" or (name in {"docker", "fly", "flyctl"} and _BUILD_SECRET.search(" ".join(command.words))):
+        from auditor.analysis.steps.commands import configured_migrations
+
+        configured_migrations.record_migrations(command, context)
     migrations.record_supabase_migration(command, context)
     indirect_migrations.record_named_migration(command, context)
     if name not in remote_docker.CLIENTS or not remote_docker.record_command(command, context):

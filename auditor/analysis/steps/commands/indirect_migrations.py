@@ -66,7 +66,7 @@ def _read_direction(command: Command, context: JobContext, *, is_local: bool) ->
     from auditor.analysis.steps.commands import migration_libraries, migration_sources
 
     path = tasks.find_script_path(command)
-    if is_local and not (command.started_count or migration_sources.is_compiled(path)):
+    if is_local and not (command.started_count or "eval" in command.words or migration_sources.is_compiled(path)):
         return "up" if path and migration_libraries.only_migrates_forward(path, command, context) else None
     return migration_sources.find_direction(command, context)
 
@@ -136,6 +136,8 @@ def _find_script_name(command: Command) -> str:
     words = command.words
     if command.name in _RUNNERS:
         words = [word for word in launchers.own_arguments(command) if word != "run"]
+    elif words[1:-1] == ["eval"] and (function := _MODULE.fullmatch(words[2].removesuffix("()"))):  # an Elixir release
+        words = [function[1]]
     elif module := _MODULE.fullmatch(" ".join(words[:1])):
         words = [module[1], *words[1:]]
     elif not (len(words) == 1 if command.name == "migrate" else "/" in words[0]):  # golang-migrate has arguments

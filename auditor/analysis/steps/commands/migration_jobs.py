@@ -16,7 +16,7 @@ def record_jobs(names: list[str], command: Command, context: JobContext) -> None
     only a later command can stop the pipeline."""
     if context.actions.has_own_cluster:
         return
-    touches = context.actions.touches
+    touches, cluster = context.actions.touches, context.actions.current.get("cluster", "")
     client = replace(command, fails=True, why="")
     for job in (job for name in names for job in manifests.list_jobs(name, command, context)):
         count, title = len(touches), job.text_at("metadata", "name")
@@ -24,12 +24,14 @@ def record_jobs(names: list[str], command: Command, context: JobContext) -> None
         for container in containers:
             words = [*container.texts_at("command"), *container.texts_at("args")]
             indirect_migrations.record_server_migrations(nested.unwrap_command(client, words, context), context)
-        if len(touches) == count and migration_names.names_migration(title):
+        titles = [title, *(each.text_at("name") for each in containers if migration_names.mentions_migration(title))]
+        if len(touches) == count and any(map(migration_names.names_migration, titles)):
             image = containers[0].text_at("image") if len(containers) == 1 and not words else ""
             verbs = indirect_migrations.read_image_direction(image, client, context)
             migrations.record_change(command.name, client, context, "", verbs)
         touches[count:] = [
-            replace(touch, name=title, fails=None if touch.fails else False) for touch in touches[count:]
+            replace(touch, name=title, cluster=touch.cluster or cluster, fails=None if touch.fails else False)
+            for touch in touches[count:]
         ]
 
 

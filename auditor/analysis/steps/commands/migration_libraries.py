@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.analysis.steps.commands.script_summaries import read_script
+from auditor.analysis.steps.commands.script_summaries import Summary, read_script
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
@@ -17,11 +17,17 @@ _OTHER_CHANGE = compile_lazily(
     r"|del|delete(?:From|Many)?|sync(?:hronize)?|truncate|unsafe"
 )
 _DESTRUCTIVE_SQL = compile_lazily(r"(?i)\s*(?:alter|drop|truncate) ")
+_KNOWN_PACKAGES = _LISTS.words("known_packages")
+_MAY_REMOVE = compile_lazily(
+    r"(?:clean|clear|exec|force|purge|reapply|redo|remove|rename|reset|rm|stamp|unlink|unmark|wipe|write)\w*"
+    r"|alter\w*|batch|copyFile\w*|cp(?:Sync)?|delete|f?truncate\w*|file|mark_\w+|migrateTo|prepare|run|table|update\w*"
+)
+_REMOVING_SQL = compile_lazily(r"(?i)\b(?:alter|delete\s+from|drop|truncate|update)\s")
 
 
 def only_migrates_forward(path: str, command: Command, context: JobContext) -> bool:
-    """Return whether a script calls the forward function of a library, and otherwise only connects and reports. The files
-    that it imports can also declare settings and tables."""
+    """Return whether a script calls the forward function of a library, and removes nothing. With unknown
+    packages, it must otherwise only connect and report."""
     files = read_script(path, command, context)
     if not files or any(
         any(map(_OTHER_CHANGE.fullmatch, file.names)) or any(map(_DESTRUCTIVE_SQL.match, file.texts)) for file in files
@@ -32,4 +38,14 @@ def only_migrates_forward(path: str, command: Command, context: JobContext) -> b
     for file in files[1:]:
         if not calls.isdisjoint(name for name in file.functions if not _CONNECTS.fullmatch(name)):
             calls = (calls | file.calls) - file.functions
-    return not calls.isdisjoint(forward) and all(map(_CONNECTS.fullmatch, calls - forward - _NEUTRAL_CALLS))
+    only_connects = all(map(_CONNECTS.fullmatch, calls - forward - _NEUTRAL_CALLS))
+    return not calls.isdisjoint(forward) and (only_connects or all(map(_removes_nothing, files)))
+
+
+def _removes_nothing(file: Summary) -> bool:
+    """Return whether a file uses only known packages, and none of their functions that can remove data."""
+    return (
+        _KNOWN_PACKAGES.union(_FORWARD_CALLS).issuperset(file.imports)
+        and not any(map(_MAY_REMOVE.fullmatch, file.calls | file.renamed))
+        and not any(map(_REMOVING_SQL.search, file.texts))
+    )

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from msgspec.structs import replace
 
 from auditor.analysis.steps import tasks
-from auditor.analysis.steps.commands import launchers, migration_names, migrations, nested
+from auditor.analysis.steps.commands import elixir_releases, launchers, migration_names, migrations, nested
 from auditor.analysis.steps.commands.migration_libraries import only_migrates_forward
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.readers.shell.state import Command, Script
@@ -142,6 +142,9 @@ class _Sources:
             is_forward = all(verbs and _FORWARD.issuperset(" ".join(map(str, verbs)).split()) for verbs in found)
             return found[0] if is_forward or all(verbs == found[0] for verbs in found) else [None]
         command = launchers.started_program(command) or command
+        is_installed = migration_names.mentions_migration(command.name) and not command.words[1:]
+        if is_installed and "overlays/" in (overlay := self._find([f"overlays/bin/{command.name}"])):  # of Elixir
+            return self._read_script(shlex.join(["sh", overlay]), "", level + 1)
         touches = self._context.actions.touches
         touches.clear()
         if command.name in migrations.CLIENTS and REVERTS.search(" ".join([*command.words, command.stdin])):
@@ -153,6 +156,8 @@ class _Sources:
         if path := tasks.find_script_path(command):
             found_path = self._find_source(path, folder)
             return ["up" if found_path and only_migrates_forward(found_path, command, self._context) else None]
+        if command.words[1:-1] == ["eval"]:
+            return ["up" if elixir_releases.only_migrates_forward(command.words[2], self._context.workspace) else None]
         if command.name in _NEUTRAL or command.words[:2] == ["command", "-v"]:
             return []
         if self._folder and "/" not in command.words[0] and self._find([command.name]).startswith(f"{self._folder}/"):
@@ -185,4 +190,5 @@ class _Sources:
                 lines = [scripts.get(f"pre{name}", ""), own, scripts.get(f"post{name}", "")]
                 found[posixpath.dirname(path) or "."] = "\n".join(map(str, lines))
         is_own = folder in found and launchers.own_arguments(command) == command.words[1:]
-        return [(folder, found[folder])] if is_own else list(found.items())
+        others = [each for each in found.items() if each[0] != folder or each[1] not in self._texts]  # not the caller
+        return [(folder, found[folder])] if is_own else others

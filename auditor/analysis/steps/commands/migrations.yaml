@@ -51,6 +51,11 @@ forward_calls:
   umzug: up
   yoyo: apply_migrations
 
+# Packages whose functions for removing data are known. Add those functions to `_MAY_REMOVE` with a new package.
+known_packages: ["@libsql/client", "@neondatabase/serverless", "@vercel/postgres", __future__, better-sqlite3, chalk,
+  crypto, datetime, dotenv, fs, json, logging, module, mysql2, os, path, pathlib, pg, pino, postgres, process,
+  reflect-metadata, sqlalchemy, sys, time, typing, url, uuid, zod]
+
 # Functions in such a script that change no database. Add only those that connect, report or build a path.
 neutral_calls: [Config, Number, Path, String, abspath, basicConfig, catch, close, config, connect, cwd, destroy, dirname,
   drizzle, end, error, exit, fileURLToPath, finally, forEach, getLogger, get_backend, getenv, info, initialize, join, knex,

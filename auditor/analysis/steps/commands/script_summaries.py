@@ -8,6 +8,7 @@ import warnings
 from functools import lru_cache
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.migrations.syntax_trees import parse, source_of
 from auditor.analysis.steps.context import Clues, JobContext
@@ -33,6 +34,7 @@ _ASYNCHRONOUS = frozenset(
 )
 _CREATE_CLIENT = frozenset({"client", "create_client", "resource"})
 _ELEMENT = compile_lazily(r"process\.(?:argv|env)\[[^]]*\]|[\w.]+\[(?:[ij]|index)\]")
+_OWN_REQUIRE = "const require = createRequire(import.meta.url)"
 _ONLY_CONFIGURE = ("dotenv", "reflect-metadata")
 _UPLOADS = compile_lazily(r"(?i)deploy|(?:fast)?put\w*|stor(?:binary|lines)|upload\w*")
 
@@ -50,6 +52,8 @@ class Summary(Struct):
     texts: set[str] = set()
     services: set[str] = set()
     """The first arguments of `client` and `resource`, as in boto3."""
+    renamed: set[str] = set()
+    """The original names of imports that get other names."""
 
 
 def note_waiting(path: str, command: Command, context: JobContext) -> None:
@@ -104,7 +108,7 @@ def read_script(
                 libraries or packages
             ):
                 return []
-            files.append(Summary(packages, file.names, file.calls, file.functions, file.texts, file.services))
+            files.append(replace(file, imports=packages))
     except (Unreadable, ValueError, SyntaxError, RecursionError, MemoryError):
         return []
     return files
@@ -156,6 +160,7 @@ def _read_python(text: str) -> Summary:
             case ast.ImportFrom(module, aliases, level):
                 file.imports.update("." * level + f"{module or ''}.{alias.name}".lstrip(".") for alias in aliases)
                 file.names.update(alias.name for alias in aliases)
+                file.renamed.update(alias.name for alias in aliases if alias.asname)
             case ast.alias(name, str()) | ast.Assign(_, ast.Attribute(_, name)) if name in _CREATE_CLIENT:
                 file.services.add("?")  # the function gets another name
             case ast.Name(name) | ast.Attribute(_, name):
@@ -177,16 +182,21 @@ def _read_python(text: str) -> Summary:
 def _read_javascript(text: str) -> Summary:
     import tree_sitter_typescript
 
+    if text.count("createRequire") == 2 and _OWN_REQUIRE in text:  # its import, and the usual `require`
+        text = text.replace(_OWN_REQUIRE, "").replace("createRequire", "_")
     file, pending = Summary(), [parse(text, tree_sitter_typescript.language_typescript())]
     while pending:
         node = pending.pop()
         pending += node.named_children
         field = node.child_by_field_name
+        if node.type == "pair_pattern" or field("alias"):
+            file.renamed.add(source_of(node.named_children[0]))
         if "identifier" in node.type or node.type in {"do_statement", "while_statement"}:
             file.names.add(source_of(node) if "identifier" in node.type else "while")
         elif key := field("key" if node.type == "pair_pattern" else "index"):  # `client[name]` can be any method
             is_literal = key.type in {"number", "property_identifier", "string"} and "\\" not in source_of(key)
-            if not _ELEMENT.fullmatch(source_of(node)):
+            is_assigned = node.next_sibling is not None and node.next_sibling.type == "="
+            if not ((is_assigned and not is_literal) or _ELEMENT.fullmatch(source_of(node))):
                 file.names.add(source_of(key).strip("\"'") if is_literal else "?")
         elif node.type == "string_fragment":
             file.texts.add(source_of(node))
