@@ -331,3 +331,13 @@ def test_shared_workflow_must_have_a_fixed_ref_and_caller(collect, terraform, en
         if expected
         else []
     )
+
+
+@pytest.mark.parametrize(("project", "expected"), [("shop-dev-1", 1), ("shop-qa", 2), ("shop", 2), ("devices", 2)])
+def test_project_of_a_login_selects_the_folder_of_its_stage(collect, project, expected):
+    inputs = {"workload_identity_provider": PROVIDER, "service_account": f"deployer@{project}.iam.gserviceaccount.com"}
+    steps = [{"uses": "google-github-actions/auth@v3", "with": inputs}]
+    job = {"runs-on": "ubuntu-24.04", "permissions": {"id-token": "write"}, "steps": steps}
+    files = {f"my-org/infra/{stage}/main.tf": GOOGLE for stage in ("dev", "stg")}
+    files["my-org/pay/.github/workflows/other.yml"] = json.dumps({"on": "push", "jobs": {"go": job}})
+    assert sum(bool(trust.used_by) for trust in collect("", files=files).federation_trust.values()) == expected

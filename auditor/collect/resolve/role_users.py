@@ -200,7 +200,16 @@ def _select_roles(
     if login.role and any(role.type != "provider" for role in possible):
         possible = [role for role in possible if role.type != "provider"]
     is_only = len(possible) == 1 and not (login.role and possible[0].type == "provider")
+    if not production:
+        possible = [role for role in possible if _is_in_stage_folder(role, login)] or possible
     return [(role, "only" if is_only else "possible") for role in possible]
+
+
+def _is_in_stage_folder(role: Role, login: CloudLogin) -> bool:
+    """Return whether a service account is defined in a folder such as `dev`, and the project of a login has this word."""
+    stages = set(filter(names_other_environment, login.role.partition("@")[2].partition(".")[0].split("-")))
+    folders = {folder for identity in role.trusts for folder in identity.replace("#", "/").split("/")[2:-1]}
+    return role.type == "service account" and not stages.isdisjoint(folders)
 
 
 def compare_names(role: Role, login: CloudLogin, *, production: bool) -> bool | None:
