@@ -1,4 +1,4 @@
-"""Find the environment that conditional steps, or the output of an earlier job, select for a run."""
+"""Find the environment that conditional steps, keys or the output of an earlier job select for a run."""
 
 from __future__ import annotations
 
@@ -6,13 +6,15 @@ from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.access import is_for_infrastructure, may_deploy_with
 from auditor.analysis.production.names import PRODUCTION_WORDS, ends_with_other_environment, names_production
 from auditor.analysis.production.options import MAY_BE_PRODUCTION
-from auditor.analysis.production.purposes import Stage, stages_of_title
+from auditor.analysis.production.purposes import Stage, stages_of_secret, stages_of_title
 from auditor.analysis.production.signs import JobSigns
 from auditor.collectors.github_actions.conditions import can_be_skipped, is_possible, may_run
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup, output_key
+from auditor.collectors.github_actions.secrets import find_secrets, secret_names
 from auditor.collectors.github_actions.targets import names_environment_input
 from auditor.readers.github_expressions import ANY_STATUS, known
 from auditor.readers.text.located import Text
@@ -34,8 +36,23 @@ def note_selected_stage(signs: JobSigns, variants: Sequence[Lookup]) -> None:
     elif environment is not None and _is_alternative(signs.context.environment, environment.name.text):
         signs.environment_stage = "other"
     elif not (signs.choices or signs.named_stages):
+        stage = stage or ("other" if all(map(selects_other_keys, variants)) else None)
         names = {"production": ["production"], "other": ["staging"]}
         signs.choices = names[stage] if stage is not None else list(_list_required_targets(variants[0]))
+
+
+def selects_other_keys(lookup: Lookup) -> bool:
+    """Return whether an expression selects the key of a server or cloud, and the events leave the job only with keys of
+    other stages."""
+    steps = lookup.node.job.steps
+    tables = (*lookup.env, *(table for step in steps for table in (step.env, step.inputs)))
+    texts = [text.text for table in tables for text in table.values()]
+    offered = {name for text in texts if "||" in text for name in secret_names(text) if is_for_infrastructure(name)}
+    if all(stages_of_secret(name) == {"other"} for name in offered):
+        return False
+    texts += [step.run.text for step in steps if step.run is not None]
+    keys = {name for text in texts for name in find_secrets(text, lookup) if may_deploy_with(name)}
+    return not offered.isdisjoint(keys) and all(stages_of_secret(name) == {"other"} for name in keys)
 
 
 def fill_other_stages(word: str, lookup: Lookup) -> str:
