@@ -2,6 +2,7 @@
 
 import pytest
 
+from auditor.model.configuration import Production, Scope
 from tests import auditing
 from tests.test_production_jobs import MAIN, job, statuses, step, write
 from tests.test_steps_around_deployments import CHECKOUT, LOGIN, results
@@ -183,3 +184,74 @@ def test_a_deployment_workflow_deploys_by_restarting_containers(tmp_path):
     restart = {"name": "Restart the container", "run": "docker run -d acme/shop:latest"}
     write(tmp_path, {"api": job(restart, **{"runs-on": "self-hosted"})}, file="deploy")
     assert results(tmp_path, "rollouts.watched") == {"fail"}
+
+
+@pytest.mark.parametrize(("values", "expected"), [("values.prod.yaml", "assumed"), ("values.yaml", "unknown")])
+def test_production_values_count_in_a_cluster_with_an_ambiguous_name(tmp_path, values, expected):
+    script = f"aws eks update-kubeconfig --name shop-demo\nhelm upgrade shop chart -n shop -f {values}"
+    write(tmp_path, {"go": job(*(step(line, "AWS_SECRET_ACCESS_KEY") for line in script.splitlines()))})
+    assert statuses(tmp_path, Scope(production=Production(namespaces=["web-prod"])))["go"] == expected
+
+
+@pytest.mark.parametrize(
+    ("command", "keys", "is_production"),
+    [
+        ("netlify deploy --prod --site ${{ secrets.NETLIFY_STAGING_SITE_ID }}", {}, False),
+        ("netlify deploy --prod --site=shop-dev", {}, False),
+        ("vercel --prod", {"env": {"VERCEL_PROJECT_ID": "${{ vars.PROJECT_ID_STAGING }}"}}, False),
+        ("netlify deploy --prod --site shop-staging", {"environment": "production"}, True),
+        ("netlify deploy --prod --site shop", {"env": {"NETLIFY_SITE_ID": "shop-staging"}}, True),
+        ("netlify deploy --prod --site ${{ vars.DEV_PORTAL_SITE_ID }}", {}, True),
+        ("netlify deploy --prod --site ${{ vars.STAGING_SITE || vars.SITE }}", {}, True),
+        ("for s in shop-staging shop; do netlify deploy --prod --site $s; done", {}, True),
+        ("netlify deploy --prod --dir staging", {}, True),
+    ],
+)
+def test_the_main_slot_of_a_staging_site_is_not_production(tmp_path, command, keys, is_production):
+    write(tmp_path, {"go": job(step(command), **keys)})
+    assert statuses(tmp_path)["go"] in ({"scope", "named"} if is_production else {"no"})
+
+
+@pytest.mark.parametrize(
+    ("command", "runner", "is_local"),
+    [
+        ("sqlite3 shop.db < schema.sql", "ubuntu-24.04", True),
+        ("sqlite3 shop.db < schema.sql", "self-hosted", False),
+        ("sqlite3 /mnt/shop.db < schema.sql", "ubuntu-24.04", False),
+        ("ssh app@shop.example 'sqlite3 shop.db < schema.sql'", "ubuntu-24.04", False),
+        ("kubectl exec shop -- sqlite3 shop.db 'DROP TABLE orders'", "ubuntu-24.04", False),
+    ],
+)
+def test_a_sqlite_file_on_a_temporary_runner_is_no_production_database(tmp_path, command, runner, is_local):
+    write(tmp_path, {"go": job(step(command, "SSH_KEY"), **{"runs-on": runner})})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert all(touch.verb != "migrate" for touch in fact.touches) == is_local
+
+
+@pytest.mark.parametrize(
+    ("upload", "key", "is_stored"),
+    [
+        ("shop-$GITHUB_SHA.zip s3://shop-prod/", "shop-$VERSION.zip", True),
+        ("shop.zip s3://shop-prod/shop-$GITHUB_SHA.zip", "shop-$VERSION.zip", True),
+        ("shop.zip s3://shop-prod/", "shop.zip", False),
+        ("shop-$GITHUB_SHA.zip s3://downloads-prod/", "shop-$VERSION.zip", False),
+        ("plugin-$GITHUB_SHA.zip s3://shop-prod/", "shop-$VERSION.zip", False),
+        ("shop-$GITHUB_SHA.zip s3://shop-prod/\naws s3 cp latest.json s3://shop-prod/", "shop-$VERSION.zip", False),
+    ],
+)
+def test_an_archive_for_a_later_deployment_changes_no_service(tmp_path, upload, key, is_stored):
+    deploy = step(f"aws deploy create-deployment --s3-location bucket=shop-prod,key={key}", "AWS_SECRET_ACCESS_KEY")
+    write(tmp_path, {"ship": job(deploy, environment="production")}, "workflow_dispatch", "ship")
+    write(tmp_path, {"go": job(step(f"aws s3 cp {upload}", "AWS_SECRET_ACCESS_KEY"))})
+    assert (statuses(tmp_path)["go"] == "no") == is_stored
+
+
+@pytest.mark.parametrize(
+    ("branch", "more", "is_other"),
+    [("main", [], True), ("stable", [], False), ("*", [], False), ("main", [FLY], False)],
+)
+def test_the_ref_selects_the_key_of_another_stage(tmp_path, branch, more, is_other):
+    key = "${{ github.ref_name == 'main' && secrets.GCP_KEY_DEV || secrets.GCP_KEY }}"
+    login = {"uses": "google-github-actions/auth@v3", "with": {"credentials_json": key}}
+    write(tmp_path, {"go": job(login, step("gcloud run deploy shop", ""), *more)}, {"push": {"branches": [branch]}})
+    assert statuses(tmp_path)["go"] == ("no" if is_other else "assumed")

@@ -29,7 +29,7 @@ from auditor.analysis.production.other_stages import (
     is_side_job,
     publishes_documentation,
 )
-from auditor.analysis.production.purposes import names_backup, names_other_work
+from auditor.analysis.production.purposes import names_backup, names_other_work, stages_of_arguments
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.model.configuration import Production, Scope
@@ -238,6 +238,8 @@ def find_assumption(touch: Touch, job: JobSigns, scope: Scope, others: Repositor
     has_namespaces = bool(touch.namespace and namespaces) and namespaces != Production().namespaces
     if _is_other_component(touch, job, others, is_same_push=is_component):
         return "it deploys another component than the production jobs, and its pipeline names no other stage"
+    if touch.cluster and not others.has_named and stages_of_arguments(job.clues(touch.at).arguments) == {"production"}:
+        return "its arguments name production, and no other job deploys there"
     if others.has_named or (has_namespaces and not on_production(touch, scope)):
         return ""
     return "it deploys, and no job of the repository names production"

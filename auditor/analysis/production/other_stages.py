@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from itertools import pairwise
 
 from msgspec.structs import replace
 
@@ -10,10 +11,12 @@ from auditor.analysis.production.access import is_for_infrastructure, may_deploy
 from auditor.analysis.production.declared import list_targets, on_production
 from auditor.analysis.production.names import (
     ends_with_other_environment,
+    may_be_product_name,
     names_other_environment,
     names_production,
     names_stage,
 )
+from auditor.analysis.production.operations import mark_stored_archives
 from auditor.analysis.production.purposes import (
     names_documentation_site,
     names_pull_request,
@@ -34,6 +37,11 @@ _CHANNELS = frozenset({"alpha", "beta", "canary", "edge", "next", "nightly", "st
 _LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|publish|hotfix|^[v*\d]")
 _REQUEST_TARGET = compile_lazily(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
 _TARGET_OPTION = compile_lazily(r"(?is).*\b(?:zone|namespace|name|app|stage|env|environment|alias|workspace)=\S*\$")
+_SITE = compile_lazily(
+    r"(?:--site|-s|--project|NETLIFY_SITE_ID|VERCEL_PROJECT_ID)="
+    r"(?:\$\{\{ *(?:secrets|vars)\.(\w+?)(?:_NETLIFY|_VERCEL)?(?:_PROJECT|_SITE)?(?:_ID)? *\}\}|([\w-]+)|(?s:.*))"
+)
+"""An option or variable that selects a site, with the name of its stored or literal value."""
 _MAIN_SITE = "production"
 """The environment of a deployment to the main site of a project, as with `vercel --prod`."""
 
@@ -111,8 +119,10 @@ def publishes_documentation(job: JobSigns) -> bool:
 def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -> set[tuple[str, At]]:
     """Remove what suggests production from the changes of jobs that are named after another purpose. A setting such as
     `PROD_CLIENT_ID` gives no access, and each project of a host has a main site, also the one for staging. Return
-    the job and location of each deployment to such a site."""
+    the job and location of each deployment to such a site, and of each upload that another job deploys."""
     jobs = [job for job in jobs if job.context.actions.touches]
+    for job in jobs:
+        job.context.actions.touches[:] = [_apply_site_stage(touch, job) for touch in job.context.actions.touches]
     side_jobs = [job for job in jobs if job.named_stages == {"other"} or publishes_documentation(job)]
     side_ids = {job.identity for job in side_jobs}
     sites = {
@@ -121,7 +131,7 @@ def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -
         for touch in job.context.actions.touches
         if touch.verb == "deploy" and job.identity not in side_ids and not job.is_elsewhere(touch.at, touch.environment)
     }
-    side_sites = set()
+    side_sites = set() if has_declared_targets else mark_stored_archives(jobs)
     for job in side_jobs:
         touches = job.context.actions.touches
         for index, touch in enumerate(touches):
@@ -201,6 +211,21 @@ def _is_main_site(touch: Touch, job: JobSigns) -> bool:
     """Return whether only the tool calls the target of a deployment production."""
     is_named = job.context.environment or job.choices or _names_production(touch, job)
     return touch.environment == _MAIN_SITE and not is_named
+
+
+def _apply_site_stage(touch: Touch, job: JobSigns) -> Touch:
+    """Return a deployment with the stage that the name of its site shows. `--prod` only selects a slot of this site."""
+    if touch.tool not in {"netlify", "vercel"} or not _is_main_site(touch, job) or "production" in job.named_stages:
+        return touch
+    clues = job.clues(touch.at)
+    options = [word if "=" in word else f"{word}={value}" for word, value in pairwise([*clues.arguments, ""])]
+    variables = [f"{name}={value}" for name, values in job.context.variables.items() for value in values]
+    for words in (options, clues.assignments, variables):
+        if names := [found[1] or found[2] or "" for found in map(_SITE.fullmatch, words) if found]:
+            if all(ends_with_other_environment(name) and not may_be_product_name(name) for name in names):
+                return replace(touch, environment="staging" if any(map(names_stage, names)) else "preview")
+            break
+    return touch
 
 
 def _is_main_slot(touch: Touch, job: JobSigns) -> bool:
