@@ -255,3 +255,43 @@ def test_the_ref_selects_the_key_of_another_stage(tmp_path, branch, more, is_oth
     login = {"uses": "google-github-actions/auth@v3", "with": {"credentials_json": key}}
     write(tmp_path, {"go": job(login, step("gcloud run deploy shop", ""), *more)}, {"push": {"branches": [branch]}})
     assert statuses(tmp_path)["go"] == ("no" if is_other else "assumed")
+
+
+@pytest.mark.parametrize(("secret", "expected"), [("SSH_KEY_DEV", "pass"), ("SSH_KEY_EU", "fail")])
+def test_each_event_selects_its_own_key(tmp_path, secret, expected):
+    key = f"${{{{ github.event_name == 'push' && secrets.{secret} || secrets.SSH_KEY_PROD }}}}"
+    write(tmp_path, {"go": job(step("kamal deploy", "", env={"SSH_KEY": key}))}, MAIN | {"release": {}})
+    assert "pipelines.main_never_releases" in auditing.controls_with(auditing.audit(tmp_path), expected)
+
+
+@pytest.mark.parametrize(
+    ("command", "title", "deploys"),
+    [
+        ("generate-env.js --manifest env/deploy.json --output .env", "Generate settings", False),
+        ("generate-env.js --manifest env/deploy.json --output .env", "Deploy", True),
+        ("generate-env.js --manifest env/deploy.json --output .env --deploy", "Generate settings", True),
+        ("generate-env.js --manifest env/deploy.json --output s3://shop/a.env", "Generate settings", True),
+        ("deploy.js --output result.json", "Generate settings", True),
+    ],
+)
+def test_a_script_that_generates_a_file_does_not_deploy(tmp_path, command, title, deploys):
+    steps = step(f"node {command}", name=title), step("scp .env app@shop.example:/srv", "SSH_KEY")
+    write(tmp_path, {"go": job(*steps, environment="production")})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert any(touch.unread for touch in fact.touches) == deploys
+
+
+@pytest.mark.parametrize(
+    ("action", "secret", "deploys"),
+    [
+        ("acme/actions/mirror-publish@v1", "VERCEL_TOKEN", True),
+        ("acme/actions/deploy@v1", "SSH_KEY", True),
+        ("acme/actions/deploy@v1", "TRACKER_TOKEN", False),
+        ("acme/actions/publish@v1", "NPM_TOKEN", False),
+        ("acme/actions/url@v1", "VERCEL_TOKEN", False),
+    ],
+)
+def test_a_second_deployment_through_an_unknown_action_keeps_its_key(tmp_path, action, secret, deploys):
+    write(tmp_path, {"go": job(FLY, step(action, secret), environment="production")})
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert any(touch.credential == secret for touch in fact.touches) == deploys

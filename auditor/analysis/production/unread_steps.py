@@ -82,6 +82,7 @@ _SELECTED_STAGE = compile_lazily(r"(?<!\S)--(?:env|environment|namespace|stack|s
 """The literal start of the name that an option selects."""
 _FOR_KUBERNETES = compile_lazily(r"(?:gke|k8s|kube)[\w-]*$")
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
+_OUTPUT_FILE = compile_lazily(r" --out(?:put)?(?:-?file)?[ =][\w/-]*\.[\w./-]+(?!\S)")
 _FOLDER = compile_lazily(r"(?i)(?<![\w-])deploy\w{0,5}/")
 _WORKFLOWS = "/.github/workflows/"
 """What precedes this in a call is the name of a repository, such as `ci-cd`, which shows no purpose."""
@@ -396,6 +397,7 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     is_explained = any(map(names_other_work, clues.titles[:1])) or _builds_for_neighbor(job)
     is_explained = is_explained or names_backup(_find_purpose(effect, job))
     is_other_work = _runs_other_work(effect.command, is_named=is_named) or (is_explained and not is_named)
+    is_other_work = is_other_work or _writes_file(clues)
     is_in_deployment = _is_deployment_job(job)
     is_pages = _PAGES.search(effect.command) is not None
     if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
@@ -528,6 +530,17 @@ def _runs_other_work(command: str, *, is_named: bool) -> bool:
     )
 
 
+def _writes_file(clues: Clues) -> bool:
+    """Return whether a program and its step name other work, and the result is a local file. The names of its files
+    then show no purpose."""
+    text = " ".join(clues.arguments)
+    if " --out" not in text or not _OUTPUT_FILE.search(text):
+        return False
+    program, _, options = text.partition(" -")
+    is_requested = any(names_deployment(word) for word in options.split() if "." not in word)
+    return not is_requested and all(map(names_other_work, [program, *clues.titles[:1]]))
+
+
 def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether a step that is named like a deployment may deploy with a secret whose name suggests another use. A
     token for GitHub can hand the deployment over to another repository."""
@@ -584,10 +597,18 @@ def _is_unexplained(job: JobSigns) -> bool:
     return job.is_releasing and not (has_effects or is_routine or any(map(names_other_work, names)))
 
 
-def _has_own_key(step: UnreadStep, changes: list[Touch], job: JobSigns) -> bool:
-    """Return whether an unknown command gets a secret that no known change of its job gets."""
+def _deploys_with_own_key(step: UnreadStep, changes: list[Touch], job: JobSigns) -> bool:
+    """Return whether an unknown command deploys with a secret that no known change of its job gets. An action needs
+    the key of a server or platform, because many actions only report a deployment."""
     used = {name for touch in changes for name in list_credentials(touch, job)}
-    return any(map(may_deploy_with, job.clues(step.effect.at).credentials - used - job.git_credentials))
+    command, clues = step.effect.command, job.clues(step.effect.at)
+    keys = list(filter(may_deploy_with, clues.credentials - used - job.git_credentials))
+    if not _ACTION.fullmatch(command):
+        return bool(keys) and "deploy" in command.split()[1:3]
+    is_titled = any(map(names_start_of_deployment, clues.titles[:1]))
+    is_named = is_titled or _DEPLOY_ACTION.fullmatch(command) is not None
+    is_published = names_publication(command.partition("@")[0]) and any(map(is_for_hosting, keys))
+    return is_published or (is_named and any(map(is_for_infrastructure, keys)))
 
 
 def _adds_to(changes: list[Touch], step: UnreadStep, job: JobSigns, scope: Scope) -> bool:
@@ -602,7 +623,7 @@ def _adds_to(changes: list[Touch], step: UnreadStep, job: JobSigns, scope: Scope
     is_named_step = has_own_step and _is_named_deployment(step.effect, job)
     if step.deploys and (is_named_step or names_deployment(step.effect.command)) and not deployments:
         return True
-    if step.deploys and "deploy" in step.effect.command.split()[1:3] and _has_own_key(step, changes, job):
+    if step.deploys and _deploys_with_own_key(step, changes, job):
         return True
     if any(on_production(touch, scope) or job.find_stage(touch.at) == "production" for touch in changes):
         return False

@@ -24,6 +24,7 @@ from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.legs import choose_computed_legs, count_legs, find_stage_key
 from auditor.collectors.github_actions.lookup import Lookup, RunContext, unite
 from auditor.collectors.github_actions.outcomes import JobGraph
+from auditor.collectors.github_actions.selected_stages import selects_other_keys
 from auditor.collectors.github_actions.skipped_releases import skips_release
 from auditor.collectors.github_actions.targets import TARGET_INPUTS, find_target, names_environment_input
 from auditor.collectors.github_actions.workflow import Script, Step, Workflow
@@ -203,7 +204,8 @@ def _describe_target(lookup: Lookup) -> str:
         names = unite(variant.value_of(job.environment.name) for variant in variants).texts
         return ", ".join(sorted(names)) if names else lookup.fill(job.environment.name.text)
     passed = [text.text for name, text in job.inputs.items() if lookup.node.problem and name.lower() in TARGET_INPUTS]
-    return ", ".join(map(lookup.fill, passed)) or find_target(lookup) or _describe_variables(lookup)
+    target = ", ".join(map(lookup.fill, passed)) or find_target(lookup) or _describe_variables(lookup)
+    return target or ("other keys" if selects_other_keys(lookup) else "")
 
 
 def _describe_exclusions(lookup: Lookup) -> str:
