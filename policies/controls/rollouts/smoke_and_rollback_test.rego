@@ -254,6 +254,8 @@ test_fix_for_a_job_with_several_targets if {
 }
 
 test_a_dispatch_is_no_unread_test if {
-	jobs := {name: {"pipeline": name, "unread": [{"command": name}]} | some name in ["zork", "workflow_dispatch"]}
+	jobs := {name: {"pipeline": name, "unread": [{"command": name}]} |
+		some name in ["zork", "workflow_dispatch"]
+	}
 	data.controls.rollouts.smoke_and_rollback._with_unread_commands == {"zork"} with input as {"job": jobs}
 }
