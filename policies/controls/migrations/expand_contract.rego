@@ -83,8 +83,8 @@
 #     iso27001-2022: [A.8.32]
 #     dora-2024-1774: [17(1)(c)(ii), 17(1)(e)]
 #   remediation: |
-#     First, release a migration that adds the new table or column. Remove the old table or column in a later
-#     release, when no code uses it. If `auditor` cannot tell from the code that the removal is safe, add a
+#     First, release code that no longer uses the table or column, and add any replacement. Remove the old one
+#     in a later release. If `auditor` cannot tell from the code that the removal is safe, add a
 #     comment to the migration, as in this example. The comment starts with `contract-of:`, and names the
 #     migration that added the replacement. In source code, use `//` or `#` instead of `--`. Do not
 #     edit migrations that have already been applied. Instead, add a waiver with a reason, for example with
