@@ -61,7 +61,7 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
     (
         "tests",
         compile_lazily(
-            r"^(?!(?:notify|seed|upload)[:_-](?!and))(?:.*[:_-])?"
+            r"^(?!(?:notify|seed|upload)[:_-](?!and)|check[:_-]links?$|links?[:_-]check$)(?:.*[:_-])?"
             r"(?:tests?|verify|check|e2e|integration|unit|spec|coverage|coveralls|pytest|jest|vitest|mocha)"
             r"(?:$|[:_.-])|^test|Test$|^verify$"
         ),

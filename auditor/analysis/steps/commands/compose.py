@@ -40,11 +40,12 @@ def _has_no_build(arguments: options.Options, names: list[str], command: Command
 
 
 def builds_services(command: Command, context: JobContext) -> bool:
-    """Return whether `up` or `run` starts a service that only a build can provide."""
+    """Return whether `up` or `run` starts a service that only a build can provide: its image has no owner or tag."""
     arguments, verb, names = _parse(command)
     is_implicit = verb in {"run", "up"} and not arguments.has("--build", "--no-build")
     names = names[:1] if verb == "run" else names
-    return is_implicit and "" in _list_built_services(arguments, names, command, context).values()
+    images = _list_built_services(arguments, names, command, context).values() if is_implicit else ()
+    return any(set(image).isdisjoint("/:$") for image in images)
 
 
 def list_started_images(command: Command, context: JobContext) -> list[str]:
