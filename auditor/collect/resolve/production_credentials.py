@@ -169,6 +169,9 @@ def _explain_doubt(name: str, user: Job, job: Job, uses: list[_Use]) -> tuple[st
     if uses[0].kind == "role" and "$" in _STORED_VALUE.sub("", name):
         reason = f"The job computes its role `{name}` like production job `{user.name}`, so it may be the same role."
         return reason, "Write the name of each role into the workflow."
+    if _are_calls_for_separate_stages(job, user):
+        reason = f"The job passes `{name}` to a workflow that was not read, whose environment may replace the value."
+        return reason, "Add the repository of the called workflow to the audit."
     if job.environment and not user.environment:
         reason = (
             f"The job receives the production value of `{name}`, unless environment `{job.environment}` has its own."
@@ -417,6 +420,12 @@ def _has_shared_value(use: _Use, jobs: Mapping[str, Job]) -> bool:
     return any(each is not None and each.through == "job" for each in found)
 
 
+def _are_calls_for_separate_stages(job: Job, production: Job) -> bool:
+    """Return whether two jobs have unread environments, and the first runs reviewed code for another stage."""
+    are_unread = all(each.unknown_environment and not each.environment for each in (job, production))
+    return are_unread and not job.runs_request_code and stages_of_job(job) == {"other"}
+
+
 def _is_same(
     job: Job,
     use: _Use,
@@ -437,7 +446,8 @@ def _is_same(
     if use.kind == "role" and "$" in _STORED_VALUE.sub("", use.name):  # it is computed in each job
         return None if job.runs_request_code and job.environment.lower() in {"", environment} else False
     if job.environment.lower() == environment:
-        return True
+        is_replaceable = use.kind == "role" and "/secrets/" in received.at.pointer  # by a secret of the environment
+        return None if is_replaceable and _are_calls_for_separate_stages(job, use.job) else True
     if _is_outside_of_environment(job, use) and _is_outside_of_environment(use.job, use, must_be_renamed=True):
         return True
     if received.through in {"context", "inherit"}:  # nothing shows that the repository has this secret

@@ -60,6 +60,7 @@ _CONTAINERS = compile_lazily(
     r"|(?<![a-z])(?:acr|aks|ecr|ecs|eks|gke|tags?)(?![a-z])"
 )
 _BESIDE_DEPLOYMENT = compile_lazily(r"(?i)(?<![a-z])(?:pre|post|before|after)[ _-]deploy")
+_PREFLIGHT = compile_lazily(r"(?i)pre[_-]?flight\.ya?ml$")
 _TARGET_INPUT = compile_lazily(r"(?i)(?:app|application|cluster|namespace|service)(?:[_-]?name)?")
 _LATEST = compile_lazily(r"(?<![\w-])latest(?![\w-])")
 _IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
@@ -245,6 +246,8 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     )
     is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
     is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
+    if job.has_deploying_neighbor and not is_named and _PREFLIGHT.search(file_name):
+        is_for_deployment = False  # it remains a question
     is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"
     if may_deploy and not (is_named or job.declaration(scope)) and _is_production_task(file_name, node, job, at):
         _record_task(workflow, job, at)
