@@ -6,6 +6,7 @@ import json
 
 import pytest
 
+from tests import auditing
 from tests.test_ordinary_deployments import messages, results
 from tests.test_production_jobs import MAIN, job, step, write
 
@@ -28,6 +29,11 @@ def log_in(**inputs: str) -> dict:
     [
         ("tool push %.dkr.ecr.example.com/shop:1", "OURS", "pass"),
         ("tool push registry.example/%/shop:1", "OURS", "pass"),
+        ("tool list eu-docker.pkg.dev/shop/%", "OURS", "pass"),
+        ("tool delete gcr.io/shop/%@{}", "OURS", "pass"),
+        ("tool list gcr.io/shop/%", "API_KEY", "fail"),
+        ("tool list gcr.io/shop?code=%", "OURS", "fail"),
+        ("tool list gcr.io.example/%", "OURS", "fail"),
         ("tool run arn:aws:iam::%:role/shop", "OURS", "pass"),
         ("tool copy dist s3://%/shop", "OURS", "pass"),
         ("tool copy dist app@%:/srv", "OURS", "pass"),
@@ -340,3 +346,85 @@ def test_a_possible_deployment_does_not_justify_the_key_of_its_neighbor(tmp_path
     other = {"uses": "other/ci/.github/workflows/deploy.yml@v1", "secrets": "inherit"}
     write(tmp_path, {"go": other, "look": job(step("flyctl status", "FLY_API_TOKEN"))}, "issues", file="other")
     assert results(tmp_path, SCOPED)["look#FLY_API_TOKEN"] != "pass"
+
+
+@pytest.mark.parametrize("has_token", [True, False])
+def test_a_bearer_token_in_a_variable_is_a_stored_key(tmp_path, has_token):
+    header = ' -H "Authorization: Bearer ${{ vars.WATCHTOWER_TOKEN }}"' if has_token else ""
+    write(tmp_path, {"deploy": job(step("curl -f ${{ vars.WATCHTOWER_URL }}" + header, ""))})
+    assert ["WATCHTOWER" in messages(tmp_path, control) for control in (ARGV, IDENTITY)] == [has_token] * 2
+
+
+@pytest.mark.parametrize("file", ["key", "other"])
+def test_git_pushes_with_the_file_in_its_ssh_command(tmp_path, file):
+    script = "git clone git@github.com:my-org/gitops.git\ncd gitops\n"
+    script += "yq -i '.image.tag = 1' prod/values.yaml\ngit commit -am release\ngit push"
+    push = step(script, "", env={"GIT_SSH_COMMAND": "ssh -i /tmp/key"})
+    write(tmp_path, {"deploy": job(step(f'echo "$OURS" > /tmp/{file}', "OURS"), push)})
+    assert ("OURS" in messages(tmp_path, IDENTITY)) == (file == "key")
+
+
+@pytest.mark.parametrize(
+    ("name", "command", "status"),
+    [("PROD_DB_URL", "ls", "fail"), ("PROD_DB_URL", 'echo "$PROD_DB_URL" > .env', "pass"), ("DB_URL", "ls", "pass")],
+)
+def test_a_database_login_under_an_alias_is_only_inherited(tmp_path, name, command, status):
+    migration = step("npx prisma migrate deploy", "", env={"DATABASE_URL": f"${{{{ env.{name} }}}}"})
+    web = job(step(command, ""), step("wrangler deploy", "CLOUDFLARE_API_TOKEN"), environment="production")
+    write(tmp_path, {"api": job(migration, environment="production"), "web": web})
+    path = tmp_path / ".github/workflows/main.yml"
+    path.write_text(json.dumps(json.loads(path.read_text()) | {"env": {name: "${{ secrets.PROD_DB_URL }}"}}))
+    assert results(tmp_path, SCOPED)["web#PROD_DB_URL"] == status
+
+
+def call(file: str, stage: str, key: str = "secrets", role: str = "${{ vars.ROLE }}") -> dict:
+    passed = {"with": {"environment": stage}}
+    passed.setdefault(key, {})["AWS_ROLE_ARN"] = role
+    return {"uses": f"my-org/ci/.github/workflows/{file}.yml@v1", **passed, **OIDC}
+
+
+@pytest.mark.parametrize(
+    ("keys", "on", "status"),
+    [
+        ({}, MAIN, "unknown"),
+        ({"key": "with"}, MAIN, "fail"),
+        ({"role": ROLE}, MAIN, "fail"),
+        ({}, "pull_request", "fail"),
+    ],
+)
+def test_an_unread_environment_can_replace_a_passed_role(tmp_path, keys, on, status):
+    write(tmp_path, {"live": call("deploy", "production", **keys)})
+    write(tmp_path, {"staging": call("deploy", "staging", **keys)}, on, "staging")
+    assert list(results(tmp_path, SCOPED).values()) == [status]
+
+
+@pytest.mark.parametrize("file", ["ecs_preflight", "preflight_and_apply", "deploy_with_preflight", "ecs"])
+def test_an_unread_preflight_is_only_a_question(tmp_path, file):
+    write(tmp_path, {"first": call(file, "production"), "deploy": call("deploy", "production")})
+    assert results(tmp_path, "duties.production_gated")["first"] == "unknown"
+    assert ("first" in results(tmp_path, "rollouts.watched")) == (file != "ecs_preflight")
+
+
+def test_a_digest_check_cannot_be_in_another_pipeline(tmp_path):
+    for file in ("one", "two"):
+        write(tmp_path, {"deploy": call(f"deploy-ecs-{file}", "production")}, file=file)
+    found = [result for result in auditing.audit(tmp_path).results if result.control == "digests.preflight_match"]
+    first, second = ({reason.gap for reason in result.reasons if not reason.text} for result in found)
+    assert first
+    assert first.isdisjoint(second)
+
+
+@pytest.mark.parametrize(
+    ("task", "status"),
+    [("check-links", "pass"), ("check", "fail"), ("test-links", "fail"), ("check-links-e2e", "fail")],
+)
+def test_a_link_check_is_no_test(tmp_path, task, status):
+    write(tmp_path, {"deploy": job(step(f"npm run {task}", ""), step("wrangler deploy", "CLOUDFLARE_API_TOKEN"))})
+    assert results(tmp_path, "duties.only_production_pipeline_deploys") == {"deploy": status}
+
+
+@pytest.mark.parametrize("image", ["shop", "my-org/shop", "postgres:17", "$IMAGE"])
+def test_compose_builds_an_image_with_a_local_name(tmp_path, image):
+    (tmp_path / "compose.yaml").write_text(json.dumps({"services": {"web": {"build": ".", "image": image}}}))
+    write(tmp_path, {"go": job(action("actions/checkout"), step("docker compose up -d", ""))}, "push")
+    assert ("pass" in results(tmp_path, "pipelines.roles").values()) == (image == "shop")

@@ -24,6 +24,7 @@ _IDENTIFIER = compile_lazily(
     rf"arn:[\w.:/*{VALUE}-]+"
     rf"|(?:(?:s3|gs|oci|docker)://|[.~]?/){_PATH}"  # a bucket or a file
     rf"|{_HOST}/{_PATH}(?:[:@][\w.:{VALUE}-]+)"  # an image with a tag or digest
+    rf"|(?:{_PART}+\.)?(?:pkg\.dev|(?:azurecr|docker|gcr|ghcr|quay)\.io)/{_PATH}(?:[:@]\{{\}})?"  # in a known registry
     rf"|[\w.-]+@{_PART}+(?::~?{_PATH})?"  # a server
     rf"|[a-z][a-z0-9-]{{2,}}-{VALUE}[a-z0-9-]*|{VALUE}-[a-z][a-z0-9-]+"  # an application
     rf"|{VALUE}/(?:api|v\d+|health\w*)(?:[/?][^{VALUE}]*)?"  # the address of an API

@@ -93,6 +93,7 @@ _VARIABLE_EXPRESSION = compile_lazily(r"\$\{\{\s*env\.(\w+)\s*\}\}")
 _NAMED_SETTING = compile_lazily(r"--?backend-config=(?:bucket|key|prefix|\w+_name)=")
 """Where Terraform stores its state."""
 _BEARER = compile_lazily(r"(?i)Authorization:\s?(?:Basic|Bearer|token)\s\$")
+_KEY_IN_VARIABLE = compile_lazily(r"\$\{\{ ?vars\.(\w{0,200}(?:API_?KEY|PASSWORD|SECRET|TOKEN)\w{0,200}) ?\}\}")
 _DATABASE_CLIENTS = frozenset({"mongo", "mongodump", "mongosh", "pg_dump", "pg_restore", "psql", "redis-cli"})
 _PATH_PROGRAMS = frozenset(
     {"chgrp", "chmod", "chown", "cp", "df", "du", "ln", "ls", "mkdir", "mv", "readlink", "realpath", "rm", "rmdir", "stat", "touch"}
@@ -167,7 +168,7 @@ def record_disclosures(state: State, context: JobContext) -> None:
     _record_fetched_passwords(state, context)
     all_words = (word for command in state.commands for word in command.words)
     has_secrets = context.secrets or loaded_secrets.may_have_loaded(context)
-    if not has_secrets and not any("(secrets)" in word or "secrets[" in word for word in all_words):
+    if not has_secrets and not any("(secrets)" in word or "secrets[" in word or "vars." in word for word in all_words):
         return
     files: Mapping[str, str] = context.actions.files
     for command in state.commands:
@@ -225,6 +226,9 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
         secrets += [
             name for name in context.secrets_in(text) if name not in secrets and _is_used_as_key(name, words, index)
         ]
+    for name in _KEY_IN_VARIABLE.findall(text[:MAX_WORD]) if "vars." in text else ():
+        if is_confidential(name) and _is_used_as_key(name, words, index):
+            secrets.append(f"vars.{name}")
     fetched = loaded_secrets.find_fetched_key(text[:MAX_WORD], context) if "$" in text and not secrets else ""
     if fetched and not is_public_name(fetched):
         record_disclosure("", "argument", _shorten(" ".join(words), fetched, "argument"), at, context)

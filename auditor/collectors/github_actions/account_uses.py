@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps import deployment_repository as repositories
 from auditor.analysis.steps.context import GithubWrite, JobContext
 from auditor.analysis.steps.github_writes import AGENT, OTHER_REF, list_requests
+from auditor.collectors.github_actions.key_uses import WRITTEN_FILE
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.request_steps import list_bots, pushes_to_request
 from auditor.collectors.github_actions.secrets import find_secrets
@@ -28,6 +29,7 @@ _VARIABLE = compile_lazily(r"\$\{?(\w+)|\benv\.(\w+)")
 # Lines that give a credential to Git, or to a client of the API.
 _GIT_LOGIN = compile_lazily(r"@github\.com[/:]|x-access-token|extraheader|git.*(?:credential|remote|insteadOf)|\.netrc")
 _SSH_LOGIN = compile_lazily(r"ssh-add|\.ssh/(?!known_hosts)")
+_KEY_FILE = compile_lazily(r"""(?:GIT_SSH_COMMAND|core\.sshCommand).{0,300}? (?:-i *|IdentityFile=)["']?([^\s"']+)""")
 _API_LOGIN = compile_lazily(r"(?i)authorization:|\b(?:GH|GITHUB)_TOKEN=|gh auth login|curl.* (?:-u|--user) ")
 _MAY_LOG_IN = compile_lazily(r"git|ssh|gh auth|GITHUB_ENV|x-access-token|extraheader|\.netrc")
 """Matches at least the scripts that store a credential for later steps."""
@@ -62,6 +64,8 @@ class AccountUses(Struct):
     """Repository -> the credentials that Git has stored for it. `*` stands for all repositories, `ssh` for SSH keys."""
     _api: list[AccountUse] = []
     """The credentials that `gh auth login` or `GITHUB_ENV` has stored."""
+    _files: dict[str, tuple[str, Lookup]] = {}
+    """Path -> the line that has written a variable or expression to this file."""
 
     def add(self, step: Step, lookup: Lookup, context: JobContext) -> None:
         """Record an evaluated step. This empties `Actions.github_writes`."""
@@ -161,6 +165,13 @@ class AccountUses(Struct):
             self._record(replace(key, repository=target) for key in keys)
             is_kept = inputs.get("persistcredentials", "").lower() != "false"
             self._git[target] = (keys or self._find([inputs.get("token", "")], lookup, at)) if is_kept else []
+        for line in (line for line in lines if "$" in line and (">" in line or "tee " in line)):
+            self._files.update(dict.fromkeys(WRITTEN_FILE.findall(line), (line, lookup)))
+        if self._files:
+            source = lookup.find_source("env", "GIT_SSH_COMMAND")
+            paths = _KEY_FILE.findall(f"{script}\nGIT_SSH_COMMAND={source[0].text if source else ''}")
+            for line, writer in (self._files.pop(path) for path in paths if path in self._files):
+                self._git.setdefault("ssh", []).extend(self._find([line], writer, at, "deploy key"))
         if "ssh" not in name and not _MAY_LOG_IN.search(script):
             return
         ssh = (

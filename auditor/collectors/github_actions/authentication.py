@@ -581,6 +581,7 @@ def find_authentication(
         reason = f"It is unknown whether the called workflow logs in with an OIDC role or with `{possible[0]}`."
         return None, (reason, "Add the repository of the called workflow to the audit.")
     known = [touch.credential for touch in changes if not touch.unread]
+    known += filter(secret_names.names_key, (touch.credential for touch in changes if touch.tool == "curl"))
     if any(name and not secret_names.gives_no_access(name) for name in known):
         return "secret", ("", "")
     if all(touch.tool in _PAGES for touch in changes):

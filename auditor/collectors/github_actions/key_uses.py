@@ -44,7 +44,7 @@ _KEY_PARAMETER = compile_lazily(
 )
 _REFERENCE = compile_lazily(r"\$\{\{([^{}]*)\}\}")
 _ARGUMENT = compile_lazily(r"(?:(?<!\S)--?([\w-]+)[= ]+)?([^\s-]\S*)")
-_WRITTEN_FILE = compile_lazily(r"(?:>|\btee )\s*[\"']?(?!&|/dev/|\$\{?GITHUB_(?:ENV|OUTPUT))([^\s\"';>]+)")
+WRITTEN_FILE = compile_lazily(r"(?:>|\btee )\s*[\"']?(?!&|/dev/|\$\{?GITHUB_(?:ENV|OUTPUT))([^\s\"';>]+)")
 _COPY_ACTION = compile_lazily(r"(?i)rsync|scp")
 _VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
 
@@ -146,7 +146,7 @@ def names_key_parameter(name: str) -> bool:
 
 def list_tool_options(secret: Received, tool: str, script: str) -> list[str]:
     """Return the options with which a tool receives a secret or its file. `-p` of a login is returned as `token`."""
-    text = script if _WRITTEN_FILE.search(secret.usage) else secret.usage
+    text = script if WRITTEN_FILE.search(secret.usage) else secret.usage
     program = rf"(?<![\w-]){re.escape(tool)}\b"
     return [
         "token" if option in {"p", "password"} and f"{tool} login" in command else option
@@ -160,7 +160,7 @@ def _list_options(secret: Received, command: str) -> list[str]:
     """Return the option before each argument that contains a secret or names its file, "" for other arguments."""
     own = _split_commands(secret.usage)
     names = {secret.name, secret.variable, secret.reference}
-    paths = (path for each in own if _has_name(each, names) for path in _WRITTEN_FILE.findall(each))
+    paths = (path for each in own if _has_name(each, names) for path in WRITTEN_FILE.findall(each))
     files = set(map(_find_file_name, paths)) - {"", ".env"}
     arguments = _ARGUMENT.findall(command.partition(" >")[0])
     return [option for option, value in arguments if _has_name(value, names) or _find_file_name(value) in files]

@@ -14,6 +14,7 @@
 #     `X_URL` is an address if the command also gets a user and a password for `X`.
 #   - Webhook URLs such as `curl "$SLACK_WEBHOOK"` are allowed, because they can only send messages. To report
 #     them too, set the parameter `webhooks` to true. In GitHub Actions, a webhook that deploys always fails.
+#   - A value in `vars` counts as a secret if both its name and its use show a token or password.
 #   - `GITHUB_TOKEN` is not reported, because it expires when the job ends.
 #   - A password that the job fetches, such as that of Amazon ECR, must not follow `--password`.
 #     Variables such as `DB_PASSWORD` count as fetched if the job uses a secret manager or writes `.env`.
@@ -110,6 +111,9 @@ _title(disclosure) := "a fetched password" if {
 _advice(job, disclosure) := [fix, ""] if {
 	disclosure.secret == ""
 	fix := "Pass the password in a file or standard input, for example with `--password-stdin`."
+} else := [fix, ""] if {
+	startswith(disclosure.secret, "vars.")
+	fix := "Store the value as a secret, because logs show variables. Pass it in a file or standard input."
 } else := data.lib.workflow_secrets.hide(disclosure) if {
 	data.lib.ci.is_github(job)
 } else := ["", ""]

@@ -86,3 +86,8 @@ test_fail_fetched_password if {
 	some message in _said(data.lib.sample_test.with_job("main/build", {"disclosures": [disclosure]}))
 	contains(message, "a fetched password")
 }
+
+test_a_token_in_a_variable_must_become_a_secret if {
+	advice := data.controls.credentials.not_on_argv._advice({}, {"secret": "vars.TOKEN"})
+	startswith(advice[0], "Store the value as a secret")
+}

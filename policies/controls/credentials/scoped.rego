@@ -475,6 +475,7 @@ _does_not_need(held) if {
 # Tests after a deployment, and those in its environment, can be smoke tests.
 _does_not_need(held) if {
 	_only_checks(held.job)
+	not _is_deployed_value(held)
 	not data.lib.scope.production_environment(held.job.environment)
 	is_array(held.job.after)
 	count([id | some id in held.job.after; _may_change_production(id)]) == 0
@@ -601,6 +602,16 @@ _does_not_need(held) if {
 	_plans_or_changes(touch)
 	not data.lib.scope.production_environment(held.job.environment)
 	held.job.pipeline != input.job[held.credential.used_by].pipeline
+}
+
+# The job passes the secret to its own deployment, and neither this nor production logs in with it.
+_is_deployed_value(held) if {
+	held.credential.authenticates == false
+	not held.credential.indirect
+	some touch in held.job.touches
+	touch.verb == "deploy"
+	some item in touch.access
+	[item.kind, item.name] == ["secret", held.credential.name]
 }
 
 _replaces_image(held) if held.credential.authenticates == true

@@ -468,3 +468,12 @@ test_a_build_for_another_registry_does_not_need_the_key if {
 	doc := data.lib.sample_test.sound
 	data.controls.credentials.scoped._does_not_need({"job": job, "credential": key}) with input as doc
 }
+
+test_a_deployed_value_is_no_login if {
+	job := {"touches": [{"verb": "deploy", "access": [{"kind": "secret", "name": "KEY"}]}]}
+	held := {"job": job, "credential": {"name": "KEY", "authenticates": false}}
+	data.controls.credentials.scoped._is_deployed_value(held)
+	every change in [{"authenticates": true}, {"indirect": "image"}, {"name": "OTHER"}] {
+		not data.controls.credentials.scoped._is_deployed_value(object.union(held, {"credential": change}))
+	}
+}

@@ -151,8 +151,9 @@ failures contains {"subject": id, "message": message, "at": key.at, "absent": ab
 	absent := ["unread commands" | _may_be_mirror(data.lib.jobs.production[id])]
 	not key.name in {login.name | some logins in _login_keys[id]; some login in logins}
 	fix := data.lib.stored_keys.fix({"name": key.name, "platform": "registry"})
-	message := sprintf("Job `%v` publishes an image for production with the long-lived secret `%v`.", [
+	message := sprintf("Job `%v` publishes an image for production with the long-lived secret `%v`.%v", [
 		data.lib.fixes.name(id), key.name,
+		_undecided_keys(input.job[id], {one | some one in _request_keys[id]}),
 	])
 }
 
@@ -167,6 +168,20 @@ failures contains {"subject": id, "message": message, "at": key.at, "fix": fix} 
 		data.lib.fixes.name(id), key.name,
 	])
 }
+
+# A failed result omits its uncertain findings, so this sentence names their keys.
+_undecided_keys(job, keys) := sentence if {
+	names := {name |
+		some [touch, name] in keys
+		object.get(touch.commits[0], "needs_review", null) == null
+		some use in job.accounts
+		use.secret == name
+	}
+	count(names) > 0
+	sentence := sprintf(" It also uses %v for a pull request that may need no review.", [
+		data.lib.words.code(names),
+	])
+} else := ""
 
 # A known review must not give an unknown result, and unread rules need the gap for the gates.
 _can_decide(_, false) := true

@@ -168,3 +168,11 @@ test_the_key_for_a_pull_request_needs_a_review if {
 	_doubts(_requesting({}, null)) == [["job.gates"]]
 	_said(_requesting({"needs_review": true}, [])) == set()
 }
+
+test_the_key_of_a_request_is_named_while_the_review_is_unknown if {
+	job := {"accounts": [{"secret": "KEY"}]}
+	unread := {[{"commits": [{}]}, "KEY"]}
+	contains(data.controls.credentials.workload_identity._undecided_keys(job, unread), "`KEY`")
+	reviewed := {[{"commits": [{"needs_review": true}]}, "KEY"]}
+	data.controls.credentials.workload_identity._undecided_keys(job, reviewed) == ""
+}

@@ -57,7 +57,7 @@ def record_hook(command: Command, context: JobContext) -> bool:
     secrets = context.secrets_in(" ".join(command.words))
     hooks = [name for name in secrets if _is_hook(name, command, context) and not _CHAT.search(name)]
     hooks = hooks or (secrets or [""] if any(map(_HOOK_URL.search, command.words)) else [])
-    variables = _STORED_VARIABLE.findall(" ".join(command.words))
+    variables = sorted(_STORED_VARIABLE.findall(" ".join(command.words)), key=lambda name: "TOKEN" not in name)
     hooks = hooks or [name for name in variables if _HOOK.search(name) and not _CHAT.search(name)]
     if hooks:
         record_touch(context, command.at, "deploy", command.name, credentials=hooks, unread=True, platform="other")
