@@ -293,6 +293,10 @@ def job_facts(
         note_unread_pushes(job.actions, earlier)
         add_pushed_images(job.actions, earlier)
         add_output_tags(job.actions, job.signs.context, earlier)
+        if pushed.publishes and any(touch.tool == "doctl" for touch in job.actions.touches):
+            from auditor.analysis.steps.app_specifications import add_specified_images
+
+            add_specified_images(job.actions, job.signs.context, pushed.publishes)
     upstream = [workflow.path.rpartition("/")[2] for event in pipeline.events for workflow in event.earlier]
     add_repository_images([job.actions for job in jobs], pushed, identity.partition("#")[2], upstream)
     add_remaining_images([job.actions for job in jobs], pushed, identity.partition("/")[0], scope)
