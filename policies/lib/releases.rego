@@ -33,7 +33,7 @@ _is_final(job, publish, builder) if {
 	regex.match(`^(latest|prod(uction)?([_.-].+)?)$`, publish.tag)
 	not data.lib.deployed_images.is_pinned(builder, publish.image)
 	count([name | name := job.environment; is_string(name); data.lib.stages.is_name(lower(name))]) == 0
-} else if concat(":", [publish.image, publish.tag]) in _deployed_references
+} else if trim_suffix(concat(":", [publish.image, publish.tag]), ":") in _deployed_references
 
 _in_production contains [image.job, image.image] if {
 	some image in data.lib.deployed_images.images

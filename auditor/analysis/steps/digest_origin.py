@@ -50,7 +50,9 @@ def image_origin(text: str, context: JobContext, files: Files = NO_FILES) -> Tra
         return _trace("build", text, context.identity)
     if tag or not is_reference(name):
         return _trace("tag", text)
-    return _with_text(find_origin(name, context, files), text)
+    origin = find_origin(name, context, files)
+    # The target of a push cannot contain a digest.
+    return _trace("tag", text) if is_pushed and origin.kind == "other" else _with_text(origin, text)
 
 
 def digest_origin(text: str, context: JobContext, files: Files = NO_FILES) -> Trace:
