@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable
-from itertools import dropwhile, islice
+from collections.abc import Callable, Container, Iterable, Sequence
+from itertools import dropwhile, islice, takewhile
 from typing import Any, Literal
 
 from msgspec.structs import replace
@@ -68,8 +68,11 @@ def record_commands(
     arguments of `record_touch` if they start a new version or only inspect the server, and none otherwise."""
     written = follow_logins(commands, context)
     commands = list(map(_shorten, written))
+    hosts = {each.rpartition("@")[2].strip() for each in host.split(",")}
+    has_service = any(each.name in server_effects.SERVICE_MANAGERS for each in commands)
+    earlier = _list_preparations(hosts, context) if has_service else []
     context.actions.clues.setdefault(at, Clues()).server_commands += commands
-    context.actions.clues[at].hosts.append({each.rpartition("@")[2].strip() for each in host.split(",")})
+    context.actions.clues[at].hosts.append(hosts)
     for command in written:
         if command.name not in BUILTINS and command.name != UNREAD:
             record_arguments(command.words, command.at, context)
@@ -79,7 +82,7 @@ def record_commands(
     handlers = server_checks.list_handlers(commands)
     if not any(touch.verb == "deploy" for touch in context.actions.touches):
         server_checks.ignore_shared_conditions(commands, handlers)
-    details, end = _find_deployment(commands, context, handlers)
+    details, end = _find_deployment(commands, context, handlers, earlier)
     if details.get("images") and _loads_archive(commands[:end], details["images"], context):
         details |= _describe([], details["waits"]) | {"builds_image": True, "command": "load"}
     if details and server_effects.stops_started([each for each in commands if each not in handlers]):
@@ -113,6 +116,13 @@ def record_commands(
     server_checks.record_unread_script(
         commands[end or (before if is_started else 0) :], context, is_deployed=is_deployed
     )
+
+
+def _list_preparations(hosts: set[str], context: JobContext) -> list[Command]:
+    """Return the commands that the job has run on the same servers since it last started the application."""
+    scripts = (clues.server_commands for clues in reversed(context.actions.clues.values()) if hosts in clues.hosts)
+    latest = islice((each for script in scripts for each in reversed(script)), _MAX_EARLIER)
+    return list(takewhile(lambda each: not starts_application(each), latest))[::-1]
 
 
 def _mark_possible_wait(context: JobContext) -> None:
@@ -275,9 +285,10 @@ def read_recipe(program: str, context: JobContext) -> str:
 
 
 def _find_deployment(
-    commands: list[Command], context: JobContext, handlers: Container[Command] = ()
+    commands: list[Command], context: JobContext, handlers: Container[Command] = (), earlier: Sequence[Command] = ()
 ) -> tuple[dict[str, Any], int]:
-    """Return the details of the deployment, and the position after it. `handlers`: the commands after failed tests."""
+    """Return the details of the deployment, and the position after it. `handlers`: the commands after failed tests.
+    `earlier`: the commands of earlier steps that can fetch the new version."""
     has_new_code = any(each.name in server_effects.SERVICE_MANAGERS for each in commands) and _has_copied(context)
     details, end = dict[str, Any](), 0
     for number, command in enumerate(commands, 1):
@@ -293,7 +304,12 @@ def _find_deployment(
         may_be_other = command.name in CONTAINER_TOOLS or (details and command.name in server_effects.SERVICE_MANAGERS)
         if may_be_other and not starts_application(command):
             continue
-        if command.name == "docker-compose" or (command.name in {"docker", "podman"} and words[:1] == ["compose"]):
+        if command.name in server_effects.SERVICE_MANAGERS and starts_application(command):
+            has_new_code = has_new_code or any(map(server_effects.updates_code, earlier))
+            if images := _find_unit_images([*earlier, *commands[max(number - _MAX_EARLIER, 0) : number]], context):
+                details, end = _describe(images, ""), number
+                continue
+        if _is_compose(command):
             arguments = options.parse(words, compose.OPTIONS)
             if "up" in arguments.positional[:2]:
                 services = " ".join(arguments.positional[arguments.positional.index("up") + 1 :])
@@ -317,6 +333,24 @@ def _find_deployment(
         elif has_new_code and command.name in server_effects.SERVICE_MANAGERS and {"restart", "reload"} & set(words):
             details, end = {"platform": "source", "waits": "unknown" if "--wait-ready" in words else ""}, number
     return details, end
+
+
+def _is_compose(command: Command) -> bool:
+    return command.name == "docker-compose" or (command.name in CONTAINER_TOOLS and command.words[1:2] == ["compose"])
+
+
+def _find_unit_images(commands: list[Command], context: JobContext) -> list[ImageSetting]:
+    """Return the tags that Compose has pulled before the last command starts a service. The definition of the service
+    is not read, so a pulled digest proves nothing."""
+    pulls = [index for index, each in enumerate(commands) if _is_compose(each) and "pull" in each.words]
+    if not pulls or not {"docker", "docker.service", "pm2"}.isdisjoint(commands[-1].words):
+        return []
+    up = options.parse(["up" if word == "pull" else word for word in commands[pulls[-1]].words[1:]], compose.OPTIONS)
+    if "up" not in up.positional[:2]:
+        return []
+    images = server_images.find_images(up, commands[: pulls[-1] + 1], context, is_built=False)
+    tags = (each for each in images if each.trace.kind == "tag" and not server_images.is_product(each.trace.text))
+    return [replace(each, in_compose_file=True) for each in tags]
 
 
 def _builds(command: Command, image: str) -> bool:
