@@ -204,7 +204,7 @@ def record_unread_script(commands: list[Command], context: JobContext, *, is_dep
         if is_last and (_OWN_PROGRAM.fullmatch(paths[-1]) or _is_unknown_program(command, commands)):
             name = str(paths[-1]).rpartition("/")[2]
         is_deployment = (is_last or names_deployment(name) or name in downloads) and not _OTHER_SCRIPT.match(name)
-        if command.name == nested.UNREAD and len(commands) == 1 and nested.STORED_SCRIPT.fullmatch(paths[-1]):
+        if command is last and paths == command.words and nested.STORED_SCRIPT.fullmatch(paths[-1]):
             name, is_deployment = str(paths[-1]), not _OTHER_SCRIPT.match(paths[-1])
         if name and (is_deployment or smoke_tests.names_service_test(command, context)):
             smoke_tests.record_probe(command, context, name, can_wait=False, is_possible=True)
