@@ -121,7 +121,9 @@ def mark_released(jobs: Collection[Actions], causes: Collection[str], scope: Sco
     if not {"push", "pull_request", "poll"}.isdisjoint(causes):
         return
     publishes = [publish for actions in jobs for publish in actions.publishes]
-    if any(publish.tag_kind == "release" for publish in publishes):
+    if versions := [publish for publish in publishes if publish.tag_kind == "release"]:
+        variants = [each for each in publishes if _is_variant(each, versions) and _may_be_final(each, scope)]
+        _set_released(jobs, variants)
         return
     if {"tag", "release"}.isdisjoint(causes):
         publishes = [each for each in publishes if not _is_preview_tag(each.tag) or _may_deploy(jobs, each)]
@@ -133,6 +135,16 @@ def mark_released(jobs: Collection[Actions], causes: Collection[str], scope: Sco
     for kinds in ({"candidate"}, others if is_unsigned_version else set()):
         final = [publish for publish in publishes if publish.tag_kind in kinds and _may_be_final(publish, scope)]
         released = released or [publish for publish in final if publish.by == "promotion"] or final
+    _set_released(jobs, released)
+
+
+def _is_variant(publish: Publish, versions: list[Publish]) -> bool:
+    """Return whether the step that publishes a version also publishes it with a suffix, such as `1.2.3-worker`."""
+    prefixes = (f"{each.tag}-" for each in versions if each.at == publish.at)
+    return publish.tag_kind == "candidate" and publish.tag.startswith(tuple(prefixes))
+
+
+def _set_released(jobs: Collection[Actions], released: list[Publish]) -> None:
     for actions in jobs:
         actions.publishes = [
             msgspec.structs.replace(publish, released=True) if publish in released else publish
