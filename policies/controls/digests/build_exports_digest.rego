@@ -6,6 +6,7 @@
 #   - In GitHub Actions, the output of a step must also be listed in `outputs` of the job. A called workflow
 #     must list the output again under `on.workflow_call.outputs`. An artifact with the digest also counts.
 #   - A job that deploys the digest to production needs no output, unless a later job can process the image.
+#   - A mutable tag such as `latest` counts as a release if a later job of the run deploys to production.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -65,13 +66,24 @@ package controls.digests.build_exports_digest
 
 import future.keywords.not
 
-subjects contains id if some id, _ in data.lib.releases.building
+subjects contains id if some id, _ in _building
+
+_building[id] := job if some id, job in data.lib.releases.building
+
+_building[publication.id] := publication.job if {
+	some publication in data.lib.releases.final_tags
+	some build in publication.job.builds
+	build.pushes == true
+	some id, job in data.lib.pipelines.jobs(publication.pipeline)
+	data.lib.jobs.deploys_production[id]
+	publication.id in job.after
+}
 
 failures contains {
 	"subject": id, "message": message, "at": build.at,
 	"fix": advice.fix, "example": advice.example,
 } if {
-	some id, job in data.lib.releases.building
+	some id, job in _building
 	some build in job.builds
 	build.pushes == true
 	build.digest_output == ""

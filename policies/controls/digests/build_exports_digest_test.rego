@@ -137,3 +137,13 @@ _deploying(origin) := _with_job("release/build", {
 	"tag_creations": [data.lib.sample_test.tag],
 	"touches": [{"verb": "deploy", "production": "named", "images": [{"trace": origin}]}],
 })
+
+test_fail_mutable_tag_for_later_deployment if {
+	job := {"name": "build", "pipeline": "p", "after": [], "builds": [object.union(_build, {"digest_output": ""})]}
+	every after, expected in {"build": 1, "other": 0} {
+		doc := {"job": {"build": job, "deploy": {"pipeline": "p", "after": [after]}}}
+		messages := _said(doc) with data.lib.jobs.deploys_production as {"deploy": {}}
+			with data.lib.releases.final_tags as {{"id": "build", "pipeline": "p", "job": job}}
+		count(messages) == expected
+	}
+}
