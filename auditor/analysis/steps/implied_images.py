@@ -22,6 +22,7 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
+from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
 _TAG_INPUT = compile_lazily(r"(?:docker|container|image|(?:docker|container)image)tag|imageversion")
@@ -259,6 +260,8 @@ def add_only_tag(actions: Actions, publishes: list[Publish], *, has_digest: bool
 def _select_received(publishes: list[Publish], clues: Clues) -> Publish:
     """Return the pushed image whose tag, and then whose name, a command receives. Otherwise, return the last one."""
     values = {word.partition("=")[2] or word for word in (*clues.arguments, *clues.assignments)} - {""}
+    values |= {split(word)[1] for value in values for word in split_words(value[:MAX_INPUT])} - {""}
+    values |= {value.replace("{{ jobs.", "{{ needs.") for value in values}  # both refer to the output of a job
     return max(reversed(publishes), key=lambda each: (each.tag in values, each.image in values))
 
 
