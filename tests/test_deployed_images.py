@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from auditor import config
+from auditor.collect import defaults
 from auditor.model.configuration import Production, Scope
 from auditor.model.place import At
 from tests.test_ordinary_deployments import messages, over_ssh, results
@@ -453,3 +455,92 @@ def test_a_commit_in_an_output_named_tag_is_no_release(tmp_path, command, expect
     name = step(f'echo "tag=$({command})" >> $GITHUB_OUTPUT', "", id="name")
     write(tmp_path, {"build": job(name, push("${{ steps.name.outputs.tag }}"))})
     assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+@pytest.mark.parametrize(
+    ("image", "command", "expected"),
+    [
+        ("repository: shop, tag: main", "create-deployment 1", "fail"),
+        ("repository: shop, tag: main", "update 1 --spec .do/app.yaml", "fail"),
+        ("repository: shop, tag: main", "update 1 --spec other.yaml", None),
+        ("repository: shop, digest: 'sha256:1'", "create-deployment 1", None),
+        ("repository: redis, tag: main", "create-deployment 1", None),
+    ],
+)
+def test_an_app_specification_shows_the_pulled_tag(tmp_path, image, command, expected):
+    (tmp_path / ".do").mkdir()
+    (tmp_path / ".do/app.yaml").write_text(f"services:\n- image: {{registry_type: GHCR, registry: my-org, {image}}}\n")
+    write(tmp_path, {"build": job(push("main"))})
+    write(tmp_path, {"go": job(step(f"doctl apps {command}"), environment="production")}, MANUAL, "deploy")
+    assert results(tmp_path, "attestations.promotion_waits").get("build") == expected
+
+
+@pytest.mark.parametrize(("name", "expected"), [("NAME", "fail"), ("OTHER", None)])
+def test_a_secret_that_names_a_pushed_image_is_a_tag(tmp_path, name, expected):
+    build = step("docker build -t ${{ secrets.NAME }} .\ndocker push ${{ secrets.NAME }}")
+    write(tmp_path, {"go": job(build, over_ssh(f"docker run -d ${{{{ secrets.{name} }}}}"), environment="production")})
+    assert results(tmp_path, "attestations.promotion_waits").get("go") == expected
+    assert ("to a tag" in messages(tmp_path, DIGEST)) == bool(expected)
+
+
+@pytest.mark.parametrize(
+    ("start", "expected"),
+    [
+        (over_ssh("systemctl --user start shop"), "fail"),
+        (over_ssh("systemctl restart nginx"), None),
+        (over_ssh("systemctl restart docker"), None),
+        (step("ssh app@other.example systemctl start shop", "SSH_KEY"), None),
+    ],
+)
+def test_a_unit_starts_the_images_that_compose_has_pulled(tmp_path, start, expected):
+    (tmp_path / "compose.yaml").write_text(f"services:\n  web:\n    image: {IMAGE}:latest\n")
+    write(tmp_path, {"go": job(over_ssh("docker compose pull"), start, environment="production")})
+    assert results(tmp_path, DIGEST).get("go") == expected
+
+
+@pytest.mark.parametrize(("test", "expected"), [("", "fail"), ("curl -f http://localhost:3000/health", "pass")])
+def test_a_restart_deploys_the_code_of_an_earlier_step(tmp_path, test, expected):
+    steps = over_ssh("git pull"), over_ssh(f"pm2 restart shop\n{test}")
+    write(tmp_path, {"review": job(*steps, environment="production")})
+    assert results(tmp_path, "rollouts.watched") == {"review": expected}
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("echo start\nif ! ${{ secrets.COMMAND }}; then exit 1; fi", "unknown"),
+        ("${{ secrets.COMMAND }}\nsystemctl restart shop", "fail"),
+        ("systemctl restart shop\n${{ secrets.PHP }} artisan up", "fail"),
+        ("systemctl restart shop\n${{ secrets.CLEANUP }}", "fail"),
+    ],
+)
+def test_a_stored_command_may_test_the_deployment(tmp_path, script, expected):
+    copy = step("scp -r dist app@shop.example:/srv", "SSH_KEY")
+    write(tmp_path, {"deploy": job(copy, over_ssh(script), environment="production")})
+    assert results(tmp_path, "rollouts.smoke_and_rollback") == {"deploy": expected}
+
+
+@pytest.mark.parametrize(("suffix", "count"), [("worker", 2), ("rc", 1)])
+def test_the_step_that_releases_a_version_also_releases_its_variants(tmp_path, suffix, count):
+    call = {"workflow_call": {"inputs": {"tag": {"type": "string"}}}}
+    write(tmp_path, {"push": job(push("${{ inputs.tag }}"))}, call, "push")
+    tags = {"web": "${{ github.ref_name }}", "other": f"${{{{ github.ref_name }}}}-{suffix}"}
+    jobs = {name: {"uses": "./.github/workflows/push.yml", "with": {"tag": tag}} for name, tag in tags.items()}
+    write(tmp_path, jobs, ON_TAGS)
+    assert messages(tmp_path, "pipelines.scan_before_publish").count(IMAGE) == count
+
+
+@pytest.mark.parametrize(("value", "expected"), [("none", "fail"), ("${{ steps.push.outputs.digest }}", "pass")])
+def test_a_later_deployment_of_a_mutable_tag_needs_the_digest(tmp_path, value, expected):
+    deploy = job(kubectl(f"set image deployment/shop app={IMAGE}:latest -n prod"), needs="build")
+    write(tmp_path, {"build": job(push("latest", id="push"), outputs={"value": value}), "deploy": deploy})
+    assert results(tmp_path, "digests.build_exports_digest") == {"build": expected}
+
+
+@pytest.mark.parametrize("tag", ["${{ github.sha }}", "latest"])
+def test_the_tag_at_the_end_of_an_argument_is_deployed(tmp_path, tag):
+    deploy = step("someone/zork-deploy@v1", **{"with": {"args": f"deploy --set web=shop:{tag} --follow"}})
+    write(tmp_path, {"go": job(push("${{ github.sha }}"), push("latest"), deploy, environment="production")})
+    sources = config.from_sources(tmp_path, {"github_actions": {"path": ".github/workflows"}}, Scope())
+    facts = [item[1] for item in defaults._pipeline_facts(sources, None) if isinstance(item, tuple)]
+    assert [touch.images[0].trace.text for fact in facts for touch in getattr(fact, "touches", ())] == [tag]
