@@ -139,11 +139,16 @@ _deploying(origin) := _with_job("release/build", {
 })
 
 test_fail_mutable_tag_for_later_deployment if {
-	job := {"name": "build", "pipeline": "p", "after": [], "builds": [object.union(_build, {"digest_output": ""})]}
-	every after, expected in {"build": 1, "other": 0} {
-		doc := {"job": {"build": job, "deploy": {"pipeline": "p", "after": [after]}}}
-		messages := _said(doc) with data.lib.jobs.deploys_production as {"deploy": {}}
-			with data.lib.releases.final_tags as {{"id": "build", "pipeline": "p", "job": job}}
-		count(messages) == expected
+	publish := {"image": _build.image, "tag": "latest", "tag_kind": "moving", "by": "build", "at": _build.at}
+	build := object.union(_sound.job["o/r#release/build"], {
+		"pipeline": "o/r#prod", "after": [], "publishes": [publish],
+		"builds": [object.union(_build, {"digest_output": ""})],
+	})
+	deploy := _sound.job["o/r#prod/deploy-prod"]
+	images := [{"form": "reference", "trace": {"kind": "tag", "text": concat(":", [_build.image, "latest"])}}]
+	touches := [object.union(touch, {"images": images}) | some touch in deploy.touches]
+	every count_of_messages, after in [[], ["o/r#prod/build"]] {
+		jobs := {"o/r#prod/build": build, "o/r#prod/deploy-prod": {"after": after, "touches": touches}}
+		count(_said(object.union(_sound, {"job": jobs}))) == count_of_messages
 	}
 }
