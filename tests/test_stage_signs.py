@@ -8,6 +8,7 @@ from tests.test_production_jobs import MAIN, job, statuses, step, write
 from tests.test_steps_around_deployments import CHECKOUT, LOGIN, results
 
 FLY = step("flyctl deploy", "FLY_API_TOKEN")
+ROLE = {"uses": "aws-actions/configure-aws-credentials@v4", "with": {"role-to-assume": "arn:aws:iam::1:role/deploy"}}
 COMMIT = [
     CHECKOUT | {"with": {"repository": "acme/manifests", "token": "${{ secrets.GITOPS_PAT }}"}},
     {"run": "kustomize edit set image acme/shop:$GITHUB_SHA\ngit commit -am release\ngit push"},
@@ -198,7 +199,9 @@ def test_production_values_count_in_a_cluster_with_an_ambiguous_name(tmp_path, v
     [
         ("netlify deploy --prod --site ${{ secrets.NETLIFY_STAGING_SITE_ID }}", {}, False),
         ("netlify deploy --prod --site=shop-dev", {}, False),
-        ("vercel --prod", {"env": {"VERCEL_PROJECT_ID": "${{ vars.PROJECT_ID_STAGING }}"}}, False),
+        ("vercel --prod", {"env": {"NETLIFY_SITE_ID": "shop-staging"}}, True),
+        ("netlify deploy --prod --site shop-staging; netlify deploy --prod", {}, True),
+        ("NETLIFY_SITE_ID=shop netlify deploy --prod", {"env": {"NETLIFY_SITE_ID": "shop-staging"}}, True),
         ("netlify deploy --prod --site shop-staging", {"environment": "production"}, True),
         ("netlify deploy --prod --site shop", {"env": {"NETLIFY_SITE_ID": "shop-staging"}}, True),
         ("netlify deploy --prod --site ${{ vars.DEV_PORTAL_SITE_ID }}", {}, True),
@@ -248,7 +251,13 @@ def test_an_archive_for_a_later_deployment_changes_no_service(tmp_path, upload, 
 
 @pytest.mark.parametrize(
     ("branch", "more", "is_other"),
-    [("main", [], True), ("stable", [], False), ("*", [], False), ("main", [FLY], False)],
+    [
+        ("main", [], True),
+        ("stable", [], False),
+        ("*", [], False),
+        ("main", [FLY], False),
+        ("main", [ROLE, step("aws ecs update-service --service shop --force-new-deployment", "")], False),
+    ],
 )
 def test_the_ref_selects_the_key_of_another_stage(tmp_path, branch, more, is_other):
     key = "${{ github.ref_name == 'main' && secrets.GCP_KEY_DEV || secrets.GCP_KEY }}"
@@ -271,6 +280,7 @@ def test_each_event_selects_its_own_key(tmp_path, secret, expected):
         ("generate-env.js --manifest env/deploy.json --output .env", "Deploy", True),
         ("generate-env.js --manifest env/deploy.json --output .env --deploy", "Generate settings", True),
         ("generate-env.js --manifest env/deploy.json --output s3://shop/a.env", "Generate settings", True),
+        ("generate-env.js --output .env && node deploy.js", "Generate settings", True),
         ("deploy.js --output result.json", "Generate settings", True),
     ],
 )
@@ -295,3 +305,9 @@ def test_a_second_deployment_through_an_unknown_action_keeps_its_key(tmp_path, a
     write(tmp_path, {"go": job(FLY, step(action, secret), environment="production")})
     (fact,) = auditing.collect(tmp_path).job.values()
     assert any(touch.credential == secret for touch in fact.touches) == deploys
+
+
+def test_the_site_of_a_later_step_does_not_hide_production(tmp_path):
+    deploy = step("netlify deploy --prod")
+    write(tmp_path, {"go": job(deploy, deploy | {"env": {"NETLIFY_SITE_ID": "shop-staging"}})})
+    assert statuses(tmp_path)["go"] == "scope"

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests import auditing
 from tests.test_ordinary_deployments import over_ssh, results
 from tests.test_production_jobs import job, step, write
 from tests.test_requests_and_templates import write_file
@@ -22,6 +23,7 @@ def client(**inputs: str) -> dict:
         ([COPY, over_ssh("zip -r old.zip www\ncp -r new/* www")], "pass"),
         ([COPY, over_ssh("zip -r old.zip www\nzork www")], "unknown"),
         ([step("npx zork cdn deploy dist --env prod")], "pass"),
+        ([step("npx zork cdn deploy dist && npx zork deploy api")], "unknown"),
         ([step("npx zork deploy dist")], "unknown"),
         ([step("npx zork cdn deploy worker.js")], "unknown"),
         ([step("npx zork cdn deploy dist --no-wait")], "unknown"),
@@ -40,3 +42,13 @@ def test_the_state_of_a_unit_in_a_recipe_needs_a_pause(tmp_path, before, expecte
     write(tmp_path, {"deploy": job(step("cap production deploy", "SSH_KEY"))})
     write_file(tmp_path, "config/deploy.rb", f"execute 'systemctl restart a'\n{before} execute 'systemctl is-active a'")
     assert results(tmp_path, "rollouts.watched") == {"deploy": expected}
+
+
+@pytest.mark.parametrize("file", ["Dockerfile", "Procfile"])
+@pytest.mark.parametrize("count", [1, 100])
+def test_a_deployment_in_a_function_builds_its_image(tmp_path, file, count):
+    script = 'call() { "$@"; }\n' + "call railway variables --json\n" * count + "call railway up -d"
+    write(tmp_path, {"deploy": job(step(script, "RAILWAY_TOKEN"), environment="production")})
+    write_file(tmp_path, file, "FROM node\n")
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert any(touch.builds_image for touch in fact.touches) == (file == "Dockerfile")

@@ -26,6 +26,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
@@ -38,10 +39,10 @@ _LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|p
 _REQUEST_TARGET = compile_lazily(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
 _TARGET_OPTION = compile_lazily(r"(?is).*\b(?:zone|namespace|name|app|stage|env|environment|alias|workspace)=\S*\$")
 _SITE = compile_lazily(
-    r"(?:--site|-s|--project|NETLIFY_SITE_ID|VERCEL_PROJECT_ID)="
+    r"(?:--site|-s|--project)="
     r"(?:\$\{\{ *(?:secrets|vars)\.(\w+?)(?:_NETLIFY|_VERCEL)?(?:_PROJECT|_SITE)?(?:_ID)? *\}\}|([\w-]+)|(?s:.*))"
 )
-"""An option or variable that selects a site, with the name of its stored or literal value."""
+"""An option that selects a site, with the name of its stored or literal value."""
 _MAIN_SITE = "production"
 """The environment of a deployment to the main site of a project, as with `vercel --prod`."""
 
@@ -218,14 +219,17 @@ def _apply_site_stage(touch: Touch, job: JobSigns) -> Touch:
     if touch.tool not in {"netlify", "vercel"} or not _is_main_site(touch, job) or "production" in job.named_stages:
         return touch
     clues = job.clues(touch.at)
-    options = [word if "=" in word else f"{word}={value}" for word, value in pairwise([*clues.arguments, ""])]
-    variables = [f"{name}={value}" for name, values in job.context.variables.items() for value in values]
-    for words in (options, clues.assignments, variables):
-        if names := [found[1] or found[2] or "" for found in map(_SITE.fullmatch, words) if found]:
-            if all(ends_with_other_environment(name) and not may_be_product_name(name) for name in names):
-                return replace(touch, environment="staging" if any(map(names_stage, names)) else "preview")
-            break
+    names = [_find_site(words) for words in clues.variants if touch.tool in " ".join(words)]
+    is_other = all(ends_with_other_environment(name) and not may_be_product_name(name) for name in names)
+    if names and is_other and len(clues.arguments) < MAX_ARGUMENTS:
+        return replace(touch, environment="staging" if any(map(names_stage, names)) else "preview")
     return touch
+
+
+def _find_site(words: list[str]) -> str:
+    """Return the name of the site that the options of a command select, or ""."""
+    options = [word if "=" in word else f"{word}={value}" for word, value in pairwise([*words, ""])]
+    return next((found[1] or found[2] or "" for found in map(_SITE.fullmatch, reversed(options)) if found), "")
 
 
 def _is_main_slot(touch: Touch, job: JobSigns) -> bool:

@@ -36,6 +36,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
+from auditor.analysis.steps.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.commands import dokku
 from auditor.analysis.steps.commands.containers import RESTART_POLICY
 from auditor.analysis.steps.commands.inspections import reads_state
@@ -230,9 +231,10 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         details = _describe_platform(tool, effect, job) if verb == "deploy" else {}
         if verb == "deploy":
             clues = job.clues(effect.at)
-            is_built = not clues.images and (
-                clues.has_dockerfile or builds_image(tool, clues.arguments, effect.at, context)
-            )
+            is_cut = len(clues.variants) > 1 and len(clues.arguments) >= MAX_ARGUMENTS
+            words = [word for each in _list_own_calls(effect, clues) for word in each]
+            words = words or (effect.command.split() if is_cut else clues.arguments)
+            is_built = not clues.images and (clues.has_dockerfile or builds_image(tool, words, effect.at, context))
             if not clues.images and effect.at in context.actions.building_scripts:
                 is_built = True
                 context.actions.possible_pushes = [at for at in context.actions.possible_pushes if at != effect.at]
@@ -262,6 +264,11 @@ def _restore_order(touches: list[Touch], first: int, at: At) -> None:
             return
 
 
+def _list_own_calls(effect: UnknownCommand, clues: Clues) -> list[list[str]]:
+    """Return the commands that start like an unknown one. All calls of a shell function have the same location."""
+    return [each for each in clues.variants if each[:2] == effect.command.split()[:2]]
+
+
 def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict[str, Any]:
     """Return what a tool deploys and waits for, as arguments of `record_touch`. Return none if this is unknown."""
     clues = job.clues(effect.at)
@@ -274,12 +281,14 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
         ):
             return {"waits": "deployment", "why": clues.why}
     else:
-        # All calls of a shell function have the same location.
-        own = [each for each in clues.variants if each[:2] == effect.command.split()[:2]]
+        own = _list_own_calls(effect, clues)
         words = [word for each in own for word in each] or words
         target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else effect.command.split()[1:])
         if not own and (named := find_target(tool, effect.command.split()[1:])).waits == "never":
             target = named  # the clues have a limit, and the shortened command suffices without options
+        deployments = (each[each.index(tool) + 1 :] for each in clues.variants if tool in each and "deploy" in each)
+        if target.waits == "always" and not all(find_target(tool, each).waits for each in deployments):
+            return {}
     if clues.waits is None and not target.waits:
         return {}
     waits = target.waiting(words) if clues.waits is None else clues.waits
@@ -534,7 +543,7 @@ def _writes_file(clues: Clues) -> bool:
     """Return whether a program and its step name other work, and the result is a local file. The names of its files
     then show no purpose."""
     text = " ".join(clues.arguments)
-    if " --out" not in text or not _OUTPUT_FILE.search(text):
+    if " --out" not in text or not _OUTPUT_FILE.search(text) or len({tuple(each[:2]) for each in clues.variants}) > 1:
         return False
     program, _, options = text.partition(" -")
     is_requested = any(names_deployment(word) for word in options.split() if "." not in word)

@@ -50,6 +50,9 @@ def selects_other_keys(lookup: Lookup) -> bool:
     offered = {name for text in texts if "||" in text for name in secret_names(text) if is_for_infrastructure(name)}
     if all(stages_of_secret(name) == {"other"} for name in offered):
         return False
+    roles = (step.inputs.get(name) for step in steps for name in ("role-to-assume", "service_account", "client-id"))
+    if any(role is not None and offered.isdisjoint(secret_names(role.text)) for role in roles):  # another login
+        return False
     texts += [step.run.text for step in steps if step.run is not None]
     keys = {name for text in texts for name in find_secrets(text, lookup) if may_deploy_with(name)}
     return not offered.isdisjoint(keys) and all(stages_of_secret(name) == {"other"} for name in keys)
