@@ -220,6 +220,7 @@ def test_a_container_in_terraform_can_replace_the_command_of_its_image(tmp_path,
         ("import { prepare } from '@shop/db';\nawait prepare(db);", "unknown"),
         ("import { rmSync as tidy } from 'node:fs';\ntidy('shop.db');", "unknown"),
         ("await sql`BEGIN; DELETE FROM orders`;", "unknown"),
+        ("await sql(readFileSync('a.sql', 'utf8'));", "unknown"),
         ("await sql.file('a.sql');", "unknown"),
         ("await migrator.migrateTo(first);", "unknown"),
         ("await runner.clearDatabase();", "unknown"),
@@ -299,6 +300,11 @@ BUILD = "FROM a\nRUN --mount=type=secret,id=DATABASE_URL \\\n  npx prisma migrat
         ("cap production deploy", CAPFILE | {"Capfile": "# require 'capistrano/rails'"}, None),
         (FLY, {"Dockerfile": BUILD}, "pass"),
         (FLY, {"Dockerfile": BUILD.replace("deploy", "reset")}, "fail"),
+        (FLY, {"Dockerfile": BUILD.replace("  npx", "  # schema\n  npx")}, "pass"),
+        (FLY, {"Dockerfile": BUILD + "COPY <<END a\nRUN npx prisma migrate reset\nEND\n"}, "pass"),
+        (FLY, {"Dockerfile": BUILD + "RUN <<END\nset -e\nnpx prisma migrate reset\nEND\n"}, "fail"),
+        (FLY, {"Dockerfile": BUILD + "WORKDIR db\nRUN npx prisma migrate reset\n"}, "fail"),
+        ("cap production deploy deploy:db:reset", CAPFILE, "unknown"),
         (FLY, {"Dockerfile": BUILD + "FROM b\n"}, None),
         ("flyctl deploy", {"Dockerfile": BUILD}, None),
         ("docker build --secret id=DATABASE_URL . && flyctl deploy", {"Dockerfile": BUILD}, "pass"),
@@ -312,3 +318,11 @@ def test_a_deployment_runs_the_migrations_of_its_configuration(tmp_path, command
         write_file(tmp_path, name, text)
     assert results(tmp_path, FORWARD).get("deploy") == expected
     assert "deploy" in results(tmp_path, "rollouts.watched")
+
+
+@pytest.mark.parametrize(("file", "use"), [("OUTPUT", "${{ steps.a.outputs.ARGS }}"), ("ENV", "$ARGS")])
+@pytest.mark.parametrize("first", ["upgrade head", "downgrade -1", "${{ vars.COMMAND }}"])
+def test_the_last_branch_does_not_hide_the_arguments_of_others(tmp_path, file, use, first):
+    script = f'if [ -f a ]; then A="{first}"; else A="upgrade head"; fi\necho "ARGS=$A" >> $GITHUB_{file}'
+    steps = [{"id": "a", "run": script}, step(f"alembic {use}", "DATABASE_URL")]
+    assert (status(tmp_path, steps, {}) == "pass") == (first == "upgrade head")

@@ -39,6 +39,7 @@ _LOWER_CASE = compile_lazily(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
 _WORD = compile_lazily(r"[A-Za-z0-9][A-Za-z0-9_.-]*")
+_ARGUMENTS = compile_lazily(r"[\w.:=/-]+(?: [\w.:=/-]+)+")
 _RESULT = compile_lazily(r"(?:&&|\|\||\{\{)\s*([\w./-]+)\s*(?=\|\||\}\})")
 """A value of a context that can be the result of an expression."""
 _STORED_CONDITION = compile_lazily(r"\b(?:env|jobs|needs|secrets|steps|vars)\.")
@@ -124,11 +125,14 @@ class StepValues(Struct):
 
     def _read(self, path: str, state: State) -> dict[str, tuple[str, ...]]:
         """Return the values that the last script wrote to a file. The text of a line has only the value that the last
-        branch assigned to a variable, so the words of the other branches are added."""
+        branch assigned to a variable, so the words and arguments of the other branches are added."""
         variables = read_variables(self.context, path)
         for name, values in variables.items():
             options = state.certain.get(constants.PRINTED + name, ())
             words = [each for each in options if _WORD.fullmatch(each) and each in state.assigned_values]
+            printed = [each for each in options if each != constants.UNSET]
+            if len(printed) > len(values) and any(map(_ARGUMENTS.fullmatch, printed)):
+                words = [each if constants.is_known(each) else _UNDECIDED for each in printed]
             variables[name] = tuple(dict.fromkeys((*words, *values))) if set(words) - set(values) else values
         return variables
 

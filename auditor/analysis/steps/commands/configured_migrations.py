@@ -36,7 +36,7 @@ def _record_capfile(command: Command, context: JobContext) -> None:
         return
     if _RAILS.search(capfile := context.read_text("Capfile", {}) or ""):
         recipe = servers.read_recipe("cap", context)
-        is_default = recipe and not _OTHER_TASK.search(f"{capfile}\n{recipe}")
+        is_default = recipe and not _OTHER_TASK.search("\n".join([capfile, recipe, *command.words]))
         migrations.record_change("cap", command, context, "", "db:migrate" if is_default else None)
 
 
@@ -50,6 +50,6 @@ def _record_dockerfile(command: Command, context: JobContext) -> None:
     folder = "".join(arguments.positional[1:][-1:])
     text = context.read_text(arguments.last(*_FILES) or join_path(folder, "Dockerfile"), command.files) or ""
     touches, first = context.actions.touches, len(context.actions.touches)
-    for script in dockerfiles._list_scripts(text.replace("\\\n", " "), arguments.last(*_TARGETS).lower()):  # noqa: SLF001
+    for script in dockerfiles.list_scripts(text, arguments.last(*_TARGETS)):
         indirect_migrations.record_server_migrations(nested.evaluate_script(command, script, context), context)
     touches[first:] = [replace(each, credential=secrets[0]) for each in touches[first:]]

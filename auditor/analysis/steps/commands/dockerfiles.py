@@ -26,6 +26,7 @@ _MAX_ITEMS = 30
 _COMMENT = compile_lazily(r"(?m)^[ \t]*#.*\n")
 _CONTINUATION = compile_lazily(r"\\[ \t]*\n\s*")
 _HEREDOC = compile_lazily(r"""(?ms)<<-?["']?(\w+).*?(?:^\t*\1$|\Z)""")
+_RUN_HEREDOC = compile_lazily(r"""(?ms)^RUN (?:[ \t]*--\S+ )*[ \t]*<<-?["']?(\w+)["']?$(.*?)(?:\n\t*\1$|\Z)""")
 _SETTING = compile_lazily(
     r"(?im)^[ \t]*(?:ARG|ENV)[ \t].*(?:skip.?tests|test\.skip|failure\.ignore)|-D(?:skipTests|maven\.test\.skip)=\W?\$"
 )
@@ -64,8 +65,8 @@ def record_checks(command: Command, context: JobContext, folder: str, file: str,
         return
     try:
         text = context.read_text(file or join_path(folder, "Dockerfile"), command.files) or ""
-        text = _HEREDOC.sub("", _CONTINUATION.sub(" ", _COMMENT.sub("", text.replace("\r\n", "\n"))))
-        scripts = [each for each in _list_scripts(text, target.lower()) if _MAY_CHECK.search(each)][:_MAX_ITEMS]
+        text = _HEREDOC.sub("", _join_lines(text))
+        scripts = [each for each in _list_code_scripts(text, target) if _MAY_CHECK.search(each)][:_MAX_ITEMS]
         values = _read_variables(text, command) if scripts else {}
         found = [each for script in scripts for each in _evaluate(script, folder, values, command, context)]
         found = [each for each in found if _ANY_VALUE not in (*each.words, *list_added_words(each, context))]
@@ -78,17 +79,34 @@ def record_checks(command: Command, context: JobContext, folder: str, file: str,
     context.actions.checks += [Check(of=kind, blocks=not why, why=why, at=command.at) for kind in kinds]
 
 
-def _list_scripts(text: str, target: str) -> Iterator[str]:
-    """Yield the `RUN` instructions of a stage and of those that it needs. BuildKit skips all others."""
+def list_scripts(text: str, target: str) -> list[str]:
+    """Return all scripts that the build of a Dockerfile runs. Each line of `RUN <<END` is a script."""
+    text = _RUN_HEREDOC.sub(lambda found: found[2].replace("\n", "\nRUN "), _join_lines(text))
+    return [script for body in _list_stages(_HEREDOC.sub("", text), target) for script in _RUN.findall(body)]
+
+
+def _join_lines(text: str) -> str:
+    """Return a Dockerfile without comments and line continuations."""
+    return _CONTINUATION.sub(" ", _COMMENT.sub("", text.replace("\r\n", "\n")))
+
+
+def _list_code_scripts(text: str, target: str) -> Iterator[str]:
+    """Yield the `RUN` instructions that run in the copied context of a build."""
+    for body in _list_stages(text, target):
+        start, folder, inside, *_ = *_FOLDER.split(body), "", ""  # other folders may not be the context
+        instructions = start + (inside if folder.startswith("/") else "")
+        yield from _RUN.findall(_COPIES_CODE.split(instructions, maxsplit=1)[-1])
+
+
+def _list_stages(text: str, target: str) -> Iterator[str]:
+    """Yield the text of a stage and of those that it needs. BuildKit skips all others."""
     parts = _STAGE.split(text)
     stages = list(enumerate(zip(parts[1::3], parts[2::3], parts[3::3], strict=True)))
-    needed = {target or str(len(stages) - 1)}
+    needed = {target.lower() or str(len(stages) - 1)}
     for number, (base, name, body) in reversed(stages) if len(stages) <= _MAX_ITEMS else ():
         if not needed.isdisjoint({str(number), (name or "").lower()}):
             needed.update(map(str.lower, [base, *_SOURCE.findall(body)]))
-            start, folder, inside, *_ = *_FOLDER.split(body), "", ""  # other folders may not be the context
-            instructions = start + (inside if folder.startswith("/") else "")
-            yield from _RUN.findall(_COPIES_CODE.split(instructions, maxsplit=1)[-1])
+            yield body
 
 
 def _read_variables(text: str, command: Command) -> dict[str, str]:

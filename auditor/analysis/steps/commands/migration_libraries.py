@@ -22,7 +22,7 @@ _MAY_REMOVE = compile_lazily(
     r"(?:clean|clear|exec|force|purge|reapply|redo|remove|rename|reset|rm|stamp|unlink|unmark|wipe|write)\w*"
     r"|alter\w*|batch|copyFile\w*|cp(?:Sync)?|delete|f?truncate\w*|file|mark_\w+|migrateTo|prepare|run|table|update\w*"
 )
-_REMOVING_SQL = compile_lazily(r"(?i)\b(?:alter|delete\s+from|drop|truncate|update)\s")
+_REMOVING_SQL = compile_lazily(r"(?i)\b(?:alter|delete\s+from|drop|truncate|update)\s|\.sql$|^downgrade$")
 
 
 def only_migrates_forward(path: str, command: Command, context: JobContext) -> bool:
