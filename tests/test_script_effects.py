@@ -51,7 +51,7 @@ def test_an_install_hook_that_sets_up_tools_causes_no_doubt(tmp_path, hook, comm
     assert [bool(each.unread) for each in auditing.collect(tmp_path).job.values()] == [is_unread]
 
 
-@pytest.mark.parametrize("secret", ["", "NPM_TOKEN", "GITHUB_TOKEN"])
+@pytest.mark.parametrize("secret", ["", "NPM_TOKEN", "GITHUB_TOKEN", "PROD_BACKEND_BASE_URL"])
 def test_an_install_hook_without_a_deployment_key_causes_no_doubt(tmp_path, secret):
     (tmp_path / "package.json").write_text('{"scripts": {"postinstall": "node scripts/postinstall.js"}}')
     write(tmp_path, {"go": job({"uses": "actions/checkout@v4"}, step("yarn", secret), step("echo done"))})

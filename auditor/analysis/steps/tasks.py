@@ -10,8 +10,9 @@ from collections.abc import Callable, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import may_deploy_with
+from auditor.analysis.production.access import is_for_infrastructure, may_deploy_with
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
+from auditor.analysis.steps.leaked_secrets import is_confidential
 from auditor.analysis.steps.unknown_effects import may_deploy
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import SOMETIMES, Command, TaskShell
@@ -90,8 +91,11 @@ def _only_requires_input(previous: Sequence[Command], command: Command, context:
 
 def _has_deployment_key(context: JobContext) -> bool:
     """Return whether a variable of the step contains a secret that may deploy."""
-    texts = (text for values in context.variables.values() for text in values)
-    return any(may_deploy_with(name) for text in texts for name in context.secrets_in(text))
+    return any(
+        is_for_infrastructure(name) or (may_deploy_with(name) and is_confidential(name) and is_confidential(variable))
+        for variable, values in context.variables.items()
+        for name in context.secrets_in(" ".join(values))
+    )
 
 
 def _interpret_runner(
