@@ -22,7 +22,7 @@
 #   - If no pipeline creates tags, the check belongs in the release pipeline. Otherwise, anyone who can push a
 #     tag can release.
 #   - If a pipeline builds an image for production without a version, `latest` counts as its release tag. So
-#     does another mutable tag that a job deploys to production.
+#     does another mutable tag that a job deploys to production. Neither counts if production uses the digest.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
