@@ -334,8 +334,8 @@ How to fix it: Add `migrate-prod` to `needs` of job `deploy-prod`.
 How to fix it: Make a failed migration fail the job: wait for its result, and remove whatever hides the error.</failure></testcase>
     <testcase classname="migrations.expand_contract" name="my-org/shop/migrations/004_rename_customer.sql#rename carts.customer (design)"><failure message="A migration can break the release that is still running. This migration renames `carts.customer`, which exists in main at 2ba943c. No `contract-of:` comment confirms that this change is safe. `carts.customer` may still be in use: no code of the previous release names its table, so the code that queries it is unknown." type="high">A migration can break the release that is still running
 my-org/shop/migrations/004_rename_customer.sql:3: This migration renames `carts.customer`, which exists in main at 2ba943c. No `contract-of:` comment confirms that this change is safe. `carts.customer` may still be in use: no code of the previous release names its table, so the code that queries it is unknown.
-How to fix it: First, release a migration that adds the new table or column. Remove the old table or column in a later
-release, when no code uses it. If `auditor` cannot tell from the code that the removal is safe, add a
+How to fix it: First, release code that no longer uses the table or column, and add any replacement. Remove the old one
+in a later release. If `auditor` cannot tell from the code that the removal is safe, add a
 comment to the migration, as in this example. The comment starts with `contract-of:`, and names the
 migration that added the replacement. In source code, use `//` or `#` instead of `--`. Do not
 edit migrations that have already been applied. Instead, add a waiver with a reason, for example with
