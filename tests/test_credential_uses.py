@@ -6,7 +6,6 @@ import json
 
 import pytest
 
-from tests import auditing
 from tests.test_ordinary_deployments import messages, results
 from tests.test_production_jobs import MAIN, job, step, write
 
@@ -355,6 +354,15 @@ def test_a_bearer_token_in_a_variable_is_a_stored_key(tmp_path, has_token):
     assert ["WATCHTOWER" in messages(tmp_path, control) for control in (ARGV, IDENTITY)] == [has_token] * 2
 
 
+@pytest.mark.parametrize(
+    ("command", "status"), [("gcloud secrets versions access latest --secret", "pass"), ("tool --password", "fail")]
+)
+def test_a_variable_can_contain_the_name_of_a_secret(tmp_path, command, status):
+    steps = step(command + " ${{ vars.DB_SECRET }}", ""), step("wrangler deploy", "CLOUDFLARE_API_TOKEN")
+    write(tmp_path, {"deploy": job(*steps)})
+    assert results(tmp_path, ARGV) == {"deploy": status}
+
+
 @pytest.mark.parametrize("file", ["key", "other"])
 def test_git_pushes_with_the_file_in_its_ssh_command(tmp_path, file):
     script = "git clone git@github.com:my-org/gitops.git\ncd gitops\n"
@@ -364,17 +372,17 @@ def test_git_pushes_with_the_file_in_its_ssh_command(tmp_path, file):
     assert ("OURS" in messages(tmp_path, IDENTITY)) == (file == "key")
 
 
-@pytest.mark.parametrize(
-    ("name", "command", "status"),
-    [("PROD_DB_URL", "ls", "fail"), ("PROD_DB_URL", 'echo "$PROD_DB_URL" > .env', "pass"), ("DB_URL", "ls", "pass")],
-)
-def test_a_database_login_under_an_alias_is_only_inherited(tmp_path, name, command, status):
+@pytest.mark.parametrize("name", ["PROD_DB_URL", "DB_URL"])
+def test_a_build_can_read_an_inherited_database_login(tmp_path, name):
+    (tmp_path / "next.config.js").write_text(f"module.exports = {{ env: {{ database: process.env.{name} }} }};")
     migration = step("npx prisma migrate deploy", "", env={"DATABASE_URL": f"${{{{ env.{name} }}}}"})
-    web = job(step(command, ""), step("wrangler deploy", "CLOUDFLARE_API_TOKEN"), environment="production")
+    (tmp_path / "package.json").write_text(json.dumps({"scripts": {"build": "next build"}}))
+    steps = action("actions/checkout"), step("npm run build", ""), step("wrangler deploy", "CLOUDFLARE_API_TOKEN")
+    web = job(*steps, environment="production")
     write(tmp_path, {"api": job(migration, environment="production"), "web": web})
     path = tmp_path / ".github/workflows/main.yml"
     path.write_text(json.dumps(json.loads(path.read_text()) | {"env": {name: "${{ secrets.PROD_DB_URL }}"}}))
-    assert results(tmp_path, SCOPED)["web#PROD_DB_URL"] == status
+    assert results(tmp_path, SCOPED)["web#PROD_DB_URL"] == "pass"
 
 
 def call(file: str, stage: str, key: str = "secrets", role: str = "${{ vars.ROLE }}") -> dict:
@@ -405,13 +413,20 @@ def test_an_unread_preflight_is_only_a_question(tmp_path, file):
     assert ("first" in results(tmp_path, "rollouts.watched")) == (file != "ecs_preflight")
 
 
-def test_a_digest_check_cannot_be_in_another_pipeline(tmp_path):
-    for file in ("one", "two"):
-        write(tmp_path, {"deploy": call(f"deploy-ecs-{file}", "production")}, file=file)
-    found = [result for result in auditing.audit(tmp_path).results if result.control == "digests.preflight_match"]
-    first, second = ({reason.gap for reason in result.reasons if not reason.text} for result in found)
-    assert first
-    assert first.isdisjoint(second)
+def test_another_pipeline_may_release_the_image_that_a_job_builds_again(tmp_path):
+    command = "kubectl -n {} set image deploy/shop shop=ghcr.io/my-org/shop{}"
+    inputs = {"push": True, "tags": "ghcr.io/my-org/shop:${{ github.sha }}"}
+    build = {"id": "b", "uses": "docker/build-push-action@v6", "with": inputs}
+    deploy = step(command.format("production", "@${{ steps.b.outputs.digest }}"), "KUBECONFIG")
+    write(tmp_path, {"hotfix": job(build, deploy, environment="production")}, "workflow_dispatch")
+    assert results(tmp_path, "digests.preflight_match")["hotfix"] == "pass"
+    jobs = {
+        "build": {"uses": "my-org/ci/.github/workflows/docker-build.yml@v1"},
+        "staging": job(step(command.format("staging", ":${{ github.ref_name }}"), "KUBECONFIG"), needs="build"),
+        "live": call("deploy-ecs", "production") | {"needs": "staging"},
+    }
+    write(tmp_path, jobs, {"push": {"tags": ["v*"]}}, "release")
+    assert results(tmp_path, "digests.preflight_match")["hotfix"] == "unknown"
 
 
 @pytest.mark.parametrize(

@@ -227,7 +227,8 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
             name for name in context.secrets_in(text) if name not in secrets and _is_used_as_key(name, words, index)
         ]
     for name in _KEY_IN_VARIABLE.findall(text[:MAX_WORD]) if "vars." in text else ():
-        if is_confidential(name) and _is_used_as_key(name, words, index):
+        may_be_name = words[index - 1] == "--secret"  # of an entry in a secret manager
+        if is_confidential(name) and not may_be_name and _is_used_as_key(name, words, index):
             secrets.append(f"vars.{name}")
     fetched = loaded_secrets.find_fetched_key(text[:MAX_WORD], context) if "$" in text and not secrets else ""
     if fetched and not is_public_name(fetched):

@@ -9,7 +9,6 @@ from functools import partial
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_production
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.leaked_secrets import is_chat_webhook, may_be_identifier
@@ -271,10 +270,8 @@ def mark_unused_secrets(
     texts += [step.condition.text for step in lookup.node.job.steps if step.condition is not None]
     words = {word.upper() for text in texts for word in re.findall(r"\w+", text)}
     if may_read:
-        aliases = _list_database_aliases(lookup) - words
         unused = {host for host in HOSTS - platforms if not any(host.upper() in word for word in words)}
         words.update(name.upper() for name, text in inherited.items() if _find_platform(name, text) not in unused)
-        words -= aliases
     elif actions.publishes or actions.uploads or any(build.pushes for build in actions.builds):
         steps = (step for job in lookup.node.workflow.jobs.values() for step in job.steps)
         inputs = " ".join(text.text for step in steps for text in step.inputs.values()).upper()
@@ -283,14 +280,6 @@ def mark_unused_secrets(
     texts += [text.text for variable, text in inherited.items() if variable.upper() in words or variable == "*"]
     used = {name for text in texts for name in find_secrets(text, lookup)}
     return [replace(secret, named=secret.name in used) for secret in secrets]
-
-
-def _list_database_aliases(lookup: Lookup) -> set[str]:
-    """Return the variables such as `PROD_DATABASE_URL` that steps of the workflow copy to the name that tools read."""
-    names = {name for name in lookup.node.inherited_env if names_database_login(name) and names_production(name)}
-    steps = (step for job in lookup.node.workflow.jobs.values() if names for step in job.steps)
-    copies = " ".join(text.text for step in steps for key, text in step.env.items() if key not in names)
-    return names.intersection(re.findall(r"\benv\.(\w+)", copies))
 
 
 def _has_own_key(touch: Touch, lookup: Lookup) -> bool:

@@ -32,7 +32,6 @@
 #     - absent job.publishes
 #     - absent job.tag_creations
 #     - absent pipeline.starts
-#   in_pipeline: true
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
