@@ -41,8 +41,11 @@ def git(command: Command, context: JobContext) -> None:
         context.actions.git_tags.update(arguments.positional[:1])
         for name in arguments.positional[:1] if len(arguments.positional) > 1 else ():
             context.actions.tag_revisions[str(name)] = normalize_revision(arguments.positional[1])
-    elif words[:2] == ["remote", "add"] and len(words) > 3:
+    elif words[:2] in (["remote", "add"], ["remote", "set-url"]) and len(words) > 3:
         context.actions.current[f"remote {words[-2]}"] = words[-1]
+        context.actions.current[f"remote {words[-2]} in {repositories.find_checkout(context, folder).folder}"] = words[
+            -1
+        ]
     elif words[:1] == ["clone"]:
         _clone(words[1:], context)
     elif words[:1] in (["checkout"], ["switch"]):
@@ -117,8 +120,10 @@ def _mirrors_tags(arguments: options.Options, context: JobContext) -> bool:
 
 def _push_branch(command: Command, operands: list[str], checkout: Checkout, context: JobContext) -> None:
     """Record the push of a branch. `operands`: the remote and the refs."""
-    url = next((word for word in operands[:1] if "://" in word or "@" in word), "")
-    credentials = context.secrets_in(" ".join(command.words))
+    remote = "".join(operands[:1])
+    remote = context.actions.current.get(f"remote {remote} in {checkout.folder}", remote)
+    url = remote if "://" in remote or "@" in remote else ""
+    credentials = context.secrets_in(" ".join([*command.words, url]))
     spec = "".join(operands[1:2]).lstrip("+")
     ref = spec[mask_references(spec).rfind(":") + 1 :]
     target = checkout._replace(
