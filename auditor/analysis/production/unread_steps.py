@@ -37,7 +37,7 @@ from auditor.analysis.production.purposes import (
 )
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
-from auditor.analysis.steps.commands import dokku
+from auditor.analysis.steps.commands import DEPLOYMENT_TOOLS, dokku
 from auditor.analysis.steps.commands.containers import RESTART_POLICY
 from auditor.analysis.steps.commands.inspections import reads_state
 from auditor.analysis.steps.commands.migration_names import requests_migration
@@ -436,7 +436,9 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):
         return None
-    if is_other_work:
+    if effect.command.partition(" ")[0] in DEPLOYMENT_TOOLS and any(map(is_for_infrastructure, credentials)):
+        is_possible = True  # no name explains an unknown subcommand
+    elif is_other_work:
         is_deployment = any(names_deployment(name) and not names_other_work(name) for name in job.purpose_names)
         is_build = job.has_deploying_neighbor and names_other_work(job.names[0])
         is_possible = is_named or (is_deployment and not (context.actions.uploads or is_build))

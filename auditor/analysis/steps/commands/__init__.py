@@ -116,6 +116,8 @@ TOOLS: dict[str, Handler] = {
 }
 
 HARMLESS = _LISTS.words("harmless")
+_SUBCOMMANDS = _LISTS.mapping("subcommands")
+DEPLOYMENT_TOOLS = frozenset({*_SUBCOMMANDS, *_LISTS.words("cloud_clients"), "terragrunt", "tofu"})
 _BASIC = _LISTS.words("basic")
 _INTERPRETERS = _LISTS.words("interpreters")
 _PREPARES = compile_lazily(r"(?:cd|set|(?:bun|bundle|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|install|sync))(?: |$)")
@@ -206,18 +208,32 @@ def _run_tool(command: Command, context: JobContext) -> None:
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     elif is_auto_release(command):
         git.release_tool(replace(command, words=command.words[:2]), context)  # its `-v` means verbose
-    elif handler is not None and name == "kamal":
-        from auditor.analysis.steps.commands import kamal_hooks
-
-        kamal_hooks.run_with_hooks(command, context, handler)
     elif handler is not None:
-        handler(command, context)
+        before = _count_effects(context)
+        if name == "kamal":
+            from auditor.analysis.steps.commands import kamal_hooks
+
+            kamal_hooks.run_with_hooks(command, context, handler)
+        else:
+            handler(command, context)
+        if _count_effects(context) == before and _has_unlisted_subcommand(command):
+            context.add_unknown_command(clip(" ".join(command.words)), command.at)
     elif not (
         _run_dependency_audit(command, context)
         or migrations.record_migration(command, context)
         or checks.record_check(command, context)
     ):
         _run_other_program(command, context)
+
+
+def _has_unlisted_subcommand(command: Command) -> bool:
+    """Return whether the subcommand of a deployment tool is unknown. After an option, each word can be the subcommand."""
+    listed = _SUBCOMMANDS.get("terraform" if command.name in {"terragrunt", "tofu"} else command.name)
+    if not listed or {"--dry-run", "--help", "-h"}.intersection(command.words):
+        return False
+    words = [word.partition(":")[0] for word in command.words[1:] if word not in {"", "run", "run-all"}]
+    words = [word for word in words if word[:1] != "-"] if words and words[0][:1] == "-" else words[:1]
+    return bool(words) and {"help", "version", *listed.split()}.isdisjoint(words)
 
 
 def _builds_local_image(command: Command, context: JobContext) -> bool:

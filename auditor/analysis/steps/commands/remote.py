@@ -286,7 +286,8 @@ def _note_service(command: Command, verb: str, words: list[str], context: JobCon
 def _changes_nothing(command: Command, words: list[str]) -> bool:
     """Return whether a command without a known verb only reads or prepares. Otherwise, its effect is unknown."""
     text = " ".join([command.name, *command.words[1:]])
-    return bool(_PREPARATION.search(" ".join(words[:2])) or _WITHOUT_VERB.match(text))
+    subcommand = " ".join([words[0], *(word for word in words[1:2] if "$" not in word)])
+    return bool(_PREPARATION.search(subcommand) or _WITHOUT_VERB.match(text))
 
 
 def _record_cloud_ssh(command: Command, words: list[str], context: JobContext) -> bool:
@@ -393,6 +394,8 @@ def cloud_effect(command: Command, words: list[str]) -> str:
         return "rollback"
     if command.name == "heroku" and words[:1] in (["builds:create"], ["pipelines:promote"]):
         return "deploy"
+    if command.name in {"fly", "flyctl"} and words[:1] == ["launch"] and "--now" in command.words:
+        return "change" if "--no-deploy" in command.words else "deploy"
     if "update-service" in words[:5] and not any(map(_NEW_TASKS.match, command.words)):
         return "change" if "--desired-count" in command.words else "deploy"
     for word in words[:5]:

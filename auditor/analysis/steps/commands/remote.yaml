@@ -11,6 +11,7 @@ terraform_effects:
   state: change
   taint: change
   up: change
+  update: change
 
 # Options with a value that clients of cloud platforms share. If an option is missing here, auditor reads its value as
 # an argument.

@@ -1,0 +1,41 @@
+"""Commands of known tools whose effect depends on an unlisted subcommand or an earlier command."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.test_production_jobs import job, statuses, step, write
+
+
+@pytest.mark.parametrize(
+    ("command", "secret", "status"),
+    [
+        ("flyctl launch --now $OPTIONS", "FLY_API_TOKEN", "assumed"),
+        ("flyctl zork $OPTIONS", "FLY_API_TOKEN", "unknown"),
+        ("flyctl zork $build", "FLY_API_TOKEN", "unknown"),
+        ("flyctl status $OPTIONS", "FLY_API_TOKEN", "no"),
+        ("sam validate $OPTIONS", "AWS_SECRET_ACCESS_KEY", "no"),
+        ("wrangler zork", "CLOUDFLARE_API_TOKEN", "unknown"),
+        ("wrangler types", "CLOUDFLARE_API_TOKEN", "no"),
+        ("kamal zork", "SSH_KEY", "unknown"),
+        ("kamal registry login", "SSH_KEY", "no"),
+        ("pulumi zork", "PULUMI_ACCESS_TOKEN", "unknown"),
+        ("terragrunt zork", "AWS_SECRET_ACCESS_KEY", "unknown"),
+        ("terraform fmt", "AWS_SECRET_ACCESS_KEY", "no"),
+        ("helm zork", "KUBECONFIG", "unknown"),
+        ("helmfile zork", "KUBECONFIG", "unknown"),
+        ("helm -n shop lint chart", "KUBECONFIG", "no"),
+        ("flux zork", "KUBECONFIG", "unknown"),
+        ("argocd zork", "ARGOCD_AUTH_TOKEN", "unknown"),
+    ],
+)
+def test_an_unlisted_subcommand_with_a_key_is_an_open_question(tmp_path, command, secret, status):
+    write(tmp_path, {"go": job(step(command, secret))})
+    assert statuses(tmp_path) == {"go": status}
+
+
+@pytest.mark.parametrize(("remote", "is_change"), [("copy", True), ("origin", False)])
+def test_a_push_goes_to_the_added_remote(tmp_path, remote, is_change):
+    script = f"git remote add copy https://x:$API_TOKEN@github.com/acme/gitops.git\ngit push {remote} main"
+    write(tmp_path, {"go": job(step(script))})
+    assert (statuses(tmp_path) != {"go": "no"}) == is_change
