@@ -21,7 +21,7 @@
 #   - A key that decrypts other secrets, such as `RAILS_MASTER_KEY`, counts as a key too.
 #   - Pipelines for other environments must not push their images or manifests with a production credential.
 #     The same applies to jobs for other environments or side branches, and to jobs that only deployments to
-#     other environments wait for.
+#     other environments wait for. Such pipelines must not use it for a dry run, login or cleanup either.
 #   - A job without an environment must not use its production key or role for pushes to a branch such as
 #     `qa`, or for previews of all branches. A step that fails for these branches counts like an `if`.
 #   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
@@ -371,6 +371,12 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	_does_not_need(held)
 	not _uploads_to_registry(held)
 	text := sprintf("%v change production%v, but can use", [_certainty(held), _events(held.job)])
+} else := {"text": "works for another environment, but can use", "absent": ["job.touches.production"]} if {
+	_replaces_image(held)
+	held.credential.through == "job"
+	_is_in_stage_pipeline(held.job)
+	[held.job.publishes, held.job.uploads, held.job.signs, held.job.attests] == [[], [], [], []]
+	not _creates_release(held)
 } else := {"text": "is not known to change production, but can use", "absent": ["job.touches"]} if {
 	# The job needs the key only if an unread job of its pipeline changes production.
 	_apart_from_production(held.job)
@@ -385,6 +391,21 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	held.credential.authenticates == true
 	held.credential.used_by != held.job_id
 }
+
+# The pipeline is named after another environment, and at most reads from production, as in a dry run.
+_is_in_stage_pipeline(job) if {
+	data.lib.stages.is_other(regex.replace(job.pipeline, `^[^#]*#`, ""))
+	not data.lib.scope.production_environment(job.environment)
+	every id, other in data.lib.pipelines.jobs(job.pipeline) {
+		is_array(other.touches)
+		every touch in other.touches { _leaves_production(touch) }
+		not data.lib.credentials.image_keys(id)
+	}
+}
+
+_leaves_production(touch) if {
+	touch.verb == "observe"
+} else if not _concerns(touch)
 
 # The command that deploys. The collector has checked which keys its tool reads.
 _ignores_inherited_keys(job, step) if step.at in {touch.at | some touch in job.touches}
@@ -601,7 +622,15 @@ _does_not_need(held) if {
 	some touch in held.job.touches
 	_plans_or_changes(touch)
 	not data.lib.scope.production_environment(held.job.environment)
-	held.job.pipeline != input.job[held.credential.used_by].pipeline
+	not _shares_pipeline(held.job, input.job[held.credential.used_by])
+}
+
+# A workflow can have one pipeline for each event, and the production job can run in several of them.
+_shares_pipeline(job, user) if {
+	job.pipeline == user.pipeline
+} else if {
+	split(job.pipeline, " (")[0] == split(user.pipeline, " (")[0]
+	data.lib.jobs.production[concat("/", [job.pipeline, user.name])]
 }
 
 # The job passes the secret to its own deployment, and neither this nor production logs in with it.

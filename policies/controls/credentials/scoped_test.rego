@@ -477,3 +477,25 @@ test_a_deployed_value_is_no_login if {
 		not data.controls.credentials.scoped._is_deployed_value(object.union(held, {"credential": change}))
 	}
 }
+
+test_a_dry_run_for_another_stage_does_not_need_the_key if {
+	touch := {"verb": "observe", "namespace": "prod", "environment": "", "cluster": "", "credential": ""}
+	job := {
+		"pipeline": "o/r#qa", "environment": "", "publishes": [], "uploads": [], "signs": [], "attests": [],
+		"touches": [touch, object.union(touch, {"verb": "change", "namespace": "qa"})],
+	}
+	doc := object.union(data.lib.sample_test.sound, {"job": {"o/r#qa/try": job}})
+	held := {"job": job, "credential": {"authenticates": true, "through": "job"}}
+	found := data.controls.credentials.scoped._without_need(held) with input as doc
+	startswith(found.text, "works for another environment")
+}
+
+test_a_production_job_can_run_for_several_events if {
+	user := {"pipeline": "o/r#prod (push)", "name": "deploy-prod"}
+	doc := data.lib.sample_test.sound
+	shared := {name |
+		some name in ["o/r#prod", "o/r#prod (push)", "o/r#prod (schedule)", "o/r#main"]
+		data.controls.credentials.scoped._shares_pipeline({"pipeline": name}, user) with input as doc
+	}
+	shared == {"o/r#prod", "o/r#prod (push)"}
+}
