@@ -109,6 +109,16 @@ is_pinned(builder, name) if {
 	} == {true}
 }
 
+# Each such deployment names one of `references`.
+uses_only(builder, name, references) if {
+	{is_listed |
+		some touch in _deployments_in[data.lib.scope.repository_of(builder)]
+		texts := {setting.trace.text | some setting in touch.images; _may_set(setting, builder, name)}
+		some text in (texts | {"" | touch.images == []})
+		is_listed := text in references
+	} == {true}
+}
+
 _deployments_in[repository] contains deployment.touch if {
 	some deployment in _deployments
 	repository := data.lib.scope.repository_of(deployment.job)

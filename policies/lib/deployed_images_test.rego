@@ -391,3 +391,18 @@ test_a_variable_selects_the_tag_of_production if {
 	_stages_for("${STAGE}-latest") == {"production"}
 	every tag in ["${TAG}", "${TAG}-arm", "staging-latest"] { "staging" in _stages_for(tag) }
 }
+
+test_a_production_tag_is_not_final_if_production_names_the_commit if {
+	every tag, expected in {"$SHA": set(), "prod": {"prod"}, "$TAG": {"prod"}} {
+		doc := _document({"o/r#build/job": _job("o/r#build", {
+			"builds": [_build(data.lib.sample_test.image, "prod")],
+			"publishes": [
+				data.lib.sample_test.publish("prod", "moving", "build"),
+				data.lib.sample_test.publish("$SHA", "commit", "build"),
+			],
+			"touches": [_deploy("prod", "image", concat(":", [data.lib.sample_test.image, tag]))],
+		})})
+		found := data.lib.releases.final_tags with input as doc
+		{each.publish.tag | some each in found} == expected
+	}
+}

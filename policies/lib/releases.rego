@@ -32,8 +32,16 @@ _publishing contains publication.pipeline if some publication in publications
 _is_final(job, publish, builder) if {
 	regex.match(`^(latest|prod(uction)?([_.-].+)?)$`, publish.tag)
 	not data.lib.deployed_images.is_pinned(builder, publish.image)
+	not data.lib.deployed_images.uses_only(builder, publish.image, _commit_references(job, publish))
 	count([name | name := job.environment; is_string(name); data.lib.stages.is_name(lower(name))]) == 0
 } else if trim_suffix(concat(":", [publish.image, publish.tag]), ":") in _deployed_references
+
+# The references that can take the place of a tag such as `prod`. Clients pull `latest` by default.
+_commit_references(job, publish) := {concat(":", [other.image, other.tag]) |
+	publish.tag != "latest"
+	some other in job.publishes
+	other.tag_kind == "commit"
+}
 
 _in_production contains [image.job, image.image] if {
 	some image in data.lib.deployed_images.images

@@ -222,6 +222,28 @@ def add_output_tags(actions: Actions, context: JobContext, earlier_jobs: Collect
             actions.touches[index] = with_tag(touch, pushed[-1])
 
 
+def select_output_images(actions: Actions, context: JobContext, earlier_jobs: Collection[Actions]) -> None:
+    """Replace the implied tag of a deployment by the only pushed reference of this image that it receives in an output."""
+    for index, touch in enumerate(actions.touches if actions.follows_push else ()):
+        pushed = [each for job in earlier_jobs for each in job.publishes] if touch.images else []
+        names = {each.image for each in pushed if with_tag(touch, each) == touch}
+        clues = actions.clues.get(touch.at, Clues())
+        words = [word.partition("=")[2] or word for word in (*clues.arguments, *clues.assignments)] if names else []
+        values = {
+            remove_marks(value)
+            for identity, job in context.earlier_jobs.items()
+            for output, texts in job.tag_values.items()
+            if f"${{{{ needs.{identity.rpartition('/')[2]}.outputs.{output} }}}}" in words
+            for value in texts
+        }
+        received = values & {f"{each.image}:{each.tag}" for each in pushed if each.image in names}
+        if len(received) == 1:
+            trace = Trace(kind="tag", text=received.pop())
+            actions.touches[index] = replace(
+                touch, images=[replace(touch.images[0], form="reference", key="image", trace=trace)]
+            )
+
+
 def add_option_images(actions: Actions, *, has_image: bool, has_digest: bool = False) -> None:
     """Add the images that unknown deployment commands receive as options."""
     for index, touch in enumerate(actions.touches):

@@ -23,6 +23,7 @@ from auditor.analysis.steps.implied_images import (
     builds_for_tests,
     disables_push,
     note_unread_pushes,
+    select_output_images,
 )
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.remaining_images import add_remaining_images
@@ -292,6 +293,7 @@ def job_facts(
     for job, earlier in with_earlier:
         note_unread_pushes(job.actions, earlier)
         add_pushed_images(job.actions, earlier)
+        select_output_images(job.actions, job.signs.context, earlier)
         add_output_tags(job.actions, job.signs.context, earlier)
         if pushed.publishes and any(touch.tool == "doctl" for touch in job.actions.touches):
             from auditor.analysis.steps.app_specifications import add_specified_images
