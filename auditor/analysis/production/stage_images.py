@@ -85,6 +85,25 @@ def _mark_own_builds(jobs: Sequence[JobSigns]) -> None:
             ]
 
 
+def _mark_repeated_builds(jobs: Sequence[JobSigns]) -> None:
+    """Mark the images of a manual run for another environment, if the same steps build and check them in production,
+    where they have the same results. The name must contain a variable, which each environment can set."""
+
+    def list_steps(job: JobSigns) -> list[object]:
+        actions = job.context.actions
+        checks = (actions.builds, actions.scans, actions.signs, actions.attests)
+        return [job.pipeline, [(each.at, each.tag) for each in actions.publishes], *checks]
+
+    builders = [job for job in jobs if job.context.actions.builds and set(job.causes) == {"manual"}]
+    own = [list_steps(job) for job in builders if stages_of_name(job.context.environment) == {"production"}]
+    for job in builders:
+        if stages_of_name(job.context.environment) == {"other"} and list_steps(job) in own:
+            job.context.actions.publishes = [
+                replace(each, for_stage=True) if "{{ vars." in each.image else each
+                for each in job.context.actions.publishes
+            ]
+
+
 def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> None:
     """Mark the images of jobs and pipelines that deploy only to other environments, if each production pipeline that
     deploys an image publishes its own. A promotion can copy the image of staging, a job can overwrite a tag that
@@ -95,6 +114,7 @@ def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> 
     own = [job for job in jobs if job.pipeline in production]
     _mark_repeated_pushes(jobs, own, production)
     _mark_own_builds(own)
+    _mark_repeated_builds(jobs)
     publishing = {job.pipeline for job in own if job.context.actions.publishes}
     deploying = {job.pipeline for job in own if any(touch.images for touch in job.context.actions.touches)}
     if not publishing or deploying - publishing:
