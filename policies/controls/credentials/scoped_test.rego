@@ -469,12 +469,16 @@ test_a_build_for_another_registry_does_not_need_the_key if {
 	data.controls.credentials.scoped._does_not_need({"job": job, "credential": key}) with input as doc
 }
 
+_with_value := {
+	"job": {"touches": [{"verb": "deploy", "access": [{"kind": "secret", "name": "KEY"}]}]},
+	"credential": {"name": "KEY", "authenticates": false},
+}
+
 test_a_deployed_value_is_no_login if {
-	job := {"touches": [{"verb": "deploy", "access": [{"kind": "secret", "name": "KEY"}]}]}
-	held := {"job": job, "credential": {"name": "KEY", "authenticates": false}}
-	data.controls.credentials.scoped._is_deployed_value(held)
+	data.controls.credentials.scoped._is_deployed_value(_with_value)
 	every change in [{"authenticates": true}, {"indirect": "image"}, {"name": "OTHER"}] {
-		not data.controls.credentials.scoped._is_deployed_value(object.union(held, {"credential": change}))
+		held := object.union(_with_value, {"credential": change})
+		not data.controls.credentials.scoped._is_deployed_value(held)
 	}
 }
 
