@@ -469,11 +469,37 @@ test_a_build_for_another_registry_does_not_need_the_key if {
 	data.controls.credentials.scoped._does_not_need({"job": job, "credential": key}) with input as doc
 }
 
+_with_value := {
+	"job": {"touches": [{"verb": "deploy", "access": [{"kind": "secret", "name": "KEY"}]}]},
+	"credential": {"name": "KEY", "authenticates": false},
+}
+
 test_a_deployed_value_is_no_login if {
-	job := {"touches": [{"verb": "deploy", "access": [{"kind": "secret", "name": "KEY"}]}]}
-	held := {"job": job, "credential": {"name": "KEY", "authenticates": false}}
-	data.controls.credentials.scoped._is_deployed_value(held)
+	data.controls.credentials.scoped._is_deployed_value(_with_value)
 	every change in [{"authenticates": true}, {"indirect": "image"}, {"name": "OTHER"}] {
-		not data.controls.credentials.scoped._is_deployed_value(object.union(held, {"credential": change}))
+		held := object.union(_with_value, {"credential": change})
+		not data.controls.credentials.scoped._is_deployed_value(held)
 	}
+}
+
+test_a_dry_run_for_another_stage_does_not_need_the_key if {
+	touch := {"verb": "observe", "namespace": "prod", "environment": "", "cluster": "", "credential": ""}
+	job := {
+		"pipeline": "o/r#qa", "environment": "", "publishes": [], "uploads": [], "signs": [], "attests": [],
+		"touches": [touch, object.union(touch, {"verb": "change", "namespace": "qa"})],
+	}
+	doc := object.union(data.lib.sample_test.sound, {"job": {"o/r#qa/try": job}})
+	held := {"job": job, "credential": {"authenticates": true, "through": "job"}}
+	found := data.controls.credentials.scoped._without_need(held) with input as doc
+	startswith(found.text, "works for another environment")
+}
+
+test_a_production_job_can_run_for_several_events if {
+	user := {"pipeline": "o/r#prod (push)", "name": "deploy-prod"}
+	doc := data.lib.sample_test.sound
+	shared := {name |
+		some name in ["o/r#prod", "o/r#prod (push)", "o/r#prod (schedule)", "o/r#main"]
+		data.controls.credentials.scoped._shares_pipeline({"pipeline": name}, user) with input as doc
+	}
+	shared == {"o/r#prod", "o/r#prod (push)"}
 }
