@@ -120,7 +120,8 @@ def test_an_unread_workflow_can_look_up_the_released_digest(tmp_path):
     ],
 )
 def test_an_unknown_value_beside_a_deployment_is_one_question(tmp_path, event, script):
-    write(tmp_path, {"ship": job(step("flyctl deploy", "FLY_API_TOKEN"), environment="production")})
+    ship = step("kubectl -n prod set image deploy/shop shop=acme/shop:1", "PROD_KUBECONFIG")
+    write(tmp_path, {"ship": job(ship, environment="production")}, "workflow_dispatch")
     on = {name: {"branches": ["main"]} for name in ("push", event)}
     write(tmp_path, {"go": job(step(script, "KUBECONFIG"))}, on, "other")
     assert unknown(tmp_path) & (GATE | DEPLOYMENT) == GATE

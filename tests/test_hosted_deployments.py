@@ -46,16 +46,20 @@ def test_a_value_for_the_browser_is_no_production_secret(tmp_path, variable, sec
 
 
 @pytest.mark.parametrize(
-    "steps",
+    ("steps", "status"),
     [
-        [step("az pipelines run --name shop", "AZURE_KEY")],
-        [step("aws codepipeline start-pipeline-execution --name shop", "AWS_SECRET_ACCESS_KEY")],
-        [step("alembic upgrade head", "DATABASE_URL"), step("curl ${{ secrets.WEB_URL }}", "", name="Deploy web")],
+        ([step("az pipelines run --name shop", "AZURE_KEY")], "unknown"),
+        ([step("aws codepipeline start-pipeline-execution --name shop", "AWS_SECRET_ACCESS_KEY")], "unknown"),
+        (
+            [step("alembic upgrade head", "DATABASE_URL"), step("curl ${{ secrets.WEB_URL }}", "", name="Deploy web")],
+            "fail",
+        ),
     ],
 )
-def test_a_deployment_by_another_system_needs_a_smoke_test(tmp_path, steps):
+def test_a_deployment_by_another_system_needs_a_smoke_test(tmp_path, steps, status):
+    """An unread pipeline can contain the test."""
     write(tmp_path, {"deploy": job(*steps, environment="production")})
-    assert results(tmp_path, "rollouts.smoke_and_rollback") == {"fail"}
+    assert results(tmp_path, "rollouts.smoke_and_rollback") == {status}
 
 
 PROBE = "curl -f https://shop.example/health"
