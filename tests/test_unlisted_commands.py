@@ -39,3 +39,20 @@ def test_a_push_goes_to_the_added_remote(tmp_path, remote, is_change):
     script = f"git remote add copy https://x:$API_TOKEN@github.com/acme/gitops.git\ngit push {remote} main"
     write(tmp_path, {"go": job(step(script))})
     assert (statuses(tmp_path) != {"go": "no"}) == is_change
+
+
+@pytest.mark.parametrize(
+    ("name", "command", "status"),
+    [
+        ("test", "serverless offline", "no"),
+        ("build", "serverless zork", "unknown"),
+        ("test-and-ship", "serverless zork", "assumed"),
+        ("build", "aws s3 presign s3://shop/report", "no"),
+        ("go", "terragrunt find", "no"),
+        ("go", "flux install --export", "no"),
+        ("build", "flux install", "unknown"),
+    ],
+)
+def test_a_harmless_subcommand_is_no_open_question(tmp_path, name, command, status):
+    write(tmp_path, {name: job(step(command, "AWS_SECRET_ACCESS_KEY"))})
+    assert statuses(tmp_path) == {name: status}

@@ -436,8 +436,9 @@ def _rate(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):
         return None
-    if effect.command.partition(" ")[0] in DEPLOYMENT_TOOLS and any(map(is_for_infrastructure, credentials)):
-        is_possible = True  # no name explains an unknown subcommand
+    may_deploy = effect.command.partition(" ")[0] in DEPLOYMENT_TOOLS and not any(map(names_test, job.names[:1]))
+    if may_deploy and any(map(is_for_infrastructure, credentials)):
+        is_possible = True  # a name such as `build` does not explain an unknown subcommand
     elif is_other_work:
         is_deployment = any(names_deployment(name) and not names_other_work(name) for name in job.purpose_names)
         is_build = job.has_deploying_neighbor and names_other_work(job.names[0])

@@ -117,7 +117,8 @@ TOOLS: dict[str, Handler] = {
 
 HARMLESS = _LISTS.words("harmless")
 _SUBCOMMANDS = _LISTS.mapping("subcommands")
-DEPLOYMENT_TOOLS = frozenset({*_SUBCOMMANDS, *_LISTS.words("cloud_clients"), "terragrunt", "tofu"})
+_GENERAL_CLIENTS = frozenset({"aws", "az", "gcloud", "gsutil"})
+DEPLOYMENT_TOOLS = frozenset({*_SUBCOMMANDS, *_LISTS.words("cloud_clients"), "terragrunt", "tofu"}) - _GENERAL_CLIENTS
 _BASIC = _LISTS.words("basic")
 _INTERPRETERS = _LISTS.words("interpreters")
 _PREPARES = compile_lazily(r"(?:cd|set|(?:bun|bundle|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|install|sync))(?: |$)")
@@ -229,7 +230,7 @@ def _run_tool(command: Command, context: JobContext) -> None:
 def _has_unlisted_subcommand(command: Command) -> bool:
     """Return whether the subcommand of a deployment tool is unknown. After an option, each word can be the subcommand."""
     listed = _SUBCOMMANDS.get("terraform" if command.name in {"terragrunt", "tofu"} else command.name)
-    if not listed or {"--dry-run", "--help", "-h"}.intersection(command.words):
+    if not listed or {"--dry-run", "--export", "--help", "-h"}.intersection(command.words):
         return False
     words = [word.partition(":")[0] for word in command.words[1:] if word not in {"", "run", "run-all"}]
     words = [word for word in words if word[:1] != "-"] if words and words[0][:1] == "-" else words[:1]

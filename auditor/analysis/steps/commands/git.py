@@ -43,9 +43,8 @@ def git(command: Command, context: JobContext) -> None:
             context.actions.tag_revisions[str(name)] = normalize_revision(arguments.positional[1])
     elif words[:2] in (["remote", "add"], ["remote", "set-url"]) and len(words) > 3:
         context.actions.current[f"remote {words[-2]}"] = words[-1]
-        context.actions.current[f"remote {words[-2]} in {repositories.find_checkout(context, folder).folder}"] = words[
-            -1
-        ]
+        root = repositories.find_checkout(context, folder).folder
+        context.actions.current[f"remote {words[-2]} in {root}"] = words[-1]
     elif words[:1] == ["clone"]:
         _clone(words[1:], context)
     elif words[:1] in (["checkout"], ["switch"]):

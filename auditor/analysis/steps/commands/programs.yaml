@@ -306,17 +306,19 @@ basic:
 # Subcommands of deployment tools that are evaluated or deploy nothing. The effect of any other subcommand is unknown.
 subcommands:
   argocd: account app cert completion context gpg login logout relogin repo
-  flux: build check completion create delete diff envsubst events export get list logs pull push reconcile resume stats
-    suspend tag trace tree
+  flux: build check completion create debug delete diff envsubst events export get list logs pull push reconcile resume
+    stats suspend tag trace tree
   helm: chart cm-push completion create del delete dep dependencies dependency diff docs env fetch gcs get history init
-    inspect install kubeconform kubeval lint list ls package plugin pull push registry repo rollback s3 schema search
-    secrets show status template test uninstall unittest upgrade verify
-  helmfile: apply build cache deps destroy diff fetch init lint list repos status sync template test write-values
+    inspect install kubeconform kubeval lint list ls nexus-push package plugin pull push registry repo rollback s3
+    schema search secrets show status template test uninstall unittest upgrade verify
+  helmfile: apply build cache deps destroy diff fetch init lint list print-env repos show-dag status sync template test
+    write-values
   kamal: accessory app audit build config deploy details docs env envify init lock proxy prune push redeploy registry
     remove rollback secrets server setup
-  pulumi: about cancel config destroy env import install login logout logs new org package plugin policy preview refresh
-    stack state up update whoami
-  terraform: apply console destroy fmt force-unlock get graph hcl hclfmt hclvalidate import init login logout output plan
-    providers refresh render render-json show state taint test validate validate-inputs workspace
+  pulumi: about cancel config convert destroy env import install login logout logs new org package plugin policy preview
+    refresh schema stack state up update whoami
+  terraform: apply console dag destroy find fmt force-unlock get graph graph-dependencies hcl hclfmt hclvalidate import
+    info init list login logout metadata modules output output-module-groups plan providers refresh render render-json
+    show state taint test validate validate-all validate-inputs workspace
   wrangler: build check d1 delete deploy deployments dev init kv login logout pages publish r2 rollback secret tail
     telemetry triggers types versions whoami
