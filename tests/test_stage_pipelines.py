@@ -60,3 +60,17 @@ def test_a_build_that_production_repeats_is_evaluated_once(tmp_path, image, othe
     found = results(tmp_path, "attestations.sbom_attested")
     assert found
     assert (set(found) != {f"build ({other})"}) == is_release
+
+
+def test_a_preview_of_a_change_can_read_production(tmp_path):
+    write(tmp_path, {"deploy": job(step(HELM, "KUBECONFIG"))})
+    write(tmp_path, {"go": job(step("helm diff upgrade shop chart -n prod", "KUBECONFIG"))}, file="preview")
+    assert results(tmp_path, SCOPED)["go#KUBECONFIG"] == "pass"
+
+
+@pytest.mark.parametrize(("verb", "is_final"), [("restart", True), ("status", False)])
+def test_a_restarted_workload_can_pull_the_production_tag(tmp_path, verb, is_final):
+    build = job(step("docker build --push -t acme/shop:$GITHUB_SHA -t acme/shop:prod-latest .", ""))
+    script = f"kubectl -n prod set image deploy/a a=acme/shop:$GITHUB_SHA\nkubectl -n prod rollout {verb} deploy/b"
+    write(tmp_path, {"build": build, "deploy": job(step(script, "KUBECONFIG"), needs="build")})
+    assert ("prod-latest" in messages(tmp_path, "attestations.promotion_waits")) == is_final

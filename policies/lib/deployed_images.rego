@@ -109,14 +109,22 @@ is_pinned(builder, name) if {
 	} == {true}
 }
 
-# Each such deployment names one of `references`.
+# Each such deployment names one of `references`. Another change with `kubectl`, such as a restart, can pull any tag.
 uses_only(builder, name, references) if {
+	not data.lib.scope.repository_of(builder) in _changed_with_kubectl
 	{is_listed |
 		some touch in _deployments_in[data.lib.scope.repository_of(builder)]
 		texts := {setting.trace.text | some setting in touch.images; _may_set(setting, builder, name)}
 		some text in (texts | {"" | touch.images == []})
 		is_listed := text in references
 	} == {true}
+}
+
+_changed_with_kubectl contains data.lib.scope.repository_of(id) if {
+	some id, job in data.lib.jobs.production
+	some touch in job.touches
+	[touch.tool, touch.verb] == ["kubectl", "change"]
+	data.lib.jobs.on_production(touch)
 }
 
 _deployments_in[repository] contains deployment.touch if {

@@ -406,3 +406,11 @@ test_a_production_tag_is_not_final_if_production_names_the_commit if {
 		{each.publish.tag | some each in found} == expected
 	}
 }
+
+test_a_restart_can_pull_another_tag if {
+	reference := concat(":", [data.lib.sample_test.image, "$SHA"])
+	deploy := _deploy("prod", "image", reference)
+	restart := object.union(deploy, {"tool": "kubectl", "verb": "change", "images": []})
+	doc := _document({"o/r#build/job": _job("o/r#build", {"touches": [deploy, restart]})})
+	not data.lib.deployed_images.uses_only("o/r#build/job", data.lib.sample_test.image, {reference}) with input as doc
+}

@@ -393,8 +393,9 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 }
 
 # The pipeline is named after another environment, and at most reads from production, as in a dry run.
+# `preview` can also mean the preview of a change to production.
 _is_in_stage_pipeline(job) if {
-	data.lib.stages.is_other(regex.replace(job.pipeline, `^[^#]*#`, ""))
+	data.lib.stages.is_other(regex.replace(job.pipeline, `(?i)^[^#]*#|preview`, ""))
 	not data.lib.scope.production_environment(job.environment)
 	every id, other in data.lib.pipelines.jobs(job.pipeline) {
 		is_array(other.touches)
