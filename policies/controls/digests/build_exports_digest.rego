@@ -72,6 +72,7 @@ _building[id] := job if some id, job in data.lib.releases.building
 
 _building[publication.id] := publication.job if {
 	some publication in data.lib.releases.final_tags
+	is_array(publication.job.builds)
 	some build in publication.job.builds
 	build.pushes == true
 	some id, job in data.lib.pipelines.jobs(publication.pipeline)
