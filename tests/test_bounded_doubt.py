@@ -110,18 +110,3 @@ def test_a_dispatch_may_deploy_to_staging(tmp_path, repository, expected):
 def test_an_unread_workflow_can_look_up_the_released_digest(tmp_path):
     write(tmp_path, {"go": call("deploy") | {"with": {"image": "ghcr.io/acme/shop:v1"}}}, "workflow_dispatch")
     assert unknown(tmp_path) & IMAGES == {"digests.preflight_match"}
-
-
-@pytest.mark.parametrize(
-    ("event", "script"),
-    [
-        ("push", 'kubectl set image deploy/shop shop=acme/shop:1 -n "$(./namespace)"'),
-        ("pull_request", 'if [ "$(python3 due.py)" = 1 ]; then helm upgrade web oci://example.com/web -n prod; fi'),
-    ],
-)
-def test_an_unknown_value_beside_a_deployment_is_one_question(tmp_path, event, script):
-    ship = step("kubectl -n prod set image deploy/shop shop=acme/shop:1", "PROD_KUBECONFIG")
-    write(tmp_path, {"ship": job(ship, environment="production")}, "workflow_dispatch")
-    on = {name: {"branches": ["main"]} for name in ("push", event)}
-    write(tmp_path, {"go": job(step(script, "KUBECONFIG"))}, on, "other")
-    assert unknown(tmp_path) & (GATE | DEPLOYMENT) == GATE

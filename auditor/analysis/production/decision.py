@@ -270,6 +270,9 @@ def _is_one_question(change: Change, scope: Scope, *, is_answered: bool) -> bool
         return False
     if job.context.identity_tokens:  # a gocdnext server does not show them, so its results depend on this change
         return False
+    is_likely = bool(touch.images and job.is_releasing) or job.find_stage(touch.at) == "production"
+    if touch.namespace is None and is_likely:  # only an unknown value separates it from a production deployment
+        return False
     return is_answered or (touch.verb == "change" and not job.runs_for_pushes and any(map(names_cleanup, job.names)))
 
 

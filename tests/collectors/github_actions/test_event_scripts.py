@@ -130,7 +130,7 @@ def test_only_an_unknown_selection_makes_a_deployment_unknown(targets, script, e
     assert targets({"a": job(script)}, on={"push": {"branches": ["**"]}}) == {"": expected}
 
 
-UNDECIDED, ALWAYS = {"push": {"prod"}, "pull_request": {""}}, {"": {"prod"}}
+UNDECIDED, ALWAYS = {"push": {"prod"}, "pull_request": {None}}, {"": {"prod"}}
 
 
 @pytest.mark.parametrize(
