@@ -51,6 +51,7 @@ SIGN = step("cosign sign ${{ vars.IMAGE }}:latest", "", **{"if": "inputs.stage =
         ("${{ vars.IMAGE }}", "production", [], False),
         ("acme/shop", "production", [], True),
         ("${{ vars.IMAGE }}", "production", [SIGN], True),
+        ("${{ vars.REGISTRY_USER }}/shop", "production", [], True),
         ("${{ vars.IMAGE }}", "blue", [], True),
     ],
 )

@@ -109,7 +109,8 @@ is_pinned(builder, name) if {
 	} == {true}
 }
 
-# Each such deployment names one of `references`. Another change with `kubectl`, such as a restart, can pull any tag.
+# Each such deployment names one of `references`.
+# Another change with `kubectl`, such as a restart, can pull any tag.
 uses_only(builder, name, references) if {
 	not data.lib.scope.repository_of(builder) in _changed_with_kubectl
 	{is_listed |

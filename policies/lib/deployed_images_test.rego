@@ -412,5 +412,6 @@ test_a_restart_can_pull_another_tag if {
 	deploy := _deploy("prod", "image", reference)
 	restart := object.union(deploy, {"tool": "kubectl", "verb": "change", "images": []})
 	doc := _document({"o/r#build/job": _job("o/r#build", {"touches": [deploy, restart]})})
-	not data.lib.deployed_images.uses_only("o/r#build/job", data.lib.sample_test.image, {reference}) with input as doc
+	name := data.lib.sample_test.image
+	not data.lib.deployed_images.uses_only("o/r#build/job", name, {reference}) with input as doc
 }

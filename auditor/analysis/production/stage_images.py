@@ -13,6 +13,10 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.tags import tag_kind
 from auditor.model.facts.actions import Publish, Touch
 from auditor.readers.text.images import split
+from auditor.readers.text.regex import compile_lazily
+
+_STAGE_VARIABLE = compile_lazily(r"(?i)\{\{ vars\.(?!\w*(?:ORG|OWNER|USER))")
+"""A variable in the name of an image. Environments usually share the account of a public registry."""
 
 
 def _mark_branch_tags(job: JobSigns) -> None:
@@ -99,7 +103,7 @@ def _mark_repeated_builds(jobs: Sequence[JobSigns]) -> None:
     for job in builders:
         if stages_of_name(job.context.environment) == {"other"} and list_steps(job) in own:
             job.context.actions.publishes = [
-                replace(each, for_stage=True) if "{{ vars." in each.image else each
+                replace(each, for_stage=True) if _STAGE_VARIABLE.search(each.image) else each
                 for each in job.context.actions.publishes
             ]
 
