@@ -23,14 +23,16 @@ _MAY_SELECT_HOST = compile_lazily(r"(?i)[$@]|://|conf|host|prod|server|(?:^| )-[
 _MODES = ("APP_ENV", "MIX_ENV", "NODE_ENV", "RACK_ENV", "RAILS_ENV")
 _LOCAL_PORTS = "local ports"
 """Key in `Actions.current`: `database` after the job has started one, `elsewhere` behind a tunnel or on a server."""
-_PROGRAM = "program on the runner"
-"""Key in `Actions.current`: the latest program that the job itself starts."""
+_SQLITE = "sqlite on the runner"
+"""Key in `Actions.current`: present while the latest program that the job itself starts is SQLite."""
 
 
 def note_start(command: Command, context: JobContext) -> None:
     """Note a command that starts a database or a tunnel."""
     current, text = context.actions.current, " ".join(command.words[:40])
-    current[_PROGRAM] = command.name
+    current.pop(_SQLITE, None)
+    if command.name == "sqlite3":
+        current[_SQLITE] = ""
     is_container = command.name in _CONTAINER_TOOLS
     if _PROXY.search(text if is_container else command.name) or (
         not is_container and smoke_targets.opens_tunnel(command.words)
@@ -65,7 +67,7 @@ def is_temporary(command: Command, text: str, context: JobContext) -> bool:
     """Return whether a migration connects to a service of the job, or to a local database whose settings contain no
     secret, if the job has started it or runs in test mode. Without any address or credential, the database is local."""
     actions = context.actions
-    if command.name == actions.current.get(_PROGRAM) == "sqlite3" and actions.has_temporary_machine:
+    if command.name == "sqlite3" and _SQLITE in actions.current and actions.has_temporary_machine:
         is_in_workspace = not any(word.startswith(("/", "~", "$")) for word in command.words[1:])
         if is_in_workspace and actions.current.get(_LOCAL_PORTS) != "elsewhere":
             return True
