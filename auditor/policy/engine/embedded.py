@@ -213,7 +213,13 @@ class EmbeddedPolicies(Policies):
 
     def failure(self, reply: Mapping[str, Any]) -> QueryFailure:
         """Convert the error in a response to Failed."""
-        return QueryFailure(engine_error(reply, self._modules, EvaluationError))
+        error = engine_error(reply, self._modules | self._guarded, EvaluationError)
+        if isinstance(error, EvaluationError) and error.path in self._guarded:
+            from auditor.policy.engine.rule_heads import original_column
+
+            column = original_column(self._modules[error.path], error.line, error.column)
+            error = EvaluationError(error.path, error.line, column, error.code, error.message)
+        return QueryFailure(error)
 
     def close(self) -> None:
         with self._lock:

@@ -33,6 +33,16 @@ def guard_heads(source: str) -> str:
     return "".join([*parts, source[copied:]])
 
 
+def original_column(source: str, line: int, column: int) -> int:
+    """Return the column in `source` for a column in the result of `guard_heads`."""
+    start = sum(len(text) + 1 for text in source.split("\n")[: line - 1])
+    offset = start + column - 1
+    for position, text in (each for definition in _definitions(source) for each in _insertions(definition)):
+        if start <= position < offset:
+            offset = max(position, offset - len(text))
+    return offset - start + 1
+
+
 def _insertions(definition: list[Term]) -> Iterator[tuple[int, str]]:
     """Yield position and text of each addition. The member of a set becomes a loop over zero or one values. regorus
     supports no such loop in keys or after `else`, so the last condition of the body tests all other values."""
