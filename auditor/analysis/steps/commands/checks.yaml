@@ -178,8 +178,8 @@ tests_commands: [
 # infrastructure.
 build_commands: [
   atmos terraform plan, cdk diff, cdk synth, cdktf diff, cdktf plan, cdktf synth, cmake --build, docker buildx bake,
-  docker compose --build, docker-compose --build, netlify deploy --build,
-  docker-compose build, eleventy, goreleaser --snapshot, goreleaser build, hugo, nix build, nix-build, nuxi generate,
+  docker compose --build, docker-compose --build, docker-compose build, eleventy, goreleaser --snapshot,
+  goreleaser build, hugo, netlify deploy --build, nix build, nix-build, nuxi generate,
   nuxt generate, pulumi preview, rails assets:precompile, rake assets:precompile, rollup, terraform plan,
   terragrunt plan, terramate plan, terraspace plan, tofu plan, tsup, vercel build, webpack, wrangler deploy --dry-run,
 ]
