@@ -191,6 +191,8 @@ class EmbeddedPolicies(Policies):
             header = {"do": "load", "coverage": self._coverage}
             if reply := self.send_modules(process, self._modules | self._guarded, header):
                 if self._guarded and reply["failed"] == "error":  # only the original text gives the right column
+                    process.kill()  # an instance in a browser can load modules only once
+                    process = self.take(with_modules=False)
                     reply = self.send_modules(process, self._modules, header) or reply
                 process.kill()
                 raise engine_error(reply, self._modules, CompileError)
