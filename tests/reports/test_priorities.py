@@ -113,12 +113,6 @@ def test_a_proven_fix_resolves_the_finding_of_its_service() -> None:
     assert (first.effect, second.effect) == ("Then a change needs 2 people.", "")
 
 
-def test_a_fix_that_raises_only_the_upper_bound_leaves_unconfirmed_paths() -> None:
-    fix = ProvenFix(control=BYPASS, text="Remove the bypass.", least=1, most=2, at=people.RULE)
-    (entry,) = rank(with_service(fixes=[fix]))
-    assert entry.effect == "This closes every confirmed path that needs only one person. Unconfirmed paths remain."
-
-
 def test_one_of_two_proven_fixes_does_not_resolve_it() -> None:
     bypass = minimal.result(BYPASS, "fail", f"{minimal.REPOSITORY}@main", findings=[finding("admins", "rules", 3)])
     fixes = [

@@ -336,7 +336,6 @@ class _Plan:
                 who = "one person" if service.most == 1 else services.describe_people(service.most)
                 step.effect = (
                     f"{f'With {names}, this' if others else 'This'} closes every confirmed path that needs only {who}."
-                    " Unconfirmed paths remain."
                 )
 
 
