@@ -20,6 +20,7 @@ SCAN = {"id": "scan", "run": f"trivy image --exit-code 1 {BUILT}"}
 SIGN = {"id": "sign", "run": f"cosign sign --yes {BUILT}"}
 PROMOTE = {"run": f"crane copy {BUILT} {IMAGE}:$GITHUB_REF_NAME"}
 SWITCH = "vars.SCAN == 'true'"
+MANY_SWITCHES = " && ".join(f"vars.READY{number}" for number in range(10))
 
 
 def build(tag: str) -> dict:
@@ -45,6 +46,7 @@ def scan_results(root, **jobs: dict) -> str:
         ("env.SCAN == 'true'", "", "fail fail"),
         ("!contains(github.event.head_commit.message, 'urgent')", "", "fail fail"),
         (SWITCH, SWITCH, "pass pass"),
+        (f"{MANY_SWITCHES} && {SWITCH}", MANY_SWITCHES, "fail fail"),
         (SWITCH, "vars.SCAN != 'true'", "fail fail"),
         (SWITCH, f"{SWITCH} || vars.FORCE", "fail fail"),
         (f"{SWITCH} || github.event_name == 'push'", "", "pass pass"),
@@ -75,6 +77,23 @@ def test_a_scan_must_protect_the_step_that_publishes(tmp_path, scan, promotion, 
 def test_a_scan_must_protect_the_job_that_publishes(tmp_path, scan, release, expected):
     later = when(release, job(SIGN, PROMOTE, needs=["build", "scan"]))
     assert scan_results(tmp_path, scan=scan | {"needs": "build"}, release=later) == expected
+
+
+def test_a_bypass_is_found_after_many_signatures(tmp_path):
+    steps = *[{"run": SIGN["run"]}] * 60, when(SWITCH, SCAN), PROMOTE
+    assert scan_results(tmp_path, release=job(*steps, needs="build")) == "fail fail"
+
+
+@pytest.mark.parametrize(
+    ("condition", "others", "expected"),
+    [
+        (SWITCH, [], "fail"),
+        (SWITCH, [SIGN, PROMOTE], "pass"),
+        ("!contains(github.event.head_commit.message, '[skip ci]')", [], "pass"),
+    ],
+)
+def test_a_variable_can_turn_off_a_job_that_only_scans(tmp_path, condition, others, expected):
+    assert scan_results(tmp_path, scan=when(condition, job(SCAN, *others, needs="build"))).split()[0] == expected
 
 
 @pytest.mark.parametrize(

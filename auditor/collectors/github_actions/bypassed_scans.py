@@ -23,10 +23,6 @@ _SWITCH = compile_lazily(
 )
 _LITERAL = compile_lazily(r"'([^']*)'")
 _REPORTING_JOB = compile_lazily(r"(?i)(?:(?:clean-?up|failure|notif[a-z]+|on|report|slack|status|summary)[_-]?){1,4}")
-_MAX_ITEMS = 8
-"""Settings and values of one condition that are tried."""
-_MAX_STEPS = 50
-"""Steps with scans, signatures or attestations that are compared with the other steps."""
 
 
 class _Effects(Struct):
@@ -54,8 +50,10 @@ def mark_bypassed_steps(
         touches = actions.touches[start["touches"] : end["touches"]]
         delivers = bool(publishes) or any(touch.verb != "observe" for touch in touches)
         effects.append(_Effects(step, lookup, scans, scans | signs | attests, publishes, delivers))
-    for position in [index for index, each in enumerate(effects) if each.proofs][:_MAX_STEPS]:
-        own = effects[position]
+    for position, own in enumerate(effects):
+        if not own.proofs:
+            continue
+        own.lookup.run.budget.spend(len(effects))
         if own.scans and (switch := _find_switch(effects, position)):
             _mark_scans(actions, counts[0], own.scans, f"`{switch}` can skip the step")
         results = {own.step.id: "failure"}
@@ -74,12 +72,19 @@ def mark_bypassed_steps(
 
 
 def mark_bypassed_job(actions: Actions, counts: Mapping[str, int], lookup: Lookup, graph: JobGraph) -> None:
-    """Mark the scans of a job that a setting can skip, if a job that its failure would stop then runs anyway."""
+    """Mark the scans of a job that a setting can skip, unless the setting also skips what the scans protect."""
     node = lookup.node
     settings = _list_skipping_settings(node.job.condition, lookup) if graph.can_be_skipped(node) else []
-    later = (name for name, other in graph.nodes.items() if node.id in other.needs)
-    if settings and any(graph.stops(node.id, name) and not graph.is_required(node.id, name) for name in later):
-        _mark_scans(actions, counts, {scan.at for scan in actions.scans}, f"`{settings[0][0]}` can skip the job")
+    if not settings:
+        return
+    names = [name for name, _ in settings]
+    if later := [name for name, other in graph.nodes.items() if node.id in other.needs]:
+        is_exposed = any(graph.stops(node.id, name) and not graph.is_required(node.id, name) for name in later)
+    else:  # GitHub accepts a skipped job as a required check
+        names = [name for name in names if name.startswith("vars.")]
+        is_exposed = node.caller is None and not (actions.publishes or actions.touches)
+    if names and is_exposed:
+        _mark_scans(actions, counts, {scan.at for scan in actions.scans}, f"`{names[0]}` can skip the job")
 
 
 def _find_switch(effects: Sequence[_Effects], position: int) -> str:
@@ -115,10 +120,10 @@ def _find_switch(effects: Sequence[_Effects], position: int) -> str:
 def _list_skipping_settings(condition: Text | None, lookup: Lookup) -> list[tuple[str, str | bool]]:
     """Return the settings that people can choose outside of the files, with the values that make a condition false."""
     text = condition.text if condition is not None else ""
-    values: list[str | bool] = ["", True, False, *_LITERAL.findall(text)[:_MAX_ITEMS]]
+    values: list[str | bool] = ["", True, False, *dict.fromkeys(_LITERAL.findall(text))]
     return [
         (name, value)
-        for name in _SWITCH.findall(text)[:_MAX_ITEMS]
+        for name in dict.fromkeys(_SWITCH.findall(text))
         if _is_open(name, lookup)
         for value in values
         if not _runs_with(condition, lookup, name, value)
@@ -140,7 +145,10 @@ def _runs_with(condition: Text | None, lookup: Lookup, name: str, value: str | b
     def read(path: tuple[str, ...]) -> Values:
         return known(value) if ".".join(path).lower() == name.lower() else lookup(path)
 
-    return condition is None or is_possible(condition, read, SUCCEEDED)
+    if condition is None:
+        return True
+    lookup.run.budget.spend(1 + len(condition.text) // 20)
+    return is_possible(condition, read, SUCCEEDED)
 
 
 def _runs_after_failure(later: _Effects, results: Mapping[str, str]) -> bool:
