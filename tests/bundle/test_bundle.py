@@ -158,4 +158,6 @@ def test_run_without_guarded_rule_heads_is_verified_only_for_another_build(tmp_p
     data = making.make_forged_bundle(report, policies.modules)
     assert "pass in the report, fail in the new evaluation" in judgement(verify(data, tmp_path)).details[0]
     monkeypatch.setattr(reevaluate.package_data, "build_hash", lambda: "another")
-    assert verify(data, tmp_path).exit_code == 0
+    result = verify(data, tmp_path)
+    assert result.exit_code == 0
+    assert judgement(result).details[0].startswith("Findings of custom policies can be missing in 1 run:")

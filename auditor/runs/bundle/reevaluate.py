@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from itertools import groupby
-from typing import Any, cast
+from typing import Any, Literal, cast
 
 import msgspec
 from msgspec import Struct
@@ -42,6 +42,7 @@ SHOWN = 5
 """Maximum number of entries in a list."""
 MALFORMED = (AuditorError, msgspec.MsgspecError, LookupError, ValueError, TypeError, RuntimeError, StopIteration)
 """Errors that damaged or forged contents can cause. RecursionError is a RuntimeError."""
+_Match = Literal["identical", "reworded", "incomplete"]
 
 
 class Reevaluation(Struct, frozen=True):
@@ -59,6 +60,8 @@ class Reevaluation(Struct, frozen=True):
     """Policies of the organization."""
     changed_policies: list[str]
     """Built-in policies that differ from this build. Another build can have had them."""
+    incomplete: list[int] = []
+    """Numbers of the runs that match only if the engine discards findings of custom rules (`rule_heads.py`)."""
 
 
 class _Answers:
@@ -84,14 +87,14 @@ class _Evaluator:
         self._library, self._sizes, self._answers = library, sizes, answers
         self.loaded = evaluation.LoadedPolicies()
 
-    def in_worker(self, store: Store, run: Run) -> tuple[bool, float]:
+    def in_worker(self, store: Store, run: Run) -> tuple[_Match, float]:
         """Call `evaluate` with one engine, because the other workers use the other processors."""
         return self.evaluate(store, run, jobs=1)
 
     def evaluate(
         self, store: Store, run: Run, *, jobs: int, progress: Callable[[Run, str], None] = lambda *_: None
-    ) -> tuple[bool, float]:
-        """Return whether the report is identical, and the seconds that this took. Raises InvalidBundle."""
+    ) -> tuple[_Match, float]:
+        """Return how the report matches, and the seconds that this took. Raises InvalidBundle."""
         start = time.monotonic()
         evaluate = functools.partial(
             evaluation.evaluate,
@@ -104,7 +107,7 @@ class _Evaluator:
         )
         evidence, report = load_documents(store, run, self._sizes)
         try:
-            is_identical = _evaluate_again(run, evidence, report, evaluate)
+            match: _Match = "identical" if _evaluate_again(run, evidence, report, evaluate) else "reworded"
         except InvalidBundle:
             has_custom_policies = self._library.modules.keys() - _builtin_library().modules.keys()
             if run.build == package_data.build_hash() or not has_custom_policies:
@@ -112,8 +115,8 @@ class _Evaluator:
             with evaluation.LoadedPolicies() as unguarded:  # not every build guards the heads of custom rules
                 cast("EmbeddedEngine", unguarded.start("embedded")).guards_heads = False
                 _evaluate_again(run, evidence, report, functools.partial(evaluate, loaded=unguarded, cache=None))
-            is_identical = False
-        return is_identical, time.monotonic() - start
+            match = "incomplete"
+        return match, time.monotonic() - start
 
 
 def check(
@@ -140,6 +143,7 @@ def check(
 
     exact, failure_time = 0, 0.0
     answers = _Answers() if len(selected) > 1 else None
+    incomplete: list[int] = []
     custom_policies: set[str] = set()
     changed_policies: set[str] = set()
     for _, group in groupby(runs, lambda run: (run.policies, run.build)):
@@ -152,15 +156,22 @@ def check(
         here = functools.partial(evaluator.evaluate, jobs=workers.jobs if workers else 0, progress=show)
         outcomes = parallel.check_runs(workers, store, chosen, evaluator.in_worker, here, show)
         with evaluator.loaded, closing(outcomes):
-            for run, (is_identical, seconds) in zip(chosen, outcomes, strict=True):
-                exact += is_identical
+            for run, (match, seconds) in zip(chosen, outcomes, strict=True):
+                exact += match == "identical"
+                incomplete += [run.number] if match == "incomplete" else []
                 failure_time += seconds if run.summary.get("error") else 0
                 if failure_time > MAX_FAILURE_TIME:
                     raise InvalidBundle(
                         f"Run {run.number}: its policies fail, after {failure_time:,.0f} seconds in total."
                     )
     return Reevaluation(
-        sorted(selected), exact, len(needed) - len(selected), later, sorted(custom_policies), sorted(changed_policies)
+        sorted(selected),
+        exact,
+        len(needed) - len(selected),
+        later,
+        sorted(custom_policies),
+        sorted(changed_policies),
+        incomplete,
     )
 
 

@@ -428,6 +428,7 @@ class _BundleChecks:
         )
         self._evaluated = frozenset(reevaluation.evaluated)
         details = [
+            *_describe_incomplete_runs(reevaluation.incomplete),
             *(f"custom policy of the organization: {path}" for path in reevaluation.custom_policies),
             *_describe_changed_policies(reevaluation.changed_policies),
         ]
@@ -503,6 +504,13 @@ class _BundleChecks:
         if not self.derived:
             return replace(pages.unverified(self._inputs, problem), hint="Use the build that wrote the bundle.")
         return pages.check(self._zip, self._inputs, self.derived)
+
+
+def _describe_incomplete_runs(numbers: list[int]) -> list[str]:
+    """Return a warning if the engine that wrote the reports has discarded findings."""
+    runs = f"{plural(len(numbers), 'run')}: {', '.join(shorten_lines([str(number) for number in numbers]))}"
+    cause = "Another build of `auditor` discarded the results of rules with an undefined value"
+    return [f"Findings of custom policies can be missing in {runs}. {cause}."] if numbers else []
 
 
 def _describe_changed_policies(paths: list[str]) -> list[str]:
