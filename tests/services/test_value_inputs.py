@@ -64,6 +64,8 @@ SCRIPTS = {
     "echo ${{ format('a{0}', github.event.inputs.text) }}": STARTER,
     "echo '${{ toJSON(inputs) }}'": STARTER,
     "echo ${{ env.X || 'none' }}": STARTER,
+    "echo ${{ github.run_number || inputs.text }} ${{ github.actor || inputs.text }}": set(),
+    "echo ${{ github.head_ref || inputs.text }}": STARTER,
     "echo ${{ vars.REGION }}": {"text variable vars.REGION"},
     "echo ${{ inputs.count }} ${{ inputs.flag }} ${{ inputs.branch }} ${{ github.actor }} ${{ github.ref_name }}": set(),
     "echo ${{ inputs.text == 'a' }} ${{ inputs.text && '--yes' || '' }} ${{ github.event.issue.title }}": set(),

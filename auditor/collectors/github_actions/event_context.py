@@ -8,6 +8,7 @@ from auditor.collectors.github_actions.event_types import PAYLOAD_KEYS, find_eve
 from auditor.collectors.github_actions.events import Event
 from auditor.readers.filter_patterns import list_filter_values
 from auditor.readers.github_expressions import ANY_TEXT, UNKNOWN, Prefix, Value, Values, known
+from auditor.readers.github_expressions.values import NONEMPTY_TEXT
 
 _REQUEST_EVENTS = frozenset({"pull_request", "pull_request_target"})
 _PRERELEASES = {"prereleased": (True,), "released": (False,)}
@@ -41,6 +42,8 @@ def _run_value(name: str, event: Event, repository: str, host: str) -> Values:
         return ANY_TEXT if _may_contain(event, "pull_request") else known("")
     if name in {"ref", "ref_name", "ref_type"}:
         return event.refs if name == "ref" else (_short_names if name == "ref_name" else _ref_types)(event.refs)
+    if name in {"actor", "run_attempt", "run_id", "run_number", "sha", "triggering_actor"}:
+        return NONEMPTY_TEXT
     texts: dict[str, Value] = {
         "event_name": "" if event.name == "workflow_call" else event.name,
         "repository": repository,

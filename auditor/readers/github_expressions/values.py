@@ -53,6 +53,8 @@ Member = Value | Values
 
 UNKNOWN = Values((ANYTHING,))
 ANY_TEXT = Values((Prefix(""),))
+_NOT_EMPTY = ("==", "", False)
+NONEMPTY_TEXT = Values((Prefix("", (_NOT_EMPTY,)),))
 
 
 def known(*values: Value) -> Values:
@@ -105,7 +107,7 @@ def get_truth(value: Value) -> Truth:
     if isinstance(value, Anything):
         return EITHER
     if isinstance(value, Prefix):
-        return TRUE if value.text else EITHER
+        return TRUE if value.text or _NOT_EMPTY in value.tests else EITHER
     if isinstance(value, (list, dict)):
         return TRUE
     return TRUE if value and value == value else FALSE  # noqa: PLR0124 (NaN is different from itself)
