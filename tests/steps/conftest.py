@@ -13,12 +13,12 @@ from tests import auditing
 def actions(tmp_path):
     """Return a function that evaluates a script in a repository with these files, and returns its actions."""
 
-    def evaluate(script, files=None):
+    def evaluate(script, files=None, **settings):
         for name, text in (files or {}).items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(text)
         workspace = Workspace((tmp_path,), CollectContext(tmp_path, auditing.AS_OF, Scope(organization="my-org")))
-        job = JobContext(identity="ci/job", variables={}, workspace=workspace)
+        job = JobContext(identity="ci/job", variables={}, workspace=workspace, **settings)
         run_script(script, lambda line: At(source="ci.yaml", line=line + 1), job)
         return job.actions
 

@@ -130,3 +130,18 @@ def test_request_after_a_deployment_on_a_server_is_a_smoke_test(actions, deploym
     request = "curl -f https://shop.example.com/health"
     assert actions(f"ssh host '{deployment} && {request}'").probes
     assert not actions(f"ssh host '{request} && {deployment}'").probes
+
+
+@pytest.mark.parametrize(
+    ("first", "has_access"),
+    [
+        ("cd ops", False),
+        ("docker pull shop", False),
+        ("aws eks update-kubeconfig --name shop", True),
+        ("kubectl config use-context shop", True),
+        ('cd ops; echo "$PROD_KUBECONFIG" > ~/.kube/config', True),
+    ],
+)
+def test_waiting_needs_access_to_the_cluster(actions, first, has_access):
+    found = actions(f"{first}\nkubectl rollout status deployment/shop", secrets={"PROD_KUBECONFIG"})
+    assert found.touches[-1].fails == has_access

@@ -27,7 +27,7 @@
 #     deployed to.
 #   - `get rollout --watch` does not count, because it does not stop when a rollout degrades. `--watch=false`
 #     does not count, because it does not wait.
-#   - A command does not count if its error is ignored, or if the job has no kubeconfig. If a later
+#   - A command does not count if its error is ignored, or if a gocdnext job has no kubeconfig. If a later
 #     step reads its output and can fail, the result is unknown.
 #   - In GitHub Actions, a command does not count if `cancel-in-progress` stops it when the next run starts.
 #     This also applies to a deployment command that waits by itself, except on a hosting platform.

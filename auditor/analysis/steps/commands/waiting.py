@@ -5,6 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import polls
+from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import Options
 from auditor.readers.shell.state import Command
@@ -13,6 +14,8 @@ from auditor.readers.text.regex import compile_lazily
 Waits = tuple[str, str, str]
 """Type and name of the resource that a command waits for, and why the command cannot fail."""
 _HEALTHY = compile_lazily("Healthy")
+_MAY_HAVE_ACCESS = frozenset({"cluster", "credential", STEP_NAME})
+"""Keys in `Actions.current`. Only GitHub Actions has named steps, and there, any action can write the kubeconfig."""
 _NO_WATCH = "`--watch=false` checks the status once and does not wait"
 
 
@@ -101,7 +104,7 @@ def missing_kubeconfig(command: Command, context: JobContext, arguments: Options
     ):
         return ""
     if (
-        context.actions.current
+        not _MAY_HAVE_ACCESS.isdisjoint(context.actions.current)
         or any(name.endswith(".kube/config") for name in command.files)
         or "KUBECONFIG" in context.secrets
     ):
