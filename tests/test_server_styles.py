@@ -78,3 +78,39 @@ def test_similar_scripts_do_not_pass(tmp_path, control, script):
 def test_a_rollback_needs_a_saved_version(tmp_path, before, undo, expected):
     write(tmp_path, {"deploy": job(over_ssh(f"{before}; {UP}; {CHECK} || {{ {undo}; {UP}; exit 1; }}"))})
     assert results(tmp_path, SMOKE)["deploy"] == expected
+
+
+@pytest.mark.parametrize(
+    ("last", "expected"),
+    [
+        ("T=$(mktemp); echo a > $T; mv $T state.env; touch .deployed; sed -i s/a/b/ .env", "pass"),
+        ("docker ps | sed s/a/b/; uptime; rmdir lock; git tag deployed; systemctl enable shop", "pass"),
+        (f"mv new.env .env; {UP}", "unknown"),
+        ("mv next current", "unknown"),
+        ("cp -t /srv app.php .env", "unknown"),
+        ("touch tmp/restart.txt .deployed", "unknown"),
+        ("sed -Ei s/blue/green/ routes.yml", "unknown"),
+        ("sed s/blue/green/ template.yml > routes.yml", "unknown"),
+        ("systemctl enable shop --now", "unknown"),
+    ],
+)
+def test_a_test_counts_unless_a_later_command_can_change_the_version(tmp_path, last, expected):
+    write(tmp_path, {"deploy": job(over_ssh(f"set -e; {UP}; curl -f https://shop.example/health; {last}"))})
+    assert results(tmp_path, WATCHED)["deploy"] == expected
+
+
+@pytest.mark.parametrize(("order", "expected"), [("{0}; {1}", "pass"), ("{1}; {0}", "fail")])
+def test_install_can_switch_the_slot(tmp_path, order, expected):
+    script = order.format(CHECK, SWITCH.replace("cp", "install -m 644"))
+    write(tmp_path, {"deploy": job(over_ssh(f"set -e; {UP} green; {script}"))})
+    assert results(tmp_path, SMOKE)["deploy"] == expected
+
+
+@pytest.mark.parametrize(
+    ("test", "expected"),
+    [(CHECK, "pass"), ("ls", "unknown"), (f"{CHECK} || true", "unknown"), ("curl -f https://shop.example", "unknown")],
+)
+def test_a_test_before_the_switch_is_sufficient(tmp_path, test, expected):
+    later = "curl -f https://shop.example/health || { ./switch.sh blue; exit 1; }"
+    write(tmp_path, {"deploy": job(over_ssh(f"set -e; {UP} green; {test}; {SWITCH}; {later}"))})
+    assert results(tmp_path, SMOKE)["deploy"] == expected

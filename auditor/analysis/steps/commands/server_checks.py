@@ -16,9 +16,11 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
 _SLOT = compile_lazily(r"(?i)(?<![a-z])(?:blue|green)(?![a-z])")
-_EDITORS = frozenset({"cp", "ln", "mv", "sed", "tee"})
+_EDITORS = frozenset({"cp", "install", "ln", "mv", "sed", "tee"})
 _OWN_PROGRAM = compile_lazily(r"(?!.*(?:bin/|artisan|gradlew|mvnw))[.~]?/(?:\S*/)?[\w-]+")
 _PROGRAM_NAME = compile_lazily(r"(?!(?:make|nginx|reboot)$)[\w-]+")
+_STATE_FILE = compile_lazily(r"(?i)\.(?:env|log|state)$|(?:^|/)\.?(?:\w+[_-])?(?:deployed|revision|sha|slot|tag)$")
+_IN_PLACE = compile_lazily(r"-[a-zA-Z]*i|--in-place")
 _MAX_CHECKS = 50
 _OTHER_SCRIPT = compile_lazily(
     r"(?i)(?!.*[_-](?:and|no|skip|with|without)[_-])(?:(?:before|pre|prepare)[_-]?deploy|.*(?:backup|cleanup|notify))"
@@ -86,9 +88,23 @@ def find_last_change(commands: list[Command], handlers: Container[Command]) -> i
             continue
         if _is_check(command):
             behind_proxy = command.name not in HTTP_CLIENTS or server_effects.bypasses_proxy(command)
-        elif not server_effects.keeps_version(command, behind_proxy=behind_proxy):
+        elif not (server_effects.keeps_version(command, behind_proxy=behind_proxy) or _only_saves_state(command)):
             last, behind_proxy = number, False
     return last
+
+
+def _only_saves_state(command: Command) -> bool:
+    """Return whether a command edits no files except those that describe the deployment, such as `.env`."""
+    operands = [word for word in command.words[1:] if not word.startswith("-")]
+    if command.name == "sed":
+        targets = operands[1:] if any(map(_IN_PLACE.match, command.words)) else []
+    elif command.name == "touch":
+        targets = operands
+    elif command.name in {"cp", "mv"} and len(operands) == 2:
+        targets = operands[1:]
+    else:
+        return False
+    return all(map(_STATE_FILE.search, {*targets, *command.writes} - {"/dev/null"}))
 
 
 def record_requests(commands: list[Command], end: int, context: JobContext) -> None:
@@ -121,6 +137,7 @@ def record_requests(commands: list[Command], end: int, context: JobContext) -> N
             is_last = index >= start
             restores = index < switch or server_effects.rolls_back(request, is_saved=is_saved, deployment=deployment)
             is_proven = is_decided or (restores and is_last and proves_health(request))
+            is_decided |= is_proven and index < switch  # a broken version receives no traffic
             if not is_proven and (is_unread or _is_unclear(request)):
                 if index < changed or any(map(_may_restore, nested.follow_logins([*request.on_failure], context))):
                     smoke_tests.mark_remote_script(request, context)

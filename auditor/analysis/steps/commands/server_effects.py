@@ -43,7 +43,10 @@ _STARTS_NOTHING = compile_lazily(
 _STOPS = compile_lazily(
     rf"(?:{_DOCKER} (?:down|kill|rm|stop)|(?:pm2|supervisorctl|systemctl) (?:delete|stop)|p?kill)(?: |$)"
 )
-_TIDIES = compile_lazily(r"(?:chmod|chown|find|mkdir|rm|tee|(?:docker|podman) (?:rename|tag))(?: |$)|(?:.* )?nginx -t$")
+_TIDIES = compile_lazily(
+    r"(?:chmod|chown|find|git tag|mkdir|mktemp|rm|rmdir|stat|tee|unlink|uptime|(?:docker|podman) (?:rename|tag)"
+    r"|systemctl (?:daemon-reload|enable(?!.* (?:--now|\$))))(?: |$)|(?:.* )?nginx -t$"
+)
 _RELOADS_PROXY = compile_lazily(
     r"(?:.* )?(?:caddy|haproxy|nginx) (?:-s )?(?:reload|restart)\b|.* (?:reload|restart|up -d) (?:caddy|haproxy|nginx)(?:\.service)?$"
 )
