@@ -122,3 +122,24 @@ def test_the_name_of_an_output_is_no_literal_tag(tmp_path):
     start = over_ssh("docker run -d ghcr.io/my-org/shop:${{ needs.first.outputs.tag }}")
     write(tmp_path, {"first": first, "deploy": job(start, needs="first", environment="production")})
     assert "ghcr.io/my-org/shop:${tag_name}" in str(list(auditing.collect(tmp_path).job.values()))
+
+
+@pytest.mark.parametrize(
+    ("codes", "keys", "passes"),
+    [
+        ("200", "until: page.status | default(0) == 200 and page.json.ok", True),
+        ("200", "failed_when: page.status != 200", True),
+        ("[200, 204]", "", True),
+        ("200", "\n  - file: {path: /srv/old, state: absent}", True),
+        ("200", "\n  - file: {path: /srv/current, state: link}", False),
+        ("[200, 503]", "", False),
+        ("200", "failed_when: other.status != 200", False),
+        ("200", "failed_when: page.status == 404", False),
+        ("200", "until: page.json.ok\n    ignore_errors: true", False),
+    ],
+)
+def test_a_request_of_a_playbook_waits_if_each_error_fails_it(tmp_path, codes, keys, passes):
+    request = f"uri: {{url: 'http://localhost/health', status_code: {codes}}}\n    register: page\n    {keys}"
+    playbook = f"- hosts: all\n  tasks:\n  - docker_compose_v2: {{project_src: /srv}}\n  - {request}"
+    deploy(tmp_path, step("ansible-playbook deploy.yml", "SSH_KEY"), files={"deploy.yml": playbook})
+    assert (results(tmp_path, WATCHED)["deploy"] == "pass") == passes

@@ -30,6 +30,7 @@ _VARIABLE = compile_lazily(r"\{\{ ?(\w+) ?\}\}")
 _SETTING = compile_lazily(r"(?<!\S)(\w+)=(\S+)")
 _SUCCEEDS = compile_lazily(r"\w+(?:\.rc ?== ?0|\.status ?== ?200| is succe\w+)")
 _FAILS = compile_lazily(r"\w+(?:\.rc ?(?:!=|>) ?0|\.status ?!= ?200| is failed)(?: or .*)?")
+_SUCCESS_CODES = compile_lazily(r"20\d(?:, ?20\d)*")
 _PLAIN_TAG = compile_lazily(r"(?!(?:all|tagged|untagged)$)[\w.:-]+")
 _GROUPS = frozenset({"block", "hosts", "import_playbook", "import_role", "import_tasks", "include"})
 """Their tasks inherit their tags."""
@@ -207,11 +208,18 @@ def _apply_keywords(script: str, task: Node) -> str:
     ):
         script = f"{{\n{script}\n}} || {IGNORES_FAILURE}"
     has_own_result = rescue or task.get("async") or (task.get("failed_when") and condition != "false")
-    if has_own_result or (task.get("until") and not _SUCCEEDS.fullmatch(task.text_at("until"))):
+    has_own_result = has_own_result or (task.get("until") and not _SUCCEEDS.fullmatch(task.text_at("until")))
+    if has_own_result and not _fails_on_error(script, task):
         is_test = rescue or "curl" in script or "wget" in script
         script += f"\n{UNREAD_TASKS if is_test else _COMMANDS['wait_for']}"
     is_optional = task.get("when") or "never" in task.texts_at("tags") or task.text_at("poll") == "0"
     return _make_optional(script) if is_optional else script
+
+
+def _fails_on_error(script: str, task: Node) -> bool:
+    """Return whether a task is a request that each error response fails. `until` can only add further failures."""
+    is_own = task.get("failed_when") is None or task.text_at("failed_when").startswith(f"{task.text_at('register')}.")
+    return script.startswith("curl --fail ") and is_own and task.get("async") is None
 
 
 def _make_optional(script: str) -> str:
@@ -229,6 +237,7 @@ def _translate(module: str, node: Node, variables: Mapping[str, str]) -> str:
     text = _fill(node.text_at("cmd") or node.text, variables)
     settings = dict(_SETTING.findall(text)) | {key: _fill(each.text, variables) for key, each in node.pairs()}
     state = settings.get("state", "")
+    codes = settings.get("status_code", "200") or ",".join(node.texts_at("status_code"))
 
     def quote(name: str) -> str:
         return '"' + (settings.get(name) or "${value}").replace('"', "").replace("\\", "") + '"'
@@ -250,6 +259,8 @@ def _translate(module: str, node: Node, variables: Mapping[str, str]) -> str:
             files = [f"-f {shlex.quote(name)}" for name in node.texts_at("files")]
             flags = [f"--{name}" for name in ("build", "wait") if settings.get(name, "").lower() in {*_TRUE, "always"}]
             return " ".join(["docker compose", *files, "up -d", *flags])
-        case "uri" if settings.get("method", "GET") == "GET" and settings.get("status_code", "200") == "200":
+        case "file" if state == "absent":
+            return "rm file"
+        case "uri" if settings.get("method", "GET") == "GET" and _SUCCESS_CODES.fullmatch(codes):
             return f"curl --fail {quote('url')}"
     return _COMMANDS.get(module, "touch file" if module in _LISTS.words("preparations") else UNREAD_TASKS)
