@@ -54,3 +54,32 @@ def test_waiting(tmp_path, command, files, status):
 )
 def test_direction(tmp_path, command, files, status):
     assert evaluate(tmp_path, command, files, "migrations.forward_only") == {status}
+
+
+@pytest.mark.parametrize(
+    ("first", "status"),
+    [
+        ("npm install --quiet ftp-deploy", "pass"),
+        ("yarn add ftp-deploy", "pass"),
+        ("npm run deploy install", "unknown"),
+        ("npm install ./deploy", "unknown"),
+        ("npm install zork-deploy && zork-deploy", "unknown"),
+    ],
+)
+def test_the_name_of_an_installed_package_shows_no_deployment(tmp_path, first, status):
+    files = {"deploy.js": FTP, "run.sh": f"{first}\nnode deploy.js"}
+    assert evaluate(tmp_path, "sh run.sh", files, "rollouts.watched") == {status}
+
+
+@pytest.mark.parametrize(
+    ("name", "rest", "deploys"),
+    [
+        ("db:migrate:deploy", "", False),
+        ("db:migrate:deploy", " && zork deploy", True),
+        ("db:migrate:deploy", " && node ship.js", True),
+        ("migrate-and-deploy", "", True),
+    ],
+)
+def test_a_task_that_only_migrates_is_no_rollout(tmp_path, name, rest, deploys):
+    files = {"migrate.py": ALEMBIC, "package.json": f'{{"scripts": {{"{name}": "python migrate.py{rest}"}}}}'}
+    assert ("unknown" in evaluate(tmp_path, f"npm run {name}", files, "rollouts.watched")) == deploys

@@ -123,6 +123,8 @@ _BASIC = _LISTS.words("basic")
 _INTERPRETERS = _LISTS.words("interpreters")
 _PREPARES = compile_lazily(r"(?:cd|set|(?:bun|bundle|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|install|sync))(?: |$)")
 _AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
+_INSTALLS_PACKAGES = compile_lazily(r"((?:p?npm|yarn)(?: global)? (?:add|i|install))(?: [\w@-]\S*)+")
+"""The name of a package, such as `ftp-deploy`, does not show what its installation does."""
 _PACKAGE_MANAGERS = frozenset({"bundle", "cargo", "npm", "pnpm", "uv", "yarn"})
 _RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
 _TASKS_OR_PROGRAMS = frozenset({"hatch", "pdm", "pipenv", "pixi", "rye"})
@@ -377,7 +379,8 @@ def _run_other_program(command: Command, context: JobContext) -> None:
             context.add_unknown_command(text, command.at)
             smoke_tests.record_unread_test(command, context)
     elif name not in HARMLESS or (name in _PACKAGE_MANAGERS and command.words[2:]) or checks.runs_own_program(command):
-        context.add_unknown_command(text, command.at)
+        installs = "deploy" in text and _INSTALLS_PACKAGES.fullmatch(" ".join(command.words))
+        context.add_unknown_command(installs[1] if installs else text, command.at)
         builders.record_unknown_push(command, context)
         servers.note_recipe(name, command.at, context)
         smoke_tests.record_unread_test(command, context)

@@ -52,9 +52,11 @@ def record_named_migration(command: Command, context: JobContext, *, is_local: b
     if command.name in {"aws", "az", "cf", "gcloud"}:
         _record_cloud_job(command, context)
         _record_function_call(command, context)
-    elif _names_migration(command) and not context.actions.is_migration_task:
+    elif _names_migration(command):
         if migration_names.names_only_migration(_find_script_name(command)):  # other words can name a deployment
             context.actions.migration_scripts.add(remove_marks(clip(" ".join(command.words))))
+        if context.actions.is_migration_task:
+            return
         first = len(context.actions.touches)
         verbs = _read_direction(command, context, is_local=is_local)
         migrations.record_change(command.name, command, context, " ".join(command.words), verbs)
