@@ -18,13 +18,10 @@ from auditor.analysis.production.other_stages import are_side_branches, publishe
 from auditor.analysis.production.purposes import names_deployment, names_documentation
 from auditor.analysis.production.pushed_images import list_jobs_without_handover, record_pushed_image
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.production.unread_steps import (
-    UnreadStep,
-    find_unread_steps,
-    has_unread_deployment,
-    is_production_deployment,
-    record_unread_steps,
-)
+from auditor.analysis.production.unread_purposes import is_production_deployment
+from auditor.analysis.production.unread_ratings import UnreadStep
+from auditor.analysis.production.unread_records import record_unread_steps
+from auditor.analysis.production.unread_steps import find_unread_steps, has_unread_deployment
 from auditor.analysis.steps.deployment_repository import may_be_deployed
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch

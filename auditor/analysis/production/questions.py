@@ -22,7 +22,7 @@ from auditor.analysis.production.purposes import (
 from auditor.analysis.production.pushed_images import list_jobs_without_handover
 from auditor.analysis.production.side_work import is_side_work
 from auditor.analysis.production.signs import JobSigns, Question
-from auditor.analysis.production.unread_steps import is_production_deployment
+from auditor.analysis.production.unread_purposes import is_production_deployment
 from auditor.analysis.steps.clues import list_settings
 from auditor.analysis.steps.context import REGISTRY, UnknownList
 from auditor.analysis.steps.job_fields import find_unknown_publication

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from msgspec import Struct
 
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.production.unread_steps import UnreadStep
+from auditor.analysis.production.unread_ratings import UnreadStep
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import DeclaredAction

@@ -13,7 +13,8 @@ from auditor.analysis.production.declared import find_job_declaration, matches_a
 from auditor.analysis.production.mentions import UNDECLARED
 from auditor.analysis.production.other_stages import omit_other_stages
 from auditor.analysis.production.purposes import stages_of_title
-from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
+from auditor.analysis.production.unread_records import record_unread_steps
+from auditor.analysis.production.unread_steps import find_unread_steps
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import Actions, JobContext

@@ -22,7 +22,8 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import JobSigns, Question
-from auditor.analysis.production.unread_steps import UnreadStep, limit_question
+from auditor.analysis.production.unread_ratings import UnreadStep
+from auditor.analysis.production.unread_records import limit_question
 from auditor.analysis.steps.context import REGISTRY, Clues, JobContext
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.implied_images import NAMES_IMAGE_PUSH, disables_push

@@ -9,7 +9,8 @@ from msgspec import UNSET
 
 from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.production.unread_steps import find_unread_steps, record_unread_steps
+from auditor.analysis.production.unread_records import record_unread_steps
+from auditor.analysis.production.unread_steps import find_unread_steps
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.implied_images import add_pushed_images

@@ -1,0 +1,247 @@
+"""Determine whether one unknown command or action deploys or may do so, from its credentials and its purpose."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from auditor.analysis.production.access import (
+    is_for_git_host,
+    is_for_hosting,
+    is_for_infrastructure,
+    is_harmless,
+    may_be_deploy_hook,
+    may_deploy_with,
+)
+from auditor.analysis.production.purposes import (
+    find_action_tool,
+    names_backup,
+    names_cleanup,
+    names_deployment,
+    names_maintenance,
+    names_other_work,
+    names_start_of_deployment,
+    names_test,
+    stages_of_arguments,
+    stages_of_copy,
+    stages_of_name,
+)
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.production.unread_purposes import (
+    ACTION,
+    SERVES,
+    builds_for_neighbor,
+    find_purpose,
+    is_deployment_job,
+    is_named_deployment,
+    is_production_deployment,
+    is_typed_command,
+    runs_other_work,
+    targets_production,
+    writes_file,
+)
+from auditor.analysis.steps.commands import DEPLOYMENT_TOOLS
+from auditor.analysis.steps.commands.inspections import reads_state
+from auditor.analysis.steps.commands.platforms import find_target
+from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
+from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.model.facts.actions import UnknownCommand
+from auditor.readers.text.regex import compile_lazily
+
+_PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
+_REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
+DEPLOY_ACTION = compile_lazily(r"\./\S+/deploy|[\w.-]+/[\w./-]*(?<![a-z])deploy@\S+")
+"""An action whose name ends with the verb. Others only record a deployment on GitHub."""
+_SELECTED_STAGE = compile_lazily(r"(?<!\S)--(?:env|environment|namespace|stack|stage)[ =]([\w./-]*)")
+"""The literal start of the name that an option selects."""
+RUNNER = "the access of its runner"
+
+
+class UnreadStep(NamedTuple):
+    """An unknown command that has credentials."""
+
+    effect: UnknownCommand
+    credentials: list[str]
+    """The secrets with which it may deploy, the most likely first. "" stands for access without a secret."""
+    deploys: bool
+    """Whether it deploys. Otherwise, this is an open question."""
+
+
+def _prepares_image(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether a command runs before the job builds and pushes an image, which explains the credentials. In a job
+    that is named like a deployment or has a production environment, it can still deploy."""
+    actions = job.context.actions
+    if names_deployment(job.names[0]) or stages_of_name(job.context.environment) == {"production"}:
+        return False
+    return bool(actions.publishes) and effect in actions.unknown_effects[: actions.effects_before_build]
+
+
+def _removes_other_stage(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether a command such as `TOOL remove --stage staging` selects another stage, and no name suggests
+    production."""
+    clues = job.clues(effect.at)
+    if not any(map(names_cleanup, effect.command.split()[1:3])) or "production" in job.named_stages:
+        return False
+    stages = [_SELECTED_STAGE.findall(" ".join(words)) for words in clues.variants or [clues.arguments]]
+    is_other = all(names and all(stages_of_name(name) == {"other"} for name in names) for names in stages)
+    return is_other and stages_of_arguments(clues.arguments) == {"other"} and job.is_elsewhere(effect.at)
+
+
+def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
+    """Return an unknown command if it deploys or may do so."""
+    context, clues = job.context, job.clues(effect.at)
+    secrets = [name for name in sorted(clues.credentials - job.git_credentials) if may_deploy_with(name)]
+    declared = [name for name in secrets if name in context.production_secrets]
+    credentials = declared or context.login_credentials() or list(filter(is_for_infrastructure, secrets)) or secrets
+    may_log_in = job.has_identity and bool(context.environment) and ACTION.fullmatch(effect.command) is not None
+    credentials = credentials or ([""] if context.identity_tokens or may_log_in else [])
+    if effect.runs == "push" or reads_state(effect.command):
+        return None
+    is_named = is_named_deployment(effect, job)
+    names_production = targets_production(effect, job)
+    if _prepares_image(effect, job) and not (is_named or names_production or effect.runs or declared):
+        return None
+    is_explained = any(map(names_other_work, clues.titles[:1])) or builds_for_neighbor(job)
+    is_explained = is_explained or names_backup(find_purpose(effect, job))
+    is_other_work = runs_other_work(effect.command, is_named=is_named) or (is_explained and not is_named)
+    is_other_work = is_other_work or writes_file(clues)
+    is_in_deployment = is_deployment_job(job)
+    is_pages = _PAGES.search(effect.command) is not None
+    if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
+        is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
+        is_certain = is_in_deployment and not is_pages and job.find_stage(effect.at) == "production"
+        return UnreadStep(effect, ["" if is_certain else "a token for GitHub"], is_certain) if is_possible else None
+    if job.has_own_runner and job.is_releasing and SERVES.search(" ".join([effect.command, *clues.arguments])):
+        is_named, is_other_work = True, False
+        is_in_deployment = is_in_deployment or not any(map(names_other_work, job.telling_names))
+    if not credentials:
+        return (
+            None
+            if is_other_work
+            else _rate_without_key(effect, job, is_named=is_named, is_in_deployment=is_in_deployment)
+        )
+    if effect.runs == "deployment":  # another system deploys, and may have its own approval gate
+        return None if job.is_elsewhere(effect.at) else UnreadStep(effect, credentials, False)
+    is_typed = is_typed_command(effect) and any(map(is_for_infrastructure, credentials))
+    is_change = is_typed or _applies(effect, credentials, job) or _maintains_production(effect, credentials, job)
+    if not is_other_work and (is_named or is_in_deployment or names_production or is_change):
+        is_check = _may_check_request(job) and not (is_named or names_production or is_change)
+        is_source = bool(names_production or declared) and not is_named and _may_only_read_production(effect, job)
+        return UnreadStep(effect, credentials, not (clues.is_possible or is_check or is_source))
+    if _removes_other_stage(effect, job) and not any(map(is_for_infrastructure, declared)):
+        return None
+    if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
+        return UnreadStep(effect, credentials, False)
+    if job.is_elsewhere(effect.at):
+        return None
+    may_deploy = effect.command.partition(" ")[0] in DEPLOYMENT_TOOLS and not any(map(names_test, job.names[:1]))
+    if may_deploy and any(map(is_for_infrastructure, credentials)):
+        is_possible = True  # a name such as `build` does not explain an unknown subcommand
+    elif is_other_work:
+        is_deployment = any(names_deployment(name) and not names_other_work(name) for name in job.purpose_names)
+        is_build = job.has_deploying_neighbor and names_other_work(job.names[0])
+        is_possible = is_named or (is_deployment and not (context.actions.uploads or is_build))
+    elif credentials == [""] or any(map(is_for_infrastructure, credentials)) or effect.runs == "hidden":
+        is_possible = not any(map(names_other_work, job.telling_names[:2])) or effect.runs == "hidden"
+    else:
+        is_possible = _is_unexplained(job)
+    is_possible = is_possible or (not is_other_work and _is_for_production(effect, job))
+    return UnreadStep(effect, credentials, False) if is_possible else None
+
+
+def _may_only_read_production(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether the names around a command describe a copy to another stage. Production can then be its source."""
+    names = [*job.clues(effect.at).titles, *job.names, *job.pipeline_names]
+    is_copy = {stage for name in names for stage in stages_of_copy(name)} == {"other"}
+    return is_copy and not stages_of_name(job.context.environment) and not any(map(names_deployment, names))
+
+
+def _may_check_request(job: JobSigns) -> bool:
+    """Return whether a job for pull requests may use its environment only to read, because it runs a plan."""
+    plans = any(touch.tool in {"pulumi", "terraform"} for touch in job.context.actions.touches)
+    return plans and "pull_request" in job.causes and not any(map(names_deployment, job.names))
+
+
+def _rate_without_key(
+    effect: UnknownCommand, job: JobSigns, *, is_named: bool, is_in_deployment: bool
+) -> UnreadStep | None:
+    """Return an unknown command that may deploy, although none of its secrets is named like a key for deployments."""
+    context, clues = job.context, job.clues(effect.at)
+    has_session = names_deployment(effect.command) and any(each.tool == "kubectl" for each in context.actions.touches)
+    has_access = job.has_own_runner or job.has_identity or has_session
+    if is_named and is_in_deployment and (has_access or (job.has_gate and clues.images)):
+        return UnreadStep(effect, [""], True)
+    if job.is_elsewhere(effect.at) and not is_production_deployment(job):
+        return None
+    hooks = sorted(filter(may_be_deploy_hook, clues.credentials)) if _REQUEST.search(effect.command) else []
+    if hooks and is_in_deployment and any(map(names_start_of_deployment, clues.titles[:1])):
+        return UnreadStep(effect, hooks, not clues.is_possible)
+    secrets = [name for name in sorted(clues.credentials) if is_named and _may_be_misnamed(name, effect, job)]
+    is_aimed = (is_named and is_in_deployment) or (
+        job.named_stages == {"production"} and targets_production(effect, job)
+    )
+    if is_aimed and job.is_releasing:  # an earlier step can leave its access to this one
+        secrets = secrets or sorted(filter(may_deploy_with, context.secrets - job.git_credentials))
+        secrets = secrets or (["all secrets"] if job.has_all_secrets else [])
+    if is_in_deployment or (job.is_releasing and context.actions.publishes):
+        secrets = secrets or hooks
+    is_server = job.has_own_runner and job.is_releasing
+    is_suggested = (is_server and targets_production(effect, job)) or (
+        job.is_releasing and effect.runs == "deployment" and bool(context.secrets or context.actions.logins)
+    )
+    if not (secrets or context.actions.touches or job.hands_over) and (is_suggested or is_production_deployment(job)):
+        secrets = [RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
+    is_release = is_named and bool(clues.images) and is_production_deployment(job)
+    if job.is_releasing and context.actions.publishes and any(map(names_start_of_deployment, clues.titles[:1])):
+        is_release = is_release or targets_production(effect, job)
+    is_release = is_release or (job.is_releasing and is_in_deployment and bool(DEPLOY_ACTION.fullmatch(effect.command)))
+    is_release = is_release and not clues.is_possible
+    return UnreadStep(effect, secrets, is_release and context.secrets.issuperset(secrets)) if secrets else None
+
+
+def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
+    """Return whether a job for releases gives the key of a server or cloud to a command such as `TOOL apply`, or to an
+    action that is named after a deployment tool."""
+    actions = job.context.actions
+    is_explained = actions.uploads or actions.tag_creations or any(map(names_other_work, job.telling_names))
+    if not job.is_releasing or is_explained or not any(not name or is_for_infrastructure(name) for name in credentials):
+        return False
+    if ACTION.fullmatch(effect.command):
+        return find_target(find_action_tool(effect.command), []).action
+    verbs = {"apply", "publish", "push", "up"} if any(map(is_for_hosting, credentials)) else {"apply"}
+    return not verbs.isdisjoint(effect.command.split()[1:4])
+
+
+def _maintains_production(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
+    """Return whether a job that is named after production gives the key of a server or cloud to a command such as
+    `TOOL restart`."""
+    has_access = any(not name or is_for_infrastructure(name) for name in credentials)
+    is_named = job.named_stages == {"production"} and not any(map(names_other_work, job.telling_names))
+    return has_access and is_named and names_maintenance(effect.command) and not job.is_for_requests
+
+
+def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether a step that is named like a deployment may deploy with a secret whose name suggests another use. A
+    token for GitHub can hand the deployment over to another repository."""
+    if is_for_git_host(secret) or secret in job.git_tokens:
+        return not is_harmless(secret)
+    service = secret.partition("_")[0].lower()
+    if is_harmless(secret) and ACTION.fullmatch(effect.command) and f"/{service}-deploy" in effect.command.lower():
+        return False  # the action reports a deployment to this service
+    is_suggested = names_deployment(secret) or job.find_stage(effect.at) == "production"
+    return is_suggested and names_deployment(effect.command) and not is_public_name(secret)
+
+
+def _is_for_production(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether the environment or the settings of a command name production, and its job names no other work."""
+    stages = stages_of_name(job.context.environment) or stages_of_arguments(job.clues(effect.at).settings)
+    name = job.names[0] if job.has_deploying_neighbor else job.names[0].lower().removeprefix("build")
+    return "production" in stages and not job.is_for_requests and not names_other_work(name)
+
+
+def _is_unexplained(job: JobSigns) -> bool:
+    """Return whether a job runs for releases, and neither its effects nor its names show what it is for."""
+    actions = job.context.actions
+    has_effects = actions.uploads or actions.tag_creations
+    is_routine = "schedule" in job.causes or "pull_request" in job.causes
+    names = [*job.telling_names, *(name for name in job.pipeline_names if name.lower() != "build")]
+    return job.is_releasing and not (has_effects or is_routine or any(map(names_other_work, names)))

@@ -1,0 +1,152 @@
+"""Record unknown commands and actions as changes of their job, or as its open question."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from auditor.analysis.production.named_deployments import mark_named_deployment
+from auditor.analysis.production.purposes import (
+    find_program,
+    names_database,
+)
+from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
+from auditor.analysis.production.unread_purposes import (
+    ACTION,
+    is_maintenance,
+    is_named_deployment,
+    is_task,
+    is_typed_command,
+    list_names,
+)
+from auditor.analysis.production.unread_ratings import UnreadStep
+from auditor.analysis.steps.clues import MAX_ARGUMENTS
+from auditor.analysis.steps.commands import dokku
+from auditor.analysis.steps.commands.platforms import builds_image, find_action_target, find_target
+from auditor.analysis.steps.commands.servers import find_waiting
+from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
+from auditor.analysis.steps.context import Actions, Clues
+from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
+from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.terraform_modules import read_module
+from auditor.model.facts.actions import ImageSetting, Touch, Trace, UnknownCommand
+from auditor.model.place import At
+from auditor.readers.text.regex import compile_lazily
+
+_APPLIES_TERRAFORM = compile_lazily(r"(?:terraform|tofu)[-/]apply(?:-action)?/?$")
+_FOR_KUBERNETES = compile_lazily(r"(?:gke|k8s|kube)[\w-]*$")
+_MAX_CREDENTIALS = 3
+_IDENTITY = "an OIDC token"
+
+
+def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | None:
+    """Record the deployments of unknown commands. Return the question about a command that may deploy."""
+    context = job.context
+    if not any(step.deploys for step in steps):
+        mark_named_deployment(job)
+    for effect, credentials, deploys in steps:
+        if not deploys:
+            names = [name for step in steps for name in (*list_names(step.effect, job), *step.credentials)]
+            may_deploy = any(step.effect.runs in {"hidden", "deployment"} for step in steps) or not all(
+                is_maintenance(step.effect, job) or _is_scheduled_task(step, job) for step in steps
+            )
+            limit_question(context.actions, names, may_deploy=may_deploy)
+            if len(steps) == 1 and effect.command.startswith(BRANCH_PUSH) and not context.actions.unknown_lists:
+                job.pushed_branch = effect.command.removeprefix(BRANCH_PUSH)
+            if all(step.effect.runs != "deployment" for step in steps) and not effect.command.startswith(BRANCH_PUSH):
+                job.doubted = [step.effect.at for step in steps]
+            reason = f"{effect.message}, and the job receives {credentials[0] or _IDENTITY}"
+            return job.ask(reason, effect.at, job.clues(effect.at).hint)
+        is_change = is_maintenance(effect, job) or is_typed_command(effect) or is_task(effect, credentials, job)
+        verb = "change" if is_change else "deploy"
+        tool = TYPED_COMMAND if is_typed_command(effect) else find_program(effect.command)
+        details = _describe_platform(tool, effect, job) if verb == "deploy" else {}
+        if verb == "deploy":
+            clues = job.clues(effect.at)
+            is_cut = len(clues.variants) > 1 and len(clues.arguments) >= MAX_ARGUMENTS
+            words = [word for each in _list_own_calls(effect, clues) for word in each]
+            words = words or (effect.command.split() if is_cut else clues.arguments)
+            is_built = not clues.images and (clues.has_dockerfile or builds_image(tool, words, effect.at, context))
+            if not clues.images and effect.at in context.actions.building_scripts:
+                is_built = True
+                context.actions.possible_pushes = [at for at in context.actions.possible_pushes if at != effect.at]
+            trace = Trace(kind="unknown", text=tool)
+            manifests = ImageSetting(key="image", form="reference", trace=trace, at=effect.at)
+            images = clues.images or ([manifests] if _FOR_KUBERNETES.match(tool) else [])
+            details |= {"images": images, "builds_image": is_built}
+        count = len(context.actions.touches)
+        record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)
+        if verb == "deploy":
+            mark_later_probes(effect.at, context.actions)
+        if verb == "deploy" and is_named_deployment(effect, job):
+            _restore_order(context.actions.touches, count, effect.at)
+    return None
+
+
+def _restore_order(touches: list[Touch], first: int, at: At) -> None:
+    """Move the changes from the position `first` before the migrations and waiting commands that follow `at` in its file."""
+    for index, touch in enumerate(touches[:first]):
+        is_later = touch.at.source == at.source and touch.at.line > at.line
+        if (
+            touch.verb in {"migrate", "observe"}
+            and is_later
+            and touch.at.pointer.split("/")[:3] == at.pointer.split("/")[:3] != [""]
+        ):
+            touches[index:] = [*touches[first:], *touches[index:first]]
+            return
+
+
+def _list_own_calls(effect: UnknownCommand, clues: Clues) -> list[list[str]]:
+    """Return the commands that start like an unknown one. All calls of a shell function have the same location."""
+    return [each for each in clues.variants if each[:2] == effect.command.split()[:2]]
+
+
+def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict[str, Any]:
+    """Return what a tool deploys and waits for, as arguments of `record_touch`. Return none if this is unknown."""
+    clues = job.clues(effect.at)
+    words = clues.arguments or effect.command.split()
+    if ACTION.fullmatch(effect.command):
+        target = find_action_target(tool)
+        if (
+            _APPLIES_TERRAFORM.search(tool)
+            and read_module("${folder}", job.context.workspace).find_waiting() == "deployment"
+        ):
+            return {"waits": "deployment", "why": clues.why}
+    else:
+        own = _list_own_calls(effect, clues)
+        words = [word for each in own for word in each] or words
+        target = find_target(tool, words[words.index(tool) + 1 :] if tool in words else effect.command.split()[1:])
+        if not own and (named := find_target(tool, effect.command.split()[1:])).waits == "never":
+            target = named  # the clues have a limit, and the shortened command suffices without options
+        deployments = (each[each.index(tool) + 1 :] for each in clues.variants if tool in each and "deploy" in each)
+        if target.waits == "always" and not all(find_target(tool, each).waits for each in deployments):
+            return {}
+    if clues.waits is None and not target.waits:
+        return {}
+    waits = target.waiting(words) if clues.waits is None else clues.waits
+    if waits == "deployment" and "dokku" in tool:
+        waits = dokku.find_waiting(job.context)
+    scripts = [touch.at for touch in job.context.actions.touches if touch.verb == "change" and touch.tool == "ssh"]
+    later = [at for at in scripts if at.source != effect.at.source or at.line >= effect.at.line]
+    if waits == "deployment" and later:  # a script on a server may start the uploaded version
+        waits = find_waiting([command for at in later for command in job.clues(at).server_commands])
+    return {"platform": target.platform, "waits": waits, "why": clues.why if waits == "deployment" else ""}
+
+
+def _is_scheduled_task(step: UnreadStep, job: JobSigns) -> bool:
+    return "schedule" in job.causes and is_task(step.effect, step.credentials, job)
+
+
+def limit_question(
+    actions: Actions, names: list[str], *, may_deploy: bool, is_call: bool = False, has_all_secrets: bool = False
+) -> None:
+    """Record what a job can do if it changes production, so that other controls do not become unknown. `is_call`: it
+    calls a workflow that was not read."""
+    if actions.touches or "touches" in actions.unknown_lists:
+        return
+    actions.possible_changes = ["change"]
+    actions.possible_changes += ["deploy"] if may_deploy else []
+    actions.possible_changes += ["images"] if may_deploy and is_call else []
+    actions.possible_changes += ["unread"] if is_call else []
+    actions.possible_changes += (
+        ["migrate"] if (may_deploy and has_all_secrets) or any(map(names_database, names)) else []
+    )
