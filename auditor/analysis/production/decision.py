@@ -11,7 +11,7 @@
 
 `classification.py` applies the first two rules. `comparison.py`, `only_deployments.py`, `side_work.py` and
 `questions.py` apply one of the others each.
-`unread_steps.py` adds the deployments of unknown commands before. The result is `Touch.production`.
+`unread_records.py` adds the deployments of unknown commands before. The result is `Touch.production`.
 """
 
 from __future__ import annotations

@@ -49,6 +49,21 @@ _WORKFLOWS = "/.github/workflows/"
 """What precedes this in a call is the name of a repository, such as `ci-cd`, which shows no purpose."""
 
 
+def names_only_deployment(name: str) -> bool:
+    """Return whether a name indicates a deployment, and no other work such as its test."""
+    return names_deployment(name) and not names_other_work(name)
+
+
+def is_for_other_work(job: JobSigns) -> bool:
+    """Return whether a job is named after work that is no deployment."""
+    return any(map(names_other_work, job.telling_names))
+
+
+def reaches_infrastructure(credentials: list[str]) -> bool:
+    """Return whether a credential is for a server or cloud. "" stands for access without a secret."""
+    return any(not name or is_for_infrastructure(name) for name in credentials)
+
+
 def is_typed_command(effect: UnknownCommand) -> bool:
     """Return whether the person who starts the job types the whole command."""
     return _TYPED.match(effect.command) is not None
@@ -72,7 +87,7 @@ def is_task(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bo
     """Return whether a script of the application runs with its secrets, and no name suggests a deployment."""
     names = [*list_names(effect, job), *job.unexplained_pipeline_names]
     is_script = _SCRIPT.search(effect.command) is not None or "schedule" in job.causes
-    has_access = job.has_own_runner or any(not name or is_for_infrastructure(name) for name in credentials)
+    has_access = job.has_own_runner or reaches_infrastructure(credentials)
     return is_script and not has_access and not any(names_deployment(name) or names_publication(name) for name in names)
 
 
@@ -93,7 +108,7 @@ def is_named_deployment(effect: UnknownCommand, job: JobSigns) -> bool:
     is_explained = is_explained and not any(map(names_publication, titles))
     texts = [_FOLDER.sub("", effect.command) if is_explained else effect.command, *titles]
     is_known = effect.runs == "deployment" or _is_listed_deployment(effect.command)
-    return is_known or any(names_deployment(text) and not names_other_work(text) for text in texts)
+    return is_known or any(names_only_deployment(text) for text in texts)
 
 
 def _is_listed_deployment(command: str) -> bool:
@@ -140,9 +155,9 @@ def builds_for_neighbor(job: JobSigns) -> bool:
 def is_deployment_job(job: JobSigns) -> bool:
     """Return whether a job has an environment, or it or its pipeline is named like a deployment. Another job can explain
     the name of the pipeline, unless this job has access to a server or cloud, or a name shows its stage."""
-    if any(names_deployment(name) and not names_other_work(name) for name in job.purpose_names):
+    if any(names_only_deployment(name) for name in job.purpose_names):
         return True
-    if any(map(names_other_work, job.telling_names)):
+    if is_for_other_work(job):
         return False
     environment = job.context.environment
     is_publication = names_publication(environment) or bool(job.context.actions.uploads)
@@ -154,6 +169,6 @@ def is_deployment_job(job: JobSigns) -> bool:
 def is_production_deployment(job: JobSigns) -> bool:
     """Return whether a job runs for releases and is named like a deployment, and a name or its environment indicates
     production."""
-    names = (name for name in job.purpose_names if names_deployment(name) and not names_other_work(name))
+    names = (name for name in job.purpose_names if names_only_deployment(name))
     environment = stages_of_name(job.context.environment) or job.named_stages
     return job.is_releasing and any((stages_of_title(name) or environment) == {"production"} for name in names)

@@ -32,9 +32,12 @@ from auditor.analysis.production.unread_purposes import (
     builds_for_neighbor,
     find_purpose,
     is_deployment_job,
+    is_for_other_work,
     is_named_deployment,
     is_production_deployment,
     is_typed_command,
+    names_only_deployment,
+    reaches_infrastructure,
     runs_other_work,
     targets_production,
     writes_file,
@@ -112,7 +115,7 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         return UnreadStep(effect, ["" if is_certain else "a token for GitHub"], is_certain) if is_possible else None
     if job.has_own_runner and job.is_releasing and SERVES.search(" ".join([effect.command, *clues.arguments])):
         is_named, is_other_work = True, False
-        is_in_deployment = is_in_deployment or not any(map(names_other_work, job.telling_names))
+        is_in_deployment = is_in_deployment or not is_for_other_work(job)
     if not credentials:
         return (
             None
@@ -122,7 +125,7 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if effect.runs == "deployment":  # another system deploys, and may have its own approval gate
         return None if job.is_elsewhere(effect.at) else UnreadStep(effect, credentials, False)
     is_typed = is_typed_command(effect) and any(map(is_for_infrastructure, credentials))
-    is_change = is_typed or _applies(effect, credentials, job) or _maintains_production(effect, credentials, job)
+    is_change = is_typed or _changes_infrastructure(effect, credentials, job)
     if not is_other_work and (is_named or is_in_deployment or names_production or is_change):
         is_check = _may_check_request(job) and not (is_named or names_production or is_change)
         is_source = bool(names_production or declared) and not is_named and _may_only_read_production(effect, job)
@@ -137,10 +140,10 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if may_deploy and any(map(is_for_infrastructure, credentials)):
         is_possible = True  # a name such as `build` does not explain an unknown subcommand
     elif is_other_work:
-        is_deployment = any(names_deployment(name) and not names_other_work(name) for name in job.purpose_names)
+        is_deployment = any(names_only_deployment(name) for name in job.purpose_names)
         is_build = job.has_deploying_neighbor and names_other_work(job.names[0])
         is_possible = is_named or (is_deployment and not (context.actions.uploads or is_build))
-    elif credentials == [""] or any(map(is_for_infrastructure, credentials)) or effect.runs == "hidden":
+    elif reaches_infrastructure(credentials) or effect.runs == "hidden":
         is_possible = not any(map(names_other_work, job.telling_names[:2])) or effect.runs == "hidden"
     else:
         is_possible = _is_unexplained(job)
@@ -198,25 +201,19 @@ def _rate_without_key(
     return UnreadStep(effect, secrets, is_release and context.secrets.issuperset(secrets)) if secrets else None
 
 
-def _applies(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
-    """Return whether a job for releases gives the key of a server or cloud to a command such as `TOOL apply`, or to an
-    action that is named after a deployment tool."""
-    actions = job.context.actions
-    is_explained = actions.uploads or actions.tag_creations or any(map(names_other_work, job.telling_names))
-    if not job.is_releasing or is_explained or not any(not name or is_for_infrastructure(name) for name in credentials):
+def _changes_infrastructure(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
+    """Return whether the key of a server or cloud goes to `TOOL restart` in a job that is named after production, or to
+    `TOOL apply` or the action of a deployment tool in a job for releases."""
+    if not reaches_infrastructure(credentials) or is_for_other_work(job):
+        return False
+    if job.named_stages == {"production"} and names_maintenance(effect.command) and not job.is_for_requests:
+        return True
+    if not job.is_releasing or job.context.actions.uploads or job.context.actions.tag_creations:
         return False
     if ACTION.fullmatch(effect.command):
         return find_target(find_action_tool(effect.command), []).action
     verbs = {"apply", "publish", "push", "up"} if any(map(is_for_hosting, credentials)) else {"apply"}
     return not verbs.isdisjoint(effect.command.split()[1:4])
-
-
-def _maintains_production(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
-    """Return whether a job that is named after production gives the key of a server or cloud to a command such as
-    `TOOL restart`."""
-    has_access = any(not name or is_for_infrastructure(name) for name in credentials)
-    is_named = job.named_stages == {"production"} and not any(map(names_other_work, job.telling_names))
-    return has_access and is_named and names_maintenance(effect.command) and not job.is_for_requests
 
 
 def _may_be_misnamed(secret: str, effect: UnknownCommand, job: JobSigns) -> bool:

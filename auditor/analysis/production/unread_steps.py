@@ -13,7 +13,6 @@ from auditor.analysis.production.operations import is_byproduct
 from auditor.analysis.production.purposes import (
     find_program,
     names_deployment,
-    names_other_work,
     names_publication,
     names_secret_reading,
     names_start_of_deployment,
@@ -22,6 +21,7 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_purposes import (
     ACTION,
     is_deployment_job,
+    is_for_other_work,
     is_maintenance,
     is_named_deployment,
     targets_production,
@@ -86,7 +86,7 @@ def _find_local_deployments(job: JobSigns, *, has_deployment: bool) -> list[Unre
     containers = [each for each in actions.local_changes if each.command == "docker"]
     if started := [each for each in containers if is_named or _restarts(job.clues(each.at))]:
         return [UnreadStep(effect, [""], True) for effect in started]
-    if has_deployment or not job.is_releasing or (not is_named and any(map(names_other_work, job.telling_names))):
+    if has_deployment or not job.is_releasing or (not is_named and is_for_other_work(job)):
         return []
     may_pull = not actions.uploads and (is_named or not actions.checkouts)  # other jobs update only their checkout
     changes = [each for each in actions.local_changes if each not in containers and (may_pull or each.command != "git")]
