@@ -651,11 +651,11 @@ def test_a_platform_can_pull_the_pushed_image(tmp_path, keys, tag, expected):
     assert statuses(tmp_path) == {"go": expected}
 
 
-@pytest.mark.parametrize(("secret", "expected"), [("AWS_SECRET_KEY", "unknown"), ("OTHER_AWS_SECRET_KEY", "no")])
-def test_an_unexplained_change_needs_a_production_credential(tmp_path, secret, expected):
+@pytest.mark.parametrize("secret", ["AWS_SECRET_KEY", "OTHER_AWS_SECRET_KEY"])
+def test_an_unexplained_change_is_a_question_with_any_credential(tmp_path, secret):
     write(tmp_path, {"web": job(step("aws s3 sync dist s3://shop-prod", "AWS_SECRET_KEY"))}, file="deploy")
     write(tmp_path, {"go": job(step("aws autoscaling set-desired-capacity --desired-capacity 1", secret))})
-    assert statuses(tmp_path) == {"web": "named", "go": expected}
+    assert statuses(tmp_path) == {"web": "named", "go": "unknown"}
 
 
 @pytest.mark.parametrize(("name", "expected"), [("backup", "no"), ("backup-and-restore", "scope"), ("ping", "no")])
@@ -876,11 +876,6 @@ def test_an_unread_call_with_all_secrets_can_release_beside_a_deployment(tmp_pat
     ("production", "file", "other"),
     [
         (site("API_TOKEN"), "storybook", site("OTHER_TOKEN")),
-        (
-            job(step("aws s3 sync dist s3://shop-prod", "AWS_SECRET_KEY")),
-            "more",
-            job(step("aws autoscaling set-desired-capacity --desired-capacity 1", "OTHER_AWS_SECRET_KEY")),
-        ),
     ],
 )
 def test_the_report_states_that_a_job_is_assumed_not_to_change_production(tmp_path, production, file, other):

@@ -25,6 +25,8 @@ from tests.test_production_jobs import job, statuses, step, write
         ("helm zork", "KUBECONFIG", "unknown"),
         ("helmfile zork", "KUBECONFIG", "unknown"),
         ("helm -n shop lint chart", "KUBECONFIG", "no"),
+        ("kubectl rollout zork sts/shop", "KUBECONFIG", "assumed"),
+        ("kubectl rollout history sts/shop", "KUBECONFIG", "no"),
         ("flux zork", "KUBECONFIG", "unknown"),
         ("argocd zork", "ARGOCD_AUTH_TOKEN", "unknown"),
     ],
@@ -56,3 +58,23 @@ def test_a_push_goes_to_the_added_remote(tmp_path, remote, is_change):
 def test_a_harmless_subcommand_is_no_open_question(tmp_path, name, command, status):
     write(tmp_path, {name: job(step(command, "AWS_SECRET_ACCESS_KEY"))})
     assert statuses(tmp_path) == {name: status}
+
+
+@pytest.mark.parametrize(
+    ("group", "unknown", "reading"),
+    [
+        ("argocd app", "zork shop", "diff shop"),
+        ("aws zork", "update-thing", "list-things"),
+        ("az storage account", "zork", "show"),
+        ("gcloud builds", "zork", "list"),
+        ("gcloud run", "zork listings", "services describe listings"),
+        ("kubectl argo rollouts", "zork shop", "get rollout shop"),
+        ("wrangler pages", "zork", "functions build"),
+        ("wrangler versions", "zork", "view 1"),
+    ],
+)
+def test_an_unlisted_command_of_a_known_group_is_an_open_question(tmp_path, group, unknown, reading):
+    write(tmp_path, {"ship": job(step("flyctl deploy --app shop-prod", "FLY_API_TOKEN"))}, file="ship")
+    commands = {"one": unknown, "two": reading}
+    write(tmp_path, {name: job(step(f"{group} {text}", "AWS_SECRET_ACCESS_KEY")) for name, text in commands.items()})
+    assert statuses(tmp_path) == {"ship": "named", "one": "unknown", "two": "no"}

@@ -26,9 +26,7 @@ OUTPUTS = "(?:_site|build|dist|out|public)"
 _FILLS_BUCKET = compile_lazily(rf"sync (?:-\S+ ){{0,4}}(?:\S{{1,200}}/)?{OUTPUTS}/? (?:gs|s3)://[\w.-]+/?(?: |$)")
 """The output of a build becomes the content of a whole bucket, as for a site."""
 PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
-Status = Literal[
-    "declared", "named", "assumed", "handover", "unnamed", "unexplained", "question", "unlikely", "apart", "other"
-]
+Status = Literal["declared", "named", "assumed", "handover", "unnamed", "question", "unlikely", "apart", "other"]
 """`handover`: it is assumed to change production, because nothing else does.
 `apart`: it is assumed not to change production, because other jobs do. `unlikely`: it probably does not
 change production, and its job gets one question."""

@@ -88,7 +88,7 @@ def classify_job(job: JobSigns, scope: Scope) -> Iterator[Change]:
         has_declared_targets(scope) or job.declaration(scope) or any(is_deployment(touch, job) for touch in touches)
     )
     if set(statuses.values()) == {"other"} and not is_settled:
-        statuses |= {number: "unexplained" for number, touch in enumerate(touches) if _is_unexplained(touch, job)}
+        statuses |= {number: "question" for number, touch in enumerate(touches) if _is_unexplained(touch, job)}
     return (Change(job, number, status) for number, status in statuses.items())
 
 

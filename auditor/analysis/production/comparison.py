@@ -172,9 +172,6 @@ def _ends_assumptions(change: Change, scope: Scope) -> bool:
 def compare_with_production(change: Change, others: Repository, scope: Scope) -> Status:
     """Return the status of a change after a comparison with the production jobs."""
     touch, job = change.touch, change.job
-    if change.status == "unexplained":
-        has_other_key = bool(others.credentials) and others.credentials.isdisjoint(list_credentials(touch, job))
-        return "apart" if others.has_named and has_other_key else "question"
     if change.status == "named" and _find_pushed_branch(touch, job) in others.deployed_branches:
         return "apart"  # the push only starts a production job, whose approval counts
     if change.status == "named" and _precedes_production(touch, job, others):

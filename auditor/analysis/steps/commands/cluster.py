@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from msgspec import UNSET
 from msgspec.structs import replace
 
@@ -30,6 +32,7 @@ from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "cluster.yaml")
 
@@ -43,6 +46,7 @@ _KUBECTL_LOCAL = frozenset(
     {"login", "logout", "whoami", "config", "version", "kustomize", "completion", "plugin", "options", "help", "krew"}
 )
 _ROLLOUT_VERBS = {"undo": "rollback", "restart": "change", "pause": "change", "resume": "change"}
+_READING_VERBS = _LISTS.words("reading_verbs")
 _ARGO_VERBS = _LISTS.mapping("argo_rollouts_effects")
 _ARGOCD_VERBS = _LISTS.mapping("argocd_effects")
 
@@ -87,6 +91,13 @@ def record_deployment(
         or (command.weakness if waits and verb != "deploy" else "" if command.fails else command.why)
         or (waiting.missing_kubeconfig(command, context, arguments) if waits else ""),
     )
+
+
+def _find_effect(verb: str, effects: Mapping[str, str], command: Command, context: JobContext) -> str:
+    """Return the known effect of a verb. Record the command as unknown if no list contains the verb."""
+    if verb and verb not in effects and verb not in _READING_VERBS:
+        context.add_unknown_command(clip(" ".join(command.words)), command.at)
+    return effects.get(verb, "observe")
 
 
 def kubectl(command: Command, context: JobContext) -> None:
@@ -144,7 +155,7 @@ def kubectl(command: Command, context: JobContext) -> None:
         generated = _apply_generated(arguments, command, context)
         effect, images = generated or _effect_and_images(verb, operands, arguments, command, context)
     elif verb == "rollout":
-        effect = _ROLLOUT_VERBS.get(operands[0] if operands else "", "observe")
+        effect = _find_effect("".join(operands[:1]), _ROLLOUT_VERBS, command, context)
         waits = "deployment" if operands[:1] == ["status"] and arguments.last("--watch", "-w") != "false" else ""
     elif verb == "patch":
         effect, images = _images_from_patch(arguments, command, context)
@@ -301,7 +312,7 @@ def _record_argo_rollouts(command: Command, context: JobContext, arguments: Opti
         command,
         context,
         arguments,
-        _ARGO_VERBS.get(verb, "observe"),
+        _find_effect(verb, _ARGO_VERBS, command, context),
         "argo-rollouts",
         images=images,
         name=name,
@@ -338,7 +349,7 @@ def argocd(command: Command, context: JobContext) -> None:
             for value in arguments.all("--kustomize-image")
             if (image := kustomize_image(command, value, context)) is not None
         ]
-        verb = _ARGOCD_VERBS.get(arguments.positional[1], "observe")
+        verb = _find_effect(arguments.positional[1], _ARGOCD_VERBS, command, context)
         if arguments.positional[1] == "set":
             context.actions.image_settings += images
         elif arguments.positional[1] == "sync":

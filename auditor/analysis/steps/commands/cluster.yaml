@@ -81,8 +81,7 @@ kubectl_reads:
   - top
   - wait
 
-# Effects of commands of `kubectl argo rollouts`: `deploy`, `rollback` or `change`. Commands that are missing here only
-# read.
+# Effects of commands of `kubectl argo rollouts`: `deploy`, `rollback` or `change`.
 argo_rollouts_effects:
   abort: change
   create: deploy
@@ -95,7 +94,7 @@ argo_rollouts_effects:
   terminate: change
   undo: rollback
 
-# Effects of commands of `argocd app`: `deploy`, `rollback` or `change`. Commands that are missing here only read.
+# Effects of commands of `argocd app`: `deploy`, `rollback` or `change`.
 argocd_effects:
   actions: change
   create: deploy
@@ -106,6 +105,20 @@ argocd_effects:
   sync: deploy
   terminate-op: change
   unset: change
+
+# Commands of `argocd app`, Argo Rollouts and `kubectl rollout` that only read. Commands in no list are unknown.
+reading_verbs:
+  - diff
+  - get
+  - get-resource
+  - help
+  - history
+  - list
+  - logs
+  - manifests
+  - resources
+  - status
+  - wait
 
 # Types of resources that run no Pods, as `kubectl create` and `kubectl get` name them, in the singular.
 resources_without_pods:

@@ -56,8 +56,8 @@ _BUCKET = compile_lazily(r"(?:gs|s3)://")
 _STORED = compile_lazily(r"\$\{\{ *(?:secrets|vars)\.")
 _LOCAL_FOLDER = compile_lazily(r"(?i)te?mp(?!l)|workspace|\$\{?(?:HOME|PWD)\b|cache")
 _READ_VERBS = compile_lazily(
-    r"describe.*|list.*|(?:batch-)?get.*|show.*|info|status|wait|logs?|help|version|config|login|auth|configure|sts"
-    r"|components|ls|account|head.*|tail|print.*|read|query|tokens?"
+    r"(?:describe|list|(?:batch-)?get|show|head|print)\b.*|info|status|wait|logs?|help|version|config|login|auth"
+    r"|configure|sts|components|ls|account|tail|read|query|tokens?"
 )
 _WRITE_VERBS = compile_lazily(
     r"deploy.*|create.*|update.*|set.*|apply|delete.*|remove.*|sync|cp|mv|rm|run.*|start.*|stop.*|restart"
@@ -66,8 +66,8 @@ _WRITE_VERBS = compile_lazily(
     r"|change-.*|enable.*|disable.*|rollout|rsync|ssh|scp|send-command|purge|restage|restore.*"
 )
 _PREPARATION = compile_lazily(
-    r"\$|container:p|\b(?:builds?|package|synth(?:esize)?|diff|validate|init|install|plugins?|log-?(?:in|out)|auth|whoami"
-    r"|link|use|local|emulators|doctor|context)\b"
+    r"\$|container:p|\b(?:build|builds(?! )|package|synth(?:esize)?|diff|validate|init|install|plugins?|log-?(?:in|out)"
+    r"|auth|whoami|link|use|local|emulators|doctor|context)\b"
 )
 """Commands of cloud clients that change nothing in the cloud. `$`: a variable, which is recorded separately."""
 _WITHOUT_VERB = compile_lazily(
@@ -221,8 +221,8 @@ def cloud(command: Command, context: JobContext) -> None:
         command, is_waiter = replace(command, fails=True, conditional=False), True
     verb = "observe" if is_waiter else "deploy" if known.deploys else cloud_effect(command, words)
     verb = verb or _record_variable_command(command, words, context)
-    if not verb and words and not _changes_nothing(command, words):
-        context.add_unknown_command(clip(" ".join(command.words)), command.at)
+    if not verb:
+        record_unknown_verb(command, words, context)
     if verb == "observe" and command.is_polled and not is_waiter:
         platforms.note_polling(command, context)
     platforms.note_preparation(command, words, context)
@@ -283,11 +283,12 @@ def _note_service(command: Command, verb: str, words: list[str], context: JobCon
         platforms.note_swap(command, words, context)
 
 
-def _changes_nothing(command: Command, words: list[str]) -> bool:
-    """Return whether a command without a known verb only reads or prepares. Otherwise, its effect is unknown."""
+def record_unknown_verb(command: Command, words: list[str], context: JobContext) -> None:
+    """Record a command without a known verb as unknown, unless it only reads or prepares."""
     text = " ".join([command.name, *command.words[1:]])
-    subcommand = " ".join([words[0], *(word for word in words[1:2] if "$" not in word)])
-    return bool(_PREPARATION.search(subcommand) or _WITHOUT_VERB.match(text))
+    subcommand = " ".join([*words[:1], *(word for word in words[1:2] if "$" not in word)])
+    if words and not (_PREPARATION.search(subcommand) or _WITHOUT_VERB.match(text)):
+        context.add_unknown_command(clip(" ".join(command.words)), command.at)
 
 
 def _record_cloud_ssh(command: Command, words: list[str], context: JobContext) -> bool:
@@ -389,7 +390,7 @@ def cloud_effect(command: Command, words: list[str]) -> str:
     if command.name == "aws" and words[:1] == ["deploy"] and words[1:2] != ["create-deployment"]:  # CodeDeploy
         words = words[1:]
     if command.name == "az":  # a group of commands, as in `az webapp config appsettings set`
-        words = [word for word in words if word != "config"]
+        words = words[:1] + [word for word in words[1:] if word not in {"account", "config"}]
     if "releases:rollback" in words[:1]:
         return "rollback"
     if command.name == "heroku" and words[:1] in (["builds:create"], ["pipelines:promote"]):

@@ -127,7 +127,9 @@ wrangler_options:
 # Effects of commands of Wrangler. `upload` creates a version that receives no traffic. For commands that are missing
 # here, the verb decides, as for other cloud clients.
 wrangler_effects:
+  check: ""
   d1 execute: change
+  d1 export: ""
   d1 migrations apply: change
   d1 migrations create: ""
   d1 time-travel restore: change
@@ -137,6 +139,8 @@ wrangler_effects:
   pages deploy: deploy
   pages deployment create: deploy
   pages dev: ""
+  pages download: ""
+  pages functions: ""
   pages publish: deploy
   pages secret bulk: change
   pages secret delete: change
@@ -147,11 +151,13 @@ wrangler_effects:
   secret delete: change
   secret put: change
   triggers deploy: change
+  types: ""
   versions deploy: deploy
   versions secret bulk: upload
   versions secret delete: upload
   versions secret put: upload
   versions upload: upload
+  versions view: ""
 
 # Commands of Kamal that use the servers. Others, such as `build push`, do not.
 kamal_effects:

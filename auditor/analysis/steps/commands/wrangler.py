@@ -33,6 +33,8 @@ def wrangler(command: Command, context: JobContext) -> None:
     if phrase in _LOCAL_BY_DEFAULT and not (arguments.is_on("--remote") or (credentials and _is_old(context))):
         return
     verb = _EFFECTS[phrase] if phrase else remote.cloud_effect(command, words)
+    if not (verb or phrase) and words[1:]:
+        remote.record_unknown_verb(command, words, context)
     environment = arguments.last("--env") or command.variable("CLOUDFLARE_ENV")
     if verb == "upload":
         verb, environment = "change", "preview"
