@@ -32,6 +32,10 @@ _MODELS_AND_MAIL = compile_lazily(
     r"(?i)(?:ANTHROPIC|CLAUDE(?:_CODE)?|DEEPSEEK|GEMINI|GROQ|MISTRAL|OPEN_?AI|OPENROUTER|MAILGUN|POSTMARK|RESEND|SENDGRID)"
     r"_(?:API_KEY|BASE_URL|DEPLOYMENT(?:_ID|_NAME)?|ENDPOINT|KEY|OAUTH_TOKEN)$"
 )
+_SOCIAL_NETWORK = compile_lazily(
+    r"(?i)(?:BLUESKY|BSKY|FACEBOOK|INSTAGRAM|LINKEDIN|MASTODON|REDDIT|TWITTER)_(?!.*(?:ADMIN|DB|HOOK|POSTGRES|PROD))"
+    r"(?:\w+_)?(?:(?:API|CONSUMER)_KEY|APP_PASSWORD|HANDLE|INSTANCE|SECRET|SERVER|TOKEN)$"
+)
 _READ_ONLY = compile_lazily(r"(?i)^(?!.*WRITE)(?:.*_)?(?:READ_?ONLY|READ_(?:KEY|TOKEN)|(?:KEY|TOKEN)_READ)(?:_|$)")
 _GIT_HOST = compile_lazily(
     r"(?i)(?:^|_)(?:GH|GITHUB|GIT(?!_CRYPT)|PAT|BOT|RENOVATE)(?:_|$)|PERSONAL_ACCESS|(?:^|_)APP_PRIVATE_KEY$"
@@ -85,6 +89,7 @@ def is_for_git_host(secret: str) -> bool:
 def may_deploy_with(secret: str) -> bool:
     """Return whether a secret may give access to a server, cluster or hosting platform."""
     is_for_other_use = bool(_PUBLISHING.search(secret) or _MODELS_AND_MAIL.search(secret)) or is_for_git_host(secret)
+    is_for_other_use |= bool(_SOCIAL_NETWORK.match(secret)) and not _INFRASTRUCTURE.search(secret)
     is_limited = is_harmless(secret) or _READ_ONLY.match(secret) is not None
     return not is_limited and (not is_for_other_use or _SERVER.search(secret) is not None)
 
