@@ -25,6 +25,7 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Commit, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
+from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 
 UNKNOWN_TARGET = "job.touches.namespace"
@@ -69,6 +70,13 @@ def resolve_commit_targets(
                     unknown = _other_branch_gap(identity, touch, target)
                 elif _is_neutral(resolved):
                     unknown = _unknown_files_gap(identity, touch, target)
+            is_inferred = touch.verb == "observe" != resolved.verb and on_production(resolved, repositories.scope)
+            if is_inferred and (applying := _list_applying_jobs(identity, touch, facts, repositories.scope)):
+                resolved = touch
+                is_approved = any(each.environment or each.gates != job.gates for each in applying)
+                if is_approved and not find_job_declaration(identity, repositories.scope):
+                    reason = "It is unknown whether Argo CD or Flux deploys the commit before a later job applies it."
+                    yield build_gap("job.touches.production", identity, touch.at, reason, describe_answer(identity))
             touches.append(resolved)
         if unknown is not None or all(touch.namespace is not None for touch in touches):
             index.take(UNKNOWN_TARGET, identity)
@@ -78,6 +86,25 @@ def resolve_commit_targets(
             yield unknown
         yield identity, replace(job, touches=touches)
     index.remove_taken()
+
+
+def _list_applying_jobs(identity: str, commit: Touch, facts: Mapping[str, Any], scope: Scope) -> list[Job]:
+    """Return the later jobs that apply all images of a commit to production, if no known Argo CD or Flux deploys."""
+    images = {split(image.trace.text)[0] for image in commit.images}
+    if not images or facts["deployed_branch"] or find_job_declaration(identity, scope) == "production":
+        return []
+    jobs, prefix = facts["job"], facts["job"][identity].pipeline + "/"
+    return [
+        job
+        for job in (jobs[name] for name in jobs if name.startswith(prefix))
+        if identity in (job.after or ())
+        and images.issubset(
+            split(image.trace.text)[0]
+            for touch in job.touches or ()
+            if touch.tool in {"helm", "kubectl"} and touch.platform != "task" and on_production(touch, scope)
+            for image in touch.images
+        )
+    ]
 
 
 def _namespaces_by_file(facts: Mapping[str, Any], repositories: AuditedRepositories) -> dict[str, set[str]]:
