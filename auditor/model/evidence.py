@@ -41,11 +41,11 @@ PRODUCTION_JOB = "production job "
 """Start of `Assumed.what` for a job that is assumed to change production, before its ID."""
 
 
-def declare_job(identity: str, key: str) -> str:
-    """Return the line of auditor.yaml that lists a job under a key of `scope.production`."""
-    repository, _, name = identity.partition("#")
-    pattern = (identity if "/" in repository else name).replace("[", "[[]").replace('"', "?")
-    return f'scope: {{production: {{{key}: ["{pattern}"]}}}}'
+def declare_job(identity: str, key: str, *others: str) -> str:
+    """Return the line of auditor.yaml that lists jobs under a key of `scope.production`."""
+    names = (each if "/" in each.partition("#")[0] else each.partition("#")[2] for each in (identity, *others))
+    patterns = '", "'.join(name.replace("[", "[[]").replace('"', "?") for name in names)
+    return f'scope: {{production: {{{key}: ["{patterns}"]}}}}'
 
 
 class Assumed(Record, frozen=True, kw_only=True):

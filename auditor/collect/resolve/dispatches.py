@@ -21,6 +21,7 @@ from auditor.analysis.production.purposes import (
     names_test_suite,
     stages_of_title,
 )
+from auditor.analysis.production.signs import describe_answer
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
@@ -55,6 +56,12 @@ def resolve_dispatches(
         for identity, job in facts["job"].items()
         if any(touch.verb == "deploy" and on_production(touch, repositories.scope) for touch in job.touches or ())
     }
+    deploying.update(
+        identity.partition("#")[0]
+        for identity in senders
+        if any(touch.production for touch in facts["job"][identity].dispatch_targets or ())
+        and not any(workflows.has_receivers(identity, each) for each in facts["job"][identity].dispatches)
+    )
     for identity in senders:
         job = facts["job"][identity]
         unknown = [problem for dispatch in job.dispatches if (problem := workflows.follow(identity, job, dispatch))]
@@ -65,7 +72,10 @@ def resolve_dispatches(
         if not unknown or job.touches is None or any(touch.tool.endswith("_dispatch") for touch in job.touches):
             continue
         dispatch, reason, hint = min(unknown, key=lambda problem: problem[0].at not in targets)
-        if dispatch.at in targets and not workflows.has_receivers(identity, dispatch):
+        is_unread = not workflows.has_receivers(identity, dispatch)
+        if has_deployment and is_unread and not (targets or job.touches) and job.product == "GitHub Actions":
+            hint = f"{hint} {describe_answer(identity)}"
+        if dispatch.at in targets and is_unread:
             yield from _assume_deployment(identity, job, targets[dispatch.at], reason, hint)
         elif has_deployment and not any(_suggests_deployment(job, each[0]) for each in unknown):
             yield build_gap("job.touches.production", identity, dispatch.at, reason, hint)

@@ -34,7 +34,7 @@ def has_unknown_target(report: Report, job: Result) -> bool:
 
 def questions(report: Report) -> list[str]:
     """Return the IDs of the jobs that may change production, and that a declaration in auditor.yaml settles."""
-    # Only the hint distinguishes these gaps from those of unread dispatches, which no declaration settles.
+    # Only the hint distinguishes these gaps from those that no declaration settles.
     paths = {gap.path for gap in report.gaps if "`excluded_jobs`" in gap.hint}
     return [job.subject for job in deployments(report) if job.subject in paths and has_unknown_target(report, job)]
 

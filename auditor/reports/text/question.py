@@ -17,16 +17,28 @@ _MOST_ROWS = 7
 _SWAP = "If not, replace `jobs` with `excluded_jobs`."
 
 
+def _remove_events(job: str) -> str:
+    """Return the ID of a job without the events after the name of its workflow."""
+    repository, _, path = job.partition("#")
+    workflow, _, name = path.partition("/")
+    return f"{repository}#{workflow.partition(' (')[0]}/{name}"
+
+
 def part(report: Report, jobs: list[str], width: int) -> Part:
-    """Return the first job that may change production, with the setting that answers the question."""
-    label = "Open question: " if len(jobs) == 1 else f"Open question (1 of {len(jobs):,}): "
-    question = f"does `{jobs[0].partition('#')[2]}` change production?"
+    """Return the first job that may change production, with the setting that answers the question. The setting
+    lists each of its triggers that is in doubt, and leaves the results for the others unchanged."""
+    count = len(set(map(_remove_events, jobs)))
+    variants = [job for job in jobs if _remove_events(job) == _remove_events(jobs[0])]
+    name = _remove_events(jobs[0]) if variants[1:] else jobs[0]
+    label = "Open question: " if count == 1 else f"Open question (1 of {count:,}): "
+    question = f"does `{name.partition('#')[2]}` change production?"
+    most_rows = _MOST_ROWS + 2 * len(variants[1:3])
 
     def show(instruction: str, *settings: str) -> list[Line]:
         text = Text.assemble((label, "yellow"), one_line(f"{question} {instruction}"))
         return [Line(text, 2, 2), *(Line(Text(one_line(setting), "bold"), 4, 2) for setting in settings)]
 
-    line, keys, production = declare_job(jobs[0], "jobs"), report.scope.places, report.scope.production
+    line, keys, production = declare_job(jobs[0], "jobs", *variants[1:]), report.scope.places, report.scope.production
     if not keys and not any("under `scope`" in gap.hint for gap in report.gaps):  # `scope: {}` has no places
         lines = show(f"If so, add this line to auditor.yaml. {_SWAP}", line)
     elif "production.jobs" not in keys and "production.excluded_jobs" not in keys:
@@ -39,6 +51,6 @@ def part(report: Report, jobs: list[str], width: int) -> Part:
         lines = show(
             "If so, set the first line under `scope.production` in auditor.yaml, otherwise the second.", *settings
         )
-        if height(lines, width) > _MOST_ROWS:
+        if height(lines, width) > most_rows:
             lines = show(f"If so, add this entry to `scope.production.jobs` in auditor.yaml. {_SWAP}", entry)
-    return [(Need.LIMITS if height(lines, width) <= _MOST_ROWS else Need.DETAIL, lines)]
+    return [(Need.LIMITS if height(lines, width) <= most_rows else Need.DETAIL, lines)]
