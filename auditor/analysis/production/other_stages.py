@@ -35,6 +35,8 @@ from auditor.readers.text.regex import compile_lazily
 
 _EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta|unstable)$")
 _CHANNELS = frozenset({"alpha", "beta", "canary", "edge", "next", "nightly", "stable", "unstable"})
+EARLY_CHANNELS = _CHANNELS - {"canary", "edge", "stable"}
+"""Channels that are stages of their own in a matrix of stages. A canary receives production traffic."""
 _LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|publish|hotfix|^[v*\d]")
 _REQUEST_TARGET = compile_lazily(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
 _TARGET_OPTION = compile_lazily(r"(?is).*\b(?:zone|namespace|name|app|stage|env|environment|alias|workspace)=\S*\$")
@@ -54,6 +56,7 @@ def is_side_job(job: JobSigns) -> bool:
     names += job.choices if job.is_unread_deployment and len(job.choices) == 1 else ()
     return (
         any(map(_EARLY_STAGE.search, names))
+        or (not job.has_gate and any(job.identity.endswith(f" ({name})") for name in EARLY_CHANNELS))
         or publishes_documentation(job)
         or (all(map(names_test_suite, job.names)) and not job.has_gate)
         or (is_for_developer_branches(job) and not job.has_gate)

@@ -11,6 +11,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.production.other_stages import EARLY_CHANNELS
 from auditor.analysis.production.purposes import names_other_work, stages_of_name
 from auditor.collectors.github_actions.computed_legs import MAX_LEGS, list_computed_legs
 from auditor.collectors.github_actions.conditions import is_possible
@@ -142,7 +143,8 @@ def divide_by_stage(variants: tuple[Lookup, ...]) -> list[EnvironmentLegs]:
     key = (find_stage_key(job) or _find_counterpart_key(job)) if is_divided else ""
     for variant in variants:
         name = variant.leg[key].text.replace("/", "-") if key in variant.leg else ""
-        groups.setdefault(name if stages_of_name(name) == {"other"} else "", []).append(variant)
+        is_apart = stages_of_name(name) == {"other"} or (name in EARLY_CHANNELS and find_stage_key(job))
+        groups.setdefault(name if is_apart else "", []).append(variant)
     return [EnvironmentLegs("", tuple(members), variants[0].run, stage) for stage, members in groups.items()]
 
 
