@@ -92,9 +92,27 @@ origin(id, credential) := "" if {
 	regex.replace(credential.used_by, `^[^#]*#`, ""),
 ]) if {
 	credential.indirect == "image"
+} else := sprintf(" Production job `%v` pushes to the same branch.", [
+	regex.replace(credential.used_by, `^[^#]*#`, ""),
+]) if {
+	_shares_branch(id, credential)
 } else := sprintf(" Production job `%v` has the same credential.", [
 	regex.replace(credential.used_by, `^[^#]*#`, ""),
 ])
+
+# The environments of both jobs can have separate values, but each of them can push to this branch.
+_shares_branch(id, credential) if {
+	input.job[id].environment != input.job[credential.used_by].environment
+	count(_pushed(id, credential.name) & _pushed(credential.used_by, credential.name)) > 0
+}
+
+_pushed(id, name) := {[lower(commit.repository), commit.branch] |
+	is_array(input.job[id].touches)
+	some touch in input.job[id].touches
+	touch.credential == name
+	some commit in touch.commits
+	commit.way == "push"
+}
 
 # How to take a credential from a job.
 withhold(id, job, credential) := concat(" ", [
@@ -102,6 +120,8 @@ withhold(id, job, credential) := concat(" ", [
 	sprintf("In the trust policy of `%v`, accept only production jobs.", [credential.name]),
 ]) if {
 	credential.kind == "role"
+} else := "Keep the manifests of production in a repository or branch to which this job cannot push." if {
+	_shares_branch(id, credential)
 } else := sprintf("In job `%v`, replace %v with the secrets that it needs.", [
 	data.lib.fixes.name(id), _all[credential.through],
 ]) if {

@@ -42,3 +42,11 @@ test_a_job_for_several_targets_needs_an_environment_for_each if {
 		contains(data.lib.credentials.withhold(id, doc.job[id], key), text) with input as doc
 	}
 }
+
+test_environments_that_push_to_the_same_branch if {
+	touches := [{"credential": "KEY", "commits": [{"repository": "o/g", "branch": "main", "way": "push"}]}]
+	doc := {"job": {name: {"environment": name, "touches": touches} | some name in ["dev", "prod"]}}
+	key := {"name": "KEY", "used_by": "prod"}
+	contains(data.lib.credentials.origin("dev", key), "same branch") with input as doc
+	contains(data.lib.credentials.withhold("dev", doc.job.dev, key), "cannot push") with input as doc
+}

@@ -278,6 +278,14 @@ def _list_push_keys(touch: Touch) -> list[str]:
     return [name for name in names if name.upper() != "GITHUB_TOKEN"]
 
 
+def _list_pushed_branches(job: Job, key: str, scope: Scope | None = None) -> set[tuple[str, str]]:
+    """Return the named repositories and branches to which a job pushes with a key. With `scope`, only for production."""
+    pushes = (touch for touch in job.touches or () if key in _list_push_keys(touch))
+    commits = (touch.commits[0] for touch in pushes if scope is None or on_production(touch, scope))
+    targets = {(commit.repository.lower(), commit.branch) for commit in commits if not commit.new_branch}
+    return {target for target in targets if any(target) and "$" not in "".join(target)}
+
+
 def _list_request_keys(job: Job, touch: Touch) -> list[str]:
     """Return the stored keys with which a change pushes the branch of a pull request, opens it or merges it."""
     commit = touch.commits[0]
@@ -438,6 +446,8 @@ def _is_same(
 ) -> bool | None:
     """Return whether a job receives the same value as the production job. Each environment of GitHub can have its own
     secrets and variables, which replace those of the repository."""
+    if _list_pushed_branches(job, received.name) & _list_pushed_branches(use.job, use.name, scope):
+        return True  # another value has the same access
     if (is_same := _is_same_secret(job, use, stored)) is not None:
         return is_same
     if job.product != _GITHUB or (use.kind == "role" and "$" not in use.name):

@@ -35,7 +35,7 @@
 #     must not log in with this credential for another environment. Environments may share other secrets,
 #     such as the key of a map service. A secret with the same name in another GitHub environment is a
 #     different secret. For a key, this is unknown if the production job has no environment, or if the name
-#     of the key shows production.
+#     of the key shows production. A token counts as the same if both jobs push to the same branch with it.
 #   - A job without an environment gets the secret of the repository. The result is unknown if production and
 #     another stage use this name in their environments. It is a failure if the name ends with the ID of a
 #     resource, or if this value publishes the production image.
