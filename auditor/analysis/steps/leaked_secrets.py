@@ -54,11 +54,13 @@ _IDENTIFIER = compile_lazily(
 _STAGE_OF_IDENTIFIER = compile_lazily(
     r"(?i)(?:(?<=ID)|(?<=_REF)|(?<=_ARN)|(?<=KEY))_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST)$"
 )
-# Names of resources, which commands take as arguments. Their keys are passed in files. A DSN of Sentry is public.
+# Names of resources, which commands take as arguments. Their keys are passed in files.
+# A DSN of Sentry, the project key of PostHog and publishable keys are made for browsers.
 _RESOURCE = compile_lazily(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"
     r"|ARN|PATH|DIR|SENTRY_(?:LARAVEL_)?DSN|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
     r"|CA_(?:BUNDLE|CERT(?:IFICATE)?|CRT)|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
+    r"|(?:^POSTHOG|POSTHOG_PROJECT(?:_API)?|PUBLISHABLE)_KEY$"
     r"|(?:^|_)SENTRY_DSN_(?!.*(?:AUTH|DATABASE|DB|KEY|PASS|POSTGRES|PRIVATE|REDIS|SECRET|SQL|TOKEN))"
     r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:(?<=_)ENVIRONMENT|API_URL)$",
     re.IGNORECASE,
@@ -85,9 +87,10 @@ _NAME_IN_INDEX = compile_lazily(r"'([^']*)'|(\w+)\s*\]$")
 _OPTIONS = compile_lazily(r"(?i)(?:ARGS|FLAGS|HEADERS?|OPTIONS|OPTS)$")
 _TAKES_KEY = compile_lazily(r"--(?:(?:access-|api-|auth-)?(?:key|token)|password|secret)")
 _LOGIN = compile_lazily(r"(?:az|buildah|cf|crane auth|docker|helm registry|oc|oras|podman|skopeo) login\b")
-_FETCHED_PASSWORD = compile_lazily(
-    r"(?i)\$\{\{\s*steps\.[\w-]+\.outputs\.[\w-]*password|\$\((?:aws|az|gcloud) [^()]*(?:password|token)"
-)
+_PASSWORD_OUTPUT = r"(?i)\$\{\{\s*steps\.[\w-]+\.outputs\.(?:[\w-]*password|access_token\b)"  # noqa: S105
+_PIPED_PASSWORD = compile_lazily(_PASSWORD_OUTPUT + r"[^\n]{0,200}--password-stdin")
+"""A login in a script that is itself an argument, such as that of `ssh`."""
+_FETCHED_PASSWORD = compile_lazily(_PASSWORD_OUTPUT + r"|\$\((?:aws|az|gcloud) [^()]*(?:password|token)")
 """A password from a cloud or an earlier step. It stays valid after the job."""
 _VARIABLE_EXPRESSION = compile_lazily(r"\$\{\{\s*env\.(\w+)\s*\}\}")
 _NAMED_SETTING = compile_lazily(r"--?backend-config=(?:bucket|key|prefix|\w+_name)=")
@@ -189,12 +192,15 @@ def record_disclosures(state: State, context: JobContext) -> None:
 
 def _record_fetched_passwords(state: State, context: JobContext) -> None:
     for command in state.commands:
-        if command.name in BUILTINS or not ("--password" in command.words or "-p" in command.words):
+        if command.name in BUILTINS:
             continue
         for option, word in pairwise(command.words):
             is_password = option == "--password" or (option == "-p" and _LOGIN.match(" ".join(command.words[:3])))
             if is_password and _is_fetched_password(word, context):
                 record_disclosure("", "argument", " ".join(command.words), command.locate_argument(word), context)
+            elif "--password-stdin" in word and (login := _PIPED_PASSWORD.search(word[:MAX_WORD])):
+                text = f"{command.name} ... {login[0].partition('}')[0]}}}}} ..."
+                record_disclosure("", "argument", text, command.locate_argument(word), context)
 
 
 def _is_fetched_password(word: str, context: JobContext) -> bool:

@@ -17,6 +17,7 @@
 #   - A value in `vars` counts as a secret if both its name and its use show a token or password.
 #   - `GITHUB_TOKEN` is not reported, because it expires when the job ends.
 #   - A password that the job fetches, such as that of Amazon ECR, must not follow `--password`.
+#     A login in a command for `ssh` must not contain it either.
 #     Variables such as `DB_PASSWORD` count as fetched if the job uses a secret manager or writes `.env`.
 #   - Only shell scripts and the programs that PowerShell starts are checked. The result is unknown if a
 #     workflow that was not read receives a secret.
@@ -110,7 +111,10 @@ _title(disclosure) := "a fetched password" if {
 
 _advice(job, disclosure) := [fix, ""] if {
 	disclosure.secret == ""
-	fix := "Pass the password in a file or standard input, for example with `--password-stdin`."
+	fix := concat(" ", [
+		"Pass the password in a file or standard input, for example with `--password-stdin`.",
+		"For a login on a server, pipe the password into the SSH client.",
+	])
 } else := [fix, ""] if {
 	startswith(disclosure.secret, "vars.")
 	fix := "Store the value as a secret, because logs show variables. Pass it in a file or standard input."
