@@ -142,3 +142,17 @@ def test_trivy_scans_files_for_secrets_by_default(tmp_path, arguments, expected)
     (tmp_path / "package-lock.json").write_text("{}")
     write(tmp_path, {"go": job(step("actions/checkout@v4", ""), checks)}, "pull_request")
     assert list(results(tmp_path, "pipelines.pr_validates").values()) == [expected]
+
+
+@pytest.mark.parametrize(
+    ("shell", "title", "script", "status"),
+    [
+        ("julia {0}", "Run tests", 'include("all.jl")', "pass"),
+        ("Rscript {0}", "Package", "options(warn = 1)\nrcmdcheck::rcmdcheck()", "unknown"),
+        ("cmd", "Solution", "cd src\ndotnet test", "unknown"),
+        ("python", "Label", "# check labels\nrun(latest, check=True)\ncheck_output(checkout)", "fail"),
+    ],
+)
+def test_a_script_in_another_language_can_check_pull_requests(tmp_path, shell, title, script, status):
+    write(tmp_path, {"all": job(step(script, "", shell=shell, name=title))}, on="pull_request")
+    assert list(results(tmp_path, "pipelines.roles").values()) == [status]

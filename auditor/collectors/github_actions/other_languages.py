@@ -6,12 +6,15 @@ import re
 from collections import Counter
 
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
+from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.inputs.downloads import record_powershell_downloads
 from auditor.analysis.steps.leaked_secrets import BUILTINS, is_confidential, record_arguments
+from auditor.analysis.steps.named_checks import find_named_checks
 from auditor.analysis.steps.uploading import record_powershell_uploads
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Script
+from auditor.model.facts.actions import Check
 from auditor.model.place import At
 from auditor.readers.shell import powershell, state
 from auditor.readers.shell.powershell_translation import translate
@@ -24,6 +27,8 @@ _HAS_VARIABLE = compile_lazily(r"\$| @\w")
 _PUSHES_IMAGE = compile_lazily(
     r"(?i)(?:& )?(?:dotnet .*[:=](?:Publish|Default)Container|(?:docker|podman) (?:push|.* --push))(?!\S)"
 )
+_CHECK_WORD = compile_lazily(r"#.*|((?<!la)(?<!at)test|lint|check(?=s?\())")
+"""A word that indicates a check, or "" for a comment."""
 _COMPUTED = compile_lazily(r"(?:\$\(|\| )[A-Z]\w+-[A-Z]")
 
 
@@ -66,6 +71,9 @@ def _record_unknown_script(script: Script, program: str, lookup: Lookup, context
     if program not in POWERSHELL:
         first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
         context.add_unknown_command(f"{program[:40]} {first[:60]}", script.at, f"{program[:40]} script")
+        kinds = find_named_checks(context.actions.current.get(STEP_NAME, ""))
+        context.actions.checks += [Check(of=kind, blocks=True, why="", at=script.at) for kind in kinds]
+        context.actions.unread_tasks += [] if kinds else filter(None, _CHECK_WORD.findall(script.text.lower()))
         return
     commands = powershell.list_commands(script.text) or [(0, program)]
     counts = Counter(script.locate(line) for line, _ in commands)

@@ -12,6 +12,7 @@
 #   - Only pipelines that the CI system loads count. For example, a second YAML document in a file is ignored.
 #   - Pipelines of other CI products are not read. If the repository has such pipelines, a task that seems to
 #     be missing could run there. The result is then unknown.
+#   - It is also unknown if a step in another language, such as R, mentions a test, linter or check.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -107,8 +108,10 @@ failures contains {
 	some id, repository in _repositories
 	id in _using_github
 	not _checks_requests(id)
-	message := sprintf("No workflow runs a recognized test, linter or build for %v.", [_unchecked(id)])
-	checks := ["job.checks" | _has_validating(id)]
+	message := sprintf("No workflow runs a recognized test, linter or build for %v.%v", [
+		_unchecked(id), concat("", [" A step whose code was not read may run one." | _may_check(id)]),
+	])
+	checks := array.concat(["job.checks" | _has_validating(id)], ["unread checks" | _may_check(id)])
 	absent := array.concat(_absent, checks)
 }
 
@@ -131,6 +134,16 @@ _unchecked(id) := sprintf("pull requests to `%v`", [input.repository[id].default
 	}
 	count(patterns) > 0
 } else := "pull requests"
+
+_may_check(id) if {
+	some path, pipeline in data.lib.pipelines.validating
+	data.lib.scope.repository_of(path) == id
+	not _only_for_other_branches(pipeline, id)
+	some job in data.lib.pipelines.jobs(path)
+	is_array(job.unread_tasks)
+	some task in job.unread_tasks
+	task in {"check", "lint", "test"}
+}
 
 _has_validating(id) if {
 	some path, _ in data.lib.pipelines.validating

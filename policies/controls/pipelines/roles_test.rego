@@ -230,3 +230,10 @@ test_fail_checks_that_ignore_the_default_branch if {
 		count(_github(_for_branches([start]))) == expected
 	}
 }
+
+test_unknown_unread_step_may_run_tests if {
+	job := {"pipeline": "o/r#ci.yml", "checks": [], "unread_tasks": ["test"]}
+	rest := object.remove(data.lib.github_sample_test.sound, ["job"])
+	doc := object.union(rest, {"job": {"o/r#ci.yml/r": job}})
+	"unread checks" in _github(doc)[0].absent
+}
