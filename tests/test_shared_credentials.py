@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from tests import auditing
 from tests.test_ordinary_deployments import messages, results
-from tests.test_production_jobs import job, statuses, step, write
+from tests.test_production_jobs import MAIN, job, statuses, step, write
 
 ARGUMENTS, SCOPED, REQUESTS = "credentials.not_on_argv", "credentials.scoped", "pipelines.pr_never_publishes"
+IDENTITY = "credentials.workload_identity"
 LEAK = "curl -H 'Authorization: Bearer ${{ secrets.API_TOKEN }}' https://shop.example"
 DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
 
@@ -157,3 +160,92 @@ def test_a_job_of_another_stage_can_publish_the_production_image(tmp_path, diges
     deploy = step(f"kubectl set image deploy/shop shop=team/shop@${{{{ {digest} }}}}", "KUBECONFIG")
     write(tmp_path, {"build": build, "deploy": job(deploy, needs="build", environment="production")})
     assert ("PUSH_PASSWORD" in messages(tmp_path, "credentials.workload_identity")) == is_key
+
+
+def write_with_variables(root, jobs: dict, *secrets: str) -> None:
+    write(root, jobs)
+    variables = {name: f"${{{{ secrets.{name} }}}}" for name in secrets}
+    (root / ".github/workflows/main.yml").write_text(json.dumps({"on": MAIN, "env": variables, "jobs": jobs}, indent=1))
+
+
+def fixes(root, control: str) -> str:
+    found = (result for result in auditing.audit(root).results if result.control == control)
+    return " ".join(finding.fix for result in found for finding in result.findings)
+
+
+@pytest.mark.parametrize(
+    ("target", "fails"), [({}, True), ({"ref": "dev"}, False), ({"repository": "my-org/other-gitops"}, False)]
+)
+def test_a_token_that_pushes_to_the_branch_of_production_counts_in_every_environment(tmp_path, target, fails):
+    for stage, own in {"prod": {}, "dev": target}.items():
+        inputs = {"repository": "my-org/gitops", "token": "${{ secrets.PUSH_TOKEN }}", **own}
+        push = step(f"cd overlays/{stage}\nkustomize edit set image web=web:1\ngit commit -am new\ngit push", "")
+        steps = step("actions/checkout@v4", "", **{"with": inputs}), push
+        write(tmp_path, {stage: job(*steps, environment=stage)}, file=stage)
+    assert results(tmp_path, SCOPED).get("dev#PUSH_TOKEN") == ("fail" if fails else None)
+    assert ("pushes to the same branch" in messages(tmp_path, SCOPED)) == fails
+    assert "GITHUB_TOKEN" not in fixes(tmp_path, IDENTITY)
+
+
+@pytest.mark.parametrize(
+    ("title", "key"),
+    [
+        ("Deploy to Zork.io", "ZORK_TOKEN"),
+        *((f"Deploy {text}", "GCP_SA_KEY") for text in ("Zork", "to production", "to Europe")),
+    ],
+)
+def test_the_target_in_the_name_of_a_step_shows_its_key(tmp_path, title, key):
+    deploy = job(step("Rscript deploy.R gcp", "", name=title), environment="production")
+    write_with_variables(tmp_path, {"deploy": deploy}, "GCP_SA_KEY", "ZORK_TOKEN", "PRODUCTION_MAP_KEY")
+    assert f"the long-lived secret `{key}`" in messages(tmp_path, IDENTITY)
+
+
+@pytest.mark.parametrize(("key", "needs_role"), [("PULUMI_ACCESS_TOKEN", False), ("CLOUD_TOKEN", True)])
+def test_a_cloud_role_does_not_replace_the_token_of_another_service(tmp_path, key, needs_role):
+    steps = step("my-org/cloud-login@v1", key), step("aws s3 sync dist s3://shop", "")
+    write(tmp_path, {"deploy": job(*steps, environment="production")})
+    assert key in messages(tmp_path, IDENTITY)
+    assert ("IAM role" in fixes(tmp_path, IDENTITY)) == needs_role
+
+
+def test_a_resource_group_is_no_name_for_an_environment(tmp_path):
+    write(tmp_path, {"deploy": job(step("az containerapp update -n web -g rg-shop --image shop.azurecr.io/web:1"))})
+    assert "environment `production`" in fixes(tmp_path, "duties.production_gated")
+
+
+@pytest.mark.parametrize(
+    ("command", "status"),
+    [
+        ("gcloud compute ssh web --command=\"echo 'FETCHED' | LOGIN\"", "fail"),
+        ('ssh web "echo FETCHED | LOGIN"', "fail"),
+        ("docker login -u bot -p FETCHED", "fail"),
+        ('echo FETCHED | ssh web "LOGIN"', "pass"),
+        ("ssh web 'echo $(gcloud auth print-access-token) | LOGIN'", "pass"),
+        ("echo FETCHED | LOGIN", "pass"),
+        ("docker build --build-arg KEY=${{ secrets.POSTHOG_KEY }} .", "pass"),
+        ("docker build --build-arg KEY=${{ secrets.STRIPE_PUBLISHABLE_KEY }} .", "pass"),
+        ("docker build --build-arg KEY=${{ secrets.POSTHOG_API_KEY }} .", "fail"),
+        ("docker build --build-arg KEY=${{ secrets.PERSONAL_POSTHOG_KEY }} .", "fail"),
+        ('curl -H "Authorization: Bearer ${{ secrets.POSTHOG_KEY }}" shop.example', "fail"),
+    ],
+)
+def test_fetched_passwords_and_browser_keys_in_arguments(tmp_path, command, status):
+    command = command.replace("FETCHED", "${{ steps.auth.outputs.access_token }}")
+    login = step(command.replace("LOGIN", "docker login -u bot --password-stdin"))
+    write(tmp_path, {"check": job(step("google-github-actions/auth@v3", "", id="auth"), login)})
+    assert results(tmp_path, ARGUMENTS) == {"check": status}
+
+
+@pytest.mark.parametrize(
+    ("sites", "apart"),
+    [
+        ("production staging next", {"deploy (staging)", "deploy (next)"}),
+        ("production staging canary", {"deploy (staging)"}),
+        ("production staging eu", {"deploy (staging)"}),
+        ("api next", set()),
+    ],
+)
+def test_an_early_channel_in_a_matrix_of_stages_is_not_production(tmp_path, sites, apart):
+    deploy = step("npx wrangler deploy --env ${{ matrix.site }}", "CLOUDFLARE_API_TOKEN")
+    write(tmp_path, {"deploy": job(deploy, strategy={"matrix": {"site": sites.split()}})})
+    assert {name for name, status in statuses(tmp_path).items() if status == "no"} == apart

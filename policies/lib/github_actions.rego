@@ -363,6 +363,14 @@ _hosts contains name if {
 	name != job.environment
 }
 
+# The same applies to the resource groups of Azure.
+_hosts contains touch.cluster if {
+	some job in data.lib.jobs.with_touches
+	some touch in job.touches
+	touch.tool == "az"
+	not touch.cluster in {"", job.environment}
+}
+
 _declare(environment) := sprintf(" If auditor.yaml sets `scope.production.environments`, add `%v`.", [
 	environment,
 ]) if {

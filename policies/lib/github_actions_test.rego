@@ -32,3 +32,9 @@ test_a_run_for_pull_requests_needs_no_input if {
 	contains(_advice("", other).example, "inputs.github-environment")
 	contains(_advice("", object.union(other, {"pipeline": "o/r#ci.yml"})).example, "environment: production")
 }
+
+test_a_resource_group_is_no_name_for_an_environment if {
+	job := {"environment": "", "touches": [{"tool": "az", "cluster": "rg-shop"}]}
+	doc := {"job": {"o/r#a/b": job}, "scope": {"production": {"environments": ["rg-shop"]}}}
+	data.lib.github_actions.new_environment(job) == "production" with input as doc
+}

@@ -1,5 +1,7 @@
 package lib.stored_keys
 
+import future.keywords.not
+
 # How a workflow of GitHub Actions replaces a stored key, for the platforms in
 # auditor/analysis/steps/secret_names.yaml.
 
@@ -16,6 +18,12 @@ advice(id, job, key) := {
 	data.lib.github_actions.is_call(job)
 } else := {"fix": fix({"name": key.name, "platform": "dispatch"}), "example": ""} if {
 	key.at in {dispatch.at | some dispatch in job.dispatches}
+} else := {"fix": fix({"name": key.name, "platform": "other repository"}), "example": ""} if {
+	key.platform == "github"
+	some touch in job.touches
+	touch.at == key.at
+	target := lower(touch.commits[0].repository)
+	not target in {"", lower(data.lib.scope.repository_of(id))}
 } else := {
 	"fix": concat("", [
 		_logins[key.platform], " ", _trust(id, job),
@@ -112,6 +120,7 @@ _limits := {
 	]),
 	"heroku": "Use a token that expires: `heroku authorizations:create --expires-in 2592000`.",
 	"netlify": "Use a Netlify token with an expiration date, of a user who can access only this site.",
+	"other repository": "Change the other repository only by pull requests, and require a review there.",
 	"registry": concat(" ", [
 		"Log in to the registry with an OIDC role, or with `GITHUB_TOKEN` for `ghcr.io`. Otherwise, use a token",
 		"that expires and can push only this image.",

@@ -18,7 +18,7 @@ from auditor.analysis.production.access import (
     may_be_deploy_hook,
 )
 from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.production.purposes import names_secret_reading
+from auditor.analysis.production.purposes import names_secret_reading, stages_of_name
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.steps import login_names, secret_names
 from auditor.analysis.steps.context import Actions, Login
@@ -75,6 +75,8 @@ _WITH_OTHER_PASSWORDS = frozenset({"docker", "pulumi", "serverless", "terraform"
 """Tools that use the role of a cloud, and other passwords for registries, licenses or their state."""
 _DECRYPTING_TOOL = compile_lazily(r"(?i)ANSIBLE_VAULT|SOPS")
 _OVER_SSH = frozenset({"docker", "fab", "mina", "pm2"})
+_TARGET = compile_lazily(r" to (?!cloud\b|cluster|host\b|remote|server)([a-z0-9]{3,})")
+"""The platform in the name of a step, as in "Deploy to Render"."""
 _GENERAL_WORDS = frozenset({"api", "app", "key", "prod", "production", "secret", "the", "token"})
 
 
@@ -468,6 +470,8 @@ def _as_key(secret: Received, default: str = "") -> Credential:
         or secret_names.platform_of_login(secret.usage)
         or secret_names.platform_of_name(f"{secret.variable}_{secret.name}")
     )
+    if default in _LARGE_CLOUDS and secret_names.platform_of_variable(secret.variable):
+        default = ""  # a role of the cloud does not replace the token of another service
     is_specific = platform not in {"", secret_names.OTHER}
     return Credential(kind="key", name=secret.name, platform=platform if is_specific else default, at=secret.at)
 
@@ -494,6 +498,9 @@ def _guess_keys(secrets: list[Received], touch: Touch, reach: Reach, runner: Run
     """Return the secrets that are most likely to be the key of a step without a known login."""
     platform = secret_names.platform_of_tool(touch.tool)
     words = set(re.findall(r"[a-z0-9]{3,}", re.sub(r"\$\{\{.*?\}\}|\$\{?\w+", "", reach.text))) - _GENERAL_WORDS
+    if touch.unread:  # the words of a script also name the application
+        targets = {word for word in _TARGET.findall(reach.title.lower()) if not stages_of_name(word)} - _GENERAL_WORDS
+        words = {word for word in targets if any(_is_named_after(item, word) for item in secrets)} or words
     words.add(touch.tool)
     is_only_way = runner.is_hosted and not runner.has_identity
 

@@ -66,6 +66,8 @@ class Reach(Struct, frozen=True):
     """The logins with which the job has decrypted files since its previous change."""
     login_keys: tuple[Received, ...] = ()
     """The keys of the other logins, connections and decryptions so far."""
+    title: str = ""
+    """The name of the step."""
 
 
 class StepCredentials(Struct):
@@ -160,7 +162,7 @@ class StepCredentials(Struct):
         stored = (secret for secret in self._stored.values() if not (uses_default and secret.name in replaced))
         script = next((value.text for key, value in step.inputs.items() if key.lower().endswith("script")), "")
         secrets = (*own, *stored, *(self._planned if verbs else ()))
-        reach = Reach(secrets, logins, text, sessions, script, self._decrypting, self._login_keys)
+        reach = Reach(secrets, logins, text, sessions, script, self._decrypting, self._login_keys, step.name)
         if any(touch.verb != "observe" for touch in touches):
             self._decrypting = ()
         if verbs == {"observe"}:

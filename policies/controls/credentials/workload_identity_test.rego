@@ -176,3 +176,11 @@ test_the_key_of_a_request_is_named_while_the_review_is_unknown if {
 	reviewed := {[{"commits": [{"needs_review": true}]}, "KEY"]}
 	data.controls.credentials.workload_identity._undecided_keys(job, reviewed) == ""
 }
+
+test_the_token_of_the_job_cannot_push_to_another_repository if {
+	key := {"name": "KEY", "platform": "github", "at": 1}
+	every repository, expected in {"": true, "O/r": true, "o/gitops": false} {
+		job := {"touches": [{"at": 1, "commits": [{"repository": repository}]}]}
+		contains(data.lib.stored_keys.advice("o/r#a/b", job, key).fix, "GITHUB_TOKEN") == expected
+	}
+}
