@@ -42,6 +42,22 @@ def test_generated_terraform_may_deploy_the_application(tmp_path, arguments, wai
 
 
 @pytest.mark.parametrize(
+    ("other", "expected"),
+    [
+        ('resource "google_cloud_scheduler_job" "a" {}', None),
+        ('resource "google_cloud_run_v2_service" "a" {}', "pass"),
+        ('resource "google_compute_instance" "a" {}', "unknown"),
+        ('module "a" {\n  source = "acme/shop/google"\n}', "unknown"),
+        ('resource "google_pubsub_topic" "a" {\n  provisioner "local-exec" {}\n}', "unknown"),
+    ],
+)
+def test_a_module_with_only_jobs_has_no_rollout(tmp_path, other, expected):
+    files = {"main.tf": 'resource "google_cloud_run_v2_job" "mail" {\n  image = var.image\n}\n' + other}
+    deploy(tmp_path, step("terraform apply -var image=ghcr.io/acme/shop:1", KEY), files=files)
+    assert results(tmp_path, WATCHED).get("deploy") == expected
+
+
+@pytest.mark.parametrize(
     ("action", "values", "keys", "passes"),
     [
         ("terraform/apply", ["true"], {}, True),

@@ -27,6 +27,12 @@ _WAITING_SERVICE = compile_lazily(
     r'|google_cloudfunctions2?_function|helm_release|kubernetes_(?:deployment|stateful_set)(?:_v1)?|scaleway_container)"'
     r'|^[ \t]*source[ \t]*=[ \t]*"(?:terraform-aws-modules/lambda/aws|GoogleCloudPlatform/cloud-run/google)["/]'
 )
+_TASKS = frozenset({"azurerm_container_app_job", "google_cloud_run_v2_job", "kubernetes_cron_job_v1"})
+_TYPE = compile_lazily(r'(?m)^[ \t]*(?:provisioner|resource)[ \t]+"?([\w-]+)')
+_SUPPORTS_TASKS = compile_lazily(
+    r"_(?:iam|identity|logging|monitoring|namespace|project_service|pubsub|registry|resource_group|role|scheduler"
+    r"|secret|service_account)(?:_|$)"
+)
 _SKIPS_WAITING = compile_lazily(r"(?m)^[ \t]*wait(?:_for_rollout)?[ \t]*=(?![ \t]*true)[ \t]*(\w*)")
 BLOCK_START = compile_lazily(r"(?m)^(?=(?:data|locals|module|output|resource|variable)\b)")
 _REMOTE_SOURCE = compile_lazily(r'(?m)^[ \t]*source[ \t]*=[ \t]*"(?!\.)(?:app\.terraform\.io)?([^"\n]{0,300})')
@@ -56,6 +62,12 @@ class Module(NamedTuple):
 
     def has_only_outputs(self) -> bool:
         return self.is_complete and not self.has_remote_modules and not any(map(_RESOURCE.search, self.texts))
+
+    def runs_only_tasks(self) -> bool:
+        """Return whether all containers run once or on a schedule, and no other resource can serve requests."""
+        types = {name for text in self.texts for name in _TYPE.findall(text)}
+        is_read = self.is_complete and not self.has_remote_modules
+        return is_read and bool(types & _TASKS) and all(map(_SUPPORTS_TASKS.search, types - _TASKS))
 
     def deploys_package(self) -> bool:
         """Return whether the module updates the code of a function or an application."""

@@ -172,6 +172,7 @@ def terraform(command: Command, context: JobContext) -> None:
             credentials=context.login_credentials() or context.secrets_like(_CLOUD),
             images=images,
             folder=folder if verb == "change" and words[:1] == ["apply"] else "",
+            platform="task" if deploys and module.runs_only_tasks() else UNSET,
             waits=module.find_waiting() if deploys else "",
             why=command.why if deploys and not command.fails else "",
         )
