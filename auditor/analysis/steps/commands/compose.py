@@ -7,6 +7,7 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images import record_builds, record_push
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 OPTIONS = frozenset(
@@ -14,21 +15,39 @@ OPTIONS = frozenset(
     | {"--build-arg", "--exit-code-from", "--wait-timeout", "-e", "--env", "--entrypoint", "-u", "--user"}
 )
 FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
+_DEFAULT_TAG = compile_lazily(r"(?<=:)\$\{(\w+):?-[\w.-]+\}$")
 _OVERRIDES = tuple(name.replace(".", ".override.") for name in FILES)
 
 
 def record_images(command: Command, context: JobContext) -> bool:
     """Record `build` and `push` of Compose. Return whether the files name the images."""
     arguments, verb, names = _parse(command)
-    images = (
-        list(_list_built_services(arguments, names, command, context).values()) if verb in {"build", "push"} else []
-    )
-    images = [context.fill(image) for image in images if image]
+    built = _list_built_services(arguments, names, command, context) if verb in {"build", "push"} else {}
+    services = _read_services(arguments, command, context) if built else []
+    tags = [tag for name, service in services if built.get(name) for tag in list_build_tags(service)]
+    images = [fill_image(image, command, context) for image in (*built.values(), *tags) if image]
     if verb == "build" and images:
         record_builds(command, images, context, pushes=arguments.has("--push"))
     for image in images if verb == "push" else ():
         record_push(command, image, context)
     return bool(images) or (verb == "build" and _has_no_build(arguments, names, command, context))
+
+
+def list_build_tags(service: Node) -> list[str]:
+    """Return the references in `build.tags` of a service."""
+    return [tag.text_at() for tag in service.children("build", "tags")]
+
+
+def fill_image(image: str, command: Command, context: JobContext) -> str:
+    """Replace the variables of the job in an image. The default of its tag does not apply if the script or the file
+    `.env` sets the variable."""
+    if (tag := _DEFAULT_TAG.search(image)) and tag[1] not in context.variables:
+        try:
+            is_stored = f"\n{tag[1]}=" in "\n" + (context.read_text(".env", command.files) or "")
+        except Unreadable:
+            is_stored = True
+        image = image[: tag.start()] + (command.variable(tag[1]) or (f"${{{tag[1]}}}" if is_stored else tag[0]))
+    return context.fill(image)
 
 
 def _has_no_build(arguments: options.Options, names: list[str], command: Command, context: JobContext) -> bool:

@@ -102,9 +102,8 @@ def _bake(command: Command, words: list[str], context: JobContext) -> None:
     for file in arguments.all("--metadata-file"):
         context.actions.digest_files[file] = "build"
     images = bake.list_images(arguments.all("-f", "--file"), arguments.positional, command, context)
-    if images and not any(
-        ".tags" in value or ".output" in value or value[:1] == "$" for value in arguments.all("--set")
-    ):
+    keys = [value.partition("=")[0] for value in arguments.all("--set")]
+    if images and not any(".tags" in key or ".output" in key or key[:1] == "$" for key in keys):
         record_builds(command, images, context, pushes=True)
     else:
         record_unnamed_push(command, context)

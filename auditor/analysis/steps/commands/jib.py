@@ -1,7 +1,9 @@
-"""Find the image that Jib pushes, in its options or in the build file of Gradle or Maven."""
+"""Find the images that Jib pushes, in its options or in the build files of Gradle or Maven."""
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator
 from itertools import pairwise
 
 from auditor.analysis.steps.context import JobContext
@@ -10,44 +12,106 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 
+_MAX_FILES = 300
 _OPTION = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
-_OTHER_SETTINGS = ("--file", "--project", "-Djib.to.tags", "-b", "-f", "-p")
-_BUILD_FILES = {
-    **dict.fromkeys(("jib", "jibDockerBuild"), ("build.gradle", "build.gradle.kts")),
-    **dict.fromkeys(("jib:build", "jib:dockerBuild"), ("pom.xml",)),
-}
-"""Task of the root project -> its configuration."""
+_OTHER_PROJECTS = ("--exclude", "--file", "--non-recursive", "--project", "-N", "-b", "-f", "-p")
+_TASK = compile_lazily(r"(?:([\w:-]*):)?jib(?:DockerBuild)?")
+_COMMENT = compile_lazily(r"(?m)(?:^|[ \t])//.*|<!--[\s\S]{0,2000}?-->")
 _TARGET = compile_lazily(r"\bto\s{0,9}\{((?:\{[^{}]{0,500}\}|[^{}]){1,2000})\}|<to>([\s\S]{1,2000}?)</to>")
-_IMAGE = compile_lazily(r"""(?m)\bimage ?= ?["']([^"'\s]+)["'][ \t\r]*$|<image>([^<\s]+)</image>""")
-_TAGS = compile_lazily(r"""\btags ?= ?(?:\[|setOf\()((?:\s*["'][^"']+["'],?)+)\s*[\])]|<tags>([\s\S]*?)</tags>""")
-_VERSION = compile_lazily(r"\$\{(?:project\.)?version\}|\$(?:project\.)?version\b")
-_TAG = compile_lazily(r"""["']([^"']+)["']|<tag>([^<]+)</tag>""")
+_IMAGE = compile_lazily(r"\bimage ?= ?(.+)|<image>([^<\s]+)</image>")
+_TAGS = compile_lazily(r"(?m)\btags ?= ?(?:\[|setOf\()([^\]]+?)[\])][ \t\r]*$|<tags>([\s\S]*?)</tags>")
+_TAG = compile_lazily(r"<tag>([^<]+)</tag>")
+_TEXT = compile_lazily(r"""["']([^"'\s]*)["']""")
+_VARIABLE = compile_lazily(r"\$\{([^{}]+)\}|\$([\w.]+)")
+_ENVIRONMENT = compile_lazily(r"""System\.getenv\(["'](\w+)["']\)|(?:System\.)?env\.(\w+)""")
 
 
 def find_images(command: Command, context: JobContext) -> list[str]:
-    """Return the pushed references, or an empty list if they are unknown."""
+    """Return the pushed references, or an empty list if they are unknown. Options override the build files."""
     words = [f"{one}={two}" if one == "--image" else two for one, two in pairwise(command.words)]
-    if images := [match[1] for word in words if (match := _OPTION.fullmatch(word))]:
-        lists = [word.partition("=")[2] for word in words if word.startswith("-Djib.to.tags=")]
-        return [images[-1], *(f"{split(images[-1])[0]}:{tag}" for tags in lists[-1:] for tag in tags.split(","))]
-    if any(word.startswith(_OTHER_SETTINGS) for word in command.words):
-        return []
+    image = "".join([match[1] for word in words if (match := _OPTION.fullmatch(word))][-1:])
+    tags = "".join([word.partition("=")[2] for word in words if word.startswith("-Djib.to.tags=")][-1:])
+    needed = [key for key, value in (("image", image), ("tags", tags)) if not value]
+    references = []
     try:
-        texts = [context.read_text(name, {}) or "" for word in command.words for name in _BUILD_FILES.get(word, ())]
+        for project in list(_list_projects(needed, command, context)) or [_Project("", "", command)]:
+            first = image or project.find_image()
+            others = tags.split(",") if tags else project.list_tags()
+            references += [first, *(f"{split(first)[0]}:{tag}" for tag in others)]
     except Unreadable:
         return []
-    targets = ["".join(groups) for text in texts for groups in _TARGET.findall(text)]
-    return _read_target(targets[0]) if len(targets) == 1 and not any("to.tags" in text for text in texts) else []
+    return list(dict.fromkeys(references))
 
 
-def _read_target(text: str) -> list[str]:
-    """Return the references in the setting `to`, unless code computes its image or its tags."""
-    images, lists = (["".join(groups) for groups in pattern.findall(text)] for pattern in (_IMAGE, _TAGS))
-    if len(images) != 1 or images[0].startswith("$") or len(lists) != ("tags" in text):
-        return []
-    name, tag, _ = split(images[0])
-    tags = [tag or "latest", *("".join(groups) for each in lists for groups in _TAG.findall(each))]
-    tags = [_VERSION.sub("{{version}}", each) for each in tags]
-    if any("$" in each and "{{version}}" not in each for each in tags):
-        return []
-    return [f"{name}:{each}" for each in dict.fromkeys(tags)]
+def _list_projects(keys: list[str], command: Command, context: JobContext) -> Iterator[_Project]:
+    """Yield the selected projects that set one of the keys of `to`. Raises Unreadable."""
+    paths = [match[1] for word in command.words if (match := _TASK.fullmatch(word))]
+    selected = {path.strip(":").replace(":", "/") for path in paths if path is not None}
+    suffixes = (".gradle", ".gradle.kts", "gradle.properties") if paths else ("pom.xml",)
+    start = "" if context.folder == "." else f"{context.folder}/"
+    names = [name for name in context.workspace.all_files() if keys and name.endswith(suffixes)]
+    names = [name.removeprefix(start) for name in names if name.startswith(start)]
+    if len(names) > _MAX_FILES:
+        raise Unreadable(f"the project has more than {_MAX_FILES} build files")
+    texts = {name: _COMMENT.sub("", context.read_text(name, {}) or "") for name in names}
+    members = "".join(texts.get(name, "") for name in ("pom.xml", "settings.gradle", "settings.gradle.kts"))
+    members = members.replace(":", "/")
+    has_selection = any(word.startswith(_OTHER_PROJECTS) for word in command.words) or len(paths) > len(selected) > 0
+    for name, text in texts.items():
+        folder, _, file = name.rpartition("/")
+        is_project = file.startswith(("build.gradle", "pom.xml"))
+        if folder and ("jib" not in text.lower() or (is_project and selected and folder not in selected)):
+            continue
+        targets = [each for each in map("".join, _TARGET.findall(text)) if any(key in each.lower() for key in keys)]
+        is_member = re.search(rf"""["'>]/?{re.escape(folder)}["'<]""", members) if folder else selected <= {""}
+        is_clear = len(targets) == 1 and is_project and is_member and not has_selection
+        if (targets and not is_clear) or any(f"to.{key}" in text for key in keys):
+            raise Unreadable(f"{name} may set the image")
+        yield from (_Project(target, text, command) for target in targets)
+
+
+class _Project:
+    """The setting `to` of a build file. The methods raise Unreadable if code computes a value."""
+
+    def __init__(self, target: str, text: str, command: Command) -> None:
+        self._target, self._text, self._command = target, text, command
+
+    def find_image(self) -> str:
+        """Return the main reference. Unknown variables can remain in its name, after a literal start."""
+        code, text = self._find_setting(_IMAGE.findall(self._target))
+        if literal := text or "".join(_TEXT.findall(code) if _TEXT.fullmatch(code.strip()) else ()):
+            name, tag, _ = split(literal)
+            if not name.startswith("$"):
+                return f"{name}:{self._fill(tag) or 'latest'}"
+        return self._fill(text) or self._evaluate(code)
+
+    def list_tags(self) -> list[str]:
+        """Return the additional tags."""
+        count = len(re.findall(r"(?i)(?<!/)tags", self._target))
+        if not count:
+            return []
+        code, text = self._find_setting(_TAGS.findall(self._target) if count == 1 else [])
+        return [*map(self._evaluate, filter(str.strip, code.split(","))), *map(self._fill, _TAG.findall(text))]
+
+    def _find_setting(self, matches: list[tuple[str, str]]) -> tuple[str, str]:
+        if len(matches) != 1 or re.search(r"\bif ?\(", self._target):
+            raise Unreadable("code selects the value")
+        return matches[0]
+
+    def _evaluate(self, code: str) -> str:
+        """Return the value of texts and variables that are joined with `+`."""
+        parts = [part.strip() for part in code.split("+")]
+        return "".join(self._fill(part[1:-1]) if _TEXT.fullmatch(part) else self._look_up(part) for part in parts)
+
+    def _fill(self, text: str) -> str:
+        return _VARIABLE.sub(lambda match: self._look_up(match[1] or match[2]), text)
+
+    def _look_up(self, name: str) -> str:
+        """Return the version, or an environment variable of the command, also through a single assignment."""
+        if name in {"project.version", "version"}:
+            return "{{version}}"
+        assigned = re.findall(rf"\b{re.escape(name)}[ \t]*([+?]?=.*)", self._text)
+        variable = _ENVIRONMENT.fullmatch(assigned[0][1:].strip() if len(assigned) == 1 else name)
+        if variable and (value := self._command.variable(variable[1] or variable[2])):
+            return value
+        raise Unreadable("code computes the value")

@@ -97,7 +97,7 @@ def bake(step: ActionStep) -> None:
         images.docker(step.command([*words, "--push"] if pushes else words), step.context)
     else:
         folder = step.value("workdir") or step.value("source")
-        files = step.items("files") or ["docker-bake.hcl"]
+        files = step.items("files") or ([] if folder in {"", "."} else ["docker-bake.hcl"])
         words = [f"--file={folder}/{name}" if folder not in {"", "."} else f"--file={name}" for name in files]
         words += [*(f"--set={key}={value}" for key, _, value in settings), *step.items("targets")]
         images.docker(step.command(["docker", "buildx", "bake", "--push", *words]), step.context)
