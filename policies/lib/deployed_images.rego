@@ -83,8 +83,10 @@ built_by_tools contains {"resource": resource, "at": touch.at, "text": text, "fi
 	resource := data.lib.releases.resource_of(id, job)
 	[builder, handover] := _builder(touch.tool)
 	text := sprintf("%v %v and deploys it", [builder, _acquisition(touch)])
-	fix := data.lib.fixes.push_first(handover)
+	fix := object.get(_without_handover, touch.tool, data.lib.fixes.push_first(handover))
 }
+
+_without_handover := {"trigger.dev": "`trigger.dev` builds and deploys its image in one step. Add a waiver."}
 
 _acquisition(touch) := "loads an image from an archive" if {
 	touch.command == "load"

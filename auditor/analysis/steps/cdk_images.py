@@ -1,10 +1,14 @@
-"""Determine whether an application of the AWS CDK builds an image when it is deployed."""
+"""Determine whether an application of the AWS CDK builds or runs an image when it is deployed."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
+from auditor.analysis.steps.context import JobContext, Services
+from auditor.analysis.steps.digest_access import names_digest
+from auditor.analysis.steps.images import UNNAMED_IMAGE
 from auditor.analysis.steps.workspace import Workspace, join_path
+from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
@@ -15,17 +19,29 @@ _SUFFIXES = (".cs", ".go", ".java", ".js", ".py", ".ts")
 _ASSET = compile_lazily(
     r"(?im)^[^#/*\n]{0,200}(?:DockerImageAsset|ContainerImage[._]from_?Asset|from_?Image_?Asset|from_?Asset_?Image)\("
 )
+_STORED = compile_lazily(
+    r"(?im)^[^#/*\n]{0,200}\b(?:(?:ContainerImage|DockerImageCode|EcrImage|Source)[._]from_?Ecr(?:_?Repository)?"
+    r"|Code[._]from_?Ecr_?Image|EcrImage)\("
+)
+_LOOKUP = compile_lazily(
+    r"(?i)sha256|CfnParameter|(?:image|tag)\b.{0,80}StringParameter|StringParameter[._][^;)]{0,200}(?:image|tag)"
+)
+"""Code that can provide a digest in place of the tag."""
 
 
-def builds_image(workspace: Workspace, folder: str) -> bool:
-    """Return whether the infrastructure code of a repository with a Dockerfile defines an image asset. `folder`: where
-    the command runs. Raises Unreadable."""
-    for number, name in enumerate(_list_sources(workspace, folder) if workspace.has_dockerfile() else ()):
-        if number == MAX_FILES:
+def read_application(at: At, context: JobContext) -> bool:
+    """Return whether the code of a repository with a Dockerfile defines an image asset. Otherwise, note whether it runs
+    an image from Amazon ECR. Raises Unreadable."""
+    workspace, texts = context.workspace, list[str]()
+    for name in _list_sources(workspace, context.resolve_path(".")) if workspace.has_dockerfile() else ():
+        if len(texts) == MAX_FILES:
             raise Unreadable(f"the application has more than {MAX_FILES} source files")
-        text = workspace.text(name, {}) or ""
-        if "asset" in text.lower() and _ASSET.search(text):
+        texts.append(workspace.text(name, {}) or "")
+        if "asset" in texts[-1].lower() and _ASSET.search(texts[-1]):
             return True
+    if any("ecr" in text.lower() and _STORED.search(text) for text in texts):
+        has_digest = names_digest(texts) or any(map(_LOOKUP.search, texts))
+        context.actions.services[at] = Services([("image", UNNAMED_IMAGE)], has_digest=has_digest, needs_image=True)
     return False
 
 

@@ -71,6 +71,10 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
                     mark_later_probes(touch.at, job)
             elif images := list(_list_received_images(touch, job, has_push=bool(names), has_digest=has_digest))[:1]:
                 set_received_images(job, index, images)
+            elif is_opaque(touch) and (services := job.services.get(touch.at)) and not services.is_task:
+                is_pinned = has_digest or services.has_digest
+                images = [_describe(*each, touch, job, pushed, has_digest=is_pinned) for each in services.images]
+                set_received_images(job, index, images)
 
 
 def _is_without_digest(job: Actions) -> bool:

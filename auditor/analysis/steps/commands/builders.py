@@ -13,7 +13,7 @@ from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _PACK = WordLists(__file__, "images.yaml").words("pack_options")
-_BUILDERS = frozenset({"chartpress", "devcontainer", "earthly", "jupyter-repo2docker", "repo2docker", "skaffold"})
+_BUILDERS = frozenset({"chartpress", "devcontainer", "earthly", "jupyter-repo2docker", "repo2docker"})
 
 
 def pack(command: Command, context: JobContext) -> None:

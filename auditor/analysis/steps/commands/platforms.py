@@ -15,7 +15,14 @@ from auditor.analysis.production.purposes import find_action_tool
 from auditor.analysis.steps import manifests, options
 from auditor.analysis.steps.commands.cloud_registries import find_azure_host
 from auditor.analysis.steps.context import Clues, JobContext
-from auditor.analysis.steps.images import SKIPPED_PUSH, UNNAMED_IMAGE, record_build, record_builds, record_push
+from auditor.analysis.steps.images import (
+    SKIPPED_PUSH,
+    UNNAMED_IMAGE,
+    record_build,
+    record_builds,
+    record_push,
+    record_unnamed_push,
+)
 from auditor.analysis.steps.progressive_delivery import may_have_rollouts
 from auditor.model.facts.actions import ImageSetting, Platform, Trace
 from auditor.model.place import At
@@ -156,9 +163,12 @@ def note_swap(command: Command, words: list[str], context: JobContext) -> None:
 
 
 def record_remote_build(command: Command, words: list[str], context: JobContext) -> bool:
-    """Record the image that a cloud service builds. Return whether the command has no other effect."""
+    """Record the image that a cloud service or Skaffold builds. Return whether the command has no other effect."""
     if command.name in {"fly", "flyctl"}:
         return _record_fly_build(command, context)
+    if command.name == "skaffold" and words[:1] == ["build"]:
+        _record_skaffold_build(command, context)
+        return True
     if command.name == "aws" and words[:2] == ["codebuild", "start-build"]:
         _record_codebuild(command, context)
     if [command.name, *words[:2]] not in (["gcloud", "builds", "submit"], ["az", "acr", "build"]):
@@ -198,6 +208,19 @@ def _record_fly_build(command: Command, context: JobContext) -> bool:
     tag = arguments.last("--image-label") or "deployment-${ID}"
     record_builds(command, [f"registry.fly.io/{app}:{tag}"], context, pushes=arguments.is_on("--push"))
     return True
+
+
+def _record_skaffold_build(command: Command, context: JobContext) -> None:
+    """Record `skaffold build`. Without `--push`, its configuration and the current cluster decide whether it pushes."""
+    arguments, text = options.parse(command.words[1:], frozenset()), clip(" ".join(command.words))
+    if arguments.is_on("--dry-run") or "--push=false" in command.words:
+        return
+    context.actions.may_have_digest |= arguments.has("--file-output", "--quiet", "-q")
+    if arguments.is_on("--push"):
+        record_unnamed_push(command, context)
+    elif not context.actions.has_own_cluster:
+        message = f"`{text}` may push an image that is not specified in the pipeline"
+        context.add_unknown_effect(message, command.at, text, "push")
 
 
 def _record_codebuild(command: Command, context: JobContext) -> None:
@@ -288,7 +311,7 @@ def builds_image(program: str, words: list[str], at: At, context: JobContext) ->
     """Return whether a deployment without an option for images builds one. `words`: all arguments. If the configuration
     of the program is unreadable, the images of the job become unknown."""
     try:
-        return _has_build(program, words, context)
+        return _has_build(program, words, at, context)
     except Unreadable as error:
         if program in {"fly", "flyctl"}:  # it builds by default
             return True
@@ -297,7 +320,7 @@ def builds_image(program: str, words: list[str], at: At, context: JobContext) ->
         return False
 
 
-def _has_build(program: str, words: list[str], context: JobContext) -> bool:
+def _has_build(program: str, words: list[str], at: At, context: JobContext) -> bool:
     """Return whether the arguments or the configuration of a deployment show a build. Raises Unreadable."""
     from auditor.analysis.steps import cdk_images, serverless_images
 
@@ -314,10 +337,12 @@ def _has_build(program: str, words: list[str], context: JobContext) -> bool:
     if (program, verb) == ("eb", "deploy") or ("/" in program and "beanstalk" in program):
         return _builds_on_beanstalk(context)
     if program == "cdk" or ("/" in program and find_action_tool(program) == "cdk"):
-        return cdk_images.builds_image(context.workspace, context.resolve_path("."))
+        return cdk_images.read_application(at, context)
     if (program, verb) == ("sam", "deploy"):
         names = options.parse(words, _SAM_TEMPLATE).all(*sorted(_SAM_TEMPLATE)) or ["template.yaml", "template.yml"]
         return any(_SAM_BUILD.search(context.read_text(name, {}) or "") for name in names)
+    if program == "trigger.dev":  # without a registry of its own, the job only provides source code
+        return any(login.target == "registry" for login in context.actions.logins)
     if program == "sst":
         from auditor.analysis.steps.commands import sst
 
