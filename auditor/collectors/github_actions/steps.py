@@ -76,7 +76,7 @@ from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Scri
 from auditor.model.facts.actions import JobImage, Trace
 from auditor.model.facts.pipelines import Notification
 from auditor.model.place import At
-from auditor.readers.github_expressions import Prefix
+from auditor.readers.github_expressions import Prefix, known
 from auditor.readers.shell.simple import SHELLS
 from auditor.readers.shell.state import State
 from auditor.readers.text.files import Unreadable
@@ -90,6 +90,7 @@ _VERSION = compile_lazily(r"v?(\d+)(?:\.|$)")
 # The repository of the run, or a fork of it.
 _RUN_REPOSITORY = compile_lazily(r"\$\{\{.*\bgithub\.(?:repository\b|event\.(?!inputs|client_payload))")
 _CHANGES_COMMIT = compile_lazily(r"\bgit (?:checkout|cherry-pick|merge|pull|rebase|reset|switch)\b")
+_INPUT_WORD = compile_lazily(r"(?<=\w )\$\{\{ ?(?:github\.event\.)?inputs\.([\w-]+) ?\}\}(?!\S)")
 _SHELLS = {"": (True, False), "bash": (True, True), "sh": (True, False)}
 """`shell` -> whether the script runs with `errexit` and `pipefail`."""
 
@@ -337,7 +338,7 @@ class StepReader(Struct, kw_only=True):
             script, errexit, pipefail = translated, False, True
         actions.files = {name: text for name, text in actions.files.items() if name not in {OUTPUTS, ENVIRONMENT}}
         tags = self.context.variables.get(TAGS_VARIABLE, ("",))[0]
-        text = expand_tag_loops(expand_tag_options(lookup.fill(script.text), tags), self.context)
+        text = expand_tag_loops(expand_tag_options(_fill_script(step, script, lookup), tags), self.context)
         unknown_count, check_count, touch_count = (
             len(actions.unknown_effects),
             len(actions.checks),
@@ -592,6 +593,17 @@ class StepReader(Struct, kw_only=True):
             self.notifications.append(
                 Notification(on="failure" if handles_failure else "always", plugin=name or "run", at=step.at)
             )
+
+
+def _fill_script(step: Step, script: Script, lookup: Lookup) -> str:
+    """Replace the expressions in a script. An input that is a whole word, such as a subcommand, has a known value if the
+    condition of the step allows only one of its options."""
+    for name in dict.fromkeys(_INPUT_WORD.findall(script.text)) if step.condition is not None else ():
+        options = () if name in lookup.chosen else lookup.run.dispatch_input(name).texts or ()
+        variants = (replace(lookup, chosen={**lookup.chosen, name: known(option)}) for option in options)
+        possible = [variant for variant in variants if len(options) > 1 and may_run(step, variant)]
+        lookup = possible[0] if len(possible) == 1 else lookup
+    return lookup.fill(script.text)
 
 
 def _order(steps: tuple[Step, ...]) -> list[Step]:
