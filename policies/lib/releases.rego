@@ -34,7 +34,10 @@ _is_final(job, publish, builder) if {
 	not data.lib.deployed_images.is_pinned(builder, publish.image)
 	not data.lib.deployed_images.uses_only(builder, publish.image, _commit_references(job, publish))
 	count([name | name := job.environment; is_string(name); data.lib.stages.is_name(lower(name))]) == 0
-} else if trim_suffix(concat(":", [publish.image, publish.tag]), ":") in _deployed_references
+} else if is_deployed(publish)
+
+# A deployment to production names the image with this tag.
+is_deployed(publish) if trim_suffix(concat(":", [publish.image, publish.tag]), ":") in _deployed_references
 
 # The references that can take the place of a tag such as `prod`. Clients pull `latest` by default.
 _commit_references(job, publish) := {concat(":", [other.image, other.tag]) |

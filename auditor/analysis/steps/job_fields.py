@@ -78,7 +78,8 @@ def action_fields(
     fields = dict(zip(ACTIONS, _get_lists(actions), strict=True))
     if publication != "release":  # an unknown tag has no gap here, so it must not count as a release
         fields["publishes"] = [
-            each if each.tag else replace(each, released=False, tag_kind="other") for each in actions.publishes
+            each if each.tag else replace(each, released=False, tag_kind="other", unresolved=True)
+            for each in actions.publishes
         ]
     elif actions.possible_tags:  # a gap replaces these tags
         fields["publishes"] = [each for each in fields["publishes"] if (each.at, each.tag) not in actions.possible_tags]

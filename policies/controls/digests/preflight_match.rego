@@ -6,7 +6,7 @@
 #     `require-digest-match` if the plugin's name includes its registry.
 #   - No comparison is needed if a run deploys the digest that it built, because no tag is involved. However,
 #     if another pipeline has already released the image and deployed it to staging, the run must not build
-#     the image again.
+#     the image again. The result is unknown if that build or deployment was not read.
 #   - An image that the run builds and transfers in an artifact counts as its own build.
 #   - Deployments without an image are not evaluated.
 #   - The result is unknown if an unread command deploys after an unread job that is named after an image.
@@ -106,6 +106,42 @@ failures contains {"subject": id, "message": message, "at": check.at, "absent": 
 	some check in checks
 	unchecked := sprintf("The digest check before job `%v` has no effect", [job.name])
 	message := data.lib.reasons.added(unchecked, check.why)
+}
+
+failures contains {"subject": id, "message": message, "at": job.at, "absent": ["unread origins"]} if {
+	some id, job in data.lib.jobs.deploys_images_to_production
+	not _by_release[id]
+	not job.pipeline in _possible_staging
+	count([check | some check in _checks(job); check.honoured == true]) == 0
+	some pipeline in _possible_staging
+	data.lib.scope.repository_of(pipeline) == data.lib.scope.repository_of(id)
+	_may_release(pipeline)
+	message := sprintf("Job `%v` deploys a new build, but `%v` may release the image and test it in staging.", [
+		job.name, data.lib.pipelines.name(pipeline),
+	])
+}
+
+_possible_staging contains pipeline if some pipeline in _staging_pipelines
+
+# The job calls a workflow for deployments, and its target is not known to be production.
+_possible_staging contains job.pipeline if {
+	some job in input.job
+	job.touches in {null, []}
+	some called in job.inputs
+	called.type == "workflow"
+	regex.match(`(?i)deploy|staging`, concat(" ", [job.name, regex.replace(called.name, `^[^@]*/|@.*`, "")]))
+}
+
+_may_release(pipeline) if {
+	some publication in data.lib.releases.publications
+	publication.pipeline == pipeline
+} else if {
+	some job in data.lib.pipelines.jobs(pipeline)
+	job.publishes == null
+} else if {
+	count(data.lib.pipelines.jobs_with(pipeline, "publishes")) == 0
+	some job in data.lib.pipelines.jobs(pipeline)
+	job.possible_release
 }
 
 # A run that deploys its own build needs no comparison.

@@ -101,3 +101,22 @@ test_unknown_loaded_image_can_be_the_build_of_the_run if {
 		is_absent == is_unknown
 	}
 }
+
+test_unknown_unread_pipeline_may_test_the_release if {
+	own := {"kind": "build", "job": "o/r#prod/deploy-prod", "text": ""}
+	deploy := {"touches": [data.lib.sample_test.deploy("prod", own)], "after": []}
+	release := data.lib.sample_test.publish("v1.0.0", "release", "build")
+	call := {"touches": [], "publishes": [], "inputs": [{"type": "workflow", "name": "o/w/deploy.yml@main"}]}
+	every fields, absent in {
+		{"publishes": [release]}: {"unread origins"},
+		{"publishes": null}: {"unread origins"},
+		{"possible_release": {}}: {"unread origins"},
+		{"publishes": []}: set(),
+	} {
+		jobs := {
+			own.job: object.union(_sound.job[own.job], deploy),
+			"o/r#release/build": object.union_n([_sound.job["o/r#release/build"], call, fields]),
+		}
+		_absent(object.union(object.remove(_sound, ["job"]), {"job": jobs})) == absent
+	}
+}

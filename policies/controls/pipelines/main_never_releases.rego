@@ -1,8 +1,8 @@
 # METADATA
 # title: Pushes alone do not release or change production
 # description: |
-#   - An image with a release tag, or with the tag `latest`, counts as a release. The result is unknown if the
-#     files do not show the value of the tag, or if an unread build or workflow can reach a registry.
+#   - An image counts as a release if it has a release tag, `latest`, or a mutable tag that production runs.
+#     The result is unknown if the files do not show the tag, or if an unread build can reach a registry.
 #   - A workflow with `workflow_run` counts if a push to a branch starts the other workflow. So does a
 #     workflow that a job of the same repository dispatches after a push, without an approval.
 #   - A gocdnext pipeline without `when` runs on pushes. Release and production pipelines therefore need
@@ -117,6 +117,23 @@ failures contains {
 }
 
 failures contains {
+	"subject": job.pipeline, "message": message, "at": publish.at, "absent": _undecided(job),
+	"fix": "Deploy the image to production by its digest, or by a tag that only a release sets.",
+} if {
+	some job in _jobs
+	is_array(job.publishes)
+	some publish in job.publishes
+	publish.tag_kind == "moving"
+	not publish.for_stage
+	not publish.tag in {"", "latest"}
+	not contains(publish.tag, "$")
+	data.lib.releases.is_deployed(publish)
+	message := sprintf("%v and publishes %v, which production runs.", [
+		_runs(job), data.lib.releases.describe(publish),
+	])
+}
+
+failures contains {
 	"subject": job.pipeline, "message": message, "at": touch.at,
 	"absent": absent, "fix": fix,
 } if {
@@ -146,7 +163,7 @@ failures contains {
 	is_array(job.publishes)
 	some publish in job.publishes
 	publish.unresolved
-	not publish.for_stage
+	not _is_of_stage(publish)
 	message := sprintf("%v and publishes %v. This tag may be `latest` or a version.", [
 		_runs(job), data.lib.releases.describe(publish),
 	])
@@ -161,6 +178,12 @@ failures contains {
 	job.publishes == []
 	runs := trim_suffix(_runs(job), ",")
 	message := sprintf("%v. In `%v`, %v.", [runs, job.name, job.possible_release.message])
+}
+
+# A build file can give the same name and tag to the images of all environments.
+_is_of_stage(publish) if {
+	publish.for_stage
+	[publish.image, publish.tag] != ["${image}", ""]
 }
 
 # Undefined if the image is no release.  The tag of a reference in a secret can be `latest`.

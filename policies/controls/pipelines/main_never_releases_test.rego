@@ -189,3 +189,19 @@ test_a_workflow_that_a_push_dispatches_is_a_subject if {
 	doubts := data.controls.pipelines.main_never_releases._sent_tag(job, {"tag": "${TAG}"}) with input as doc
 	doubts == ["unread origins"]
 }
+
+test_fail_mutable_tag_that_production_runs if {
+	publish := _publish("main", "moving", "build")
+	trace := {"kind": "tag", "job": "", "text": sprintf("%v:main", [publish.image])}
+	deploy := {"job": {"o/r#prod/deploy-prod": {"touches": [_deploy("prod", trace)]}}}
+	some message in _said(object.union(_with_job("main/build", {"publishes": [publish]}), deploy))
+	endswith(message, "which production runs.")
+}
+
+test_unknown_unnamed_image_of_another_stage if {
+	every image, number in {"${image}": 1, "${STAGING_IMAGE}": 0} {
+		fields := {"image": image, "unresolved": true, "for_stage": true}
+		publish := object.union(_publish("", "other", "build"), fields)
+		count(_said(_with_job("main/build", {"publishes": [publish]}))) == number
+	}
+}
