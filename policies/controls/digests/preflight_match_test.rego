@@ -110,6 +110,7 @@ test_unknown_unread_pipeline_may_test_the_release if {
 	every fields, absent in {
 		{"publishes": [release]}: {"unread origins"},
 		{"publishes": null}: {"unread origins"},
+		{"publishes": null, "touches": [data.lib.sample_test.deploy("stage", own)]}: {"unread origins"},
 		{"possible_release": {}}: {"unread origins"},
 		{"publishes": []}: set(),
 	} {
