@@ -147,7 +147,10 @@ def test_trivy_scans_files_for_secrets_by_default(tmp_path, arguments, expected)
 @pytest.mark.parametrize(
     ("shell", "title", "script", "status"),
     [
-        ("julia {0}", "Run tests", 'include("all.jl")', "pass"),
+        ("julia {0}", "Run tests", 'include("all.jl")', "unknown"),
+        ("python", "Run tests", "import os\nos.system('pytest')", "unknown"),
+        ("cmd", "Build", "msbuild shop.sln\nexit /b 0", "unknown"),
+        ("bash", "Run tests", "julia all.jl", "pass"),
         ("Rscript {0}", "Package", "options(warn = 1)\nrcmdcheck::rcmdcheck()", "unknown"),
         ("cmd", "Solution", "cd src\ndotnet test", "unknown"),
         ("python", "Label", "# check labels\nrun(latest, check=True)\ncheck_output(checkout)", "fail"),

@@ -14,7 +14,6 @@ from auditor.analysis.steps.named_checks import find_named_checks
 from auditor.analysis.steps.uploading import record_powershell_uploads
 from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.workflow import Script
-from auditor.model.facts.actions import Check
 from auditor.model.place import At
 from auditor.readers.shell import powershell, state
 from auditor.readers.shell.powershell_translation import translate
@@ -72,8 +71,8 @@ def _record_unknown_script(script: Script, program: str, lookup: Lookup, context
         first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
         context.add_unknown_command(f"{program[:40]} {first[:60]}", script.at, f"{program[:40]} script")
         kinds = find_named_checks(context.actions.current.get(STEP_NAME, ""))
-        context.actions.checks += [Check(of=kind, blocks=True, why="", at=script.at) for kind in kinds]
-        context.actions.unread_tasks += [] if kinds else filter(None, _CHECK_WORD.findall(script.text.lower()))
+        context.actions.unread_tasks += [kind.removesuffix("s") for kind in kinds]  # the code may ignore their failure
+        context.actions.unread_tasks += filter(None, _CHECK_WORD.findall(script.text.lower()))
         return
     commands = powershell.list_commands(script.text) or [(0, program)]
     counts = Counter(script.locate(line) for line, _ in commands)

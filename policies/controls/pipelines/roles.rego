@@ -12,7 +12,7 @@
 #   - Only pipelines that the CI system loads count. For example, a second YAML document in a file is ignored.
 #   - Pipelines of other CI products are not read. If the repository has such pipelines, a task that seems to
 #     be missing could run there. The result is then unknown.
-#   - It is also unknown if a step in another language, such as R, mentions a test, linter or check.
+#   - It is also unknown if a step in another language, such as R, may run a test, linter or build.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -142,7 +142,7 @@ _may_check(id) if {
 	some job in data.lib.pipelines.jobs(path)
 	is_array(job.unread_tasks)
 	some task in job.unread_tasks
-	task in {"check", "lint", "test"}
+	task in {"build", "check", "lint", "test"}
 }
 
 _has_validating(id) if {
