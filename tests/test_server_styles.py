@@ -87,6 +87,10 @@ def test_a_rollback_needs_a_saved_version(tmp_path, before, undo, expected):
         ("docker ps | sed s/a/b/; uptime; rmdir lock; git tag deployed; systemctl enable shop", "pass"),
         (f"mv new.env .env; {UP}", "unknown"),
         ("mv next current", "unknown"),
+        ("mv -T next live-slot", "unknown"),
+        ("cp -r dist/. /var/www/deployed", "unknown"),
+        ("sed s/blue/green/ template.yml | tee routes.yml", "unknown"),
+        ("sed -i --expression=s/blue/green/ routes.yml", "unknown"),
         ("cp -t /srv app.php .env", "unknown"),
         ("touch tmp/restart.txt .deployed", "unknown"),
         ("sed -Ei s/blue/green/ routes.yml", "unknown"),
@@ -99,7 +103,10 @@ def test_a_test_counts_unless_a_later_command_can_change_the_version(tmp_path, l
     assert results(tmp_path, WATCHED)["deploy"] == expected
 
 
-@pytest.mark.parametrize(("order", "expected"), [("{0}; {1}", "pass"), ("{1}; {0}", "fail")])
+@pytest.mark.parametrize(
+    ("order", "expected"),
+    [("{0}; {1}", "pass"), ("{1}; {0}", "fail"), ("{0}; install -d logs; nginx -s reload", "fail")],
+)
 def test_install_can_switch_the_slot(tmp_path, order, expected):
     script = order.format(CHECK, SWITCH.replace("cp", "install -m 644"))
     write(tmp_path, {"deploy": job(over_ssh(f"set -e; {UP} green; {script}"))})

@@ -20,7 +20,6 @@ _EDITORS = frozenset({"cp", "install", "ln", "mv", "sed", "tee"})
 _OWN_PROGRAM = compile_lazily(r"(?!.*(?:bin/|artisan|gradlew|mvnw))[.~]?/(?:\S*/)?[\w-]+")
 _PROGRAM_NAME = compile_lazily(r"(?!(?:make|nginx|reboot)$)[\w-]+")
 _STATE_FILE = compile_lazily(r"(?i)\.(?:env|log|state)$|(?:^|/)\.?(?:\w+[_-])?(?:deployed|revision|sha|slot|tag)$")
-_IN_PLACE = compile_lazily(r"-[a-zA-Z]*i|--in-place")
 _MAX_CHECKS = 50
 _OTHER_SCRIPT = compile_lazily(
     r"(?i)(?!.*[_-](?:and|no|skip|with|without)[_-])(?:(?:before|pre|prepare)[_-]?deploy|.*(?:backup|cleanup|notify))"
@@ -95,12 +94,11 @@ def find_last_change(commands: list[Command], handlers: Container[Command]) -> i
 
 def _only_saves_state(command: Command) -> bool:
     """Return whether a command edits no files except those that describe the deployment, such as `.env`."""
-    operands = [word for word in command.words[1:] if not word.startswith("-")]
-    if command.name == "sed":
-        targets = operands[1:] if any(map(_IN_PLACE.match, command.words)) else []
-    elif command.name == "touch":
+    operands = [word for word in command.words[1:] if not word.startswith("-") or "=" in word]
+    has_file = len(operands) == 2 and "." in operands[1].rpartition("/")[2]  # other targets can be folders
+    if command.name == "touch":
         targets = operands
-    elif command.name in {"cp", "mv"} and len(operands) == 2:
+    elif command.name == "sed" or (command.name in {"cp", "mv"} and has_file):
         targets = operands[1:]
     else:
         return False
@@ -175,7 +173,7 @@ def _find_switch(commands: list[Command], start: int, handlers: Container[Comman
     """Return the position at which a blue-green deployment routes requests to the new version, otherwise 0. If a test
     ends the script earlier, the previous version stays in production. `start`: the position after the last start."""
     later = [(index, each) for index, each in enumerate(commands[start:], start) if each not in handlers]
-    edits = (index for index, each in later if each.name in _EDITORS or set(each.writes) - {"/dev/null"})
+    edits = (index for index, each in later if _edits_file(each))
     edit = next(edits, len(commands))
     switch = next((index for index, each in later if index > edit and server_effects.reloads_proxy(each)), 0)
     if not (start and switch):
@@ -192,6 +190,11 @@ def _find_switch(commands: list[Command], start: int, handlers: Container[Comman
         filter(server_effects.starts_application, commands[:start])
     )
     return switch if has_slots and is_direct and not (is_late or stops_all) else 0
+
+
+def _edits_file(command: Command) -> bool:
+    creates_folder = command.name == "install" and "-d" in command.words
+    return (command.name in _EDITORS and not creates_folder) or bool(set(command.writes) - {"/dev/null"})
 
 
 def _list_slots(commands: Iterable[Command]) -> set[str]:
