@@ -119,6 +119,8 @@ spec:
         (APPLY, {}, "", None),
         (APPLY, {"environment": "production"}, "", "unknown"),
         (APPLY, {}, ARGO, "fail"),
+        (f"{APPLY}\nargocd app wait web", {}, "", "fail"),
+        (f"{APPLY}\nflux reconcile kustomization web", {}, "", "fail"),
         (APPLY, {"needs": []}, "", "fail"),
         ("kubectl set image -n prod deploy/db db=registry.example/db:1", {}, "", "fail"),
         ("kubectl rollout status -n prod deploy/web", {}, "", "fail"),

@@ -93,10 +93,13 @@ def _list_applying_jobs(identity: str, commit: Touch, facts: Mapping[str, Any], 
     images = {split(image.trace.text)[0] for image in commit.images}
     if not images or facts["deployed_branch"] or find_job_declaration(identity, scope) == "production":
         return []
-    jobs, prefix = facts["job"], facts["job"][identity].pipeline + "/"
+    prefix = facts["job"][identity].pipeline + "/"
+    jobs = [facts["job"][name] for name in facts["job"] if name.startswith(prefix)]
+    if any(touch.tool in {"argocd", "flux"} for job in jobs for touch in job.touches or ()):
+        return []
     return [
         job
-        for job in (jobs[name] for name in jobs if name.startswith(prefix))
+        for job in jobs
         if identity in (job.after or ())
         and images.issubset(
             split(image.trace.text)[0]
