@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from itertools import pairwise
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -94,8 +95,11 @@ def record_deployment(
 
 
 def _find_effect(verb: str, effects: Mapping[str, str], command: Command, context: JobContext) -> str:
-    """Return the known effect of a verb. Record the command as unknown if no list contains the verb."""
-    if verb and verb not in effects and verb not in _READING_VERBS:
+    """Return the known effect of a verb. Record the command as unknown if no list contains the verb. A variable or
+    the value of an unlisted option can precede a verb that only reads."""
+    may_be_value = "$" in verb or any(one.startswith("-") and two == verb for one, two in pairwise(command.words))
+    verbs = command.words if may_be_value and effects.keys().isdisjoint(command.words) else [verb]
+    if verb and verb not in effects and _READING_VERBS.isdisjoint(verbs):
         context.add_unknown_command(clip(" ".join(command.words)), command.at)
     return effects.get(verb, "observe")
 

@@ -130,6 +130,7 @@ wrangler_effects:
   check: ""
   d1 execute: change
   d1 export: ""
+  d1 insights: ""
   d1 migrations apply: change
   d1 migrations create: ""
   d1 time-travel restore: change
@@ -141,6 +142,7 @@ wrangler_effects:
   pages dev: ""
   pages download: ""
   pages functions: ""
+  pages project validate: ""
   pages publish: deploy
   pages secret bulk: change
   pages secret delete: change
