@@ -21,6 +21,7 @@ _IMAGE_END = compile_lazily(
 """Matches an image that ends with an action: the text before the action, and the action."""
 _FORMATTED_TAG = compile_lazily(r'[- ]*printf "[^"]*:%[sv]"')
 _VALUE = compile_lazily(r"\.Values\.([\w.]+)")
+_PACKAGE = compile_lazily(r"(?:[^:]*/)?([\w-]+?)-v?(?:\d+\.|[$*])[^/]*\.tgz")
 _WORD = compile_lazily(r"[A-Za-z0-9_-]+")
 
 
@@ -47,7 +48,7 @@ def uses_value(chart: str, key: str, context: JobContext) -> bool:
 def find_image_values(chart: str, context: JobContext) -> dict[str, str]:
     """Return the values that the templates of a chart use in `image:`, each with its part: `tag`, `digest` or `image`
     for the whole reference. Raises Unreadable."""
-    folder = _find_folder(chart, context)
+    folder = _find_folder(chart, context) or _find_packaged_folder(chart, context)
     parts: dict[str, str] = {}
     for text in _read_templates(folder, context) if folder is not None else ():
         for before, action in _IMAGE_END.findall(text):
@@ -64,6 +65,14 @@ def _find_folder(chart: str, context: JobContext) -> str | None:
         return None
     folders = (path.rstrip("/") for path in candidate_paths(chart, context))
     return next((path for path in folders if context.workspace.text(f"{path}/Chart.yaml", {}) is not None), None)
+
+
+def _find_packaged_folder(chart: str, context: JobContext) -> str | None:
+    """Return the only folder of a chart after which a package such as `shop-1.0.0.tgz` is named."""
+    if (package := _PACKAGE.fullmatch(chart)) is None:
+        return None
+    paths = [path for path in context.workspace.all_files() if f"/{path}".endswith(f"/{package[1]}/Chart.yaml")]
+    return paths[0].rpartition("/")[0] if len(paths) == 1 else None
 
 
 def _read_templates(folder: str, context: JobContext) -> list[str]:

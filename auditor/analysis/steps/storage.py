@@ -103,6 +103,8 @@ class Storage(Struct):
     """A local image, without `:latest` -> the numbers of builds and scans before its last build."""
     scan_reports: dict[str, Scan] = {}
     """Full path of a report -> the scan of an image that lacks only an exit code."""
+    plans: list[tuple[str, list[ImageSetting]]] = []
+    """The full path and the images of each plan that Terraform saves."""
     ran_unknown_program: bool = False
     """Whether the last script ran a program with an unknown effect."""
 

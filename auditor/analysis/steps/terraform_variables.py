@@ -9,7 +9,7 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from auditor.analysis.steps import file_text, json_values, options
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.deployments import image_setting
 from auditor.analysis.steps.digest_origin import locate_file
 from auditor.analysis.steps.origins import SOUND
@@ -75,11 +75,24 @@ def find_images(command: Command, context: JobContext) -> list[ImageSetting]:
     if has_plan:  # the variables show that the plan contains images, but not which digests
         return [
             image if image.trace.kind == "tag" else replace(_make_unknown(image), form="reference", why="")
-            for image in images
+            for image in images or _find_planned_tags(full_path(folder, words[-1]), context)
         ]
     if plan := arguments.last("-out"):
         files.by_path[full_path(folder, plan)] = JobFile(images=images)
+        files.plans.append((remove_marks(full_path(folder, plan)), images))
     return images if words[0] == "apply" else []
+
+
+def _find_planned_tags(path: str, context: JobContext) -> list[ImageSetting]:
+    """Return the images of a plan that earlier jobs save under the same path, if each of them sets only tags."""
+    saved = (plan for job in context.earlier_jobs.values() for plan in job.storage.plans)
+    plans = [images for name, images in saved if name == remove_marks(path)]
+    if not plans or any({image.trace.kind for image in images} != {"tag"} for images in plans):
+        return []
+    return [  # the tag can differ between environments
+        image if all(image in images for images in plans) else replace(image, trace=replace(image.trace, text=""))
+        for image in plans[0]
+    ]
 
 
 def _effective_images(folder: str, command: Command, context: JobContext) -> list[ImageSetting]:

@@ -148,6 +148,7 @@ def combine_variants(node: JobNode, identity: str, jobs: Sequence[tuple[Actions,
     files.artifacts = [
         replace(item, leg=item.leg or variant.leg) for variant in variants for item in variant.files.artifacts
     ]
+    files.plans = [plan for variant in variants for plan in variant.files.plans]
     files.has_unknown_artifacts = node.is_call or any(variant.files.has_unknown_artifacts for variant in variants)
     return combined
 
