@@ -197,7 +197,7 @@ def interpret(command: Command, context: JobContext) -> None:
         from auditor.analysis.steps.commands import configured_migrations
 
         configured_migrations.record_migrations(command, context)
-    migrations.record_supabase_migration(command, context)
+    migrations.record_hosted_migration(command, context)
     indirect_migrations.record_named_migration(command, context)
     if name not in remote_docker.CLIENTS or not remote_docker.record_command(command, context):
         _run_tool(command, context)

@@ -23,6 +23,7 @@ _MODULE = compile_lazily(r"(?:\w+\.)+(\w*migrat\w+)")
 _BACKWARD = frozenset({"down", "revert", "rollback", "undo"})
 """Operands that leave a script a migration, although it does not apply one."""
 _JOB_OPTIONS = frozenset({"--image", "--name", "--profile", "--project", "--region", "--task-definition", "-n"})
+_FUNCTION_OPTIONS = ("--data", "--function", "--function-name", "--payload", "-d", "-f")
 _MAX_TASK_WORDS = 500
 _DEFINES_TASK = compile_lazily(r"(?i)container_?definitions|containerapp job|register-task-definition|run jobs")
 _TASK_COMMAND = compile_lazily(r"(?i)(?<![\w /])(?:args|command|entrypoint)\b| (?:command|entrypoint) ?[:=]")
@@ -49,7 +50,7 @@ def record_named_migration(command: Command, context: JobContext, *, is_local: b
     in the checkout of the job."""
     if command.is_expanded:
         return
-    if command.name in {"aws", "az", "cf", "gcloud"}:
+    if command.name in {"aws", "az", "cf", "gcloud", "serverless", "sls"}:
         _record_cloud_job(command, context)
         _record_function_call(command, context)
     elif _names_migration(command):
@@ -216,17 +217,18 @@ def _record_cloud_job(command: Command, context: JobContext) -> None:
 
 
 def _record_function_call(command: Command, context: JobContext) -> None:
-    """Record the call of a Lambda function that migrates according to its name, its payload or its step. The client
-    succeeds if the function fails, so only a later check of the response can stop the job."""
-    arguments = options.parse(command.words[1:], _JOB_OPTIONS | {"--function-name", "--payload"})
-    if arguments.positional[:2] != ["lambda", "invoke"]:
+    """Record the call of a Lambda function that migrates according to its name, its payload or its step. `aws` and
+    asynchronous calls succeed if the function fails, so only a later check of the response can stop the job."""
+    arguments = options.parse(command.words[1:], _JOB_OPTIONS | {*_FUNCTION_OPTIONS})
+    if arguments.positional[:2] != ["lambda", "invoke"] and arguments.verb != "invoke":
         return
-    text = f"{arguments.last('--function-name')} {arguments.last('--payload')}"
+    text = " ".join(arguments.all(*_FUNCTION_OPTIONS))
     is_named = migration_names.mentions_migration(text) and not migration_names.names_other_work(text)
     if is_named or migration_names.is_migration_title(context.actions.current.get(STEP_NAME, "")):
         touches, first = context.actions.touches, len(context.actions.touches)
         migrations.record_change(command.name, command, context, " ".join(command.words), None)
-        touches[first:] = [replace(each, fails=None) if each.fails else each for each in touches[first:]]
+        if command.name == "aws" or arguments.has("--type", "-t"):
+            touches[first:] = [replace(each, fails=None) if each.fails else each for each in touches[first:]]
 
 
 def record_wrapped_migration(command: Command, context: JobContext) -> None:

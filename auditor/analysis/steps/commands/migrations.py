@@ -205,9 +205,11 @@ def _has_variable_verb(tool: str, words: list[str]) -> bool:
     return tool not in _FRAMEWORKS and starts == [""] * len(operands) != []
 
 
-def record_supabase_migration(command: Command, context: JobContext) -> None:
-    """Record a change of a database that Supabase hosts. Other effects of the command stay unknown."""
+def record_hosted_migration(command: Command, context: JobContext) -> None:
+    """Record a change of a database of Supabase or Astro DB. Other effects of the command stay unknown."""
     words = command.words[1:]
+    if command.name == "astro" and words[:2] == ["db", "push"] and REPORTS_ONLY.isdisjoint(words):
+        record_change("astro", command, context, " ".join(words), "db reset" if "--force-reset" in words else "db push")
     if command.name != "supabase" or not REPORTS_ONLY.isdisjoint(words) or "--local" in words:
         return
     arguments = options.parse(words, _SUPABASE_OPTIONS)
