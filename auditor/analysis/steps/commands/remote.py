@@ -247,7 +247,7 @@ def cloud(command: Command, context: JobContext) -> None:
     if command.name == "vercel" and "$" not in (stage := arguments.last("--target")):
         environment = environment or stage
     if verb:
-        _note_service(command, verb, words, context)
+        verb = _note_service(command, verb, words, context)
         cluster = arguments.last("--cluster", "--project", "--resource-group", "-g")
         images = images or platforms.find_images(command, words, known, context) if verb == "deploy" else []
         platform = "task" if images and platforms.deploys_schedule(command, context) else known.platform
@@ -275,13 +275,16 @@ def _sends_notification(command: Command, context: JobContext) -> bool:
     return messages.is_message(command.words) and "notif" in names.lower()
 
 
-def _note_service(command: Command, verb: str, words: list[str], context: JobContext) -> None:
-    """Record how a change affects the images and other deployments of its job. `words`: its positional arguments."""
+def _note_service(command: Command, verb: str, words: list[str], context: JobContext) -> str:
+    """Record how a change affects the images and other deployments of its job, and return its verb. Like a push, a tag
+    for the commit changes no service. `words`: its positional arguments."""
+    count = len(context.actions.publishes)
     smoke_tests.note_traffic(command, words, context)
     if words and verb in {"change", "deploy"}:
         cloud_registries.record_promotion(command, context)
         platforms.note_changed_service(command, words[0], context)
         platforms.note_swap(command, words, context)
+    return "observe" if {each.tag_kind for each in context.actions.publishes[count:]} == {"commit"} else verb
 
 
 def record_unknown_verb(command: Command, words: list[str], context: JobContext) -> None:
