@@ -15,6 +15,7 @@ from auditor.analysis.production.purposes import (
     names_other_work,
     names_publication,
     names_start_of_deployment,
+    stages_of_name,
 )
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.commands import inspections, server_effects, server_images, servers
@@ -40,6 +41,10 @@ _PIPELINE_URL = compile_lazily(
 _DETAIL = compile_lazily(r"(?i)\([^()]*\)|\brestart\b")
 _OUTPUT_FOLDER = compile_lazily(rf"(?:^|/){OUTPUTS}[/*]*$")
 _BUCKET = compile_lazily(r"(?:gs|s3)://[^/]+")
+_HOST = compile_lazily(r"(?:\w+://|[\w.-]+@)([\w.-]+)(?:[:/]|$)")
+_ACTIVATES = compile_lazily(
+    r"(?i)activat|boot|build|deploy|hook|install|promot|reload|roll|start|switch|trigger|upgrad"
+)
 _PACKAGE = compile_lazily(r"\.(?:ear|jar|tar|tar\.gz|tgz|war|zip)$")
 
 
@@ -63,7 +68,8 @@ def mark_named_deployment(job: JobSigns) -> None:
     if "aws ssm" in {changes[-1].tool, changes[-1].program}:  # the command that receives its result waits
         waits = changes[-1].waits
     else:
-        waits = servers.find_waiting(commands) if remote else _find_waiting(changes[-1], job)
+        serves_files = not servers.restarts_on_pull(commands, job.context)
+        waits = servers.find_waiting(commands, serves_files=serves_files) if remote else _find_waiting(changes[-1], job)
     is_forced = all(_starts_forced_command(touch, job) for touch in actions.touches)
     is_started = any(each.name.endswith(".sh") or each.words[-1].endswith(".sh") for each in commands)
     images = server_images.prefer_pulled([], commands, job.context) if is_started else []
@@ -155,6 +161,7 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
     actions = job.context.actions
     later = [touch for touch in actions.touches[actions.touches.index(copy) + 1 :] if touch.verb != "observe"]
     words = [copy.tool, *job.clues(copy.at).arguments]
+    later = [touch for touch in later if not _reports_upload(touch, words, job)]
     has_package = any(map(_PACKAGE.search, words))
     is_folder = (
         not _FOLDER_COPIES.isdisjoint(words) or (bool(copy.program) and not has_package)
@@ -173,6 +180,17 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
         return servers.find_waiting(scripts, serves_files=is_served)
     is_started = copy.tool == "curl" or has_package  # other files may be served at once
     return "" if is_started and not (later or is_followed) else "unknown"
+
+
+def _reports_upload(touch: Touch, copy: list[str], job: JobSigns) -> bool:
+    """Return whether a request after the copy of an output folder goes to another host, and its step names other work.
+    `copy`: the words of the copy."""
+    clues = job.clues(touch.at)
+    if touch.tool != "curl" or any(map(_ACTIVATES.search, [*clues.titles[:1], *clues.arguments])):
+        return False
+    called, filled = ({found[1] for found in map(_HOST.match, words) if found} for words in (clues.arguments, copy))
+    is_elsewhere = bool(called and filled) and called.isdisjoint(filled)
+    return is_elsewhere and any(map(_OUTPUT_FOLDER.search, copy)) and any(map(names_other_work, clues.titles[:1]))
 
 
 def _keeps_served_files(touch: Touch, job: JobSigns, *, in_bucket: bool) -> bool:
@@ -211,10 +229,14 @@ def _is_named(touch: Touch, job: JobSigns, *, is_lenient: bool = False) -> bool:
 
 
 def _uploads_release(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a job in a pipeline for production releases copies its output folder, such as `dist`."""
+    """Return whether a job in a pipeline for production releases copies its output folder, such as `dist`. A job in a
+    production environment also counts if it clears the cache of a CDN."""
     names = job.unexplained_pipeline_names
     is_release = job.named_stages == {"production"} and any(
         names_deployment(name) or names_publication(name) for name in names
+    )
+    is_release |= stages_of_name(job.context.environment) == {"production"} and any(
+        "create-invalidation" in job.clues(each.at).arguments for each in job.context.actions.touches
     )
     return is_release and _copies_files(touch, job) and any(map(_OUTPUT_FOLDER.search, job.clues(touch.at).arguments))
 

@@ -203,7 +203,7 @@ def _rate_without_key(
 
 def _changes_infrastructure(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
     """Return whether the key of a server or cloud goes to `TOOL restart` in a job that is named after production, or to
-    `TOOL apply` or the action of a deployment tool in a job for releases."""
+    `TOOL apply`, an upload to a server or the action of a deployment tool in a job for releases."""
     if not reaches_infrastructure(credentials) or is_for_other_work(job):
         return False
     if job.named_stages == {"production"} and names_maintenance(effect.command) and not job.is_for_requests:
@@ -212,6 +212,8 @@ def _changes_infrastructure(effect: UnknownCommand, credentials: list[str], job:
         return False
     if ACTION.fullmatch(effect.command):
         return find_target(find_action_tool(effect.command), []).action
+    if job.clues(effect.at).copies_to_server and "schedule" not in job.causes:
+        return True
     verbs = {"apply", "publish", "push", "up"} if any(map(is_for_hosting, credentials)) else {"apply"}
     return not verbs.isdisjoint(effect.command.split()[1:4])
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from itertools import takewhile
 
+from auditor.analysis.production.purposes import stages_of_secret
 from auditor.analysis.steps.commands.servers import note_containers
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
 from auditor.model.facts.actions import UnknownCommand
@@ -17,8 +18,7 @@ _TARGET_VARIABLE = compile_lazily(
     r"(?i)(?!(?:NODE|RAILS|RACK|MIX|BABEL|GITHUB)_)(?:\w+_)?(?:ENV|ENVIRONMENT|STAGE|TARGET|DESTINATION|HOST|WORKSPACE|STACK|APP)"
     r"(?:_NAME)?"
 )
-
-
+_ALIAS = compile_lazily(r"(?im)^[ \t]*Host (\S+)\n(?:[ \t]*+(?!Host|Match).*\n){0,9}[ \t]*HostName (.+)")
 _STARTS_CONTAINERS = compile_lazily(
     r"(?:docker|podman)(?:[ -]compose .*\bup\b| stack deploy| run .*(?<= )(?:-d|--detach|\S+/watchtower)\b)"
 )
@@ -51,11 +51,22 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
         if not command.fails and any((command.at, word.rpartition("/")[2]) in unknown for word in command.words[:4]):
             clues.why = command.why
         if len(clues.arguments) < MAX_ARGUMENTS:
-            clues.variants.append(list(map(remove_marks, _skip_tasks(command.words)[:MAX_ARGUMENTS])))
+            clues.variants.append(list(map(remove_marks, _skip_tasks(_resolve_aliases(command))[:MAX_ARGUMENTS])))
             clues.arguments += clues.variants[-1]
             prefix = {name: (value,) for name, value in command.prefix.items()}
             clues.settings += list_settings(context.variables | prefix)
             clues.settings += map(remove_marks, command.launcher_arguments)
+
+
+def _resolve_aliases(command: Command) -> list[str]:
+    """Return the words of `ssh` with the production hosts in place of the aliases that the job has defined for them."""
+    if command.name != "ssh":
+        return command.words
+    aliases = (
+        pair for name, text in command.files.items() if name.endswith(".ssh/config") for pair in _ALIAS.findall(text)
+    )
+    hosts = {alias: host for alias, host in aliases if stages_of_secret(remove_marks(host)) == {"production"}}
+    return [hosts.get(word, word) for word in command.words]
 
 
 def _skip_tasks(words: list[str]) -> list[str]:

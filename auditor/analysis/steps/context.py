@@ -229,6 +229,8 @@ class Clues(Struct):
     """The action and the literal names of the project, if it deploys the main site of a project at a hosting platform."""
     handles_failure: bool = False
     """Whether it runs only after a failure."""
+    copies_to_server: bool = False
+    """Whether it is a script that only uploads files with FTP or SSH."""
     restores_backup: bool = False
     """Whether it copies back the files that the job saved before it replaced them."""
     server_commands: list[Command] = []

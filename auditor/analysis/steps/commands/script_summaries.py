@@ -36,6 +36,7 @@ _CREATE_CLIENT = frozenset({"client", "create_client", "resource"})
 _ELEMENT = compile_lazily(r"process\.(?:argv|env)\[[^]]*\]|[\w.]+\[(?:[ij]|index)\]")
 _OWN_REQUIRE = "const require = createRequire(import.meta.url)"
 _ONLY_CONFIGURE = ("dotenv", "reflect-metadata")
+_FOR_SERVERS = compile_lazily(r"ftp|paramiko|scp")
 _UPLOADS = compile_lazily(r"(?i)deploy|(?:fast)?put\w*|stor(?:binary|lines)|upload\w*")
 
 
@@ -66,6 +67,7 @@ def note_waiting(path: str, command: Command, context: JobContext) -> None:
     texts = {text for file in files for text in file.texts if " " not in text}
     if libraries and libraries <= transfers and any(map(_UPLOADS.fullmatch, names)):
         context.actions.clues.setdefault(command.at, Clues()).waits = "deployment"
+        context.actions.clues[command.at].copies_to_server = all(map(_FOR_SERVERS.search, libraries))
     elif (
         libraries
         and libraries <= _CLIENTS | {"fetch"}

@@ -56,6 +56,8 @@ _WAITING_RECIPE = compile_lazily(
     r"(?i)\b(?:(?:curl|wget)(?!.*(?:POST|Authorization|/download/))|health|smoke|wait(?!: \d)"
     r"|Net::HTTP|fetch\(['\"]?(?:http|\$|\{))|\.sh\b"
 )
+_PM2_FILES = ("ecosystem.config.cjs", "ecosystem.config.js", "ecosystem.json", "pm2.config.js", "pm2.json")
+_WATCHES_FILES = compile_lazily(r"""(?m)^[ \t]*"?watch"? *: *(?:true|(?:\[\s*)?["'])""")
 _PAUSE = compile_lazily(r"sleep|\b(?:loop|retry|times|until|while)\b")
 _MAX_TASK_FILES = 200
 _MAX_EARLIER = 200
@@ -209,6 +211,16 @@ def find_waiting(commands: list[Command], *, serves_files: bool = True) -> Liter
         return ""
     others = [each for each in commands if not _keeps_processes(each) or each.why == DETACHED]
     return "deployment" if serves_files and not others else "" if all(map(_only_restarts, others)) else "unknown"
+
+
+def restarts_on_pull(commands: list[Command], context: JobContext) -> bool:
+    """Return whether commands update a clone whose configuration lets PM2 restart the application after each change."""
+    texts = (context.workspace.text(name, {}) or "" for name in _PM2_FILES)
+    try:
+        return any(map(server_effects.updates_code, commands)) and any(map(_WATCHES_FILES.search, texts))
+    except Unreadable as trouble:
+        context.mark_unknown(("touches",), trouble.reason, commands[0].at)
+        return False
 
 
 def _keeps_processes(command: Command) -> bool:
