@@ -29,6 +29,31 @@ deployments contains {"job": id, "touch": touch, "number": number} if {
 	data.lib.platforms.of(touch) != "task"
 }
 
+# All jobs of the pipeline with unknown targets are runs for other environments.  Each of them also has
+# a run in the environment of this job, which shows what it does there.
+doubts_only_other_runs(job) if {
+	job.environment != ""
+	every id in _doubted[job.pipeline] { _is_other_run(input.job[id], job) }
+}
+
+_doubted[job.pipeline] contains id if {
+	some ids in data.lib.jobs.undecided
+	some id in ids
+	job := input.job[id]
+}
+
+_doubted[job.pipeline] contains id if {
+	some id, job in input.job
+	is_array(job.possible_changes)
+}
+
+_is_other_run(other, job) if {
+	other.environment != job.environment
+	some id in data.lib.github_actions.runs(other)
+	input.job[id].pipeline == job.pipeline
+	input.job[id].environment == job.environment
+}
+
 # Commands that wait for the rollout, in a later job or later in the same job: the id of the job, the touch.
 watches(deployment) := {{"job": id, "touch": touch} |
 	some id in (waiting_from[deployment.job] & _watching_jobs)

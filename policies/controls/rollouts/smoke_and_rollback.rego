@@ -96,6 +96,7 @@ _absent := ["job.touches", "job.touches.production", "job.smokes", "job.after"]
 # The unknown target of another job cannot add a smoke test.
 _no_test(job) := array.concat(["job.touches.verb", "job.smokes", "job.after"], ["job.touches.production" |
 	job.pipeline in _with_unread_commands
+	not data.lib.rollouts.doubts_only_other_runs(job)
 ])
 
 _with_unread_commands := {job.pipeline |

@@ -21,6 +21,7 @@
 #     Helm or kubectl on a server, a request gives an unknown result, because the previous version responds.
 #   - A job that only copies files to a bucket or server does not need to wait. This includes scripts in
 #     Python, JavaScript and TypeScript. Such a script fails if it only sends requests and cannot wait.
+#   - `git pull` counts as a restart if the configuration of PM2 sets `watch`.
 #   - Containers that run once or on a schedule are not evaluated. This includes a stack of CloudFormation
 #     whose template starts all of its containers only on a schedule.
 #   - The job must wait for each Rollout of the chart, in the cluster and namespace that the chart was
@@ -90,6 +91,10 @@ package controls.rollouts.watched
 import future.keywords.not
 
 _absent := ["job.touches", "job.touches.production", "job.after"]
+
+_no_wait(job) := ["job.touches.verb", "job.after", "job.smokes"] if {
+	data.lib.rollouts.doubts_only_other_runs(job)
+} else := array.concat(_absent, ["job.smokes"])
 
 subjects contains deployment.job if some deployment in _deployments
 
@@ -161,7 +166,7 @@ failures contains {
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": array.concat(_absent, ["job.smokes"]), "fix": _fix(deployment, example), "example": example,
+	"absent": _no_wait(input.job[deployment.job]), "fix": _fix(deployment, example), "example": example,
 } if {
 	some deployment in _untested
 	at := deployment.touch.at

@@ -1,5 +1,7 @@
 package controls.rollouts.watched_test
 
+import future.keywords.not
+
 _at := {"source": "s1", "line": 1, "column": 1, "pointer": ""}
 
 _scope := {
@@ -55,6 +57,18 @@ _document(watches) := {
 _deploying(touches) := {
 	"scope": _scope, "chart": {},
 	"job": {"o/r#prod/deploy": _job([], {"touches": touches})},
+}
+
+_is_doubted(name) if {
+	own := object.union(_deploy, {"name": "deploy (production)", "environment": "production"})
+	other := _job([], {"name": name, "environment": "kiwi", "touches": null, "possible_changes": ["change"]})
+	facts := {"job": {"o/r#prod/a": own, "o/r#prod/b": other}, "scope": _scope, "chart": {}}
+	"job.touches.production" in data.controls.rollouts.watched._no_wait(own) with input as facts
+}
+
+test_a_run_for_another_environment_adds_no_doubt if {
+	not _is_doubted("deploy (kiwi)")
+	_is_doubted("wait (kiwi)")
 }
 
 test_pass_status if {
