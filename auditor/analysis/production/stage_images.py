@@ -1,4 +1,8 @@
-"""Mark the images that pipelines publish only for another environment, so that they do not count as releases."""
+"""Mark the images that pipelines publish only for another environment, so that they do not count as releases.
+
+A push, known or possible, of a job for another environment is no release unless production can run the image:
+production names the image, follows in the same pipeline, or has no build of its own.
+"""
 
 from __future__ import annotations
 
@@ -10,8 +14,11 @@ from auditor.analysis.production.names import PRODUCTION_WORDS, names_stage
 from auditor.analysis.production.other_stages import are_side_branches
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.context import UnknownList
+from auditor.analysis.steps.job_fields import find_unknown_publication
 from auditor.analysis.steps.tags import tag_kind
-from auditor.model.facts.actions import Publish, Touch
+from auditor.model.facts.actions import Publish
+from auditor.model.record import Remark
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 
@@ -19,133 +26,139 @@ _STAGE_VARIABLE = compile_lazily(r"(?i)\{\{ vars\.(?!\w*(?:ORG|OWNER|USER))")
 """A variable in the name of an image. Environments usually share the account of a public registry."""
 
 
-def _mark_branch_tags(job: JobSigns) -> None:
-    """Treat the ref of a manual run as a branch, and not as a version, if the job is named after another environment."""
-    actions = job.context.actions
-    for index, publish in enumerate(actions.publishes):
-        is_ref = "ref_name" in publish.tag.lower()
-        if is_ref and set(job.causes) == {"manual"} and job.named_stages == {"other"}:
-            actions.publishes[index] = replace(publish, for_stage=True)
+def mark_stage_images(jobs: Sequence[JobSigns], pipelines: Collection[str]) -> None:
+    """Mark the pushes that are no releases. `pipelines`: those that change production or may do so."""
+    pushing = [job for job in jobs if job.context.actions.publishes or _find_unknown_push(job)]
+    if not pushing:
+        return
+    production = _Production(jobs, pipelines)
+    for job in pushing:
+        actions = job.context.actions
+        actions.publishes = [_mark(job, each) if production.excludes(job, each) else each for each in actions.publishes]
+        if production.excludes_unknown_push(job):  # it becomes an upload, which the controls for releases do not read
+            actions.has_unlikely_push |= not actions.publishes
+            if push := actions.unknown_lists.pop("publishes", None):
+                actions.unknown_lists.setdefault("uploads", push)
 
 
-def _mark_unknown_push(job: JobSigns) -> None:
-    """Treat an unknown push as an upload, which the controls for releases do not read, unless a version starts it."""
-    unknown = job.context.actions.unknown_lists
-    if "publishes" in unknown and {"tag", "release"}.isdisjoint(job.causes):
-        unknown.setdefault("uploads", unknown.pop("publishes"))
+def _mark(job: JobSigns, publish: Publish) -> Publish:
+    if _is_uncalled(job):  # it has no environment, and receives no credentials
+        return replace(publish, released=False, tag_kind="other")
+    return replace(publish, for_stage=True)
 
 
-def _mark_repeated_pushes(jobs: Sequence[JobSigns], own: Sequence[JobSigns], production: Collection[str]) -> None:
-    """Mark the unknown pushes for other environments, if a production job, one of `own`, has the same unknown push."""
-    reasons = {push.message for job in own if (push := job.context.actions.unknown_lists.get("publishes"))}
-    for job in jobs if reasons else ():
-        push = job.context.actions.unknown_lists.get("publishes")
-        if push and push.message in reasons and job.pipeline not in production and job.is_elsewhere(push.at):
-            _mark_unknown_push(job)
+class _Production:
+    """Where the images of production come from."""
+
+    def __init__(self, jobs: Sequence[JobSigns], pipelines: Collection[str]) -> None:
+        own = [job for job in jobs if job.pipeline in pipelines]
+        publishing = {job.pipeline for job in own if job.context.actions.publishes}
+        self.pipelines = pipelines
+        self.branches = {name for job in own for name in job.branches}
+        self.is_promoted = bool(publishing) and not any(job.context.actions.builds for job in own)
+        self.other_pipelines = set() if self.is_promoted else _find_other_pipelines(jobs)
+        self.published = {(each.image, each.tag) for job in own for each in job.context.actions.publishes}
+        self.needed = {split(image)[0] for job in own if not _is_named_elsewhere(job) for image in _list_images(job)}
+        self.needed -= {"", *(name for name, _ in self.published)}
+        self.unknown_pushes = {push.message for job in own if (push := _find_unknown_push(job))}
+        self.steps = [steps for job in jobs if (steps := _list_manual_steps(job, "production"))]
+        self.rebuilds = _builds_for_each_deployment(own)
+
+        pulling = (job for job in own if job.pipeline not in publishing)
+        pulled = [images for job in pulling if (images := {split(image)[:2] for image in _list_images(job)})]
+        pushes = (each for job in jobs if not self._is_elsewhere(job) for each in job.context.actions.publishes)
+        built = {(each.image, each.tag) for each in pushes if each.by == "build"}
+        is_literal = all(tag and "$" not in name + tag for images in pulled for name, tag in images)
+        self.has_build = bool(publishing or pulled) and is_literal and not any(map(built.isdisjoint, pulled))
+        self.pulled_names = {name.rpartition("/")[2] for images in pulled for name, _ in images}
+
+    def excludes(self, job: JobSigns, publish: Publish) -> bool:
+        """Return whether an image is only for another environment."""
+        is_named, is_version = _is_named_elsewhere(job), publish.tag_kind == "release"
+        if "ref_name" in publish.tag.lower() and set(job.causes) == {"manual"} and job.named_stages == {"other"}:
+            return True  # the ref is a branch, and no version
+        if _STAGE_VARIABLE.search(publish.image) and _list_manual_steps(job, "other") in self.steps:
+            return True  # the same steps have the same results in production
+        if job.pipeline in self.pipelines:
+            return self.rebuilds and is_named and bool(_list_images(job)) and not is_version
+        name = publish.image.rpartition("/")[2]
+        if publish.image in self.needed or any(name == each or "$" in name for each in self.pulled_names):
+            return False
+        if self.has_build and not self.is_promoted and self._is_for_side_branch(job) and not _may_be_release(publish):
+            return True
+        is_shared = (publish.image, publish.tag) in self.published
+        return self._is_independent_of(job) and not is_shared and (is_named or _is_uncalled(job) or not is_version)
+
+    def excludes_unknown_push(self, job: JobSigns) -> bool:
+        """Return whether an unknown push is only for another environment. Such a push in production can be a promotion,
+        so it counts as a build only if it is the same push."""
+        push = _find_unknown_push(job)
+        if push is None or job.pipeline in self.pipelines or not {"tag", "release"}.isdisjoint(job.causes):
+            return False
+        if "publishes" not in job.context.actions.unknown_lists and job.pipeline not in self.other_pipelines:
+            return False  # an environment without a deployment may only provide the secrets of the step
+        return self._is_independent_of(job) or (push.message in self.unknown_pushes and job.is_elsewhere(push.at))
+
+    def _is_independent_of(self, job: JobSigns) -> bool:
+        """Return whether production has its own images. A promotion can copy those of staging."""
+        names = [job.context.environment, *job.names, *job.pipeline_names]
+        is_source = self.is_promoted and (_is_uncalled(job) or any(map(names_stage, names)))
+        return self.has_build and self._is_elsewhere(job) and not is_source
+
+    def _is_elsewhere(self, job: JobSigns) -> bool:
+        return _is_named_elsewhere(job) or _is_uncalled(job) or job.pipeline in self.other_pipelines
+
+    def _is_for_side_branch(self, job: JobSigns) -> bool:
+        is_side = are_side_branches(job.branches) and self.branches.isdisjoint(job.branches)
+        return is_side and {"manual", "pull_request", "push"} >= set(job.causes)
 
 
 def _is_named_elsewhere(job: JobSigns) -> bool:
     return (stages_of_name(job.context.environment) or job.named_stages) == {"other"}
 
 
-def _mark_side_branches(jobs: Sequence[JobSigns], own: Sequence[JobSigns]) -> None:
-    """Mark the images of the jobs that run only for side branches, except those with the tag of a release and those that
-    the production pipelines deploy without publishing them. `own`: the jobs of these pipelines."""
-    branches = {name for job in own for name in job.branches}
-    touches = (touch for job in own for touch in job.context.actions.touches)
-    needed = {split(image.trace.text)[0] for touch in touches for image in touch.images}
-    needed -= {each.image for job in own for each in job.context.actions.publishes}
-    for job in jobs:
-        is_side = are_side_branches(job.branches) and branches.isdisjoint(job.branches)
-        if is_side and {"manual", "pull_request", "push"} >= set(job.causes):
-            job.context.actions.publishes = [
-                each if _may_be_release(each) or each.image in needed else replace(each, for_stage=True)
-                for each in job.context.actions.publishes
-            ]
+def _is_uncalled(job: JobSigns) -> bool:
+    return set(job.causes) == {"call"} and not (stages_of_name(job.context.environment) or job.named_stages)
 
 
 def _may_be_release(publish: Publish) -> bool:
     return publish.tag_kind == "release" or bool(publish.unresolved) or publish.tag in {"", "latest", *PRODUCTION_WORDS}
 
 
-def _mark_own_builds(jobs: Sequence[JobSigns]) -> None:
-    """Mark the images of the other stages in production pipelines, if each deployment job builds its own image, and
-    production deploys it by its commit."""
-    deploying = [job for job in jobs if any(touch.images for touch in job.context.actions.touches)]
-    if not all(job.context.actions.builds for job in deploying):
-        return
-    others = {job.identity: job for job in deploying if _is_named_elsewhere(job)}
-    kinds = {
-        tag_kind(image.trace.text.rpartition(":")[2], job.context)
-        for job in deploying
-        if job.identity not in others
+def _list_images(job: JobSigns) -> list[str]:
+    return [image.trace.text for touch in job.context.actions.touches for image in touch.images]
+
+
+def _find_unknown_push(job: JobSigns) -> UnknownList | Remark | None:
+    actions = job.context.actions
+    if "publishes" in actions.unknown_lists or actions.publishes or actions.has_unlikely_push:
+        return actions.unknown_lists.get("publishes")
+    return find_unknown_publication(actions, job.context.secrets)
+
+
+def _find_other_pipelines(jobs: Sequence[JobSigns]) -> set[str]:
+    """Return the pipelines that deploy only to other environments."""
+    targets = {
+        (job.pipeline, job.is_elsewhere(touch.at, touch.namespace or ""))
+        for job in jobs
         for touch in job.context.actions.touches
-        for image in touch.images
+        if touch.verb == "deploy" and (touch.images or touch.platform != "source")
     }
-    if kinds == {"commit"}:
-        for actions in (job.context.actions for job in others.values()):
-            actions.publishes = [
-                each if each.tag_kind == "release" else replace(each, for_stage=True) for each in actions.publishes
-            ]
+    return {pipeline for pipeline, _ in targets if (pipeline, False) not in targets}
 
 
-def _mark_repeated_builds(jobs: Sequence[JobSigns]) -> None:
-    """Mark the images of a manual run for another environment, if the same steps build and check them in production,
-    where they have the same results. The name must contain a variable, which each environment can set."""
-
-    def list_steps(job: JobSigns) -> list[object]:
-        actions = job.context.actions
-        checks = (actions.builds, actions.scans, actions.signs, actions.attests)
-        return [job.pipeline, [(each.at, each.tag) for each in actions.publishes], *checks]
-
-    builders = [job for job in jobs if job.context.actions.builds and set(job.causes) == {"manual"}]
-    own = [list_steps(job) for job in builders if stages_of_name(job.context.environment) == {"production"}]
-    for job in builders:
-        if stages_of_name(job.context.environment) == {"other"} and list_steps(job) in own:
-            job.context.actions.publishes = [
-                replace(each, for_stage=True) if _STAGE_VARIABLE.search(each.image) else each
-                for each in job.context.actions.publishes
-            ]
+def _builds_for_each_deployment(jobs: Sequence[JobSigns]) -> bool:
+    """Return whether each deployment job builds its own image, and production deploys it by its commit."""
+    deploying = [job for job in jobs if _list_images(job)]
+    own = (job for job in deploying if not _is_named_elsewhere(job))
+    kinds = (tag_kind(image.rpartition(":")[2], job.context) for job in own for image in _list_images(job))
+    return all(job.context.actions.builds for job in deploying) and set(kinds) == {"commit"}
 
 
-def mark_stage_images(jobs: Sequence[JobSigns], production: Collection[str]) -> None:
-    """Mark the images of jobs and pipelines that deploy only to other environments, if each production pipeline that
-    deploys an image publishes its own. A promotion can copy the image of staging, a job can overwrite a tag that
-    production also publishes, and a version is a release unless its job is named after another environment.
-    `production`: the pipelines that change production or may do so."""
-    for job in jobs:
-        _mark_branch_tags(job)
-    own = [job for job in jobs if job.pipeline in production]
-    _mark_repeated_pushes(jobs, own, production)
-    _mark_own_builds(own)
-    _mark_repeated_builds(jobs)
-    publishing = {job.pipeline for job in own if job.context.actions.publishes}
-    deploying = {job.pipeline for job in own if any(touch.images for touch in job.context.actions.touches)}
-    if not publishing or deploying - publishing:
-        return
-    is_promoted = not any(job.context.actions.builds for job in own)
-    if not is_promoted:
-        _mark_side_branches([job for job in jobs if job.pipeline not in production], own)
-    shared = {(publish.image, publish.tag) for job in own for publish in job.context.actions.publishes}
-    targets: dict[str, list[tuple[JobSigns, Touch]]] = {}
-    for job in jobs:
-        for touch in job.context.actions.touches:
-            if touch.verb == "deploy" and (touch.images or touch.platform != "source"):
-                targets.setdefault(job.pipeline, []).append((job, touch))
-    deploy_elsewhere = {
-        pipeline
-        for pipeline, deployments in targets.items()
-        if not is_promoted and all(job.is_elsewhere(touch.at, touch.namespace or "") for job, touch in deployments)
-    }
-    for job in jobs:
-        actions, environment = job.context.actions, job.context.environment
-        is_elsewhere = _is_named_elsewhere(job)
-        is_source = is_promoted and any(map(names_stage, [environment, *job.names, *job.pipeline_names]))
-        if (is_elsewhere or job.pipeline in deploy_elsewhere) and not is_source and job.pipeline not in production:
-            _mark_unknown_push(job)
-            actions.publishes = [
-                publish
-                if (publish.image, publish.tag) in shared or (publish.tag_kind == "release" and not is_elsewhere)
-                else replace(publish, for_stage=True)
-                for publish in actions.publishes
-            ]
+def _list_manual_steps(job: JobSigns, stage: str) -> list[object]:
+    """Return how a job builds and checks its images, if only a person starts it in an environment of this kind."""
+    actions = job.context.actions
+    if not actions.builds or set(job.causes) != {"manual"} or stages_of_name(job.context.environment) != {stage}:
+        return []
+    checks = (actions.builds, actions.scans, actions.signs, actions.attests)
+    return [job.pipeline, [(each.at, each.tag) for each in actions.publishes], *checks]
