@@ -35,6 +35,7 @@
 #         - charts/
 #         - "**/Chart.yaml/.."
 #         - "**/migrations/"
+#         - "**/db/migrate/"
 #         - "**/db/migration/"
 #         - "**/auth/"
 #         - "**/secrets/"

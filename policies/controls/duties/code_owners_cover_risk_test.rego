@@ -23,6 +23,11 @@ test_pass_a_team if {
 	_failures([_owned(["@o/sre"], ["@o/sre"])]) == 0
 }
 
+test_rails_migrations_are_critical if {
+	doc := object.union(_document([]), {"risk_path": {"o/r/db/migrate/": {"patterns": ["**/db/migrate/"]}}})
+	"o/r/db/migrate/" in data.controls.duties.code_owners_cover_risk.subjects with input as doc
+}
+
 test_pass_two_people if _failures([_owned(["@ana", "@ben"], [])]) == 0
 
 test_pass_one_person_and_a_team if _failures([_owned(["@ana", "@o/sre"], ["@o/sre"])]) == 0
