@@ -307,3 +307,32 @@ def test_a_side_branch_calls_a_workflow_with_the_production_key(tmp_path, value,
     call = {"uses": "./.github/workflows/called.yml", "secrets": {"VERCEL_TOKEN": f"${{{{ {value} }}}}"}}
     write(tmp_path, {"deploy": call | keys}, WITH_QA)
     assert ("pushes to `qa`" in messages(tmp_path, SCOPED)) == fails
+
+
+GOOGLE_KEY = action("google-github-actions/auth", credentials_json="CLOUD_KEY")
+GOOGLE_ROLE = GOOGLE_KEY | {"with": {"workload_identity_provider": "projects/1/providers/ci", "service_account": "ci"}}
+
+
+@pytest.mark.parametrize(
+    ("logins", "host", "fails"),
+    [
+        ([GOOGLE_KEY], "eu-docker.pkg.dev", True),
+        ([action("azure/login", creds="CLOUD_KEY")], "acme.azurecr.io", True),
+        ([GOOGLE_KEY], "ghcr.io", False),
+        ([GOOGLE_KEY, GOOGLE_ROLE], "gcr.io", False),
+        ([GOOGLE_KEY, step("docker login -u ci -p $PUSH_KEY gcr.io", "PUSH_KEY")], "gcr.io", False),
+    ],
+)
+def test_the_key_of_a_cloud_publishes_to_its_registry(tmp_path, logins, host, fails):
+    build = job(*logins, step(f"docker build --push -t {host}/acme/shop:1 .", ""), **OIDC)
+    write(tmp_path, {"build": build, "deploy-prod": job(START, needs="build")})
+    assert ("CLOUD_KEY" in messages(tmp_path, IDENTITY)) == fails
+
+
+@pytest.mark.parametrize(("keys", "status"), [({"needs": "build"}, "fail"), ({}, None)])
+def test_the_deployment_key_also_publishes_the_image(tmp_path, keys, status):
+    login = action("aws-actions/configure-aws-credentials", **{"aws-secret-access-key": "AWS_SECRET_ACCESS_KEY"})
+    build = job(login, action("aws-actions/amazon-ecr-login"), step(f"docker build --push -t {ECR} .", ""))
+    deploy = job(login, step("aws ecs update-service --cluster prod --service shop", ""), **keys)
+    write(tmp_path, {"build": build, "deploy": deploy})
+    assert results(tmp_path, IDENTITY).get("build") == status

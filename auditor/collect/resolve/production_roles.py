@@ -9,10 +9,10 @@ from auditor.model.facts.actions import Publish, Touch
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.pipelines import Job
 from auditor.model.place import At
+from auditor.readers.text.images import CLOUD_REGISTRIES
 from auditor.readers.text.regex import compile_lazily
 
 _FOR_BUILDS = compile_lazily(r"(?i)cache|code-?artifact|(?<![a-z])(?:maven|npm|pull|pypi)(?![a-z])")
-_REGISTRIES = {"aws": (".amazonaws.com",), "azure": (".azurecr.io",), "gcp": ("gcr.io", ".pkg.dev")}
 
 
 def list_assumed_roles(job: Job) -> list[CloudLogin]:
@@ -41,9 +41,9 @@ def is_deployment_role(role: str, touch: Touch) -> bool:
 def list_push_roles(job: Job, image: Publish) -> list[str]:
     """Return the chain of roles with which a job pushes an image to the registry of a cloud."""
     host = image.image.partition("/")[0]
-    clouds = [cloud for cloud, endings in _REGISTRIES.items() if host.endswith(endings)]
+    clouds = [cloud for cloud, endings in CLOUD_REGISTRIES.items() if host.endswith(endings)]
     is_unknown = not clouds and host.startswith("$") and "github." not in host
-    chains = (list(_list_roles(job, image.at, [cloud])) for cloud in sorted(_REGISTRIES if is_unknown else clouds))
+    chains = (list(_list_roles(job, image.at, [cloud])) for cloud in sorted(CLOUD_REGISTRIES if is_unknown else clouds))
     return next(filter(None, chains), [])
 
 

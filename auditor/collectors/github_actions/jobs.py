@@ -254,7 +254,8 @@ def _complete_changes(job: AnalyzedJob, repository: Repository) -> None:
     if (question := record_unread_steps(steps, job.signs)) is not None:
         context.mark_unknown(("touches",), question.reason, question.at, question.hint)
     note_possible_tags(job.signs, job.node)
-    if job.reader.credentials.registries or any(login.target == "registry" for login in actions.logins):
+    has_login = any(not login.cloud for login in job.reader.credentials.registries)
+    if has_login or any(login.target == "registry" for login in actions.logins):
         note_unexplained_login(job.signs, job.node)
     actions.touches = [name_target(touch, job.environment or "", job.lookup) for touch in actions.touches]
     job.secrets = mark_unused_secrets(job.secrets, job.lookup, actions, repository.find_action)

@@ -13,6 +13,7 @@ from auditor.collectors.github_actions.lookup import Lookup
 from auditor.collectors.github_actions.secrets import find_secrets
 from auditor.collectors.github_actions.workflow import Step
 from auditor.model.facts.actions import Publish
+from auditor.readers.text.images import CLOUD_REGISTRIES
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
@@ -34,6 +35,8 @@ class RegistryLogin(Struct, frozen=True):
     """The stored password, "" for other credentials."""
     reference: str = ""
     """The name of the variable or secret that contains an unknown host."""
+    cloud: str = ""
+    """The cloud, for a login that is valid for all of its registries."""
 
 
 def list_registry_logins(step: Step, lookup: Lookup, cloud_key: str) -> Iterator[RegistryLogin]:
@@ -84,11 +87,15 @@ def _find_reference(address: str) -> str:
 
 def add_push_key(publish: Publish, logins: Sequence[RegistryLogin]) -> Publish:
     """Return an image with the password of its registry. Unknown hosts match by their variable, or if a single login
-    remains."""
+    remains. Without a password, the only login at the cloud of the registry counts."""
     if publish.credential:
         return publish
     host, reference = _find_host(publish.image), _find_reference(publish.image)
     same = [login for login in logins if (host or reference) and (login.host, login.reference) == (host, reference)]
-    possible = [login for login in logins if not (host and login.host)]
+    possible = [login for login in logins if not (login.cloud or (host and login.host))]
     login = same[-1] if same else possible[0] if len(possible) == 1 else None
-    return replace(publish, credential=login.secret) if login is not None and login.secret else publish
+    if login is not None and login.secret:
+        return replace(publish, credential=login.secret)
+    address = publish.image.partition("/")[0]
+    keys = {each.secret for each in logins if address.endswith(CLOUD_REGISTRIES.get(each.cloud, ()))}
+    return replace(publish, credential=keys.pop()) if len(keys) == 1 and all(keys) else publish

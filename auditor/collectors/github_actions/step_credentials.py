@@ -145,9 +145,7 @@ class StepCredentials(Struct):
         if not (touches or unknown or may_store):
             return
         own = _mark_forwarded(list(_list_received(step, lookup, text)), step, text)
-        cloud_key = next((login.secret for login in reversed(actions.logins) if login.platform == "aws"), "")
-        registries = list_registry_logins(step, lookup, cloud_key if _ECR_LOGIN.search(text) else "")
-        self.registries = list(dict.fromkeys([*self.registries, *registries]))[:MAX_LOGINS]
+        self._add_registries(step, lookup, text, actions, new)
         is_known_login = len(actions.logins) > before[2]
         if any(touch.tool in {"pulumi", "terraform"} for touch in touches):
             self._add_roles(list_provider_roles(lookup), actions)
@@ -176,6 +174,13 @@ class StepCredentials(Struct):
             self._store(secret for secret in own if _is_stored(secret, step))
         elif unknown and step.uses is not None:  # an unknown action can log in for later steps
             self._store(secret for secret in own if secret.origin == "step" and _is_for_infrastructure(secret))
+
+    def _add_registries(self, step: Step, lookup: Lookup, text: str, actions: Actions, new: list[Login]) -> None:
+        """Record the logins of a step at registries and clouds. `new`: the logins that it added to `actions`."""
+        cloud_key = next((login.secret for login in reversed(actions.logins) if login.platform == "aws"), "")
+        registries = list_registry_logins(step, lookup, cloud_key if _ECR_LOGIN.search(text) else "")
+        clouds = (RegistryLogin("", login.secret, cloud=login.platform) for login in new if login.platform)
+        self.registries = list(dict.fromkeys([*self.registries, *registries, *clouds]))[:MAX_LOGINS]
 
     def _add_login_keys(self, step: Step, lookup: Lookup, text: str, *, is_unknown: bool) -> None:
         """Record the secrets with which an action or script logs in."""

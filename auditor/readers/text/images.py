@@ -34,6 +34,8 @@ _GENERIC_WORDS = frozenset(
 )
 """Words in the names of owners, accounts and registries that identify no organization."""
 _HOST = frozenset(string.ascii_letters + string.digits + ".-")
+CLOUD_REGISTRIES = {"aws": (".amazonaws.com",), "azure": (".azurecr.io",), "gcp": ("gcr.io", ".pkg.dev")}
+"""Cloud -> the endings of the hosts of its registries."""
 
 
 class NotAnImage(ValueError):

@@ -278,7 +278,23 @@ _publishers[id] := keys if {
 	job.production_credentials
 	data.lib.scope.production_repository(id)
 	not data.lib.jobs.production[id]
-	keys := data.lib.credentials.image_keys(id)
+	keys := [key |
+		some key in data.lib.credentials.of(job)
+		some image in job.publishes
+		image.credential == key.name
+		_publishes_for_production(id, key, image)
+	]
+	count(keys) > 0
+}
+
+_publishes_for_production(id, key, _) if [key.indirect, key.used_by] == ["image", id]
+
+# The key of the deployment also publishes its image.
+_publishes_for_production(id, key, image) if {
+	id in _awaited
+	[key.authenticates, key.same] == [true, true]
+	not image.for_stage == true
+	not data.lib.stages.is_other(concat(" ", [input.job[id].name, input.job[id].environment]))
 }
 
 _access(touch) := access if {

@@ -116,6 +116,19 @@ test_fail_password_that_publishes_the_production_image if {
 	"Job `build` publishes an image for production with the long-lived secret `HUB`." in messages
 }
 
+test_fail_deployment_key_that_publishes_the_production_image if {
+	id := "o/r#main/build"
+	key := {"name": "KEY", "authenticates": true, "same": true, "at": data.lib.sample_test.at}
+	every name, expected in {"build": 1, "build-qa": 0} {
+		job := {
+			"name": name, "environment": "",
+			"publishes": [{"credential": "KEY"}], "production_credentials": [key],
+		}
+		doc := object.union(_deploying({"after": [id], "touches": [_touch("")]}), {"job": {id: job}})
+		count([text | some text in _said(doc); contains(text, "publishes an image")]) == expected
+	}
+}
+
 test_fail_registry_password_beside_any_login if {
 	key := {"name": "PASSWORD", "indirect": "image", "used_by": "o/r#prod/deploy-prod", "at": {"line": 1}}
 	fields := {
