@@ -75,3 +75,84 @@ def test_a_restarted_workload_can_pull_the_production_tag(tmp_path, verb, is_fin
     script = f"kubectl -n prod set image deploy/a a=acme/shop:$GITHUB_SHA\nkubectl -n prod rollout {verb} deploy/b"
     write(tmp_path, {"build": build, "deploy": job(step(script, "KUBECONFIG"), needs="build")})
     assert ("prod-latest" in messages(tmp_path, "attestations.promotion_waits")) == is_final
+
+
+BUILD = job(LOGIN, push("acme/shop:latest"))
+DEPLOY = job(step(HELM, "KUBECONFIG"), needs="build")
+STAGE = step("helm upgrade shop chart -n staging", "STAGING_KUBECONFIG")
+
+
+@pytest.mark.parametrize(
+    ("name", "steps", "status"),
+    [
+        ("go", [STAGE], "fail"),
+        ("sync", [STAGE], "unknown"),
+        ("go", [push("acme/tool:1")], "unknown"),
+        ("go", [step("kubectl -n qa get pods", "")], "unknown"),
+        ("go", [step("kubectl -n qa delete pod a", "")], "unknown"),
+        ("go", [step(HELM, "KUBECONFIG")], "pass"),
+    ],
+)
+def test_an_unread_command_does_not_prove_a_need(tmp_path, name, steps, status):
+    write(tmp_path, {"build": BUILD, "deploy": DEPLOY})
+    write(
+        tmp_path, {name: job(step("echo $PROD_MAIL_KEY > .env", "PROD_MAIL_KEY"), step("frob", ""), *steps)}, file="b"
+    )
+    assert results(tmp_path, SCOPED)[f"{name}#PROD_MAIL_KEY"] == status
+
+
+@pytest.mark.parametrize(
+    ("command", "secret", "status"),
+    [
+        ("go build", "FLY_API_TOKEN", "fail"),
+        ("go build", "PROD_MAP_KEY", "pass"),
+        ("go build", "DATABASE_URL", "pass"),
+        ("vercel build --prod", "VERCEL_TOKEN", "pass"),
+    ],
+)
+def test_a_build_does_not_need_the_key_of_another_pipeline(tmp_path, command, secret, status):
+    deploy = job(step("vercel deploy --prod", "VERCEL_TOKEN"), needs="build")
+    write(tmp_path, {"build": job(step(command, secret)), "deploy": deploy})
+    steps = step("prisma migrate deploy", "DATABASE_URL"), step("flyctl deploy -a api-prod", "FLY_API_TOKEN")
+    write(tmp_path, {"deploy-prod": job(*steps)}, file="api")
+    assert results(tmp_path, SCOPED)[f"build#{secret}"] == status
+
+
+@pytest.mark.parametrize(
+    ("on", "keys", "status"),
+    [
+        ("push", {}, "fail"),
+        ("push", {"if": "github.ref_name == 'main'"}, "pass"),
+        ({"push": {"tags": ["v*"]}}, {}, "pass"),
+        ({"push": {"branches-ignore": ["**"], "tags": ["v*"]}}, {}, "pass"),
+        (MAIN, {}, "pass"),
+    ],
+)
+def test_all_branches_get_the_password_for_the_production_image(tmp_path, on, keys, status):
+    write(tmp_path, {"deploy": job(step(HELM, "KUBECONFIG"))})
+    write(tmp_path, {"build": BUILD | keys}, on, "image")
+    assert results(tmp_path, SCOPED)["build#REGISTRY_PASSWORD"] == status
+
+
+@pytest.mark.parametrize(("secret", "status"), [("REGISTRY_PASSWORD", "fail"), ("PULL_PASSWORD", None)])
+@pytest.mark.parametrize("is_service", [True, False])
+def test_a_job_receives_the_passwords_of_its_containers(tmp_path, is_service, secret, status):
+    container = {"image": "acme/db:1", "credentials": {"username": "ci", "password": f"${{{{ secrets.{secret} }}}}"}}
+    keys = {"services": {"db": container}} if is_service else {"container": container}
+    write(tmp_path, {"build": BUILD, "deploy": DEPLOY, "test": job(step("go test", ""), **keys)})
+    assert results(tmp_path, SCOPED).get(f"test#{secret}") == status
+
+
+@pytest.mark.parametrize(
+    ("secret", "keys", "status"),
+    [
+        ("REGISTRY_PASSWORD", {}, "fail"),
+        ("REGISTRY_PASSWORD_0A1B2C3D4E", {"environment": "staging"}, "fail"),
+        ("REGISTRY_PASSWORD", {"environment": "staging"}, None),
+    ],
+)
+def test_a_staging_deployment_can_replace_the_production_image(tmp_path, secret, keys, status):
+    login = step(f"docker login -u ci -p ${secret}", secret)
+    build = job(login, push("acme/shop:latest"))
+    write(tmp_path, {"build": build, "deploy": DEPLOY, "try": job(login, STAGE, needs="build", **keys)})
+    assert results(tmp_path, SCOPED).get(f"try#{secret}") == status

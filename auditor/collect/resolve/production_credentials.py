@@ -467,6 +467,8 @@ def _is_same(
     if job.environment:  # a name that contains a stage is not reused for the values of other environments
         if use.kind == "secret" and names_other_environment(use.name):
             return True
+        if not (environment or use.job.unknown_environment) and _OF_ONE_RESOURCE.search(use.name):
+            return True
         if use.authenticates and use.is_certain and not (environment or use.job.unknown_environment):
             return None  # the value of the repository applies, unless the environment replaces it
         if use.authenticates and names_production(use.name) and names_other_environment(job.environment):

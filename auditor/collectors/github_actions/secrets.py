@@ -240,6 +240,7 @@ def _select_texts(
     parts: list[tuple[Step | None, Iterable[Text]]] = [
         (None, (*shared, *job.env.values(), *job.secrets.values(), *job.inputs.values())),
         *((step, _step_texts((step,), find_action, set(), 0)) for step in job.steps),
+        (None, job.container_values),
     ]
     for step, all_texts in parts:
         texts = [text for text in all_texts if matches(text.text)]
@@ -311,6 +312,7 @@ def _own_texts(job: Job, find_action: Callable[[str], Action | None]) -> Iterato
     yield from job.env.values()
     yield from job.secrets.values()
     yield from job.inputs.values()
+    yield from job.container_values
     yield from _step_texts(job.steps, find_action, set(), 0)
 
 

@@ -168,6 +168,8 @@ class Job(Struct, frozen=True, kw_only=True):
     cache_mode: Text | None = None
     images: tuple[tuple[Literal["image", "service"], Text], ...] = ()
     """The images of `container` and `services`."""
+    container_values: tuple[Text, ...] = ()
+    """The registry passwords of `container` and `services`, and the variables of `services`."""
     shell: Text | None = None
     """The default of the job, or else of the workflow."""
     folder: Text | None = None

@@ -2,12 +2,14 @@
 # title: Production secrets are available only to jobs that need them
 # description: |
 #   - Everything that runs in a job can read all secrets that the job declares, including those of its
-#     template. In GitHub Actions, the secrets in `env` of the workflow belong to every job.
+#     template. In GitHub Actions, the secrets in `env` of the workflow belong to every job. Secrets in
+#     `container` and `services` count too.
 #   - A job can read the secrets of an environment only if it uses that environment, and only after the
 #     approval.
 #   - Other jobs in a production pipeline may also receive a production secret, but only if they use it.
-#   - A job whose environment, or else name, shows another stage must not get a production secret, except to
-#     sign. The result is unknown if an unread command may copy data or change production with the secret.
+#     They must not get the deployment key of another pipeline.
+#   - A job whose environment, name or deployment shows another stage must not get a production secret,
+#     except to sign. For any job, the result is unknown if only an unread command may need the secret.
 #   - A job that deploys to one platform, such as Vercel, must not inherit the production key of another.
 #   - Jobs of other pipelines must not get a key with which production logs in, unless they publish a
 #     release or use the production environment.
@@ -23,7 +25,7 @@
 #     The same applies to jobs for other environments or side branches, and to jobs that only deployments to
 #     other environments wait for. Such pipelines must not use it for a dry run, login or cleanup either.
 #   - A job without an environment must not use its production key or role for pushes to a branch such as
-#     `qa`, or for previews of all branches. A step that fails for these branches counts like an `if`.
+#     `qa`, or for previews or images of all branches. A step that fails for them counts like an `if`.
 #   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
 #     secret are unknown, unless its name shows production, a deployment or a platform. If jobs for pull
 #     requests receive it, only the first of them has such a result. A token for GitHub always counts if the
@@ -159,11 +161,8 @@ failures contains {
 	"fix": _fix(held),
 } if {
 	some id, held in _held
-	held.job.unread != []
+	_depends_on_unread(held)
 	_is_for_other_stage(held.job)
-	not data.lib.pipelines.unreviewed[held.job_id]
-	not data.lib.scope.production_environment(held.job.environment)
-	not startswith(held.secret.name, "COSIGN_") # an unread command can sign artifacts
 	absent := array.concat(["job.touches.production"], _doubts_about_need(held))
 	message := sprintf("Job `%v` works for another environment, but can read `%v`.", [
 		data.lib.fixes.name(held.job_id), held.secret.name,
@@ -182,16 +181,34 @@ failures contains {"subject": id, "message": message, "at": held.credential.at, 
 	])
 }
 
-# Only the answer to the open question about the job shows whether it needs the secret.
 failures contains {"subject": id, "message": message, "at": held.secret.at, "absent": absent} if {
-	absent := ["job.touches.production"]
 	some id, held in _held
-	held.job.possible_changes
-	held.job.touches == []
+	absent := _open_need(held)
 	message := sprintf("Job `%v` can read `%v`, and may not need it.", [
 		data.lib.fixes.name(held.job_id), held.secret.name,
 	])
 }
+
+# Only the answer to an open question, or an unread command, shows whether the job needs the secret.
+_open_need(held) := ["job.touches.production"] if {
+	held.job.possible_changes
+	held.job.touches == []
+} else := ["unread commands"] if {
+	_depends_on_unread(held)
+	_apart_from_production(held.job)
+	not _is_for_other_stage(held.job)
+	not _used(held)
+	not data.lib.credentials.image_keys(held.job_id)
+}
+
+_depends_on_unread(held) if {
+	held.job.unread != []
+	not data.lib.pipelines.unreviewed[held.job_id]
+	not data.lib.scope.production_environment(held.job.environment)
+	not startswith(held.secret.name, "COSIGN_") # an unread command can sign artifacts
+}
+
+_is_for_other_stage(job) if job.pipeline in _other_deployments
 
 _is_for_other_stage(job) if {
 	job.environment == ""
@@ -217,7 +234,10 @@ _is_production_only_by_secret(touch) if {
 
 _may_need(held) if _used(held)
 
-_may_need(held) if not data.lib.stages.is_other(held.job.name)
+_may_need(held) if {
+	not data.lib.stages.is_other(held.job.name)
+	not _deploys_elsewhere(held.job)
+}
 
 _may_need(held) if {
 	regex.match(`(^|[^a-z])(clone|copy|refresh|restore|seed|sync)($|[^a-z])`, lower(held.job.name))
@@ -327,7 +347,12 @@ _branches_with(job, credential) := {branch |
 
 _serves_other_stage(_, branch) if not branch in {"*", "**"}
 
-_serves_other_stage(job, _) if {
+_serves_other_stage(job, _) if _deploys_elsewhere(job)
+
+# The job only publishes the image, so the controls for production jobs do not evaluate its branches.
+_serves_other_stage(job, _) if job.touches == []
+
+_deploys_elsewhere(job) if {
 	is_array(job.touches)
 	some touch in job.touches
 	touch.verb == "deploy"
@@ -371,7 +396,8 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	_does_not_need(held)
 	not _uploads_to_registry(held)
 	text := sprintf("%v change production%v, but can use", [_certainty(held), _events(held.job)])
-} else := {"text": "works for another environment, but can use", "absent": ["job.touches.production"]} if {
+} else := {"text": text, "absent": ["job.touches.production"]} if {
+	text := "is in a pipeline whose name indicates another environment, but can use"
 	_replaces_image(held)
 	held.credential.through == "job"
 	_is_in_stage_pipeline(held.job)
@@ -485,6 +511,20 @@ _does_not_need(held) if {
 	not held.job.pipeline in _reaching_production
 }
 
+# A job prepares only the deployments of its own pipeline, and none of them has this key.
+_does_not_need(held) if {
+	_only_holds_key(held)
+	[held.job.touches, held.job.unread] == [[], []]
+	not held.credential.indirect
+	some touch in data.lib.jobs.production[held.credential.used_by].touches
+	touch.verb == "deploy"
+	some key in touch.access
+	[key.kind, key.name] == ["key", held.credential.name]
+	every id, job in data.lib.pipelines.jobs(held.job.pipeline) {
+		not _may_deploy_with(id, job, held.credential.name)
+	}
+}
+
 # A job for another environment, whose steps or called workflow were not read.
 _does_not_need(held) if {
 	held.credential.authenticates == true
@@ -515,7 +555,7 @@ _does_not_need(held) if {
 
 # Environments often share the secrets of the application, such as the key of a map service.
 _does_not_need(held) if {
-	held.credential.authenticates == true
+	_replaces_image(held)
 	some touch in held.job.touches
 	touch.verb in {"deploy", "migrate", "rollback"}
 	not data.lib.jobs.is_commit(touch)
@@ -537,9 +577,7 @@ _does_not_need(held) if {
 	every other in later { not _may_change_production(other) }
 	not data.lib.credentials.image_keys(held.job_id)
 	some id in later
-	some touch in input.job[id].touches
-	touch.verb == "deploy"
-	not _concerns(touch)
+	_deploys_elsewhere(input.job[id])
 }
 
 # The password of a registry can also replace the production image.
@@ -695,6 +733,12 @@ _plans_or_changes(touch) if touch.tool in {"pulumi", "terraform"}
 _plans_or_changes(touch) if {
 	touch.verb == "change"
 	not data.lib.jobs.is_commit(touch)
+}
+
+_may_deploy_with(id, job, name) if {
+	_may_change_production(id)
+	some credential in data.lib.credentials.of(job)
+	credential.name == name
 }
 
 _may_change_production(id) if data.lib.jobs.production[id]

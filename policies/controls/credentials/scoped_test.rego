@@ -32,13 +32,13 @@ test_pass_named_in_the_production_pipeline if {
 	messages == set()
 }
 
-test_pass_something_that_cannot_be_told if {
+test_unknown_need_of_an_unread_command if {
 	doc := _with("main/test", {
 		"secrets": [_named],
 		"unread": [{"message": "m", "at": data.lib.sample_test.at}],
 	})
-	messages := _said(doc)
-	messages == set()
+	found := data.controls.credentials.scoped.failures with input as doc
+	{failure.absent | some failure in found} == {["unread commands"]}
 }
 
 test_pass_where_it_acts_cannot_be_told if {
@@ -94,7 +94,9 @@ _github(fields) := [failure |
 	some failure in found
 ]
 
-test_pass_no_code_of_the_request if count(_github({"runs_request_code": false})) == 0
+test_unknown_without_code_of_the_request if {
+	[failure.absent | some failure in _github({"runs_request_code": false})] == [["unread commands"]]
+}
 
 test_fail_secret_in_a_workflow_for_pull_requests if {
 	some failure in _github({})
@@ -491,7 +493,7 @@ test_a_dry_run_for_another_stage_does_not_need_the_key if {
 	doc := object.union(data.lib.sample_test.sound, {"job": {"o/r#qa/try": job}})
 	held := {"job": job, "credential": {"authenticates": true, "through": "job"}}
 	found := data.controls.credentials.scoped._without_need(held) with input as doc
-	startswith(found.text, "works for another environment")
+	startswith(found.text, "is in a pipeline whose name")
 }
 
 test_a_production_job_can_run_for_several_events if {
@@ -502,4 +504,20 @@ test_a_production_job_can_run_for_several_events if {
 		data.controls.credentials.scoped._shares_pipeline({"pipeline": name}, user) with input as doc
 	}
 	shared == {"o/r#prod", "o/r#prod (push)"}
+}
+
+test_a_job_needs_only_the_deployment_keys_of_its_pipeline if {
+	key := {"name": "KEY", "authenticates": true, "through": "job", "used_by": "o/r#prod/deploy-prod"}
+	deploy := data.lib.sample_test.deploy("prod", data.lib.sample_test.built)
+	touch := object.union(deploy, {"access": [{"kind": "key", "name": "KEY"}]})
+	job := {
+		"pipeline": "o/r#prod", "name": "build", "environment": "", "tag_creations": [],
+		"publishes": [], "uploads": [], "touches": [], "unread": [],
+	}
+	unneeded := {name |
+		some name in ["KEY", "OTHER"]
+		doc := _with("prod/deploy-prod", {"touches": [touch], "production_credentials": [{"name": name}]})
+		data.controls.credentials.scoped._does_not_need({"job": job, "credential": key}) with input as doc
+	}
+	unneeded == {"OTHER"}
 }

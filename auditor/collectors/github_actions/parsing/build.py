@@ -193,6 +193,7 @@ class Builder:
             runner_group=self.text(node.get("runs-on", "group")),
             cache_mode=self.text(node.get("cache-mode")),
             images=tuple(self._images(node)),
+            container_values=tuple(self._container_values(node)),
             shell=self._default("shell", own, defaults),
             folder=self._default("working-directory", own, defaults),
             uses=self.text(node.get("uses")),
@@ -219,6 +220,12 @@ class Builder:
             return
         yield from self.texts(node.get("group"))
         yield from self.texts(node.get("labels"))
+
+    def _container_values(self, node: Node) -> Iterator[Text]:
+        yield from self.texts(node.get("container", "credentials", "password"))
+        for _, service in node.pairs("services"):
+            yield from self.texts(service.get("credentials", "password"))
+            yield from self.text_map(service.get("env")).values()
 
     def _images(self, node: Node) -> Iterator[tuple[Literal["image", "service"], Text]]:
         image = self.text(node.get("container")) or self.text(node.get("container", "image"))
