@@ -378,7 +378,7 @@ class Actions(Struct):
     sets_task_command: bool = False
     """Whether the job replaces the command of a cloud task."""
     has_unlikely_push: bool = False
-    """Whether only a word such as `publish` suggests a push, and other jobs push the images of the repository."""
+    """Whether a possible push is no release: it is for another environment, or only a word such as `publish` suggests it."""
     possible_pushes: list[At] = []
     """Unknown actions that are named after building and pushing an image."""
     possible_release: Remark | None = None
