@@ -1,6 +1,7 @@
 """Advice agrees with the job and with the rest of the report."""
 
 import pytest
+import yaml
 
 from auditor.reports import html, junit, markdown
 from auditor.reports.common import shared
@@ -37,6 +38,39 @@ def test_the_fix_for_the_number_of_people_says_each_thing_once(tmp_path):
     text = advice(tmp_path, "duties.two_people_at_least")
     assert (text.count("Move `FLY_API_TOKEN`"), text.count("in the environment of")) == (1, 2)
     assert "1 or more" not in text
+
+
+def test_a_job_with_an_unknown_environment_keeps_the_fixes_for_the_number_of_people(tmp_path):
+    write(tmp_path, {"ship": job(step("flyctl deploy", "FLY_API_TOKEN"))})
+    sync = {"uses": "acme/ci/.github/workflows/lint.yml@v1", "secrets": {"token": "${{ secrets.FLY_API_TOKEN }}"}}
+    write(tmp_path, {"lint": sync}, "pull_request", "lint")
+    text = advice(tmp_path, "duties.two_people_at_least")
+    assert "In `lint.yml/lint`, replace `FLY_API_TOKEN`" in text
+    assert "Move `FLY_API_TOKEN`" in text
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("echo ${{ inputs.text }}", "Pass `inputs.text` in `env`"),
+        ("${{ inputs.text }}", "If the value is a whole command, offer fixed commands in an input of type `choice`."),
+        ("echo ${{ steps.log.outputs.title }}", "Pass the output of `git log` in `env`"),
+    ],
+)
+def test_the_fix_for_text_in_a_command_fits_its_origin(tmp_path, script, expected):
+    log = {"id": "log", "run": 'echo "title=$(git log -1 --format=%s)" >> "$GITHUB_OUTPUT"'}
+    steps = {"uses": "actions/checkout@v4"}, log, {"run": script}, step("flyctl deploy", "FLY_API_TOKEN")
+    write(tmp_path, {"ship": job(*steps)}, {"workflow_dispatch": {"inputs": {"text": {"type": "string"}}}})
+    assert expected in advice(tmp_path, "duties.two_people_at_least")
+
+
+def test_a_message_keeps_the_comma_in_the_name_of_a_workflow(tmp_path):
+    write(tmp_path, {"test": job({"run": "pytest"})}, name="ci")
+    workflow = tmp_path / ".github/workflows/ci.yml"
+    workflow.write_text(yaml.safe_dump(yaml.safe_load(workflow.read_text()) | {"name": "Build, test"}))
+    after = {"workflow_run": {"workflows": ["Build, test"], "types": ["completed"]}}
+    write(tmp_path, {"ship": job(step("flyctl deploy", "FLY_API_TOKEN"))}, after)
+    assert "after workflow `Build, test`," in findings(tmp_path, "pipelines.main_never_releases")[0].message
 
 
 def test_the_hint_for_unknown_waiting_gives_a_pass(tmp_path):
@@ -134,7 +168,10 @@ STAGES = {"staging": {"to": "staging"}, "production": {"to": "production"}}
 def test_a_called_job_takes_its_environment_from_an_input(tmp_path, calls, environment):
     write_shared(tmp_path, calls)
     (finding,) = findings(tmp_path, "duties.production_gated")
-    assert finding.fix.startswith(f"Add environment `{environment}`")
+    start = (
+        "Declare input `github-environment`, pass it from each caller, then add" if "github-" in environment else "Add"
+    )
+    assert finding.fix.startswith(f"{start} environment `{environment}`")
     assert finding.example.endswith(f"environment: {environment}")
     assert ("workflow_call:" in finding.example) == ("github-environment" in environment)
 

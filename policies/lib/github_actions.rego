@@ -53,6 +53,11 @@ _split(job) := {
 } if {
 	written_environment(job) == new_environment(job)
 	_deploys_elsewhere(job)
+} else := {
+	"start": "Declare input `github-environment`, pass it from each caller, then add",
+	"fix": "", "comment": "",
+} if {
+	_needs_input(job)
 } else := {"start": "Add", "fix": "", "comment": ""}
 
 # The same lines of a workflow file also deploy to a target other than production.

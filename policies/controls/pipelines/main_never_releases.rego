@@ -210,13 +210,16 @@ _events(job) := sprintf("after job `%v`, which a push starts,", [data.lib.fixes.
 	names := {name |
 		some start in input.pipeline[job.pipeline].starts
 		start.follows_push == true
-		some name in split(start.source, ", ")
+		some name in {true: [start.source], false: split(start.source, ", ")}[start.source in _titles]
 	}
 } else := "on merges" if {
 	starts := [start | some start in input.pipeline[job.pipeline].starts; start.cause == "push"]
 	count(starts) > 0
 	every start in starts { start.event in {"pull_request", "pull_request_target"} }
 } else := "on pushes"
+
+# The name of one workflow can also contain a comma.
+_titles := {pipeline.title | some pipeline in input.pipeline}
 
 _jobs[id] := job if {
 	some pipeline in subjects

@@ -57,7 +57,9 @@ class Credentials:
             fix = Fix(control="credentials.scoped", text=text, at=passed.at)
             return [Entrance(ANY_REF, fix=fix, secret=passed.name)], ""
         if job.unknown_environment:
-            return [*own, Entrance(ANY_REF, unread=self._audit.gaps_around(item.identity, "job.gates"))], ""
+            removal = item.secret and self._withhold(item.secret, item)
+            possible = Entrance(ANY_REF, fix=removal, unread=self._audit.gaps_around(item.identity, "job.gates"))
+            return [*(Entrance(ref, fix=removal) for ref in own_refs), possible], ""
         if item.publishes:
             return packages.list_entrances(item, own_refs)
         if item.secret is None and (job.authentication == "identity" or (job.touches is None and job.cloud_logins)):
@@ -73,12 +75,8 @@ class Credentials:
         secret = item.secret or next((secret for secret in job.secrets if secret.name in keys), None)
         if secret is not None or job.authentication == "secret" or (job.dispatches and job.secrets):
             name = f"`{secret.name}`" if secret is not None else f"the secrets of `{item.name}`"
-            text = (
-                _describe_move(name, item, repository)
-                if item.secret is None
-                else self._describe_replacement(name, item)
-            )
-            fix = Fix(control="credentials.scoped", text=text, at=(secret or job).at)
+            move = Fix(control="credentials.scoped", text=_describe_move(name, item, repository), at=(secret or job).at)
+            fix = self._withhold(item.secret, item) if item.secret else move
             return [Entrance(ANY_REF, fix=fix, secret=secret.name if secret is not None else "")], ""
         if item.changes and all(touch.commits and not touch.commits[0].repository for touch in item.changes):
             return own, ""  # the rules of the branch also apply to `GITHUB_TOKEN`
@@ -86,16 +84,17 @@ class Credentials:
         hint = "Use the secrets of an environment, or an OIDC role."
         return [*own, Entrance(ANY_REF, unread=item.unread or doubt(reason, hint, job.at))], ""
 
-    def _describe_replacement(self, secret: str, item: SelectedJob) -> str:
+    def _withhold(self, secret: Secret, item: SelectedJob) -> Fix:
         """Return how to withhold a secret from a job. Production can run the same lines, and then still needs it."""
         jobs = self._audit.facts["job"]
-        held = (each for each in item.job.production_credentials or () if item.secret and each.name == item.secret.name)
+        held = (each for each in item.job.production_credentials or () if each.name == secret.name)
+        text = f"In `{item.name}`, replace `{secret.name}` with a secret that cannot change production, or remove it."
         if any(each.used_by != item.identity and jobs[each.used_by].at == item.job.at for each in held):
-            return (
-                f"Give `{item.name}` an environment for each target, each with a separate value of {secret}. "
+            text = (
+                f"Give `{item.name}` an environment for each target, each with a separate value of `{secret.name}`. "
                 "Then delete the secret of the repository."
             )
-        return f"In `{item.name}`, replace {secret} with a secret that cannot change production, or remove it."
+        return Fix(control="credentials.scoped", text=text, at=secret.at)
 
     def _by_shared_role(
         self, item: SelectedJob, role: ProductionCredential, repository: Repository, own_refs: list[str]

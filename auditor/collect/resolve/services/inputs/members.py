@@ -110,7 +110,10 @@ def _write(use: Use, action: str, fix: str, unread: Unread = ()) -> Write:
             f"Do not run the content of `{name_of(use).removeprefix('file ')}`, or write it to `GITHUB_ENV` unchecked."
         )
     elif use.input.type == "text":
-        fix = f'Pass `{name_of(use)}` in `env`, and use it only as a quoted argument, such as "$VALUE".'
+        value = f"the output of `{name_of(use)}`" if use.input.name.startswith(("gh ", "git ")) else f"`{name_of(use)}`"
+        fix = f'Pass {value} in `env`, and use only quoted arguments, such as "$VALUE".'
+        if use.input.source == "workflow_dispatch":
+            fix += " If the value is a whole command, offer fixed commands in an input of type `choice`."
     elif use.input.type == "manifests" and use.input.origin != "variable":
         fix = f"Move the values from `{name_of(use)}` into a reviewed file. Pass a description with `--set-literal` or `strenv`."
     elif use.input.type == "runner":  # the person also needs access to a runner
