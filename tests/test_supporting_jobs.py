@@ -1,4 +1,4 @@
-"""Jobs and steps beside a deployment: stored files, saved plans, migrations and copies to servers."""
+"""Jobs and steps beside a deployment: image tags, saved plans, migrations and copies to servers."""
 
 import pytest
 
@@ -6,7 +6,6 @@ from tests.test_production_jobs import MAIN, job, statuses, step, write
 from tests.test_release_parts import results
 
 AWS = "AWS_SECRET_ACCESS_KEY"
-PLAN = "aws s3 cp shop.tfplan s3://settings/terraform/shop.tfplan"
 
 
 def production(*steps, **keys):
@@ -21,21 +20,14 @@ def status(root, control, name="deploy"):
 @pytest.mark.parametrize(
     ("script", "changes"),
     [
-        (PLAN, False),
-        (f"{PLAN}\naws s3 cp alert.zip s3://settings/terraform/code/alert.zip", False),
-        ("aws s3 cp db.sql.gz s3://shop-backups/", False),
-        (f"{PLAN}\naws s3 cp alert.zip s3://settings/code/alert.zip", True),
-        (f"{PLAN}\naws s3 cp shop.tfstate s3://settings/terraform/", True),
-        ("aws s3 cp db.sql.gz s3://shop/import/", True),
-        ("aws s3 cp backup.html s3://shop/backup.html", True),
-        ("aws s3 cp s3://backups/app.zip s3://shop/app.zip", True),
+        ("aws s3 cp alert.zip s3://shop/backup/alert.zip\naws s3 cp shop.tfplan s3://shop/backup/", True),
         ("gcloud container images add-tag gcr.io/acme/web:a gcr.io/acme/web:$GITHUB_SHA", False),
         ("gcloud container images add-tag gcr.io/acme/web:$GITHUB_SHA gcr.io/acme/web:live", True),
         ("gcloud container images add-tag gcr.io/acme/web:a gcr.io/acme/web:$TAG", True),
         ("gcloud container images add-tag gcr.io/acme/web:a gcr.io/acme/web:live gcr.io/acme/web:$GITHUB_SHA", True),
     ],
 )
-def test_a_stored_file_or_commit_tag_changes_no_service(tmp_path, script, changes):
+def test_only_a_commit_tag_changes_no_service(tmp_path, script, changes):
     write(
         tmp_path,
         {
@@ -46,13 +38,9 @@ def test_a_stored_file_or_commit_tag_changes_no_service(tmp_path, script, change
     assert (statuses(tmp_path)["first"] != "no") == changes
 
 
-@pytest.mark.parametrize(
-    ("title", "deploys"),
-    [("Clear the indexes", False), ("Clear the indexes and deploy", True), ("Clear and ship", True), ("Index", True)],
-)
-def test_clearing_an_index_is_no_rollout(tmp_path, title, deploys):
-    write(tmp_path, {"deploy": production(step("zork go", AWS, name=title))})
-    assert bool(status(tmp_path, "rollouts.watched")) == deploys
+def test_a_step_that_mentions_an_index_can_deploy(tmp_path):
+    write(tmp_path, {"deploy": production(step("zork go", AWS, name="Rebuild the site and its index"))})
+    assert status(tmp_path, "rollouts.watched") == "unknown"
 
 
 @pytest.mark.parametrize(
@@ -100,20 +88,10 @@ def test_a_pull_restarts_a_process_that_watches_its_files(tmp_path, setting, exp
     assert status(tmp_path, "rollouts.watched") == expected
 
 
-@pytest.mark.parametrize(
-    ("title", "url", "expected"),
-    [
-        ("Record the version", "https://catalog.example/rows", "pass"),
-        ("Record the version", "https://shop.example/rows", "unknown"),
-        ("Record the version", "https://catalog.example/restart", "unknown"),
-        ("Activate the version", "https://catalog.example/rows", "unknown"),
-        ("Continue", "https://catalog.example/rows", "unknown"),
-    ],
-)
-def test_a_report_after_a_copy_starts_nothing(tmp_path, title, url, expected):
-    request = step(f'curl -X POST -H "Authorization: $API_TOKEN" {url}', name=title)
+def test_a_request_to_another_host_can_start_the_copied_version(tmp_path):
+    request = step('curl -X POST -H "Authorization: $API_TOKEN" https://panel.example/apps', name="Record the version")
     write(tmp_path, {"deploy": production(step("scp -r build/* app@shop.example:/srv", "SSH_KEY"), request)})
-    assert status(tmp_path, "rollouts.watched") == expected
+    assert status(tmp_path, "rollouts.watched") == "unknown"
 
 
 @pytest.mark.parametrize(("secret", "deploys"), [("LIVE_HOST", True), ("HOST", False)])

@@ -41,10 +41,6 @@ _PIPELINE_URL = compile_lazily(
 _DETAIL = compile_lazily(r"(?i)\([^()]*\)|\brestart\b")
 _OUTPUT_FOLDER = compile_lazily(rf"(?:^|/){OUTPUTS}[/*]*$")
 _BUCKET = compile_lazily(r"(?:gs|s3)://[^/]+")
-_HOST = compile_lazily(r"(?:\w+://|[\w.-]+@)([\w.-]+)(?:[:/]|$)")
-_ACTIVATES = compile_lazily(
-    r"(?i)activat|boot|build|deploy|hook|install|promot|reload|roll|start|switch|trigger|upgrad"
-)
 _PACKAGE = compile_lazily(r"\.(?:ear|jar|tar|tar\.gz|tgz|war|zip)$")
 
 
@@ -161,7 +157,6 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
     actions = job.context.actions
     later = [touch for touch in actions.touches[actions.touches.index(copy) + 1 :] if touch.verb != "observe"]
     words = [copy.tool, *job.clues(copy.at).arguments]
-    later = [touch for touch in later if not _reports_upload(touch, words, job)]
     has_package = any(map(_PACKAGE.search, words))
     is_folder = (
         not _FOLDER_COPIES.isdisjoint(words) or (bool(copy.program) and not has_package)
@@ -180,17 +175,6 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
         return servers.find_waiting(scripts, serves_files=is_served)
     is_started = copy.tool == "curl" or has_package  # other files may be served at once
     return "" if is_started and not (later or is_followed) else "unknown"
-
-
-def _reports_upload(touch: Touch, copy: list[str], job: JobSigns) -> bool:
-    """Return whether a request after the copy of an output folder goes to another host, and its step names other work.
-    `copy`: the words of the copy."""
-    clues = job.clues(touch.at)
-    if touch.tool != "curl" or any(map(_ACTIVATES.search, [*clues.titles[:1], *clues.arguments])):
-        return False
-    called, filled = ({found[1] for found in map(_HOST.match, words) if found} for words in (clues.arguments, copy))
-    is_elsewhere = bool(called and filled) and called.isdisjoint(filled)
-    return is_elsewhere and any(map(_OUTPUT_FOLDER.search, copy)) and any(map(names_other_work, clues.titles[:1]))
 
 
 def _keeps_served_files(touch: Touch, job: JobSigns, *, in_bucket: bool) -> bool:

@@ -31,8 +31,6 @@ _STORED_VALUE = compile_lazily(r"\$\{\{ *((?:secrets|vars)\.\w+) *\}\}")
 _REFERENCE = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+\}?")
 _SEPARATOR = compile_lazily(r"[ ,/=]")
 _ARCHIVES = (".jar", ".tar.gz", ".tgz", ".war", ".zip")
-_RECORD = compile_lazily(r"(?i)(?:\.log(?:\.txt)?|(?<![a-z])backups?/.*\.(?:bak|dump|gpg|gz|sql|tar|tgz|zip|zst))$")
-"""The path of a log or a backup."""
 
 
 def is_byproduct(touch: Touch, job: JobSigns) -> bool:
@@ -50,38 +48,10 @@ def mark_byproducts(job: JobSigns, scope: Scope) -> None:
             touches[index] = replace(touch, verb="observe")
 
 
-def _mark_stored_records(job: JobSigns, jobs: Sequence[JobSigns]) -> None:
-    """Record that uploads of logs and backups change no service if another job deploys. A saved plan and the archives in
-    its folder count only if a later job of the run applies Terraform, because another system could apply them."""
-    touches = job.context.actions.touches
-    uploads = {
-        index: list(map(_find_uploaded_path, job.clues(touch.at).variants))
-        for index, touch in enumerate(touches)
-        if touch.verb == "change"
-    }
-    if not any(map(any, uploads.values())):
-        return
-    others = [(other.context, touch) for other in jobs if other is not job for touch in other.context.actions.touches]
-    is_applied = any(
-        touch.tool == "terraform" and touch.verb != "observe" and job.context.identity in context.earlier_jobs
-        for context, touch in others
-    )
-    plans = {path for paths in uploads.values() for path in paths if is_applied and path.endswith("tfplan")}
-    folders = tuple(path.rpartition("/")[0] + "/" for path in plans if path.count("/") > 1)
-    for index, paths in uploads.items() if is_applied or any(touch.verb == "deploy" for _, touch in others) else ():
-        if paths and all(
-            path in plans or _RECORD.search(path) or (path.startswith(folders) and path.endswith(_ARCHIVES))
-            for path in paths
-        ):
-            touches[index] = replace(touches[index], verb="observe")
-
-
 def mark_stored_archives(jobs: Sequence[JobSigns]) -> set[tuple[str, At]]:
     """Record that a job changes no service if it only uploads versioned archives that another job deploys, and their
     metadata. Return the job and location of each upload."""
     marked = set()
-    for job in jobs:
-        _mark_stored_records(job, jobs)
     for job in (job for job in jobs if not job.has_gate):
         touches = job.context.actions.touches
         changes = {index: touch for index, touch in enumerate(touches) if touch.verb != "observe"}
@@ -106,16 +76,9 @@ def _mask_versions(words: list[str]) -> str:
 
 def _find_upload(words: list[str]) -> tuple[str, str]:
     """Return the bucket and the name of the file that a command uploads. Both are "" for other commands."""
-    parts = _find_uploaded_path(words).split("/")
-    return parts[0], parts[-1]
-
-
-def _find_uploaded_path(words: list[str]) -> str:
-    """Return `BUCKET/PATH` of the file that a command uploads, "" for other commands."""
-    if "cp" not in words or (found := _UPLOAD.fullmatch(_mask_versions(words))) is None:
-        return ""
-    folder, _, name = found[3].rpartition("/")
-    return f"{found[2]}{folder}/{name or found[1].rpartition('/')[2]}"
+    if (found := _UPLOAD.fullmatch(_mask_versions(words))) is None:
+        return "", ""
+    return found[2], found[3].rpartition("/")[2] or found[1].rpartition("/")[2]
 
 
 def _deploys_archive(job: JobSigns, archive: tuple[str, str]) -> bool:
