@@ -19,7 +19,9 @@ _SLOT = compile_lazily(r"(?i)(?<![a-z])(?:blue|green)(?![a-z])")
 _EDITORS = frozenset({"cp", "install", "ln", "mv", "sed", "tee"})
 _OWN_PROGRAM = compile_lazily(r"(?!.*(?:bin/|artisan|gradlew|mvnw))[.~]?/(?:\S*/)?[\w-]+")
 _PROGRAM_NAME = compile_lazily(r"(?!(?:make|nginx|reboot)$)[\w-]+")
-_STATE_FILE = compile_lazily(r"(?i)\.(?:env|log|state)$|(?:^|/)\.?(?:\w+[_-])?(?:deployed|revision|sha|slot|tag)$")
+_STATE_FILE = compile_lazily(
+    r"(?i)\.(?:log|state)$|(?:^|/)\.?(?:\w+[_-])?(?:deployed|deployment|revision|sha|slot|state|tag)(?:\.env)?$"
+)
 _MAX_CHECKS = 50
 _OTHER_SCRIPT = compile_lazily(
     r"(?i)(?!.*[_-](?:and|no|skip|with|without)[_-])(?:(?:before|pre|prepare)[_-]?deploy|.*(?:backup|cleanup|notify))"
@@ -93,7 +95,7 @@ def find_last_change(commands: list[Command], handlers: Container[Command]) -> i
 
 
 def _only_saves_state(command: Command) -> bool:
-    """Return whether a command edits no files except those that describe the deployment, such as `.env`."""
+    """Return whether a command edits no files except those that describe the deployment, such as `.deployed`."""
     operands = [word for word in command.words[1:] if not word.startswith("-") or "=" in word]
     has_file = len(operands) == 2 and "." in operands[1].rpartition("/")[2]  # other targets can be folders
     if command.name == "touch":
