@@ -6,7 +6,7 @@ import pytest
 
 from tests.test_ordinary_deployments import results
 from tests.test_production_jobs import MAIN, job, step, write
-from tests.test_stage_pipelines import LOGIN, SCOPED, push
+from tests.test_stage_pipelines import LOGIN, push
 
 SIGNED = "signatures.release_signs_digest"
 UNREAD = {"uses": "other/docker-release@v1", "env": {"PASSWORD": "${{ secrets.DOCKERHUB_TOKEN }}"}}
@@ -33,6 +33,22 @@ def test_an_unread_action_for_staging_pushes_no_release(tmp_path, steps, environ
     start = step(f"kubectl set image deploy/a a={COMMIT}", "KUBECONFIG")
     write(tmp_path, {"team": job(UNREAD, start, environment=environment)}, on, "team")
     assert results(tmp_path, SIGNED).get("team") == expected
+
+
+@pytest.mark.parametrize(("build", "expected"), [(UNREAD, "unknown"), (push(COMMIT), "pass")])
+def test_an_unread_action_for_staging_can_push_latest(tmp_path, build, expected):
+    write(tmp_path, {"go": job(push(COMMIT), deploy(COMMIT), environment="production")}, "workflow_dispatch")
+    start = step(f"kubectl set image deploy/a a={COMMIT}", "KUBECONFIG")
+    write(tmp_path, {"team": job(build, start, environment="staging")}, MAIN, "team")
+    assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+def test_an_unread_action_for_staging_can_push_the_image_that_production_pulls(tmp_path):
+    write(tmp_path, {"go": job(deploy("acme/shop:latest"))}, "workflow_dispatch")
+    write(tmp_path, {"build": job(push("acme/shop:latest"))}, MAIN, "image")
+    start = step("kubectl set image deploy/a a=acme/shop:latest", "KUBECONFIG")
+    write(tmp_path, {"team": job(UNREAD, start, environment="staging")}, MAIN, "team")
+    assert results(tmp_path, SIGNED).get("team") == "unknown"
 
 
 def test_an_environment_without_a_deployment_does_not_explain_an_unread_action(tmp_path):
@@ -65,18 +81,8 @@ def test_production_can_build_one_image_and_run_another_from_staging(tmp_path, d
     assert ("tool" in results(tmp_path, SIGNED)) == is_release
 
 
-@pytest.mark.parametrize(
-    ("steps", "event", "is_release"),
-    [
-        ([push(COMMIT), deploy(COMMIT)], "workflow_call", False),
-        ([push(COMMIT), deploy(COMMIT)], "workflow_dispatch", True),
-        ([push(COMMIT), deploy(COMMIT, "acme/tool:1.2.3")], "workflow_call", True),
-        ([deploy(COMMIT)], "workflow_call", True),
-    ],
-)
-def test_a_workflow_without_a_caller_is_no_release_beside_production(tmp_path, steps, event, is_release):
-    write(tmp_path, {"go": job(LOGIN, *steps)})
-    on = {event: {"inputs": {"version": {"type": "string", "required": True}}}}
+def test_another_repository_can_call_a_workflow_to_publish_a_release(tmp_path):
+    write(tmp_path, {"go": job(LOGIN, push(COMMIT), deploy(COMMIT))})
+    on = {"workflow_call": {"inputs": {"version": {"type": "string", "required": True}}}}
     write(tmp_path, {"tool": job(LOGIN, push("acme/tool:${{ inputs.version }}"))}, on, "tool")
-    assert ("tool" in results(tmp_path, SIGNED)) == is_release
-    assert is_release or results(tmp_path, SCOPED).get("tool#REGISTRY_PASSWORD") != "fail"
+    assert "tool" in results(tmp_path, SIGNED)

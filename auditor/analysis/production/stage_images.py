@@ -34,17 +34,15 @@ def mark_stage_images(jobs: Sequence[JobSigns], pipelines: Collection[str]) -> N
     production = _Production(jobs, pipelines)
     for job in pushing:
         actions = job.context.actions
-        actions.publishes = [_mark(job, each) if production.excludes(job, each) else each for each in actions.publishes]
-        if production.excludes_unknown_push(job):  # it becomes an upload, which the controls for releases do not read
+        actions.publishes = [
+            replace(each, for_stage=True) if production.excludes(job, each) else each for each in actions.publishes
+        ]
+        if (push := _find_unknown_push(job)) and production.excludes_unknown_push(job, push):
+            reason = "the job may push an image whose tag is `latest` or a version"
+            actions.possible_release = actions.possible_release or Remark(message=reason, at=push.at)
             actions.has_unlikely_push |= not actions.publishes
-            if push := actions.unknown_lists.pop("publishes", None):
-                actions.unknown_lists.setdefault("uploads", push)
-
-
-def _mark(job: JobSigns, publish: Publish) -> Publish:
-    if _is_uncalled(job):  # it has no environment, and receives no credentials
-        return replace(publish, released=False, tag_kind="other")
-    return replace(publish, for_stage=True)
+            if "publishes" in actions.unknown_lists:  # the controls for releases do not read uploads
+                actions.unknown_lists.setdefault("uploads", actions.unknown_lists.pop("publishes"))
 
 
 class _Production:
@@ -87,26 +85,26 @@ class _Production:
         if self.has_build and not self.is_promoted and self._is_for_side_branch(job) and not _may_be_release(publish):
             return True
         is_shared = (publish.image, publish.tag) in self.published
-        return self._is_independent_of(job) and not is_shared and (is_named or _is_uncalled(job) or not is_version)
+        return self._is_independent_of(job) and not is_shared and (is_named or not is_version)
 
-    def excludes_unknown_push(self, job: JobSigns) -> bool:
+    def excludes_unknown_push(self, job: JobSigns, push: UnknownList | Remark) -> bool:
         """Return whether an unknown push is only for another environment. Such a push in production can be a promotion,
         so it counts as a build only if it is the same push."""
-        push = _find_unknown_push(job)
-        if push is None or job.pipeline in self.pipelines or not {"tag", "release"}.isdisjoint(job.causes):
+        if job.pipeline in self.pipelines or not {"tag", "release"}.isdisjoint(job.causes):
             return False
         if "publishes" not in job.context.actions.unknown_lists and job.pipeline not in self.other_pipelines:
             return False  # an environment without a deployment may only provide the secrets of the step
-        return self._is_independent_of(job) or (push.message in self.unknown_pushes and job.is_elsewhere(push.at))
+        is_repeated = push.message in self.unknown_pushes and job.is_elsewhere(push.at)
+        return is_repeated or (self._is_independent_of(job) and not self.pulled_names)
 
     def _is_independent_of(self, job: JobSigns) -> bool:
         """Return whether production has its own images. A promotion can copy those of staging."""
         names = [job.context.environment, *job.names, *job.pipeline_names]
-        is_source = self.is_promoted and (_is_uncalled(job) or any(map(names_stage, names)))
+        is_source = self.is_promoted and any(map(names_stage, names))
         return self.has_build and self._is_elsewhere(job) and not is_source
 
     def _is_elsewhere(self, job: JobSigns) -> bool:
-        return _is_named_elsewhere(job) or _is_uncalled(job) or job.pipeline in self.other_pipelines
+        return _is_named_elsewhere(job) or job.pipeline in self.other_pipelines
 
     def _is_for_side_branch(self, job: JobSigns) -> bool:
         is_side = are_side_branches(job.branches) and self.branches.isdisjoint(job.branches)
@@ -115,10 +113,6 @@ class _Production:
 
 def _is_named_elsewhere(job: JobSigns) -> bool:
     return (stages_of_name(job.context.environment) or job.named_stages) == {"other"}
-
-
-def _is_uncalled(job: JobSigns) -> bool:
-    return set(job.causes) == {"call"} and not (stages_of_name(job.context.environment) or job.named_stages)
 
 
 def _may_be_release(publish: Publish) -> bool:
