@@ -38,9 +38,13 @@ def test_only_a_commit_tag_changes_no_service(tmp_path, script, changes):
     assert (statuses(tmp_path)["first"] != "no") == changes
 
 
-def test_a_step_that_mentions_an_index_can_deploy(tmp_path):
-    write(tmp_path, {"deploy": production(step("zork go", AWS, name="Rebuild the site and its index"))})
-    assert status(tmp_path, "rollouts.watched") == "unknown"
+@pytest.mark.parametrize(
+    ("title", "deploys"),
+    [("Clear the indexes", False), ("Clear the indexes and deploy", True), ("Rebuild the site and its index", True)],
+)
+def test_clearing_an_index_is_no_rollout(tmp_path, title, deploys):
+    write(tmp_path, {"deploy": production(step("zork go", AWS, name=title))})
+    assert bool(status(tmp_path, "rollouts.watched")) == deploys
 
 
 @pytest.mark.parametrize(

@@ -30,6 +30,7 @@ _DEPLOYMENT = _LISTS.words("deployment")
 _AROUND_DEPLOYMENTS = _LISTS.words("around_deployments")
 _OTHER_WORK = _LISTS.words("other_work")
 _MAINTENANCE = _LISTS.words("maintenance")
+_MAINTENANCE_PHRASE = compile_lazily(r"maintenance mode|^clear (?:\w+ ){0,4}ind(?:ex|exes|ices)\b")
 _PUBLICATION = _LISTS.words("publication")
 _DOCUMENTATION = _LISTS.words("documentation")
 _DOCUMENTATION_SITES = frozenset({"apidocs", "docs", "documentation", "javadoc", "storybook", "styleguide", "typedoc"})
@@ -173,7 +174,7 @@ def names_test_suite(name: str) -> bool:
 
 def names_maintenance(text: str) -> bool:
     """Return whether a command or title names a change that is no deployment, such as a migration."""
-    is_named = not _MAINTENANCE.isdisjoint(_words(text)) or "maintenance mode" in " ".join(_words(text))
+    is_named = not _MAINTENANCE.isdisjoint(_words(text)) or bool(_MAINTENANCE_PHRASE.search(" ".join(_words(text))))
     return is_named and not names_deployment(text)
 
 
