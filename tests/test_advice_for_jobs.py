@@ -65,7 +65,7 @@ def test_the_fix_for_text_in_a_command_fits_its_origin(tmp_path, script, expecte
 
 
 def test_a_message_keeps_the_comma_in_the_name_of_a_workflow(tmp_path):
-    write(tmp_path, {"test": job({"run": "pytest"})}, name="ci")
+    write(tmp_path, {"test": job({"run": "pytest"})}, "push", "ci")
     workflow = tmp_path / ".github/workflows/ci.yml"
     workflow.write_text(yaml.safe_dump(yaml.safe_load(workflow.read_text()) | {"name": "Build, test"}))
     after = {"workflow_run": {"workflows": ["Build, test"], "types": ["completed"]}}
