@@ -104,3 +104,76 @@ def test_terraform_waits_unless_a_resource_turns_it_off(text, waits):
 def test_an_unknown_tag_does_not_pass_in_a_workflow_without_callers(tmp_path):
     write(tmp_path, {"build": make_job(["./gradlew jib"])}, "workflow_call")
     assert "pass" not in find_status(auditing.audit(tmp_path).results, "digests.no_moving_tags")
+
+
+def list_messages(results, control="signatures.release_signs_digest"):
+    return " ".join(finding.message for result in results if result.control == control for finding in result.findings)
+
+
+@pytest.mark.parametrize(
+    ("source", "is_signed"),
+    [
+        ('echo "${TAGS}"', True),
+        ('echo "${{ steps.meta.outputs.tags }}"', True),
+        ("echo $TAGS", False),
+        ('echo "ghcr.io/acme/other:1"', False),
+        ('TAGS=ghcr.io/acme/other:1; echo "$TAGS"', False),
+    ],
+)
+def test_xargs_receives_each_tag_of_the_metadata_action(tmp_path, source, is_signed):
+    tags = "${{ steps.meta.outputs.tags }}"
+    steps = [
+        {"id": "meta", "uses": "docker/metadata-action@v5", "with": {"images": "IMG", "tags": "type=sha\nedge"}},
+        BUILD | {"with": {"push": True, "tags": tags}},
+        {"run": source + " | xargs -I {} cosign sign --yes {}@<digest>", "env": {"TAGS": tags}},
+        "kubectl set image deployment/shop shop=IMG@<digest>",
+    ]
+    assert ("no job signs it" not in list_messages(audit(tmp_path, {"steps": steps}))) == is_signed
+
+
+def test_the_job_that_creates_releases_stands_for_the_unread_pushes(tmp_path):
+    settings = {"plugins": [["@semantic-release/exec", {"prepareCmd": "zork bundle"}]]}
+    (tmp_path / ".releaserc").write_text(json.dumps(settings))
+    write(tmp_path, {"first": make_job(["zork bundle"]), "second": make_job(["npx semantic-release"])})
+    results = [each for each in auditing.audit(tmp_path).results if each.control == "signatures.release_signs_digest"]
+    assert [(each.subject.rpartition("/")[2], each.status) for each in results] == [("second", "unknown")]
+
+
+@pytest.mark.parametrize(
+    ("build", "deploy", "status"),
+    [
+        ("zork bundle", "zork deploy", "unknown"),
+        ("echo done", "zork deploy", "not_applicable"),
+        ("zork bundle", "vercel deploy --prod", "not_applicable"),
+    ],
+)
+def test_an_unread_command_may_deploy_the_unread_push_of_another_workflow(tmp_path, build, deploy, status):
+    write(tmp_path, {"bundle": make_job([build])}, file="bundle")
+    results = audit(tmp_path, {"steps": [deploy]})
+    assert {find_status(results, f"digests.{name}") for name in ("deploy_by_digest", "preflight_match")} == {status}
+
+
+@pytest.mark.parametrize(
+    ("image", "status"), [("IMG:<sha>", "fail"), ("IMG@<digest>", "pass"), ("$(zork <digest>)", "unknown")]
+)
+def test_a_schedule_runs_the_image_of_a_registered_task(tmp_path, image, status):
+    steps = [
+        "BUILD",
+        f'sed -i "s|<IMAGE>|{image}|" task.json',
+        "aws ecs register-task-definition --cli-input-json file://task.json",
+        "aws events put-targets --rule nightly --targets file://targets.json",
+    ]
+    assert find_status(audit(tmp_path, {"steps": steps}), "digests.deploy_by_digest") == status
+
+
+@pytest.mark.parametrize(
+    ("name", "is_named"), [("acme/$SERVICE", True), ("acme/shop", False), ("other/$SERVICE", False)]
+)
+def test_a_variable_name_stands_for_the_other_images_of_a_matrix(tmp_path, name, is_named):
+    build = make_job(
+        ["docker build --push -t ghcr.io/acme/${{ matrix.name }}:<sha> ."],
+        strategy={"matrix": {"name": ["shop", "cart"]}},
+    )
+    write(tmp_path, {"build": build}, file="build")
+    steps = [f"kubectl set image deployment/shop app={image}:<sha>" for image in ("IMG", f"ghcr.io/{name}")]
+    assert ("acme/cart" in list_messages(audit(tmp_path, {"steps": steps}))) == is_named

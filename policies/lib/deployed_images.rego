@@ -7,7 +7,9 @@ import future.keywords.not
 # Each image with the ID of the job that builds it.  `absent`: what leaves open whether it is deployed.
 images contains object.union(image, {"absent": []}) if some image in _deployed
 
-images contains object.union(image, {"absent": _doubt(image)}) if some image in (_of_others - _deployed)
+images contains object.union(image, {"absent": _doubt(image)}) if {
+	some image in ((_of_others | _siblings) - _deployed)
+}
 
 images contains object.union(image, {"absent": ["job.touches"]}) if {
 	some id, _ in data.lib.jobs.with_unread_touches
@@ -27,6 +29,16 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 }
 
 images contains object.union(pair.image, {"absent": pair.absent}) if some pair in unconnected
+
+# One step builds several images, as in a matrix.  Production names one, and a variable selects others.
+_siblings contains image if {
+	some known in _of_others
+	some image in pushed_by[known.job]
+	image.at == known.at
+	some touch in _deployments_in[data.lib.scope.repository_of(image.job)]
+	some setting in touch.images
+	startswith(setting.trace.text, concat("", [regex.replace(image.image, `/[^/]*$`, ""), "/$"]))
+}
 
 # Nothing connects the images of a repository with its deployments, which can still run them.  An image is
 # assumed to be deployed if the event that builds it also starts the deployment.
@@ -431,15 +443,31 @@ _is_new(publish, earlier_pushes) if {
 	input.job[publish.source.job].publishes == []
 }
 
-# An unread command deploys after a job that is named after an image, but is not known to push one.
+# An unread command deploys, and a job may push an image for it.
 hidden contains {"subject": id, "message": message, "at": touch.at, "absent": ["unread origins"]} if {
 	some id, job in data.lib.jobs.deploys_production
 	not data.lib.jobs.deploys[id]
 	some touch in data.lib.jobs.deployments(job)
 	data.lib.platforms.is_unread(touch)
 	data.lib.platforms.may_run_images(touch)
-	some earlier in data.lib.jobs.before(job)
-	earlier.publishes == []
-	regex.match(`docker|image`, lower(earlier.name))
-	message := sprintf("Job `%v` may deploy an image that job `%v` builds.", [job.name, earlier.name])
+	some builder in _possible_builders(id, job)
+	message := sprintf("Job `%v` may deploy an image that job `%v` builds.", [job.name, builder])
+}
+
+# The names of the jobs of the run that may push an image, otherwise of such jobs that deploy nothing.
+_possible_builders(id, job) := _preferred(others, named | unread) if {
+	named := {earlier.name |
+		some earlier in data.lib.jobs.before(job)
+		earlier.publishes == []
+		regex.match(`docker|image`, lower(earlier.name))
+	}
+	unread := {input.job[one].name | some one in data.lib.jobs.up_to(id); input.job[one].publishes == null}
+	others := {name | some name in _unread_builders[data.lib.scope.repository_of(id)]}
+}
+
+_unread_builders[repository] contains job.name if {
+	some id, job in input.job
+	[job.publishes, job.touches] == [null, []]
+	not _is_of_request(job)
+	repository := data.lib.scope.repository_of(id)
 }

@@ -337,6 +337,25 @@ test_an_unread_command_may_deploy_the_image_of_an_unread_build if {
 	_hidden_after("lint") == 0
 }
 
+test_an_unread_command_may_deploy_the_unread_push_of_another_pipeline if {
+	touch := object.union(_deploy("prod", "", ""), {"tool": "zork", "unread": true, "images": []})
+	doc := _document({
+		"o/r#build/job": _job("o/r#build", {"publishes": null}),
+		"o/r#ship/job": _job("o/r#ship", {"touches": [touch]}),
+	})
+	count(data.lib.deployed_images.hidden) == 1 with input as doc
+}
+
+_names_with(text) := _names({
+	"o/r#build/job": _job("o/r#build", {"builds": [_build("r/a", "1"), _build("r/b", "1")]}),
+	"o/r#ship/job": _job("o/r#ship", {"touches": [_deploy("prod", "", "r/a:1"), _deploy("prod", "", text)]}),
+})
+
+test_a_variable_name_stands_for_the_other_images_of_a_step if {
+	_names_with("r/${NAME}:1") == {"r/a", "r/b"}
+	_names_with("other/${NAME}:1") == {"r/a"}
+}
+
 test_the_image_of_a_staging_job_is_not_meant_if_an_unread_job_can_push_another if {
 	staging := {"name": "staging", "pipeline": "o/r#a", "publishes": [], "touches": [{"verb": "deploy"}]}
 	doc := {"job": {"o/r#a/staging": staging, "o/r#b/build": {"pipeline": "o/r#b", "publishes": null}}}

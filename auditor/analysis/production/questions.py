@@ -101,7 +101,8 @@ def ask_about_images(jobs: Sequence[JobSigns]) -> None:
     releases = (job.context.actions for job in jobs if not job.is_for_requests)
     if any(actions.publishes or "publishes" in actions.unknown_lists for actions in releases):
         return
-    for job in sorted(jobs, key=lambda job: (job.possible_push is None, not job.is_unread_deployment)):
+    releases_first = sorted(jobs, key=lambda job: not job.context.actions.tag_creations)
+    for job in sorted(releases_first, key=lambda job: (job.possible_push is None, not job.is_unread_deployment)):
         if (push := job.possible_push or _find_building_deployment(job)) is not None:
             job.context.mark_unknown(
                 ("publishes" if job.possible_push else "builds.pushes",), push.reason, push.at, push.hint

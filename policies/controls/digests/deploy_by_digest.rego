@@ -32,7 +32,7 @@
 #     that receives a value such as `IMAGE_TAG`, or follows the workflow that pushes.
 #   - The result is unknown if a Terraform module builds an image, or if another workflow pushes an image for
 #     the event that starts a deploy hook or an unread script.
-#   - The result is unknown if an unread command deploys after an unread job that is named after an image.
+#   - The result is unknown if an unread command deploys, and an unread job may push an image for it.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

@@ -9,7 +9,7 @@
 #     the image again. The result is unknown if that build or deployment was not read.
 #   - An image that the run builds and transfers in an artifact counts as its own build.
 #   - Deployments without an image are not evaluated.
-#   - The result is unknown if an unread command deploys after an unread job that is named after an image.
+#   - The result is unknown if an unread command deploys, and an unread job may push an image for it.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

@@ -61,6 +61,9 @@ _FLY_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
 _FLY_APP = compile_lazily(r"""(?m)^app[ \t]*=[ \t]*["']([\w-]+)""")
 _WRANGLER_BUILD = compile_lazily(r"""(?m)^[^#/\n]{0,200}\bimage"? *[=:] *["'][^"'\n]{0,200}[Dd]ockerfile""")
 _DOCKER_PLATFORM = compile_lazily(r"(?i)default_platform:.*docker")
+_REGISTERED_TASK = "registered task"
+"""Key in `Actions.current` after the job has registered a task definition."""
+_SCHEDULES = frozenset({"events put-targets", "scheduler create-schedule", "scheduler update-schedule"})
 _SAM_TEMPLATE = frozenset({"--template", "--template-file", "-t"})
 _SAM_BUILD = compile_lazily(r"(?m)^ {1,40}Docker(?:Context|file):")
 _AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
@@ -264,7 +267,9 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
 
         definition = arguments.last("--container-definitions") or arguments.last("--cli-input-json")
         context.actions.task_images = task_definitions.find_registered_images(definition, command, context)
-    if command.name == "aws" and words[:2] == ["ecs", "run-task"]:
+        context.actions.current[_REGISTERED_TASK] = command.name
+    is_scheduled = _REGISTERED_TASK in context.actions.current and " ".join(words[:2]) in _SCHEDULES
+    if command.name == "aws" and (is_scheduled or words[:2] == ["ecs", "run-task"]):
         from auditor.analysis.steps.task_definitions import note_task
 
         images = context.actions.task_images

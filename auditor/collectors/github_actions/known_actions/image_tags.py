@@ -48,6 +48,7 @@ _TAG_LOOPS = (
     compile_lazily(_READ + r' *<<< *"(?P<list>[^"\n]{1,4000})"'),
     compile_lazily(r"""(?:echo|printf ['"]%s\\n['"]) "(?P<list>[^"\n]{1,4000})" *\| *""" + _READ),
     compile_lazily(r"for (?P<name>\w+) in (?P<list>\$[^;\n]{1,300})(?P<body>[;\n][\s\S]{1,4000}?)\bdone\b"),
+    compile_lazily(r'echo "(?P<list>[^"\n]{1,4000})"(?= *\| *xargs\b)'),
 )
 _VARIABLE = compile_lazily(r"\$\{?(\w+)\}?")
 _FIRST_TAG = compile_lazily(
@@ -163,7 +164,7 @@ def list_passed_tags(outputs: Mapping[str, str], context: JobContext) -> dict[st
 
 def expand_tag_loops(script: str, context: JobContext) -> str:
     """Replace loops such as `while read tag; do ...; done <<< "$TAGS"` by a `for` loop over the tags of a metadata
-    action. They are separated by blanks here, and by line breaks on GitHub."""
+    action, and pass them to `xargs` as lines. They are separated by blanks here, and by line breaks on GitHub."""
 
     def expand(loop: re.Match[str]) -> str:
         texts = [loop["list"]]
@@ -172,9 +173,11 @@ def expand_tag_loops(script: str, context: JobContext) -> str:
             names = [value.strip('"${}') for value in assigned] or [variable[1]]
             texts = [text for name in names for text in context.variables.get(name, ("",))]
         tags = find_passed_tags(texts[0], context) if len(set(texts)) == 1 else ""
+        if tags and "body" not in loop.groupdict():
+            return rf"printf '%s\n' {' '.join(split_words(tags))}"
         return f"for {loop['name']} in {' '.join(split_words(tags))}{loop['body']}done" if tags else loop[0]
 
-    if "done" in script and (
+    if ("done" in script or "xargs" in script) and (
         TAGS_VARIABLE in context.variables or any(job.tag_lists for job in context.earlier_jobs.values())
     ):
         for pattern in _TAG_LOOPS:
