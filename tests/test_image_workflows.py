@@ -177,3 +177,18 @@ def test_a_variable_name_stands_for_the_other_images_of_a_matrix(tmp_path, name,
     write(tmp_path, {"build": build}, file="build")
     steps = [f"kubectl set image deployment/shop app={image}:<sha>" for image in ("IMG", f"ghcr.io/{name}")]
     assert ("acme/cart" in list_messages(audit(tmp_path, {"steps": steps}))) == is_named
+
+
+@pytest.mark.parametrize(
+    ("command", "status"),
+    [
+        ("envsubst < k8s/app.yaml | kubectl apply -n prod -f -", "unknown"),
+        ("kubectl apply -n prod -f k8s/app.yaml", "unknown"),
+        ("kubectl apply -n prod -f $(find out -name '*.yaml')", "unknown"),
+        ("kubectl set image -n prod deployment/cart cart=IMG:1", "not_applicable"),
+        ("kubectl apply -f k8s/app.yaml", "fail"),
+    ],
+)
+def test_kubectl_may_apply_a_manifest_without_a_namespace_to_production(tmp_path, command, status):
+    results = audit(tmp_path, {"image": "IMG:1", "steps": ["BUILD", command]})
+    assert find_status(results, "rollouts.production_uses_rollouts") == status

@@ -15,7 +15,7 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.facts.kubernetes import Workload, WorkloadContainer
 from auditor.model.facts.pipelines import Job
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
@@ -53,6 +53,7 @@ def connect_images(
         and any(container.own and container.digest is not None for container in workload.containers)
     }
     if not concerned:
+        yield from _find_unknown_namespaces(workloads, jobs, scope)
         return
     settings = _ImageSettings(jobs, gaps, scope, texts)
     for identity, workload in concerned.items():
@@ -65,6 +66,29 @@ def connect_images(
         doubt = next((doubt for _, doubt in resolved if doubt is not None), None)
         if doubt is not None:
             yield msgspec.structs.replace(doubt, kind="workload.containers.digest", path=identity)
+
+
+def _find_unknown_namespaces(workloads: Mapping[str, Workload], jobs: Mapping[str, Job], scope: Scope) -> Iterator[Gap]:
+    """Yield one gap if production has no first-party workload, but `kubectl --namespace` may apply one there."""
+    own = {identity: each for identity, each in workloads.items() if _may_be_first_party(each, scope)}
+    unplaced = sorted(identity for identity, each in own.items() if each.namespace == "default")
+    if not unplaced or any(matches_any(scope.production.namespaces, each.namespace) for each in own.values()):
+        return
+    for _, job in candidates(jobs, "tool", "kubectl"):
+        for touch in job.touches or ():
+            applies = (touch.tool, touch.verb) == ("kubectl", "deploy") and not (touch.command or touch.third_party)
+            if applies and touch.namespace and matches_any(scope.production.namespaces, touch.namespace):
+                reason = f"Job `{job.name}` may apply manifests without a namespace to `{touch.namespace}`."
+                hint = "Set `namespace` in the manifests or in a kustomization."
+                yield gap_at(touch.at, "workload", unplaced[0].partition("/")[0], reason, hint=hint)
+                return
+
+
+def _may_be_first_party(workload: Workload, scope: Scope) -> bool:
+    return any(
+        each.own or each.digest is None or matches_any(scope.built_images or [], split(each.image)[0])
+        for each in workload.containers
+    )
 
 
 class _ImageSettings:
