@@ -98,6 +98,13 @@ test_unknown_without_code_of_the_request if {
 	[failure.absent | some failure in _github({"runs_request_code": false})] == [["unread commands"]]
 }
 
+test_fail_after_the_approval_of_an_earlier_job if {
+	every fields in [{"approved": null}, {"gates": ["o/r#environments/production"]}] {
+		[] in {failure.absent | some failure in _github(fields)}
+		not [] in {failure.absent | some failure in _github(object.union(fields, {"environment": "live"}))}
+	}
+}
+
 test_fail_secret_in_a_workflow_for_pull_requests if {
 	some failure in _github({})
 	contains(failure.fix, "Store it as a secret of the production environment")
