@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from functools import partial
 from typing import Literal
 
@@ -25,6 +26,7 @@ DECRYPTS = compile_lazily(
     r"|\b(?:age|gpg2?|openssl|sops)\b[^\n|;]{0,200} -d\b"
 )
 """Commands that leave decrypted or downloaded secrets in files. They can read their key from any variable."""
+_IMPORTS_KEY = compile_lazily(r"\bgpg2?\b.{0,200} --import(?!\S)")
 PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|buildah|\bko|nerdctl|registry|oras|crane|npm) login|\.npmrc")
 _CONNECTION = r"vpn|wireguard|tailscale|tunnel|proxy|(?<!dis)connect"
 _LOGIN_ACTION = compile_lazily(
@@ -99,6 +101,12 @@ def list_login_commands(script: str) -> list[str]:
     return [command for command in commands if any(map(_is_login, command.split("|")))]
 
 
+def list_key_imports(script: str, steps: Iterable[str]) -> list[str]:
+    """Return the commands that import a GnuPG key, if a script or action in `steps` decrypts. Other keys only sign."""
+    commands = list(filter(_IMPORTS_KEY.search, _split_commands(script))) if "--import" in script else []
+    return commands if commands and any("sops" in text or DECRYPTS.search(text) for text in steps) else []
+
+
 def _is_login(command: str) -> bool:
     command = _LAUNCHER.sub("", command, count=1)
     program = command.partition(" ")[0]
@@ -125,6 +133,9 @@ def is_key_of_action(secret: Received) -> bool:
 
 def is_key_of_command(secret: Received, command: str) -> bool:
     """Return whether a login reads a secret: as an argument, from a file, or from a variable with the program's name."""
+    if _IMPORTS_KEY.search(command):
+        is_for_other_use = _is_unrelated(secret) or "SIGN" in secret.name.upper()
+        return not is_for_other_use and bool(_list_options(secret, command))
     if _is_unrelated(secret) or (gives_no_access(secret.name, secret.variable) and not names_key(secret.name)):
         return False
     if options := _list_options(secret, command):

@@ -186,7 +186,7 @@ class StepCredentials(Struct):
         """Record the secrets with which an action or script logs in."""
         if step.run is None and key_uses.is_login_action(text, is_unknown=is_unknown):
             self._login_keys += tuple(filter(key_uses.is_key_of_action, _list_received(step, lookup, text)))
-        elif step.run is not None and (commands := key_uses.list_login_commands(text)[:MAX_LOGINS]):
+        elif step.run is not None and (commands := _list_key_commands(text, lookup)[:MAX_LOGINS]):
             known = {secret.name for secret in self._login_keys}
             self._login_keys += tuple(
                 secret
@@ -232,6 +232,12 @@ def _is_storing_script(script: str) -> bool:
 @partial(cache_short_texts, entries=1024, length=200)
 def _is_storing_action(name: str) -> bool:
     return bool(_STORING_ACTION.search(name) or key_uses.DECRYPTS.search(name) or names_secret_manager(name))
+
+
+def _list_key_commands(script: str, lookup: Lookup) -> list[str]:
+    """Return the commands of a script that log in, connect, decrypt or import a key for decryption."""
+    steps = (text.text for step in lookup.node.job.steps for text in (step.run, step.uses) if text is not None)
+    return [*key_uses.list_login_commands(script), *key_uses.list_key_imports(script, steps)]
 
 
 def _installs_tool(step: Step, action: str) -> bool:
