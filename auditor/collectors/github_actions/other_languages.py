@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections import Counter
 
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
+from auditor.analysis.steps.commands.checks import TESTERS
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.inputs.downloads import record_powershell_downloads
@@ -28,6 +30,8 @@ _PUSHES_IMAGE = compile_lazily(
 )
 _CHECK_WORD = compile_lazily(r"#.*|((?<!la)(?<!at)test|lint|check(?=s?\())")
 """A word that indicates a check, or "" for a comment."""
+_PLAIN_CALL = compile_lazily(r"([\w.]+?)(?:\.exe)?( [\w ./\\:;=,*-]*)?")
+"""A single command of `cmd` without variables, quotes or operators."""
 _COMPUTED = compile_lazily(r"(?:\$\(|\| )[A-Z]\w+-[A-Z]")
 
 
@@ -37,6 +41,8 @@ def translate_or_record(script: Script, shell: str, lookup: Lookup, context: Job
     program, source = shell.split(maxsplit=1)[0], state.Script(script.text, script.locate)
     if program in POWERSHELL and (translated := translate(source, context.variables, is_step=shell == program)):
         return Script(translated.text, script.at, translated.locate)
+    if shell == "cmd" and (call := _PLAIN_CALL.fullmatch(script.text.strip())) and call[1] in TESTERS:
+        return Script(shlex.join([call[1], *(call[2] or "").split()]), script.at, script.locate)
     _record_unknown_script(script, program, lookup, context)
     return None
 

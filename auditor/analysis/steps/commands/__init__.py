@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.access import may_be_deploy_hook
 from auditor.analysis.production.purposes import is_sentence, names_deployment
-from auditor.analysis.steps import file_text, messages, sboms, smoke_targets, tasks, uploading
+from auditor.analysis.steps import file_text, messages, options, sboms, smoke_targets, tasks, uploading
 from auditor.analysis.steps.commands import (
     authorized_requests,
     builders,
@@ -117,6 +117,8 @@ TOOLS: dict[str, Handler] = {
 
 HARMLESS = _LISTS.words("harmless")
 _SUBCOMMANDS = _LISTS.mapping("subcommands")
+_GROUPS = _LISTS.mapping("groups")
+_GROUP_OPTIONS = _LISTS.words("group_options")
 _GENERAL_CLIENTS = frozenset({"aws", "az", "gcloud", "gsutil"})
 DEPLOYMENT_TOOLS = frozenset({*_SUBCOMMANDS, *_LISTS.words("cloud_clients"), "terragrunt", "tofu"}) - _GENERAL_CLIENTS
 _BASIC = _LISTS.words("basic")
@@ -232,9 +234,12 @@ def _run_tool(command: Command, context: JobContext) -> None:
 def _has_unlisted_subcommand(command: Command) -> bool:
     """Return whether the subcommand of a deployment tool is unknown. After an option, each word can be the subcommand."""
     listed = _SUBCOMMANDS.get("terraform" if command.name in {"terragrunt", "tofu"} else command.name)
+    arguments = command.words[1:]
+    if group := _GROUPS.get(" ".join(["flyctl" if command.name == "fly" else command.name, *arguments[:1]])):
+        listed, arguments = group, options.parse(arguments[1:], _GROUP_OPTIONS).positional
     if not listed or {"--dry-run", "--export", "--help", "-h"}.intersection(command.words):
         return False
-    words = [word.partition(":")[0] for word in command.words[1:] if word not in {"", "run", "run-all"}]
+    words = [word.partition(":")[0] for word in arguments if word not in {"", "run", "run-all"}]
     words = [word for word in words if word[:1] != "-"] if words and words[0][:1] == "-" else words[:1]
     return bool(words) and {"help", "version", *listed.split()}.isdisjoint(words)
 

@@ -92,6 +92,7 @@ test_runners:
   - tox
   - unittest
   - vitest
+  - vstest.console
 
 # Programs of web frameworks that run migrations and, with `test` or `spec`, tests. Add the program of such a framework.
 frameworks:

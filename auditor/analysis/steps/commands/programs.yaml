@@ -322,3 +322,14 @@ subcommands:
     show state taint test validate validate-all validate-inputs workspace
   wrangler: build check d1 delete deploy deployments dev init kv login logout pages publish r2 rollback secret tail
     telemetry triggers types versions whoami
+
+# The verbs of a subcommand that deploy nothing. The effect of any other verb is unknown, unless it is evaluated.
+groups:
+  docker service: inspect list logs ls ps
+  docker stack: config list ls ps services
+  flyctl config: display env save show validate
+  helm secrets: clean dec decrypt dep dependency dir edit enc encrypt kubeval lint template unittest view
+  pulumi stack: export graph history init list ls output select tag unselect
+
+# Options with a value that can precede these verbs.
+group_options: [--app, --backend, --config, --cwd, --namespace, --stack, -C, -a, -b, -c, -n, -s]

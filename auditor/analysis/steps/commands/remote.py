@@ -59,6 +59,8 @@ _READ_VERBS = compile_lazily(
     r"(?:describe|list|(?:batch-)?get|show|head|print)\b.*|info|status|wait|logs?|help|version|config|login|auth"
     r"|configure|sts|components|ls|account|tail|read|query|tokens?"
 )
+_NOUNS = frozenset({"account", "auth", "components", "config", "log", "login", "logs", "query", "token", "tokens"})
+"""Commands that only read. After the verb of a hosting client, such a word is the name of an application."""
 _WRITE_VERBS = compile_lazily(
     r"deploy.*|create.*|update.*|set.*|apply|delete.*|remove.*|sync|cp|mv|rm|run.*|start.*|stop.*|restart"
     r"|put.*|publish.*|promote.*|rollback.*|register.*|replace.*|import|up|push|scale|resize|patch.*"
@@ -403,7 +405,9 @@ def cloud_effect(command: Command, words: list[str]) -> str:
         return "change" if "--no-deploy" in command.words else "deploy"
     if "update-service" in words[:5] and not any(map(_NEW_TASKS.match, command.words)):
         return "change" if "--desired-count" in command.words else "deploy"
-    for word in words[:5]:
+    for index, word in enumerate(words[:5]):
+        if index > 1 and command.name in _HOSTING and command.name != "vercel" and word in _NOUNS:
+            continue
         if word.startswith("deployment") and any(map(_READS_DEPLOYMENT.fullmatch, words[:5])):
             return verb or "observe"
         if _WRITE_VERBS.fullmatch(word):
