@@ -105,6 +105,9 @@ def _migrates_with_identity(touch: Touch, job: JobSigns) -> bool:
     has_login = job.has_identity or job.has_own_runner
     if job.context.earlier_jobs and job.is_releasing and _is_for_migrations(job):
         stages, has_login = stages or job.named_stages, True
+    if job.has_own_runner and any(each.verb == "deploy" for each in job.context.actions.touches):
+        is_for_tests = any(map(names_other_work, clues.titles))
+        stages = stages or (set() if is_for_tests else job.named_stages)
     return has_login and stages == {"production"} and not job.context.actions.has_services
 
 

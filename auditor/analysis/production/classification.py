@@ -30,6 +30,7 @@ from auditor.analysis.production.other_stages import (
 )
 from auditor.analysis.production.purposes import (
     Stage,
+    names_cleanup,
     names_deployment,
     names_documentation,
     names_image_cleanup,
@@ -39,6 +40,7 @@ from auditor.analysis.production.purposes import (
     stages_of_title,
 )
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.commands import DEPLOYMENT_TOOLS
 from auditor.analysis.steps.deployment_repository import may_be_deployed
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
@@ -49,6 +51,7 @@ _UPLOADS_INSTALLER = compile_lazily(
     r"(?i)\b(?:gsutil|s3|storage) cp (?:(?!://| -).){0,300}"
     r"(?:\.(?:aab|apk|appimage|dmg|ipa|msix?|pkg|vsix)|(?:installer|setup)[^/]{0,80}\.(?:exe|run)) (?:\$|gs://|s3://)"
 )
+_CHANGES_PRODUCTION = compile_lazily(r"(?i)(?:restart|update|upgrade|(?:push|sync|upload)\b.* to) prod(?:uction)?")
 _LOGIN_URL = compile_lazily(r"^https?://\S+/(?:tokens?|login|access_tokens?)/?$")
 
 
@@ -89,6 +92,7 @@ def classify_job(job: JobSigns, scope: Scope) -> Iterator[Change]:
     )
     if set(statuses.values()) == {"other"} and not is_settled:
         statuses |= {number: "question" for number, touch in enumerate(touches) if _is_unexplained(touch, job)}
+        statuses |= {number: "unnamed" for number, touch in enumerate(touches) if _operates_service(touch, job)}
     return (Change(job, number, status) for number, status in statuses.items())
 
 
@@ -96,6 +100,16 @@ def _deletes_images(touch: Touch, job: JobSigns) -> bool:
     """Return whether a change only cleans up a registry."""
     is_cleanup = any(names_image_cleanup(name, job.clues(touch.at).arguments) for name in job.names)
     return is_cleanup and touch.verb == "change" and touch.tool != "ssh"
+
+
+def _operates_service(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a deployment tool changes a service of an unnamed stage, as a restart does. Cleanups usually remove
+    previews."""
+    if touch.verb != "change" or touch.tool not in DEPLOYMENT_TOOLS or job.is_for_requests or is_preview(touch, job):
+        return False
+    is_explained = any(map(names_other_work, job.telling_names)) or any(map(names_cleanup, job.names))
+    is_elsewhere = _find_target_stage(touch) == "other" or job.is_elsewhere(touch.at)
+    return bool(list_credentials(touch, job)) and not (is_explained or is_elsewhere)
 
 
 def _is_unexplained(touch: Touch, job: JobSigns) -> bool:
@@ -165,7 +179,8 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> Status:
     if stage == "production" and _purges_cdn(arguments) and job.named_stages == {"other"} and not job.has_gate:
         return "apart"  # stages can share a CDN
     if stage == "other" and _has_copied_name(touch, job):
-        return "question"
+        is_confirmed = any(job.context.environment.lower() in name.lower() for name in job.unexplained_pipeline_names)
+        return "unnamed" if is_confirmed else "question"
     if stage is not None:
         return "named" if stage == "production" else "other"
     if is_deployment(touch, job):
@@ -222,7 +237,8 @@ def _requests_deployment(touch: Touch, job: JobSigns) -> bool:
     """Return whether an HTTP request is named as a deployment. The name of the pipeline can describe another job."""
     clues = job.clues(touch.at)
     names = [*clues.titles, *clues.arguments, *job.names, *job.unexplained_pipeline_names]
-    return touch.verb == "deploy" or bool(touch.environment) or any(map(names_deployment, names))
+    is_named = any(map(names_deployment, names)) or any(map(_CHANGES_PRODUCTION.fullmatch, clues.titles[:1]))
+    return touch.verb == "deploy" or bool(touch.environment) or is_named
 
 
 def _find_target_stage(touch: Touch) -> Stage | None:

@@ -11,6 +11,7 @@ from auditor.analysis.production.purposes import (
     names_maintenance,
     names_other_work,
     names_publication,
+    names_start_of_deployment,
     names_test,
     stages_of_arguments,
     stages_of_name,
@@ -164,6 +165,12 @@ def is_deployment_job(job: JobSigns) -> bool:
     has_access = job.has_own_runner or job.has_identity or any(map(is_for_infrastructure, job.context.secrets))
     names = job.pipeline_names if has_access or job.named_stages or not job.has_deploying_neighbor else []
     return (bool(environment) and not is_publication) or any(map(names_deployment, names))
+
+
+def is_titled_deployment(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether a step and its pipeline are both named like a deployment. This outweighs the name of the job."""
+    is_titled = any(map(names_start_of_deployment, job.clues(effect.at).titles[:1]))
+    return is_titled and job.is_releasing and any(map(names_only_deployment, job.unexplained_pipeline_names))
 
 
 def is_production_deployment(job: JobSigns) -> bool:

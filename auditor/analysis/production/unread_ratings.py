@@ -35,6 +35,7 @@ from auditor.analysis.production.unread_purposes import (
     is_for_other_work,
     is_named_deployment,
     is_production_deployment,
+    is_titled_deployment,
     is_typed_command,
     names_only_deployment,
     reaches_infrastructure,
@@ -107,7 +108,7 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     is_explained = is_explained or names_backup(find_purpose(effect, job))
     is_other_work = runs_other_work(effect.command, is_named=is_named) or (is_explained and not is_named)
     is_other_work = is_other_work or writes_file(clues)
-    is_in_deployment = is_deployment_job(job)
+    is_in_deployment = is_deployment_job(job) or (job.has_own_runner and is_titled_deployment(effect, job))
     is_pages = _PAGES.search(effect.command) is not None
     if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
