@@ -117,3 +117,20 @@ def test_a_removed_trap_does_not_get_later_values():
 
 def test_a_counter_does_not_only_select_the_first_element():
     assert read("a=(dev prod); i=0; while ready; do ship ${a[$i]}; i=$((i+1)); done") == [("${a}", True)]
+
+
+@pytest.mark.parametrize(
+    ("script", "has_default"),
+    [
+        ('[ -z "$n" ] && n=dev', False),
+        ('test -n "$n" || n=dev', False),
+        ("if [[ -z $n ]]; then n=dev; fi", False),
+        ('[ -z "$m" ] && n=dev', True),
+        ('[ -n "$n" ] && n=dev', True),
+        ('[ -z "$n" ] && ready && n=dev', True),
+        ('if [ -z "$n" ]; then ready && n=dev; fi', True),
+        ('if ready; then [ -z "$n" ] && n=dev; fi', True),
+    ],
+)
+def test_a_filled_variable_does_not_get_a_default(script, has_default):
+    assert ("prod" in dict(read(f"{script}; ship ${{n:-prod}}"))) == has_default

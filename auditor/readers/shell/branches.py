@@ -14,7 +14,9 @@ from auditor.readers.shell.positional import PARAMETERS, clear_arguments
 from auditor.readers.shell.state import Arm, Choice, State, Values
 from auditor.readers.shell.tree import Case, If, Item, Pipe, SimpleCommand
 from auditor.readers.shell.unread_output import tests_unread_program
+from auditor.readers.text.regex import compile_lazily
 
+_VARIABLE = compile_lazily(r'"?\$\{?([A-Za-z_]\w*+)(?::?-\}|\})?"?')
 _OWN_FIELDS = (
     *("errexit", "pipefail", "lastpipe", "ended", "may_end", "is_in_rounds", "functions", "function_scripts", "traps"),
     *("folder", "has_left_folder", "earlier_folders", "previous_folder"),
@@ -59,6 +61,20 @@ class Fork(Struct):
             _keep_inherited(state)
         if len(self._arms) > 1 and not all(arm.occurs for arm in self._arms):
             state.choices.append(Choice(self.at, self._arms))
+
+
+def mark_filled(test: Item, state: State, *, result: bool) -> None:
+    """Note that a variable is not empty if this follows from the result of a test such as `[ -z "$NAME" ]`."""
+    pipe, node = test.pipes[0], test.pipes[0].parts[-1].node
+    if test.operators or pipe.negated or not isinstance(node, SimpleCommand):
+        return
+    words = [word for word in node.words if word.raw != "]"]
+    if len(words) != 3 or words[0].raw not in {"[", "[[", "test"} or words[1].raw != ("-n" if result else "-z"):
+        return
+    match = _VARIABLE.fullmatch(words[2].raw)
+    is_one_word = words[0].raw == "[[" or words[2].raw.startswith('"')  # `[ -n ]` succeeds
+    if match and (is_one_word or not result) and constants.evaluate_variable(match[1], state) == constants.UNKNOWN:
+        state.certain[match[1]] = (constants.exclude(constants.ANY, [""]),)
 
 
 def merge(paths: Sequence[Values], state: State) -> None:

@@ -183,6 +183,8 @@ def _run_item(item: Item, context: Context, state: State) -> str:
             if runs and runs in truth.possible and printed and [each.name for each in ranges[-1][-1:]] == ["echo"]:
                 output = f"{printed}\n{output}".rstrip("\n")
             printed = printed if output in _NO_OUTPUT else output
+            if len(state.assigned_variables) > assigned:
+                branches.mark_filled(earlier, state, result=not runs)
             fork.run(str, occurs=(not runs) in truth.occurring)
             fork.finish()
         if ranges:
@@ -531,11 +533,14 @@ def _run_if(node: If, context: Context, state: State) -> str:
         return _run_items(node.otherwise, context, state)
     printed, evaluated = list[str](), list[outcome.Branch]()
     fork = branches.Fork(state, state.locate(_find_line(node.branches[0][0][0]) if node.branches[0][0] else 0))
+    earlier = len(state.assigned_variables)
     for index in range(len(node.branches)):
         branch, branch_output = _run_branch(node, index, context, fork, occurs=occurs[index])
         evaluated.append(branch)
         printed.append(branch_output)
     start, assigned = len(state.commands), len(state.assigned_variables)
+    for test in node.branches[-1][0][-1:] if assigned > earlier else ():
+        branches.mark_filled(test, state, result=False)
     state.last_commands = evaluated[-1].conditions
     printed.append(fork.run(partial(_run_items, node.otherwise, context.as_conditional(), state), occurs=occurs[-1]))
     fork.finish()
