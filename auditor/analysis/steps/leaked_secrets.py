@@ -22,7 +22,7 @@ from auditor.analysis.steps.setting_names import (
 from auditor.model.facts.actions import Disclosure
 from auditor.model.place import At
 from auditor.readers.shell import powershell
-from auditor.readers.shell.state import State
+from auditor.readers.shell.state import Command, State, TaskShell
 from auditor.readers.text.references import is_reference, mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
@@ -188,6 +188,25 @@ def record_disclosures(state: State, context: JobContext) -> None:
         if not words[0].endswith(".ps1"):
             record_arguments(words, at, context)
     _note_file_secrets(files, state.files, context)
+    _record_inserted_secrets(state, context)
+
+
+def _record_inserted_secrets(state: State, context: JobContext) -> None:
+    """Record the keys that Make inserts into `sh -c`. If a program also gets one as an argument, that use decides."""
+    shells: dict[TaskShell, list[Command]] = {}
+    for command in state.commands:
+        if command.shell is not None and command.shell.inserted:
+            shells.setdefault(command.shell, []).append(command)
+    for shell, commands in shells.items():
+        words = [word for each in commands if each.name not in BUILTINS for word in each.words]
+        passed = context.secrets_in(" ".join(words)[:MAX_WORD])
+        settings = [f"{key}={value}" for each in commands for key, value in each.prefix.items()]
+        for name in sorted(shell.inserted):
+            for secret in secrets_in_word(commands[0].variable(name) or f"${{{name}}}", context):
+                is_public = any(is_for_browser(each, secret) for each in settings if secret in context.secrets_in(each))
+                if not (secret in passed or is_public or may_be_identifier(secret)):
+                    exposure = "webhook" if is_chat_webhook(secret) else "argument"
+                    record_disclosure(secret, exposure, f"sh -c '... $({name}) ...'", commands[0].at, context)
 
 
 def _record_fetched_passwords(state: State, context: JobContext) -> None:

@@ -26,7 +26,17 @@ from auditor.readers.shell.positional import clear_arguments, local_arguments, s
 from auditor.readers.shell.printed import find_output
 from auditor.readers.shell.runners import RUNNERS, read_tasks
 from auditor.readers.shell.runners.task import Call, Task
-from auditor.readers.shell.state import IN_TRAP, MAX_LEVEL, MAX_VALUES, Command, Context, Script, State, TaskShell
+from auditor.readers.shell.state import (
+    IN_TRAP,
+    MAX_LEVEL,
+    MAX_VALUES,
+    UNCHECKED,
+    Command,
+    Context,
+    Script,
+    State,
+    TaskShell,
+)
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
@@ -262,7 +272,7 @@ def _run_tasks(tasks: list[Task], words: list[str], call: Invocation, context: C
     runner, first, outer = state.commands[-1], len(state.commands), (state.shell, state.folder)
     state.in_files.append(_describe_call(words, state))
     for task in tasks:
-        state.shell, state.folder = TaskShell(task.folder), task.folder
+        state.shell, state.folder = TaskShell(task.folder, task.inserted), task.folder
         inner = context.ignore_failures("the task ignores its failure") if task.ignores_failure else context
         inner = inner.as_conditional() if task.is_optional else inner
         with _with_variables({**call.prefix, **task.variables}, state), _inserted(words[1:], state):
@@ -414,6 +424,7 @@ def _record_trap(words: list[str], at: At, context: Context, state: State) -> No
         state.status, state.last_failure, state.last_commands = outer
         for index, command in enumerate(state.commands[first:], start=2):
             command.position = position - 1 / index
+            command.follows_error = events == {"ERR"} and state.errexit
         if "ERR" in events or "$?" in words[0]:
             state.trap_commands += state.commands[first:]
 
@@ -604,9 +615,7 @@ def _run_in_new_shell(
     exported, fails_job = set(state.exported), context.fails_job(state)
     inner_context = replace(context, strict=fails_job, status=fails_job, exits=fails_job and context.exits)
     if not fails_job:
-        inner_context = inner_context.ignore_failures(
-            context.why or "without `set -e`, only the last command can fail the script"
-        )
+        inner_context = inner_context.ignore_failures(context.why or UNCHECKED)
     try:
         with branches.separate_shell(state):
             state.errexit, state.pipefail, state.is_in_rounds = errexit, pipefail, False
@@ -679,11 +688,7 @@ def _reason_without_effect(context: Context) -> str:
     """Return why a failure does not fail the job."""
     if context.why:
         return context.why
-    return (
-        "without `set -e`, only the last command can fail the script"
-        if context.strict
-        else "its failure does not fail the script"
-    )
+    return UNCHECKED if context.strict else "its failure does not fail the script"
 
 
 def _write_files(command: Command, state: State) -> None:

@@ -25,6 +25,7 @@ MAX_LEVEL = 20
 """Levels of scripts, functions and command substitutions."""
 BACKGROUND = "it runs in the background"
 IN_TRAP = "it runs in a trap"
+UNCHECKED = "without `set -e`, only the last command can fail the script"
 SOMETIMES = "it does not always run"
 
 Options = tuple[str, ...]
@@ -44,6 +45,8 @@ class TaskShell(Struct, eq=False):
     """A shell that a task runner starts."""
 
     folder: str
+    inserted: frozenset[str] = frozenset()
+    """The environment variables whose values the runner inserts into the argument of the shell."""
 
 
 class Command(Struct, eq=False, dict=True):
@@ -115,6 +118,8 @@ class Command(Struct, eq=False, dict=True):
     """Whether `set -e` ends its shell if it fails."""
     skips_test: bool = False
     """Whether its failure ends the shell before the test of its exit code or output."""
+    follows_error: bool = False
+    """Whether it runs only in an `ERR` trap of a shell with `set -e`."""
     position: float = 0
     """The number of commands before it in its script. In a trap, a fraction that sorts it where the trap is set."""
     exit_position: int = 0

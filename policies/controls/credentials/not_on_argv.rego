@@ -3,6 +3,7 @@
 # description: |
 #   - Options such as `--set`, `-p`, `--password`, `curl -H` and `curl -u` are arguments. The values in
 #     `env NAME=...`, in `sh -c` and in a plugin's `command` are arguments too.
+#   - Make inserts `$(NAME)` into the argument of `sh -c`. `$$NAME` is safe.
 #   - The control still finds a secret after a script has copied it to a variable or file, or has encoded it.
 #   - The control fails for a secret in a build argument, even if the command contains only its name.
 #     `--secret` is allowed, and so are values for the browser, such as `VITE_MAP_KEY=...`.
@@ -118,6 +119,10 @@ _advice(job, disclosure) := [fix, ""] if {
 } else := [fix, ""] if {
 	startswith(disclosure.secret, "vars.")
 	fix := "Store the value as a secret, because logs show variables. Pass it in a file or standard input."
+} else := [fix, ""] if {
+	startswith(disclosure.command, "sh -c '... $(")
+	name := trim_suffix(trim_prefix(disclosure.command, "sh -c '... $("), ") ...'")
+	fix := sprintf("In the Makefile, replace `$(%v)` with `$$%v`, which only the shell expands.", [name, name])
 } else := data.lib.workflow_secrets.hide(disclosure) if {
 	data.lib.ci.is_github(job)
 } else := ["", ""]

@@ -91,3 +91,8 @@ test_a_token_in_a_variable_must_become_a_secret if {
 	advice := data.controls.credentials.not_on_argv._advice({}, {"secret": "vars.TOKEN"})
 	startswith(advice[0], "Store the value as a secret")
 }
+
+test_a_makefile_must_leave_the_variable_to_the_shell if {
+	disclosure := {"secret": "TOKEN", "command": "sh -c '... $(KEY) ...'"}
+	contains(data.controls.credentials.not_on_argv._advice({}, disclosure)[0], "`$$KEY`")
+}

@@ -228,7 +228,9 @@ class _Run(Struct):
             command = text.lstrip("@-")
             script = excerpt(recipe.file, command, recipe.first_line + number)
             ignores = "-" in text[: len(text) - len(command)]
-            self.tasks.append(Task(script, folder, variables, arguments, ignores_failure=ignores, **options))
+            self.tasks.append(
+                Task(script, folder, variables, arguments, ignores_failure=ignores, inserted=frozenset(), **options)
+            )
 
     def _list_settings(self, justfile: _Justfile) -> dict[str, str]:
         """Return the variables of `.env` that the job does not set."""

@@ -39,6 +39,8 @@ class Value(Struct, frozen=True):
     """Whether `:=` has set it."""
     is_fixed: bool = False
     """Whether only `override` can change it."""
+    inserted: frozenset[str] = frozenset()
+    """The environment variables that `:=` has read."""
 
 
 def literal(text: str, *, is_fixed: bool = False) -> Value:
@@ -59,6 +61,8 @@ class Variables(Struct):
     values: dict[str, Value]
     max_work: int
     """The approximate number of characters that may be processed."""
+    inserted: set[str] = set()
+    """The environment variables that expansions have read."""
     evaluate: Callable[[str], object] = str
     """Processes the text of `$(eval TEXT)`."""
     local: Mapping[str, Value] = {}
@@ -92,15 +96,17 @@ class Variables(Struct):
             return
         is_simple = operator[:1] in {":", "!"} or (operator == "+" and old is not None and old.is_simple)
         texts = [f"$(shell {text})" if operator == "!" else text]
+        outer, self.inserted = self.inserted, set(old.inserted if old and operator == "+" else ())
         if is_simple:
             found = (self.resolve(each) if f"${{{name}}}" in each else each for each in self.expand_all(texts[0]))
             texts = [each.replace("$", "$$") for each in found]
+        inserted, self.inserted = frozenset(self.inserted), outer
         if operator == "+" and old is not None:
             texts = [f"{start} {end}".lstrip() for start in old.texts for end in texts]
         elif self._choice and old is not None:  # `$(eval …)` runs once for each choice
             texts = [*old.texts, *texts]
         self.spend(sum(map(len, texts)))
-        into[name] = Value(_limit(texts), is_simple, overrides)
+        into[name] = Value(_limit(texts), is_simple, overrides, inserted=inserted)
 
     def merge(self, branches: Sequence[dict[str, Value]], condition: str) -> None:
         """Continue with the values of all branches. A variable that the condition tests gets a default, as with `?=`."""
@@ -113,7 +119,7 @@ class Variables(Struct):
                 is_unknown = texts == [f"$${{{name}}}"]
                 if None in found and not is_unknown and (self.find_variable(name) is not None or name not in condition):
                     texts.append("" if self.find_variable(name) is None else f"$${{{name}}}")
-                self.values[name] = Value(_limit(texts), last.is_simple, last.is_fixed)
+                self.values[name] = Value(_limit(texts), last.is_simple, last.is_fixed, last.inserted)
 
     def resolve(self, text: str) -> str:
         """Return an expanded text with the values of the environment variables that have only one."""
@@ -177,6 +183,7 @@ class Variables(Struct):
         value = self.local.get(name) or self.values.get(name)
         if value is None and name == "MAKECMDGOALS":
             return self.resolve("${MAKECMDGOALS}")
+        self.inserted.update([name] if value is None else value.inserted)
         if value is None:
             return "" if name.isdigit() else f"${{{name}}}" if name.isidentifier() else UNKNOWN
         self._choice_count = max(self._choice_count, len(value.texts))

@@ -194,7 +194,10 @@ class _Run(Struct):
         """Add one task for each line, because each line has a shell of its own."""
         variables = self.makefile.variables
         variables.evaluate = lambda code: self._evaluate(code, recipe[0])
+        variables.inserted = set()
         commands = list_commands(recipe, variables)
+        written = "\n".join(line.text for line in recipe)
+        names = [name for name in variables.inserted if f"$${{{name}}}" not in written]
         variables.evaluate = str
         if commands and ".ONESHELL" in self.makefile.rules:
             commands = [RecipeCommand(concatenate([script for script, _ in commands]), commands[0].ignores_failure)]
@@ -213,7 +216,9 @@ class _Run(Struct):
             pipefail="pipefail" in shell,
             is_optional=is_optional,
         )
-        self._tasks += (replace(task, script=script, ignores_failure=ignores) for script, ignores in commands)
+        for script, ignores in commands:
+            inserted = frozenset(name for name in names if f"${{{name}}}" in script.text)
+            self._tasks.append(replace(task, script=script, ignores_failure=ignores, inserted=inserted))
 
     def _list_environment(self) -> dict[str, str]:
         """Return the exported variables, and those that replace variables of the job."""

@@ -28,6 +28,8 @@ class Task(Struct, frozen=True):
     ignores_failure: bool = False
     is_optional: bool = False
     """Whether the runner can skip the commands."""
+    inserted: frozenset[str] = frozenset()
+    """As in `TaskShell`."""
 
 
 class Call(Struct, frozen=True):
