@@ -123,6 +123,10 @@ def _interpret_commands(state: State, context: JobContext) -> None:
         written_files.interpret_with_files(
             msgspec.structs.replace(command, conditional=False) if is_certain else command, context
         )
+        if command.follows_error and first < len(actions.touches):
+            from auditor.analysis.steps.server_rollbacks import convert_trap_rollback
+
+            convert_trap_rollback(actions, first, {each.at for each in state.commands if command in each.on_failure})
         for touch in actions.touches[first:]:
             if touch.verb == "deploy":
                 shared = set(command.guards) if shared is None or is_awaited else shared.intersection(command.guards)

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import server_effects as effects
 from auditor.analysis.steps.context import Actions, Clues
+from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
 _COPIES = frozenset({"cp", "rsync", "scp", "sync"})
@@ -69,6 +70,19 @@ def convert_local_rollback(actions: Actions, first: int, probes: Iterable[int]) 
     for index in probes:
         if not (probe := actions.probes[index]).rolls_back:
             actions.probes[index] = replace(probe, rolls_back=restores, may_roll_back=UNSET if restores else True)
+
+
+def convert_trap_rollback(actions: Actions, first: int, handled: Collection[At]) -> None:
+    """Treat a deployment in an `ERR` trap as a rollback if the job has deployed to the same target. `first`: the
+    position of its first change. `handled`: the locations of the commands whose failure starts the trap."""
+    targets = [(each.tool, each.cluster, each.namespace) for each in actions.touches[:first] if each.verb == "deploy"]
+    for index, touch in enumerate(actions.touches[first:], first):
+        if touch.verb == "deploy" and (touch.tool, touch.cluster, touch.namespace) in targets:
+            actions.touches[index] = replace(touch, verb="rollback", images=[])
+            actions.probes[:] = [
+                replace(each, may_roll_back=True) if each.at in handled and not each.rolls_back else each
+                for each in actions.probes
+            ]
 
 
 def convert_restored_backup(actions: Actions, first: int) -> None:

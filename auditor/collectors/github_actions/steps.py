@@ -408,13 +408,16 @@ class StepReader(Struct, kw_only=True):
             self._run_local_action(step, uses, folder or ".", lookup, level)
             return
         if uses.text.startswith("docker://"):
-            self.value_inputs.run_action(step, uses, lookup)
-            self._add_image(container_image(uses.text, "image", uses.at))
-            self.context.add_unknown_command(uses.text[:120], uses.at, "container")
-            self._note_scan(uses)
-            return
-        name, _, reference = uses.text.partition("@")
-        self._add_image(referenced_code(uses, "action", self.locked.get(uses.text, "")))
+            self._add_image(image := container_image(uses.text, "image", uses.at))
+            name, reference = image.name.removeprefix("docker.io/").removeprefix("ghcr.io/"), image.tag or ""
+            if not (name.endswith("-action") and "args" in step.inputs and known_actions.find_key(name) == name):
+                self.value_inputs.run_action(step, uses, lookup)
+                self.context.add_unknown_command(uses.text[:120], uses.at, "container")
+                self._note_scan(uses)
+                return
+        else:
+            name, _, reference = uses.text.partition("@")
+            self._add_image(referenced_code(uses, "action", self.locked.get(uses.text, "")))
         if (inline := _find_inline_powershell(step, uses)) and find_declaration(name, self.declared) is None:
             self.value_inputs.run_action(step, uses, lookup)
             self._run_script(replace(step, shell=Text("pwsh {0}", step.at)), inline, lookup)
@@ -462,7 +465,7 @@ class StepReader(Struct, kw_only=True):
         hint, definition = "", None
         reference = f"{uses.text.partition('@')[0]}@{self.locked.get(uses.text) or action.reference}"
         try:
-            if level < MAX_LEVELS:
+            if level < MAX_LEVELS and not uses.text.startswith("docker://"):
                 definition = other_actions.read_composite_action(reference, step, action, lookup, self.files.others)
         except Unreadable as error:
             hint = error.hint or sentence(f"The action was not read, because {error.reason}")

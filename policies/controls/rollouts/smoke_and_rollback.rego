@@ -23,6 +23,7 @@
 #     of the new version before it moves the traffic.
 #   - A script of `aws ssm send-command` counts like a script over SSH if the job requires its success.
 #   - A job that deploys only after a failure counts as a rollback if it or its step is named like one.
+#   - A rollback in a workflow that follows with `workflow_run` gives an unknown result.
 #   - Jobs that only commit to a deployment repository are not evaluated, because they end before the rollout.
 #   - `helm rollback` needs no revision number, because it restores the previous revision by default.
 #   - The control applies on every platform. It skips containers that run only once or on a schedule.
@@ -44,6 +45,7 @@
 #   looks_up:
 #     - job.touches
 #     - job.smokes.elsewhere
+#     - absent pipeline.starts
 #     - absent job.touches
 #     - absent job.touches.production
 #     - absent job.smokes
@@ -111,17 +113,46 @@ subjects contains id if some id in data.lib.jobs.undecided.deploy
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": at,
-	"absent": _no_test(input.job[deployment.job]), "fix": _fix(deployment), "example": _job(deployment),
+	"absent": array.concat(_no_test(job), doubts), "fix": _fix(deployment), "example": _job(deployment),
 } if {
 	some deployment in data.lib.rollouts.deployments
 	at := deployment.touch.at
 	count(data.lib.rollouts.smokes(deployment)) == 0
 	count(data.lib.rollouts.possible_smokes(deployment)) == 0
+	job := input.job[deployment.job]
+	doubts := ["unread tests" | _has_later_rollback(deployment)]
 	message := sprintf(
-		"Job `%v` deploys to production, and no smoke test follows.",
-		[data.lib.fixes.name(deployment.job)],
+		"Job `%v` deploys to production, and no smoke test follows%v.",
+		[data.lib.fixes.name(deployment.job), _later_workflow(deployment)],
 	)
 }
+
+# Workflow ID -> the workflows that it starts with `workflow_run`.
+_followers[earlier] contains id if {
+	some id, pipeline in input.pipeline
+	is_array(pipeline.starts)
+	some start in pipeline.starts
+	start.event == "workflow_run"
+	some earlier, other in input.pipeline
+	data.lib.scope.repository_of(earlier) == data.lib.scope.repository_of(id)
+	contains(sprintf(", %v, ", [start.source]), sprintf(", %v, ", [object.get(other, "title", other.name)]))
+}
+
+_has_later_rollback(deployment) if {
+	followers := _followers[input.job[deployment.job].pipeline]
+	some job in data.lib.jobs.with_touches
+	job.pipeline in followers
+	some touch in job.touches
+	touch.verb == "rollback"
+	data.lib.rollouts.same_place(touch, deployment.touch)
+}
+
+_later_workflow(deployment) := " in its workflow. A later workflow may test it and roll it back" if {
+	_has_later_rollback(deployment)
+} else := sprintf(" in its workflow. No rollback was found in %v, which the workflow starts", [names]) if {
+	followers := _followers[input.job[deployment.job].pipeline]
+	names := data.lib.words.code({input.pipeline[id].name | some id in followers})
+} else := ""
 
 # Without a rollback, it does not matter whether the step is a smoke test.
 failures contains {

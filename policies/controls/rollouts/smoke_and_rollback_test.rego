@@ -259,3 +259,26 @@ test_a_dispatch_is_no_unread_test if {
 	}
 	data.controls.rollouts.smoke_and_rollback._with_unread_commands == {"zork"} with input as {"job": jobs}
 }
+
+_followed(source, touches) := {
+	"scope": _scope,
+	"pipeline": {
+		"o/r#prod": {"name": "prod", "title": "Ship", "starts": []},
+		"o/r#later": {"name": "later", "starts": [{"event": "workflow_run", "source": source}]},
+	},
+	"job": {
+		"o/r#prod/deploy": _deploy,
+		"o/r#later/test": _job([], {"pipeline": "o/r#later", "touches": touches}),
+	},
+}
+
+test_a_later_workflow_changes_the_message if {
+	every text, doc in {
+		"No rollback was found in `later`": _followed("Build, Ship", []),
+		"may test it": _followed("Ship", [_back({})]),
+		"no smoke test follows.": _followed("Ship docs", [_back({})]),
+	} {
+		some failure in data.controls.rollouts.smoke_and_rollback.failures with input as doc
+		contains(failure.message, text)
+	}
+}

@@ -9,6 +9,7 @@
 #   - On other platforms, the deployment command must wait by itself, as `flyctl deploy` does. Alternatively,
 #     a command such as `aws ecs wait services-stable` must follow. For an unknown tool, the result is
 #     unknown, unless an input such as `wait` or `atomic` decides it.
+#   - A deployment in an `ERR` trap counts as a rollback if the job has already deployed to the same target.
 #   - A push to Heroku does not wait, because it also succeeds if the new version crashes.
 #   - A loop counts if it reads the deployment with the same client (for `curl`, the same secret), and fails
 #     unless the state is a success, such as `COMPLETED`. `running` and `active` do not count.
@@ -317,7 +318,7 @@ _has_same_client(touch, deployed) if {
 	not _is_request_loop(touch)
 } else if {
 	touch.tool == "aws"
-	regex.match(`(?i)(^|[^0-9A-Za-z_])(aws|ecs|lambda)($|[^0-9A-Za-z_])`, deployed.tool)
+	regex.match(`(?i)(^|[^0-9A-Za-z_])(aws|cargo|ecs|lambda)($|[^0-9A-Za-z_])`, deployed.tool)
 } else if {
 	touch.command == "poll"
 	touch.credential != ""
@@ -444,6 +445,8 @@ _fix(deployment, example) := sprintf("Add a %v that waits for the rollout. %v", 
 	example != ""
 } else := concat(" ", [_aws_waiter(deployment.touch), "If there is none, check the version.", _poll]) if {
 	deployment.touch.tool == "aws"
+} else := _instructions["aws lambda"] if {
+	[deployment.touch.tool, data.lib.platforms.of(deployment.touch)] == ["cargo", "source"]
 } else := instruction if {
 	instruction := _instructions[deployment.touch.tool]
 	not _has_rollout(deployment)

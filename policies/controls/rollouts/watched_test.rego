@@ -286,3 +286,8 @@ test_fail_poll_with_another_secret if {
 	doc := _polling("OTHER")
 	count(data.controls.rollouts.watched.failures) == 1 with input as doc
 }
+
+test_cargo_lambda_needs_the_waiter_of_aws if {
+	deployment := {"touch": {"tool": "cargo", "platform": "source"}}
+	contains(data.controls.rollouts.watched._fix(deployment, ""), "aws lambda wait")
+}

@@ -74,6 +74,7 @@ bunnycdn-storage: {platform: source, waits: always}
 caprover: {action: "true"}
 caprover deploy: {platform: other, waits: never}  # it ends with the build
 caprover/deploy-from-github: {platform: other, waits: never}  # it ends with the build
+cargo lambda deploy: {platform: source, waits: never}
 carlrygart/portainer-stack-deploy: {platform: other, waits: never}
 cdk: {platform: other, waits: always}
 cdn: {platform: source, waits: always}

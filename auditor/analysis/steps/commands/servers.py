@@ -31,7 +31,7 @@ from auditor.analysis.steps.progressive_delivery import may_have_rollouts
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.place import At
-from auditor.readers.shell.state import BACKGROUND, Command
+from auditor.readers.shell.state import BACKGROUND, UNCHECKED, Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
@@ -209,8 +209,18 @@ def find_waiting(commands: list[Command], *, serves_files: bool = True) -> Liter
         return "deployment" if commands[0].fails and not is_detached else ""
     if starts or any(command.name in server_effects.SERVICE_MANAGERS | CONTAINER_TOOLS for command in commands):
         return ""
-    others = [each for each in commands if not _keeps_processes(each) or each.why == DETACHED]
-    return "deployment" if serves_files and not others else "" if all(map(_only_restarts, others)) else "unknown"
+    others = {
+        each for each in commands if not _keeps_processes(each) or each.why == DETACHED or each.name.endswith(".sh")
+    }
+    if serves_files and not others:
+        return "deployment"
+    return "" if all(map(_only_restarts, others - _list_ignored_scripts(commands))) else "unknown"
+
+
+def _list_ignored_scripts(commands: list[Command]) -> set[Command]:
+    """Return the unread scripts whose exit code is lost, and whose result no later command can test."""
+    last = takewhile(lambda each: each.name in _NEVER_WAITS or not (each.fails or each.stops), reversed(commands))
+    return {each for each in last if each.name.endswith(".sh") and each.why == UNCHECKED and not each.precedes_failure}
 
 
 def restarts_on_pull(commands: list[Command], context: JobContext) -> bool:
@@ -240,8 +250,8 @@ def _may_any_wait(commands: list[Command], first: int = 0) -> bool:
     after `systemctl restart`, the state of a unit shows nothing new."""
     if commands[0].name in {"service", "systemctl"} and starts_application(commands[0]):
         rest = dropwhile(lambda each: inspections.reads_unit(each) or each.name in {"echo", "printf"}, commands[1:])
-        return any(map(_may_wait, rest))
-    return any(map(_may_wait, commands[first:]))
+        return any(map(_may_wait, set(rest) - _list_ignored_scripts(commands)))
+    return any(map(_may_wait, set(commands[first:]) - _list_ignored_scripts(commands)))
 
 
 def _proves_health(commands: list[Command], handlers: Container[Command]) -> bool:
