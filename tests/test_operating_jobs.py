@@ -60,12 +60,6 @@ def test_migration_on_the_runner_of_a_deployment(tmp_path, title, counts):
     assert (("migrations.before_deploy", "fail") in found) == counts
 
 
-@pytest.mark.parametrize(("title", "is_named"), [("Update prod", True), ("Update prod ticket", False)])
-def test_request_that_is_named_as_a_change(tmp_path, title, is_named):
-    write(tmp_path, {"go": job(step('curl -X POST -H "Key: $API_TOKEN" https://shop.example/data', name=title))})
-    assert (statuses(tmp_path)["go"] == "named") == is_named
-
-
 @pytest.mark.parametrize(("file", "expected"), [("deploy-europe", "assumed"), ("deploy", "unknown")])
 def test_workflow_confirms_the_environment(tmp_path, file, expected):
     write(tmp_path, {"testnet": DEPLOY | {"environment": "europe"}}, {"push": {"tags": ["v*"]}}, file)

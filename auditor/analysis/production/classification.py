@@ -51,7 +51,6 @@ _UPLOADS_INSTALLER = compile_lazily(
     r"(?i)\b(?:gsutil|s3|storage) cp (?:(?!://| -).){0,300}"
     r"(?:\.(?:aab|apk|appimage|dmg|ipa|msix?|pkg|vsix)|(?:installer|setup)[^/]{0,80}\.(?:exe|run)) (?:\$|gs://|s3://)"
 )
-_CHANGES_PRODUCTION = compile_lazily(r"(?i)(?:restart|update|upgrade|(?:push|sync|upload)\b.* to) prod(?:uction)?")
 _LOGIN_URL = compile_lazily(r"^https?://\S+/(?:tokens?|login|access_tokens?)/?$")
 
 
@@ -237,8 +236,7 @@ def _requests_deployment(touch: Touch, job: JobSigns) -> bool:
     """Return whether an HTTP request is named as a deployment. The name of the pipeline can describe another job."""
     clues = job.clues(touch.at)
     names = [*clues.titles, *clues.arguments, *job.names, *job.unexplained_pipeline_names]
-    is_named = any(map(names_deployment, names)) or any(map(_CHANGES_PRODUCTION.fullmatch, clues.titles[:1]))
-    return touch.verb == "deploy" or bool(touch.environment) or is_named
+    return touch.verb == "deploy" or bool(touch.environment) or any(map(names_deployment, names))
 
 
 def _find_target_stage(touch: Touch) -> Stage | None:
