@@ -40,7 +40,7 @@ from auditor.readers.github_expressions.functions import from_json
 from auditor.readers.shell import constants
 from auditor.readers.shell.run import run_once
 from auditor.readers.shell.state import Command, Options, State
-from auditor.readers.shell.unread_output import is_unread_program
+from auditor.readers.shell.unread_output import has_unread_output
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
@@ -337,7 +337,7 @@ def _summarize(command: Command) -> Iterator[tuple[str, ...]]:
 
 def _summarize_undecided(state: State) -> Iterator[tuple[str, ...]]:
     """Yield the programs in branches that an unread program may select, which separates pull requests from pushes."""
-    if state.choices and any(is_unread_program(command.words) for command in state.commands):
+    if state.choices and any(has_unread_output(command.words) for command in state.commands):
         for arm in (arm for choice in state.choices for arm in choice.arms if not arm.occurs):
             yield from (
                 ("?", *entry) for command in filter(_may_release, arm.commands) for entry in _summarize(command)

@@ -1,6 +1,7 @@
 """Recognize conditions on the result of a program of the repository that is not read, such as `$(python due.py)`.
 
-Such a program can read the event, so it is unknown which branch a pull request takes.
+Such a program can read the event, so it is unknown which branch a pull request takes. The same applies to responses and
+to files outside of the checkout. Other files decide nothing, because the author of the pull request can change them.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ _INTERPRETER = compile_lazily(r"python[\d.]*|node|tsx|ts-node|bun|deno|ruby|perl
 _READS_REF = compile_lazily(
     r"git (?:describe|symbolic-ref|branch --show-current|rev-parse --abbrev-ref|tag --points-at)"
 )
+_READS_OUTSIDE = compile_lazily(r"(?:curl|wget) |(?:cat|head|jq|tail|yq) (?:.* )?(?:~|/(?:etc|home|opt|tmp|var))/")
 _CHECKS = compile_lazily(r"build|lint|(?<!la)test")
 _SUFFIXES = (".py", ".js", ".mjs", ".cjs", ".ts", ".rb", ".pl", ".php", ".go")
 
@@ -23,13 +25,13 @@ _SUFFIXES = (".py", ".js", ".mjs", ".cjs", ".ts", ".rb", ".pl", ".php", ".go")
 def decides_for_pull_request(words: Sequence[Word], state: State) -> bool:
     """Return whether words contain the output of an unread program, in a script that only pull requests start."""
     commands = (command for word in words for piece in word.pieces for command in _list_sources(piece, state))
-    return any(map(is_unread_program, commands)) and _is_for_pull_request(state)
+    return any(map(has_unread_output, commands)) and _is_for_pull_request(state)
 
 
 def tests_unread_program(condition: Sequence[Item], state: State) -> bool:
     """Return whether a condition tests the exit code of such a program. Tests and builds are expected to succeed."""
     commands = (words for words in _list_commands(condition) if not _CHECKS.search(" ".join(words[:4])))
-    return any(map(is_unread_program, commands)) and _is_for_pull_request(state)
+    return any(map(_is_unread_program, commands)) and _is_for_pull_request(state)
 
 
 def ends_successfully(pipe: Pipe) -> bool:
@@ -43,7 +45,12 @@ def _is_for_pull_request(state: State) -> bool:
     return all(event.startswith("pull_request") for event in events)
 
 
-def is_unread_program(words: Sequence[str]) -> bool:
+def has_unread_output(words: Sequence[str]) -> bool:
+    """Return whether a command prints the result of an unread program, a response or a file outside of the checkout."""
+    return _is_unread_program(words) or _READS_OUTSIDE.match(" ".join(words)) is not None
+
+
+def _is_unread_program(words: Sequence[str]) -> bool:
     """Return whether a command runs a source file in another language than that of the shell, or reads the
     branch or tag from Git."""
     if _READS_REF.match(" ".join(words[:3])):
