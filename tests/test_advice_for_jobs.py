@@ -73,6 +73,15 @@ def test_a_message_keeps_the_comma_in_the_name_of_a_workflow(tmp_path):
     assert "after workflow `Build, test`," in findings(tmp_path, "pipelines.main_never_releases")[0].message
 
 
+def test_the_settings_for_a_matrix_name_no_unused_environment(tmp_path):
+    deploy = step("flyctl deploy --app ${{ matrix.app }}", "FLY_API_TOKEN")
+    write(tmp_path, {"ship": job(deploy, strategy={"matrix": {"app": ["shop-staging", "shop-prod"]}})})
+    text = advice(tmp_path, "duties.production_gated")
+    assert "Add environment `${{ matrix.app }}`" in text
+    assert "Environments > production" not in text
+    assert "NAME stands for each production value" in text
+
+
 def test_the_hint_for_unknown_waiting_gives_a_pass(tmp_path):
     write(tmp_path, {"deploy": job(step("zork deploy --prod"))})
     (cause,) = causes(tmp_path, "rollouts.watched")

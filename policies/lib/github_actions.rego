@@ -40,10 +40,15 @@ approval_gate(id, job) := {
 	]),
 } if {
 	key := job_key(data.lib.fixes.name(id))
-	environment := new_environment(job)
+	environment := _production_name(job)
 	skip := _skip_requests(job)
 	split_job := _split(job)
 }
+
+# The values of a matrix become the names of the environments.
+_production_name(job) := "NAME" if {
+	job.target_key
+} else := new_environment(job)
 
 # The production environment would block the other deployments of a job, or give them its secrets.
 _split(job) := {
@@ -315,7 +320,7 @@ _declare_input(job) := `on:
 	_needs_input(job)
 } else := ""
 
-_explain_selection(job) := " Protect each production environment of the matrix." if {
+_explain_selection(job) := " NAME stands for each production value of the matrix." if {
 	job.target_key
 } else := sprintf(" Pass `github-environment` in `with` of each caller: `%v` for production, %v %v", [
 	new_environment(job), "otherwise a name such as `staging`.", _own_credentials,
