@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.test_ordinary_deployments import results
+from tests.test_ordinary_deployments import messages, results
 from tests.test_production_jobs import MAIN, job, step, write
 from tests.test_stage_pipelines import LOGIN, push
 
@@ -86,3 +86,54 @@ def test_another_repository_can_call_a_workflow_to_publish_a_release(tmp_path):
     on = {"workflow_call": {"inputs": {"version": {"type": "string", "required": True}}}}
     write(tmp_path, {"tool": job(LOGIN, push("acme/tool:${{ inputs.version }}"))}, on, "tool")
     assert "tool" in results(tmp_path, SIGNED)
+
+
+def add_tag(source: str, tag: str) -> dict:
+    return {"run": f"docker buildx imagetools create --tag acme/shop:{tag} {source}"}
+
+
+@pytest.mark.parametrize(
+    ("source", "is_signed", "builds", "expected"),
+    [
+        ("acme/shop:${{ vars.TESTED }}", True, [], "unknown"),
+        ("acme/shop:main", False, [], "fail"),
+        ("acme/shop-next:${{ vars.TESTED }}", True, [], "fail"),
+        ("acme/shop:main", True, [push("acme/shop:main")], "fail"),
+    ],
+)
+def test_a_copied_tag_can_have_the_signature_of_another_pipeline(tmp_path, source, is_signed, builds, expected):
+    sign = [{"run": "cosign sign --yes acme/shop:main"}] if is_signed else []
+    write(tmp_path, {"image": job(push("acme/shop:main"), *sign)}, MAIN, "image")
+    jobs = {"first": job(LOGIN, *builds), "go": job(add_tag(source, "1.2.3"), needs="first")}
+    write(tmp_path, jobs, "workflow_dispatch")
+    assert results(tmp_path, SIGNED)["go"] == expected
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("T=qa_$(date +%s)", None),
+        ("T=prod_$(date +%s)", "fail"),
+        ("T=$(cat test/name)", "fail"),
+        ("if [ -f a ]; then T=$(cat a); else T=qa_$(date +%s); fi", "fail"),
+        ("T=$(cat a); [ -f b ] && T=qa_$(date +%s)", "fail"),
+        ("case $A in a) T=v$(cat a);; *) T=qa_$(date +%s);; esac", "fail"),
+    ],
+)
+def test_an_output_whose_value_names_another_environment_is_no_release_tag(tmp_path, script, expected):
+    name = {"id": "name", "run": f'{script}\necho "tag=$T" >> "$GITHUB_OUTPUT"'}
+    write(tmp_path, {"go": job(name, add_tag("acme/shop:main", "${{ steps.name.outputs.tag }}"))}, "workflow_dispatch")
+    assert results(tmp_path, SIGNED).get("go") == expected
+
+
+@pytest.mark.parametrize(("first", "named"), [("shop-base", "shop"), ("database", "database")])
+def test_a_finding_names_a_base_image_last(tmp_path, first, named):
+    login = {"run": "docker login ghcr.io -u ci -p ${{ github.token }}"}
+    restart = step("aws ecs update-service --service shop --force-new-deployment", "AWS_SECRET_ACCESS_KEY")
+    jobs = {
+        "first": job(login, push(f"ghcr.io/${{{{ github.repository_owner }}}}/{first}:latest")),
+        "second": job(login, push("ghcr.io/${{ github.repository_owner }}/shop:latest"), needs="first"),
+        "go": job(restart, needs="second", environment="production"),
+    }
+    write(tmp_path, jobs)
+    assert f"/{named}:latest`" in messages(tmp_path, "duties.two_people_at_least")

@@ -434,3 +434,11 @@ test_a_restart_can_pull_another_tag if {
 	name := data.lib.sample_test.image
 	not data.lib.deployed_images.uses_only("o/r#build/job", name, {reference}) with input as doc
 }
+
+test_a_tag_exists_before_the_run_unless_the_run_builds_the_image if {
+	copy := {"id": "o/r#ship/job", "publish": {"source": {"kind": "tag", "text": "r/web:main"}}}
+	other := _document({copy.id: _job("o/r#ship", {"builds": [_build("r/api", "main")]})})
+	same := _document({copy.id: _job("o/r#ship", {"builds": [_build("r/web", "main")]})})
+	data.lib.releases._copies_existing(copy, "r/web") with input as other
+	not data.lib.releases._copies_existing(copy, "r/web") with input as same
+}

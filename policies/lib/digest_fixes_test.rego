@@ -12,3 +12,8 @@ test_a_called_workflow_gets_the_digest_as_an_input if {
 		contains(digest.first, "In job `prod` and the other callers, pass `${{ needs.build.outputs.digest }}`")
 	}
 }
+
+test_a_fix_names_a_base_image_last if {
+	[base, database, shop] := [{"build": {"image": name}} | some name in ["r/shop-base", "r/database", "r/shop"]]
+	data.lib.digest_fixes._bases_last([base, database, shop]) == [database, shop, base]
+}

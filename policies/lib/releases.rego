@@ -371,18 +371,29 @@ unread(image, proof) := ["unread jobs"] if {
 	may_inherit(publication, proof)
 } else := object.get(image, "absent", [])
 
-# A promotion only adds a tag to a digest, and another pipeline creates the proof for images with this name.
+# A promotion only adds a tag to an image, and another pipeline creates the proof for images with this name.
 may_inherit(publication, proof) if {
 	origin(publication) == ""
 	not publication.publish.joined
 	name := publication.publish.image
-	copied(publication) == name
+	_copies_existing(publication, name)
 	some id, job in data.lib.jobs.with_builds
 	job.pipeline != publication.pipeline
 	data.lib.scope.repository_of(id) == data.lib.scope.repository_of(publication.id)
 	name in {build.image | some build in job.builds}
 	some other in data.lib.pipelines.jobs(job.pipeline)
 	_proves(other, id, name, proof)
+}
+
+# The source is a digest of the image, or a tag of an image that the run has not built.
+_copies_existing(publication, name) if {
+	copied(publication) == name
+} else if {
+	startswith(trim_prefix(publication.publish.source.text, "docker://"), concat("", [name, ":"]))
+	not name in {build.image |
+		some id in data.lib.jobs.up_to(publication.id)
+		some build in data.lib.jobs.with_builds[id].builds
+	}
 }
 
 _proves(job, build, name, proof) if {

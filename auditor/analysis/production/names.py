@@ -42,6 +42,7 @@ _STAGE = compile_lazily(r"\b(?:stage|staging|stg|pre ?(?:prd|prod|production))\b
 _REGION = compile_lazily(
     r"(?i)\d+[a-z]?|(?:eu|us|uk|ap|emea|apac|latam|europe|asia|america|(?:north|south|east|west|central)+)\d*"
 )
+_FOR_BUILDS = compile_lazily(r"(?i)(?<![a-z])(?:base|builder|buildenv|devcontainer|runner|toolchain|tools)(?![a-z])")
 _NEGATIONS = frozenset({"pre", "non", "no", "not"})
 _PLATFORM = compile_lazily(
     r"(?:kube-.*|.*-system|argocd|argo(?:-cd|-rollouts|-events)?|flux|kyverno|cert-manager|external-(?:dns|secrets)"
@@ -80,6 +81,11 @@ def names_production(name: str) -> bool:
 def names_other_environment(name: str) -> bool:
     """Return whether the name indicates another environment, such as staging, test or development."""
     return not (_find_environment_words(name) or [True])[-1]
+
+
+def names_build_image(name: str) -> bool:
+    """Return whether the name indicates an image for builds, such as a base image."""
+    return _FOR_BUILDS.search(name) is not None
 
 
 def names_reader(name: str) -> bool:

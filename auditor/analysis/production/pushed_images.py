@@ -7,7 +7,12 @@ from itertools import islice
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import PRODUCTION_WORDS, names_other_environment, names_production
+from auditor.analysis.production.names import (
+    PRODUCTION_WORDS,
+    names_build_image,
+    names_other_environment,
+    names_production,
+)
 from auditor.analysis.production.purposes import names_deployment, names_publication
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.deployments import record_touch
@@ -24,7 +29,6 @@ _CLOUD_REGISTRY = compile_lazily(
 """The registry of a cloud account. Most products can also serve public images."""
 _PRIVATE_REGISTRY = compile_lazily(r"(?i)\.dkr\.ecr\.|registry\.digitalocean\.com/")
 """The registries that never allow anonymous access."""
-_FOR_BUILDS = compile_lazily(r"(?i)(?<![a-z])(?:base|builder|buildenv|devcontainer|runner|toolchain|tools)(?![a-z])")
 _MAX_FILES = 50
 PULLED_IMAGE = "an image that a platform pulls"
 
@@ -61,7 +65,7 @@ def _is_pulled(image: Publish, job: JobSigns) -> bool:
     if _can_be_production(image.tag) or (is_production and (is_named or is_moving)) or (has_gate and is_moving):
         return True
     if names_other_environment(image.image.partition("/")[2]) or any(
-        map(_FOR_BUILDS.search, [image.image.rpartition("/")[2], *names])
+        map(names_build_image, [image.image.rpartition("/")[2], *names])
     ):
         return False
     return _is_internal(image, job, is_named=is_named) or _is_watched(image, job)

@@ -184,5 +184,7 @@ def _output_kind(output: Reference, context: JobContext) -> TagKind:
     kind = actions.tag_kinds.get(output.name, "other") if actions is not None else "other"
     if kind in {"commit", "release"} or (kind == "moving" and "version" not in output.name.lower()):
         return kind
+    if actions is not None and output.name in actions.stage_tags:
+        return kind
     is_version = actions is not None and output.name in actions.versions
     return "release" if is_version or _RELEASES.search(output.name) else "other"

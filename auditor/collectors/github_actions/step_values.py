@@ -9,7 +9,7 @@ from contextlib import suppress
 from msgspec import Struct, field
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_production
+from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.file_text import resolve_output
 from auditor.analysis.steps.scripts import has_unnamed_values, read_variables
@@ -109,11 +109,15 @@ class StepValues(Struct):
         values = [_name_commit_in_tag(value) for value in self.written.get(match[1], ())] if match else []
         return values if all(self._has_images(value) or not _SHELL_VALUE.search(value) for value in values) else []
 
-    def record_tags(self, step: Actions, state: State) -> None:
+    def record_tags(self, step: Actions, script: str, state: State) -> None:
         """Add the tags and images in the outputs of the last script to the record of its step."""
         is_complete = not has_unnamed_values(self.context, OUTPUTS)
         for name, values in self._read(OUTPUTS, state).items():
             step.tag_kinds[name] = find_common_kind(values, self.context)
+            if is_complete and len(values) == 1 and not _BRANCH.search(script):
+                prefix = values[0].partition("$")[0]
+                if _WORD.fullmatch(prefix) and prefix in script and names_other_environment(prefix):
+                    step.stage_tags |= {name}
             if is_complete and set(values) == {"true", "false"} and len(step.outputs) > 1:
                 from auditor.collectors.github_actions.paired_outputs import list_commit_cases
 

@@ -389,7 +389,8 @@ class StepReader(Struct, kw_only=True):
         """Keep the outputs of the last script with their tags. Return their origins."""
         origins = {name: origin for name, (_, origin) in read_outputs(self.context, OUTPUTS).items()}
         has_plugin = has_plugin_build(state.commands, self.context)
-        self.values.record_tags(self._set_outputs(step, lookup, origins, has_unknown_outputs=has_plugin), state)
+        kept = self._set_outputs(step, lookup, origins, has_unknown_outputs=has_plugin)
+        self.values.record_tags(kept, step.run.text if step.run else "", state)
         return origins
 
     def _set_outputs(

@@ -13,7 +13,7 @@
 #     true`. Otherwise, admission policies do not find them.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
 #     a release tag.
-#   - The result is unknown if a job only tags a digest, and another pipeline attests images with this name.
+#   - The result is unknown if a job only adds a tag, and another pipeline attests images with this name.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/build-provenance
 #     description: SLSA, build provenance

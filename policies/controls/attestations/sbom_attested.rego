@@ -12,7 +12,7 @@
 #     attestations of other types, such as `custom`.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
 #     a release tag.
-#   - The result is unknown if a job only tags a digest, and another pipeline attests images with this name.
+#   - The result is unknown if a job only adds a tag, and another pipeline attests images with this name.
 # related_resources:
 #   - ref: https://docs.sigstore.dev/cosign/verifying/attestation/
 #     description: Sigstore, in-toto attestations

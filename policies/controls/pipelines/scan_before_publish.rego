@@ -96,7 +96,7 @@ failures contains {"subject": pipeline, "message": message, "at": publish.at, "a
 	message := sprintf("The source of %v is identified by %v.", [_name(publication), why])
 }
 
-failures contains {"subject": pipeline, "message": message, "at": publish.at, "absent": [field]} if {
+failures contains {"subject": pipeline, "message": message, "at": publish.at, "absent": absent} if {
 	some publication in data.lib.releases.final_tags
 	pipeline := publication.pipeline
 	publish := publication.publish
@@ -106,6 +106,8 @@ failures contains {"subject": pipeline, "message": message, "at": publish.at, "a
 	earlier := data.lib.releases.earlier(publication)
 	some field, what in {"job.scans": "scanned", "job.signs": "signed"}
 	not _is_done(field, earlier, origin, name)
+	doubts := ["unread origins" | what == "signed"; data.lib.releases.may_inherit(publication, "signature")]
+	absent := array.concat([field], doubts)
 	message := sprintf("%v is published before the image has been %v.", [
 		data.lib.words.capital(_name(publication)), what,
 	])

@@ -14,7 +14,7 @@
 #   - An image also counts if a job in the environment `production` or `prod` pushes it. The result is unknown
 #     if a later job may deploy the image, for example through another repository. The environment of a job in
 #     `scope.production.excluded_jobs` does not count.
-#   - The result is unknown if a job only tags a digest, and another pipeline signs images with this name.
+#   - The result is unknown if a job only adds a tag, and another pipeline signs images with this name.
 #   - The result is unknown if a repository with a Dockerfile deploys an image that no known job pushes.
 # related_resources:
 #   - ref: https://docs.sigstore.dev/cosign/signing/signing_with_containers/

@@ -9,6 +9,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import on_production
+from auditor.analysis.production.names import names_build_image
 from auditor.analysis.steps.context import Actions, JobContext, remove_marks
 from auditor.analysis.steps.images import SKIPPED_PUSH
 from auditor.analysis.steps.inputs.sources import describe_job_result, describe_registry
@@ -209,10 +210,11 @@ def _list_pulled_tags(touches: list[Touch], run: Run) -> Iterator[Input]:
     publishes = [publish for actions in jobs for publish in actions.publishes]
     moving = [publish for publish in publishes if publish.tag_kind == "moving"]
     has_digest = any(build.digest_output or build.digest_artifact for actions in jobs for build in actions.builds)
+    likely_first = sorted(moving, key=lambda each: names_build_image(each.image.rpartition("/")[2]))
     for touch in touches:
         runs_containers = touch.platform == "containers" or (touch.verb == "deploy" and not touch.platform)
         if touch.at in fetched.restarts or (runs_containers and moving == publishes and not has_digest):
-            yield from (describe_registry("image", f"{item.image}:{item.tag}", touch.at) for item in moving)
+            yield from (describe_registry("image", f"{item.image}:{item.tag}", touch.at) for item in likely_first)
 
 
 def _is_unique(tag: str, context: JobContext) -> bool:
