@@ -138,12 +138,12 @@ _builds(id, setting) := named if {
 	named := _named(id, _building[input.job[id].pipeline], setting)
 	named != []
 } else := builds if {
-	builds := _bases_last(_pushed(id, _before_job(id)))
+	builds := bases_last(_pushed(id, _before_job(id)))
 	builds != []
 } else := _pushed(id, object.get(_building, input.job[id].pipeline, set()))
 
 # A deployment is less likely to use an image with a name such as `shop-base`.
-_bases_last(builds) := [pushed |
+bases_last(builds) := [pushed |
 	some is_base in [false, true]
 	some pushed in builds
 	regex.match(`[/_-](base|builder)$`, sprintf("%v", [pushed.build.image])) == is_base

@@ -14,6 +14,6 @@ test_a_called_workflow_gets_the_digest_as_an_input if {
 }
 
 test_a_fix_names_a_base_image_last if {
-	[base, database, shop] := [{"build": {"image": name}} | some name in ["r/shop-base", "r/database", "r/shop"]]
-	data.lib.digest_fixes._bases_last([base, database, shop]) == [database, shop, base]
+	[base, database, shop] := [{"build": {"image": name}} | some name in ["a-base", "database", "shop"]]
+	data.lib.digest_fixes.bases_last([base, database, shop]) == [database, shop, base]
 }

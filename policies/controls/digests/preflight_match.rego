@@ -149,11 +149,12 @@ _fix(id, job) := data.lib.digest_fixes.kamal if {
 	{touch.tool | some touch in _deployments(job)} == {"kamal"}
 	not _skips_staging(id, job)
 } else := sprintf("Deploy the digest that job `%v` pushes. %v", [
-	input.job[min(builders)].name, "The result of `digests.deploy_by_digest` explains how.",
+	input.job[first.job].name, "The result of `digests.deploy_by_digest` explains how.",
 ]) if {
 	data.lib.ci.is_github(job)
-	builders := {image.job | some image in data.lib.deployed_images.pushed_before(id)}
-	count(builders) > 0
+	images := {[image.job, image] | some image in data.lib.deployed_images.pushed_before(id)}
+	builds := [{"job": other, "build": image} | some [other, image] in images]
+	first := data.lib.digest_fixes.bases_last(builds)[0]
 	not _skips_staging(id, job)
 } else := ""
 
