@@ -131,12 +131,25 @@ unreviewed[id] := job if {
 	some id, job in jobs(pipeline)
 	data.lib.ci.is_github(job)
 	object.get(job, "runs_request_code", true) != false
-	not data.lib.gates.approved(job)
+	not _must_wait(job)
 }
 
 unreviewed[id] := job if {
 	some id, job in dispatched_requests
 	not data.lib.gates.approved(job)
+}
+
+_must_wait(job) if {
+	data.lib.gates.approved(job)
+	not _can_skip_approval(job)
+}
+
+# A pull request runs its own version of the workflow, so it can remove `needs`.
+_can_skip_approval(job) if {
+	"pull_request" in requests[job.pipeline]
+	job.environment == ""
+	object.get(job, "unknown_environment", false) == false
+	object.get(job, "runs_request_code", true) != false
 }
 
 # Jobs that check out a pull request that a dispatch or a manual start selects: id -> job.
@@ -146,7 +159,9 @@ dispatched_requests[id] := job if {
 	judged[job.pipeline]
 }
 
-unreviewed_unless(job) := array.concat(requested_unless(job), data.lib.gates.undecided(job)) if {
+unreviewed_unless(job) := requested_unless(job) if {
+	_can_skip_approval(job)
+} else := array.concat(requested_unless(job), data.lib.gates.undecided(job)) if {
 	data.lib.ci.is_github(job)
 } else := []
 

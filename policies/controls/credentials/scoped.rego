@@ -108,7 +108,7 @@ subjects contains id if some id, _ in _with_all_secrets
 
 failures contains {
 	"subject": id, "message": message, "at": held.job.all_secrets.at,
-	"absent": _unreviewed_unless(held.job),
+	"absent": data.lib.pipelines.unreviewed_unless(held.job),
 	"risk": "Pull requests can read every secret of the repository",
 	"fix": "Replace `toJSON(secrets)` with the secrets that the job needs.",
 } if {
@@ -137,8 +137,8 @@ failures contains {
 	"absent": absent, "fix": _fix(held),
 } if {
 	some id, held in _held
-	_unreviewed[held.job_id]
-	absent := _unreviewed_unless(held.job)
+	data.lib.pipelines.unreviewed[held.job_id]
+	absent := data.lib.pipelines.unreviewed_unless(held.job)
 	message := sprintf(
 		"Job `%v` runs for pull requests, so unreviewed code can read `%v`.",
 		[data.lib.fixes.name(held.job_id), held.secret.name],
@@ -189,26 +189,6 @@ failures contains {"subject": id, "message": message, "at": held.secret.at, "abs
 	])
 }
 
-_unreviewed[id] := job if some id, job in data.lib.pipelines.unreviewed
-
-_unreviewed[id] := job if {
-	some pipeline, _ in data.lib.pipelines.requests
-	some id, job in data.lib.pipelines.jobs(pipeline)
-	_can_skip_approval(job)
-}
-
-_unreviewed_unless(job) := data.lib.pipelines.requested_unless(job) if {
-	_can_skip_approval(job)
-} else := data.lib.pipelines.unreviewed_unless(job)
-
-# A pull request runs its own version of the workflow, so it can remove `needs`.
-_can_skip_approval(job) if {
-	"pull_request" in data.lib.pipelines.requests[job.pipeline]
-	job.environment == ""
-	object.get(job, "unknown_environment", false) == false
-	object.get(job, "runs_request_code", true) != false
-}
-
 # Only the answer to an open question, or an unread command, shows whether the job needs the secret.
 _open_need(held) := ["job.touches.production"] if {
 	held.job.possible_changes
@@ -223,7 +203,7 @@ _open_need(held) := ["job.touches.production"] if {
 
 _depends_on_unread(held) if {
 	held.job.unread != []
-	not _unreviewed[held.job_id]
+	not data.lib.pipelines.unreviewed[held.job_id]
 	not data.lib.scope.production_environment(held.job.environment)
 	not startswith(held.secret.name, "COSIGN_") # an unread command can sign artifacts
 }
@@ -329,7 +309,7 @@ _first_with_possible_key[key] := min([id | some [other, id] in _possible_keys; o
 
 # The secrets of jobs for pull requests with which an unread workflow may log in.
 _possible_keys contains [[credential.used_by, credential.name], id] if {
-	some id, job in _unreviewed
+	some id, job in data.lib.pipelines.unreviewed
 	some credential in data.lib.credentials.of(job)
 	credential.same == null
 	is_array(input.job[credential.used_by].touches)
@@ -381,7 +361,7 @@ _deploys_elsewhere(job) if {
 
 # Secrets that publish packages or releases are among them, even if no job deploys.
 _with_all_secrets[id] := {"job": job, "job_id": job_id} if {
-	some job_id, job in _unreviewed
+	some job_id, job in data.lib.pipelines.unreviewed
 	job.all_secrets.name == "toJSON(secrets)"
 	data.lib.credentials.of(job) == []
 	id := concat("#", [job_id, job.all_secrets.name])
@@ -389,7 +369,7 @@ _with_all_secrets[id] := {"job": job, "job_id": job_id} if {
 
 _key(credential) := replace(credential.name, "/", ":")
 
-_declared_failure(id) if _unreviewed[_held[id].job_id]
+_declared_failure(id) if data.lib.pipelines.unreviewed[_held[id].job_id]
 
 _declared_failure(id) if _unneeded[id]
 
@@ -400,15 +380,15 @@ _misuses(held) := [_in_request(held)] if {
 
 _in_request(held) := {
 	"text": "runs for pull requests and passes all secrets to another workflow, including",
-	"absent": _unreviewed_unless(held.job),
+	"absent": data.lib.pipelines.unreviewed_unless(held.job),
 } if {
-	_unreviewed[held.job_id]
+	data.lib.pipelines.unreviewed[held.job_id]
 	held.credential.through == "inherit"
 } else := {
 	"text": "runs for pull requests, so unreviewed code can use",
-	"absent": _unreviewed_unless(held.job),
+	"absent": data.lib.pipelines.unreviewed_unless(held.job),
 } if {
-	_unreviewed[held.job_id]
+	data.lib.pipelines.unreviewed[held.job_id]
 }
 
 _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {

@@ -296,7 +296,35 @@ test_fail_workflow_after_that_of_the_request if {
 
 test_unknown_whose_code_runs if {
 	fields := object.union(_secret("PROD_TOKEN"), {"runs_request_code": null, "gates": null})
-	[failure.absent | some failure in _github(fields, _request)] == [["job.runs_request_code", "job.gates"]]
+	[failure.absent | some failure in _github(fields, _request)] == [["job.runs_request_code"]]
+	own := object.union(fields, {"environment": "review"})
+	[failure.absent | some failure in _github(own, _request)] == [["job.runs_request_code", "job.gates"]]
+}
+
+test_fail_approval_of_an_earlier_job if {
+	fields := object.union(_secret("PROD_TOKEN"), {"gates": ["o/r#environments/review"]})
+	count(_github(fields, _request)) == 1
+	count(_github(object.union(fields, {"environment": "review"}), _request)) == 0
+}
+
+test_unknown_target_of_a_staging_key if {
+	touch := {"verb": "change", "environment": "", "namespace": "", "credential": "STAGE_KEY", "at": _at}
+	[failure.absent | some failure in _github({"touches": [touch]}, _request)] == [["unread targets"]]
+}
+
+_beside_site(own, production) := [failure.absent |
+	base := data.lib.github_sample_test.testing({"token_writes": [own]})
+	touch := object.union(base.job["o/r#deploy.yml/deploy"].touches[0], {"tool": "github-pages"})
+	site := {"authentication": "token", "token_writes": [production], "touches": [touch]}
+	doc := object.union(base, {"job": {"o/r#deploy.yml/deploy": site}})
+	found := data.controls.pipelines.pr_never_publishes.failures with input as doc
+	some failure in found
+]
+
+test_unknown_token_may_push_the_site if {
+	_beside_site("contents", "contents") == [["unread branch rules"]]
+	_beside_site("default", "default") == [["unread branch rules"]]
+	_beside_site("default", "contents") == []
 }
 
 test_pass_merge_queue if {
