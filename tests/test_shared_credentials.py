@@ -249,3 +249,46 @@ def test_an_early_channel_in_a_matrix_of_stages_is_not_production(tmp_path, site
     deploy = step("npx wrangler deploy --env ${{ matrix.site }}", "CLOUDFLARE_API_TOKEN")
     write(tmp_path, {"deploy": job(deploy, strategy={"matrix": {"site": sites.split()}})})
     assert {name for name, status in statuses(tmp_path).items() if status == "no"} == apart
+
+
+@pytest.mark.parametrize(("keys", "status"), [({}, "fail"), ({"environment": "review"}, "unknown")])
+def test_only_its_own_approval_stops_a_job_of_a_pull_request(tmp_path, keys, status):
+    push = job(step("docker push ghcr.io/my-org/shop:latest", ""), needs="wait", **keys)
+    write(tmp_path, {"wait": job(step("echo", ""), environment="review"), "push": push}, "pull_request", "pr")
+    assert results(tmp_path, REQUESTS)["push"] == status
+
+
+@pytest.mark.parametrize(
+    ("action", "inputs", "permissions", "status"),
+    [
+        ("peaceiris/actions-gh-pages", {}, {}, "unknown"),
+        ("peaceiris/actions-gh-pages", {}, {"permissions": {"contents": "write"}}, "unknown"),
+        ("peaceiris/actions-gh-pages", {}, {"permissions": {"contents": "read"}}, "pass"),
+        ("peaceiris/actions-gh-pages", {"deploy_key": "${{ secrets.DEPLOY_KEY }}"}, {}, "pass"),
+        ("actions/deploy-pages", {}, {}, "pass"),
+    ],
+)
+def test_the_token_of_a_pull_request_may_push_the_site(tmp_path, action, inputs, permissions, status):
+    write(tmp_path, {"deploy-production": job({"uses": f"{action}@v4", "with": inputs})})
+    write(tmp_path, {"build": job(step("npm run build", ""), **permissions)}, "pull_request", "pr")
+    assert results(tmp_path, REQUESTS)["build"] == status
+
+
+@pytest.mark.parametrize(
+    ("command", "key", "status"),
+    [("cp a.zip", "STAGING", "unknown"), ("cp a.zip", "PREVIEW", "pass"), ("ls", "STAGING", "pass")],
+)
+def test_a_change_with_a_staging_key_may_reach_staging(tmp_path, command, key, status):
+    login = {"uses": "google-github-actions/auth@v2", "with": {"credentials_json": f"${{{{ secrets.GCP_{key}_KEY }}}}"}}
+    write(tmp_path, {"store": job(login, step(f"gsutil {command} gs://shop/code", ""))}, "pull_request", "pr")
+    assert results(tmp_path, REQUESTS)["store"] == status
+
+
+@pytest.mark.parametrize("key", ["CLOUDFLARE_API_TOKEN", "CF_API_TOKEN"])
+@pytest.mark.parametrize("option", ["", "--env staging", "--name shop-preview"])
+def test_a_token_that_uploads_versions_may_deploy_the_worker(tmp_path, key, option):
+    write(tmp_path, {"deploy": job(step("wrangler deploy", "CLOUDFLARE_API_TOKEN"), environment="production")})
+    upload = job(step(f"wrangler versions upload {option}", key), environment="staging")
+    write(tmp_path, {"upload": upload}, "pull_request", "pr")
+    found = [each for each in auditing.audit(tmp_path).results if each.control == SCOPED and "/upload" in each.subject]
+    assert [each.status for each in found] == ([] if option else ["unknown"])

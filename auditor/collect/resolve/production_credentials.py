@@ -149,6 +149,9 @@ def _explain_doubt(name: str, user: Job, job: Job, uses: list[_Use]) -> tuple[st
             "whether the branch rules keep this secret from changing production without a review."
         )
         return reason, f"Give this job a read-only secret, or add {target} to the source `github`."
+    if any(touch.command == "upload" and _find_key(touch) == name for touch in job.touches or ()):
+        reason = f"`{name}` uploads versions of a Worker, which may be the Worker that job `{user.name}` deploys."
+        return reason, "Upload previews to a separate Worker, such as `--env preview`, with a token only for previews."
     if uses[0].is_for_previews:
         reason = f"`{name}` can also deploy the live site of its project, which may be that of job `{user.name}`."
         return reason, "Deploy previews to a separate project whose name shows this, such as `shop-preview`."
@@ -252,22 +255,28 @@ def _list_possible_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]
 
 def _list_preview_keys(identity: str, jobs: Mapping[str, Job], scope: Scope) -> Iterator[_Use]:
     """Yield the keys for previews that may also deploy the site of a production job. Firebase has no permission that is
-    limited to previews, so only a separate project protects production."""
+    limited to previews, and a preview of a Cloudflare Worker is a version of this Worker."""
     job = jobs[identity]
-    if not any(touch.tool == "firebase" and on_production(touch, scope) for touch in job.touches or ()):
+    if not any(touch.tool in {"firebase", "wrangler"} for touch in job.touches or ()):
         return
-    for touch in (touch for other in jobs.values() for touch in other.touches or ()):
-        project = touch.name if touch.name and "$" not in touch.name else touch.credential
-        if (touch.tool, touch.environment) == ("firebase", "preview") and not names_other_environment(project):
-            yield _Use(
-                "secret",
-                touch.credential,
-                identity,
-                job,
-                is_certain=False,
-                has_known_target=False,
-                is_for_previews=True,
-            )
+    for name in (name for other in jobs.values() for name in _list_keys_of_same_site(other, job, scope)):
+        yield _Use("secret", name, identity, job, is_certain=False, has_known_target=False, is_for_previews=True)
+
+
+def _list_keys_of_same_site(job: Job, production: Job, scope: Scope) -> Iterator[str]:
+    """Yield the keys with which a job deploys previews, possibly in the project of a production job."""
+    for touch in job.touches or ():
+        if (touch.tool, touch.environment) == ("firebase", "preview") or touch.command == "upload":
+            key = _find_key(touch)
+            project = touch.name if touch.name and "$" not in touch.name else key
+            tools = {each.tool for each in production.touches or () if on_production(each, scope)}
+            if touch.tool in tools and not names_other_environment(project):
+                yield key
+
+
+def _find_key(touch: Touch) -> str:
+    """Return the stored key with which a change logs in, "" if there is none."""
+    return touch.credential or next((item.name for item in touch.access or () if item.kind == "key"), "")
 
 
 def _list_push_keys(touch: Touch) -> list[str]:
@@ -476,5 +485,7 @@ def _is_same(
         is_exposed = (job.runs_request_code or job.has_dispatched_request) and use.authenticates
         is_selected = use.job.unknown_environment and bool(use.job.runner)  # a call has no runner
         is_separate = environment or (is_selected and names_other_environment(job.environment))
+        if is_exposed and received.name in _list_keys_of_same_site(job, use.job, scope):
+            return None  # another value may have the same access
         return None if is_exposed and (not is_separate or _has_shared_value(use, jobs)) else False
     return None if _may_have_other_secrets(job) or is_per_stage else True

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from auditor.analysis.production.declared import matches_any
-from auditor.analysis.production.names import names_production
+from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import platforms, remote
 from auditor.analysis.steps.context import JobContext
@@ -36,7 +36,10 @@ def wrangler(command: Command, context: JobContext) -> None:
     if not (verb or phrase) and words[1:]:
         remote.record_unknown_verb(command, words, context)
     environment = arguments.last("--env") or command.variable("CLOUDFLARE_ENV")
+    subcommand = ""
     if verb == "upload":
+        worker = (environment, arguments.last("--name"), arguments.last("--config"))
+        subcommand = "" if any(map(names_other_environment, worker)) else "upload"
         verb, environment = "change", "preview"
     elif verb == "deploy" and words[0] == "pages":
         environment = pages_environment(arguments.last("--branch"), context)
@@ -52,7 +55,7 @@ def wrangler(command: Command, context: JobContext) -> None:
             environment="" if "$" in environment else environment,
             credentials=credentials,
             builds_image=phrase == "deploy" and platforms.builds_image("wrangler", command.words, command.at, context),
-            command="apply" if is_migration else "",
+            command="apply" if is_migration else subcommand,
             why=command.why if (verb == "deploy" or is_migration) and not command.fails else "",
         )
 
