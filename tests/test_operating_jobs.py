@@ -60,10 +60,22 @@ def test_migration_on_the_runner_of_a_deployment(tmp_path, title, counts):
     assert (("migrations.before_deploy", "fail") in found) == counts
 
 
-@pytest.mark.parametrize(("file", "expected"), [("deploy-europe", "assumed"), ("deploy", "unknown")])
-def test_workflow_confirms_the_environment(tmp_path, file, expected):
-    write(tmp_path, {"testnet": DEPLOY | {"environment": "europe"}}, {"push": {"tags": ["v*"]}}, file)
-    assert statuses(tmp_path)["testnet"] == expected
+def test_a_migration_before_tests_can_be_for_a_test_database(tmp_path):
+    steps = [step("alembic upgrade head\npytest", ""), *DEPLOY["steps"]]
+    write(tmp_path, {"deploy-prod": job(*steps, **{"runs-on": "self-hosted"})})
+    found = {(each.control, each.status) for each in auditing.audit(tmp_path).results}
+    assert ("migrations.before_deploy", "fail") not in found
+
+
+@pytest.mark.parametrize("command", ["flyctl machine start 1 -a runner", "flyctl volumes snapshots create v1"])
+def test_other_operations_are_not_assumed_to_change_production(tmp_path, command):
+    write(tmp_path, {"go": job(step(command, "FLY_API_TOKEN"))}, "workflow_dispatch")
+    assert statuses(tmp_path)["go"] == "unknown"
+
+
+def test_the_name_of_the_workflow_does_not_show_the_stage_of_an_environment(tmp_path):
+    write(tmp_path, {"testnet": DEPLOY | {"environment": "europe"}}, {"push": {"tags": ["v*"]}}, "deploy-europe")
+    assert statuses(tmp_path)["testnet"] == "unknown"
 
 
 @pytest.mark.parametrize(("use", "is_key"), [("sops -d a.yaml > b.yaml", True), ("git tag -s v1", False)])

@@ -25,8 +25,11 @@ def container(image):
         (step(f"trap '{RESTORE}' ERR EXIT\n{DEPLOY}"), "fail"),
         (step(f"trap '{RESTORE}' ERR\nfalse"), "fail"),
         (step(f"trap '{RESTORE}-eu' ERR\n{DEPLOY}"), "fail"),
+        (step(f"trap '{RESTORE}' ERR\n{DEPLOY}".replace("$BEFORE", "shop:latest")), "fail"),
+        (step(f"trap '{RESTORE}' ERR\n{DEPLOY}".replace("shop:2", "$BEFORE")), "fail"),
         (step(f"set +e\ntrap '{RESTORE}' ERR\n{DEPLOY}"), "fail"),
         (over_ssh("git pull\n/opt/deploy.sh\necho done"), "fail"),
+        (over_ssh("git pull\n/opt/fix-permissions.sh\necho done"), "unknown"),
         (over_ssh("git pull\n/opt/deploy.sh"), "unknown"),
         (over_ssh("set -e\ngit pull\n/opt/deploy.sh\necho done"), "unknown"),
         (over_ssh("git pull\n/opt/deploy.sh\ncode=$?\necho done\nexit $code"), "unknown"),
@@ -36,6 +39,7 @@ def container(image):
         (container("registry.example/w9jds/firebase-action:master"), "unknown"),
         (container("other/firebase-action:master"), "unknown"),
         (step("cargo lambda deploy shop", "AWS_SECRET_ACCESS_KEY"), "fail"),
+        (step("cargo lambda deploy shop && aws lambda wait function-updated", "AWS_SECRET_ACCESS_KEY"), "unknown"),
     ],
 )
 def test_waiting(tmp_path, deployment, expected):

@@ -106,7 +106,9 @@ def _migrates_with_identity(touch: Touch, job: JobSigns) -> bool:
     if job.context.earlier_jobs and job.is_releasing and _is_for_migrations(job):
         stages, has_login = stages or job.named_stages, True
     if job.has_own_runner and any(each.verb == "deploy" for each in job.context.actions.touches):
-        is_for_tests = any(map(names_other_work, clues.titles))
+        tests = (check.at for check in job.context.actions.checks if check.of == "tests")
+        is_tested = any(at.source == touch.at.source and at.line >= touch.at.line for at in tests)
+        is_for_tests = is_tested or any(map(names_other_work, clues.titles))
         stages = stages or (set() if is_for_tests else job.named_stages)
     return has_login and stages == {"production"} and not job.context.actions.has_services
 

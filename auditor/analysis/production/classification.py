@@ -30,7 +30,6 @@ from auditor.analysis.production.other_stages import (
 )
 from auditor.analysis.production.purposes import (
     Stage,
-    names_cleanup,
     names_deployment,
     names_documentation,
     names_image_cleanup,
@@ -91,7 +90,7 @@ def classify_job(job: JobSigns, scope: Scope) -> Iterator[Change]:
     )
     if set(statuses.values()) == {"other"} and not is_settled:
         statuses |= {number: "question" for number, touch in enumerate(touches) if _is_unexplained(touch, job)}
-        statuses |= {number: "unnamed" for number, touch in enumerate(touches) if _operates_service(touch, job)}
+        statuses |= {number: "unnamed" for number, touch in enumerate(touches) if _restarts_service(touch, job)}
     return (Change(job, number, status) for number, status in statuses.items())
 
 
@@ -101,12 +100,13 @@ def _deletes_images(touch: Touch, job: JobSigns) -> bool:
     return is_cleanup and touch.verb == "change" and touch.tool != "ssh"
 
 
-def _operates_service(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a deployment tool changes a service of an unnamed stage, as a restart does. Cleanups usually remove
-    previews."""
+def _restarts_service(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a deployment tool restarts a service of an unnamed stage."""
+    if {"ps:restart", "restart"}.isdisjoint(job.clues(touch.at).arguments):
+        return False
     if touch.verb != "change" or touch.tool not in DEPLOYMENT_TOOLS or job.is_for_requests or is_preview(touch, job):
         return False
-    is_explained = any(map(names_other_work, job.telling_names)) or any(map(names_cleanup, job.names))
+    is_explained = any(map(names_other_work, job.telling_names))
     is_elsewhere = _find_target_stage(touch) == "other" or job.is_elsewhere(touch.at)
     return bool(list_credentials(touch, job)) and not (is_explained or is_elsewhere)
 
@@ -178,8 +178,7 @@ def _classify_by_names(touch: Touch, job: JobSigns) -> Status:
     if stage == "production" and _purges_cdn(arguments) and job.named_stages == {"other"} and not job.has_gate:
         return "apart"  # stages can share a CDN
     if stage == "other" and _has_copied_name(touch, job):
-        is_confirmed = any(job.context.environment.lower() in name.lower() for name in job.unexplained_pipeline_names)
-        return "unnamed" if is_confirmed else "question"
+        return "question"
     if stage is not None:
         return "named" if stage == "production" else "other"
     if is_deployment(touch, job):

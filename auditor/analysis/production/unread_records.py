@@ -85,14 +85,15 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
 def _restore_order(touches: list[Touch], first: int, at: At) -> None:
     """Move the changes from the position `first` before the migrations and waiting commands that follow `at` in its file."""
     for index, touch in enumerate(touches[:first]):
-        is_later = touch.at.source == at.source and touch.at.line > at.line
-        if (
-            touch.verb in {"migrate", "observe"}
-            and is_later
-            and touch.at.pointer.split("/")[:3] == at.pointer.split("/")[:3] != [""]
-        ):
+        if touch.verb in {"migrate", "observe"} and _has_known_order(touch.at, at) and touch.at.line > at.line:
             touches[index:] = [*touches[first:], *touches[index:first]]
             return
+
+
+def _has_known_order(one: At, other: At) -> bool:
+    """Return whether two locations are different lines in the definition of one job."""
+    is_in_job = one.pointer.split("/")[:3] == other.pointer.split("/")[:3] != [""]
+    return is_in_job and one.source == other.source and one.line != other.line
 
 
 def _list_own_calls(effect: UnknownCommand, clues: Clues) -> list[list[str]]:
@@ -123,6 +124,9 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     if clues.waits is None and not target.waits:
         return {}
     waits = target.waiting(words) if clues.waits is None else clues.waits
+    waiters = (each.at for each in job.context.actions.touches if (each.verb, each.waits) == ("observe", "deployment"))
+    if not waits and not all(_has_known_order(at, effect.at) for at in waiters):
+        waits = "unknown"
     if waits == "deployment" and "dokku" in tool:
         waits = dokku.find_waiting(job.context)
     scripts = [touch.at for touch in job.context.actions.touches if touch.verb == "change" and touch.tool == "ssh"]

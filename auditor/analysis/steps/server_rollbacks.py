@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import server_effects as effects
 from auditor.analysis.steps.context import Actions, Clues
+from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 
@@ -73,16 +74,24 @@ def convert_local_rollback(actions: Actions, first: int, probes: Iterable[int]) 
 
 
 def convert_trap_rollback(actions: Actions, first: int, handled: Collection[At]) -> None:
-    """Treat a deployment in an `ERR` trap as a rollback if the job has deployed to the same target. `first`: the
+    """Treat a deployment in an `ERR` trap as a rollback if it may restore the previous images. `first`: the
     position of its first change. `handled`: the locations of the commands whose failure starts the trap."""
-    targets = [(each.tool, each.cluster, each.namespace) for each in actions.touches[:first] if each.verb == "deploy"]
+    deployments = [each for each in actions.touches[:first] if each.verb == "deploy"]
     for index, touch in enumerate(actions.touches[first:], first):
-        if touch.verb == "deploy" and (touch.tool, touch.cluster, touch.namespace) in targets:
+        if touch.verb == "deploy" and _may_restore_images(touch, deployments):
             actions.touches[index] = replace(touch, verb="rollback", images=[])
             actions.probes[:] = [
                 replace(each, may_roll_back=True) if each.at in handled and not each.rolls_back else each
                 for each in actions.probes
             ]
+
+
+def _may_restore_images(touch: Touch, deployments: list[Touch]) -> bool:
+    """Return whether a change sets other images, which it reads from variables, in the target of a deployment."""
+    targets = [(each.tool, each.cluster, each.namespace) for each in deployments]
+    deployed = {image.trace.text for each in deployments for image in each.images}
+    is_saved = all("$" in image.trace.text and image.trace.text not in deployed for image in touch.images)
+    return bool(touch.images) and is_saved and (touch.tool, touch.cluster, touch.namespace) in targets
 
 
 def convert_restored_backup(actions: Actions, first: int) -> None:

@@ -9,7 +9,7 @@
 #   - On other platforms, the deployment command must wait by itself, as `flyctl deploy` does. Alternatively,
 #     a command such as `aws ecs wait services-stable` must follow. For an unknown tool, the result is
 #     unknown, unless an input such as `wait` or `atomic` decides it.
-#   - A deployment in an `ERR` trap counts as a rollback if the job has already deployed to the same target.
+#   - An `ERR` trap counts as a rollback if it replaces the deployed image with one from another variable.
 #   - A push to Heroku does not wait, because it also succeeds if the new version crashes.
 #   - A loop counts if it reads the deployment with the same client (for `curl`, the same secret), and fails
 #     unless the state is a success, such as `COMPLETED`. `running` and `active` do not count.

@@ -8,6 +8,7 @@ from typing import Any, Literal
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import compose, dokku, inspections, server_checks, server_effects, server_images
 from auditor.analysis.steps.commands.indirect_migrations import record_server_migrations
@@ -214,7 +215,8 @@ def find_waiting(commands: list[Command], *, serves_files: bool = True) -> Liter
     }
     if serves_files and not others:
         return "deployment"
-    return "" if all(map(_only_restarts, others - _list_ignored_scripts(commands))) else "unknown"
+    ignored = {each for each in _list_ignored_scripts(commands) if names_deployment(each.name) or not updates}
+    return "" if all(map(_only_restarts, others - ignored)) else "unknown"
 
 
 def _list_ignored_scripts(commands: list[Command]) -> set[Command]:
