@@ -57,7 +57,7 @@ class Credentials:
             fix = Fix(control="credentials.scoped", text=text, at=passed.at)
             return [Entrance(ANY_REF, fix=fix, secret=passed.name)], ""
         if job.unknown_environment:
-            removal = item.secret and self._withhold(item.secret, item)
+            removal = self._withhold(item.secret, item) if item.secret else None
             possible = Entrance(ANY_REF, fix=removal, unread=self._audit.gaps_around(item.identity, "job.gates"))
             return [*(Entrance(ref, fix=removal) for ref in own_refs), possible], ""
         if item.publishes:
