@@ -29,7 +29,7 @@ def test_build_job_that_deploys_to_its_runner(tmp_path, shell, file, title, is_p
 @pytest.mark.parametrize(
     ("name", "command", "expected"),
     [
-        ("restart", "flyctl machine restart 1 -a shop", "assumed"),
+        ("restart", "flyctl machine restart 1 -a shop", "unknown"),
         ("restart", "flyctl machine restart 1 -a shop-staging", "no"),
         ("restart", "flyctl machine list -a shop", "no"),
         ("go", "flyctl apps destroy auth", "unknown"),

@@ -89,8 +89,9 @@ def classify_job(job: JobSigns, scope: Scope) -> Iterator[Change]:
         has_declared_targets(scope) or job.declaration(scope) or any(is_deployment(touch, job) for touch in touches)
     )
     if set(statuses.values()) == {"other"} and not is_settled:
-        statuses |= {number: "question" for number, touch in enumerate(touches) if _is_unexplained(touch, job)}
-        statuses |= {number: "unnamed" for number, touch in enumerate(touches) if _restarts_service(touch, job)}
+        for number, touch in enumerate(touches):
+            if _is_unexplained(touch, job) or _restarts_service(touch, job):
+                statuses[number] = "question"
     return (Change(job, number, status) for number, status in statuses.items())
 
 

@@ -226,6 +226,15 @@ test_an_unread_script_on_the_server_can_roll_back_in_place if {
 	data.controls.rollouts.smoke_and_rollback._in_place(id, {"job": id, "touch": touch}) with input as doc
 }
 
+test_an_unread_command_of_the_pipeline_can_be_the_test if {
+	doc := _document([], [], _all)
+	job := object.union(_deploy, {"environment": "", "unread": [{"command": "zork"}]})
+	absent := data.controls.rollouts.smoke_and_rollback._no_test(job) with input as object.union(doc, {"job": {
+		"o/r#prod/other": job,
+	}})
+	"job.touches.production" in absent
+}
+
 test_unknown_doubtful_rollback if {
 	deploy := data.lib.sample_test.deploy("prod", data.lib.sample_test.built)
 	smoke := {"fails": true, "rolls_back": false, "may_roll_back": true, "follows": ["deploy"], "at": deploy.at}
