@@ -227,12 +227,9 @@ test_an_unread_script_on_the_server_can_roll_back_in_place if {
 }
 
 test_an_unread_command_of_the_pipeline_can_be_the_test if {
-	doc := _document([], [], _all)
 	job := object.union(_deploy, {"environment": "", "unread": [{"command": "zork"}]})
-	absent := data.controls.rollouts.smoke_and_rollback._no_test(job) with input as object.union(doc, {"job": {
-		"o/r#prod/other": job,
-	}})
-	"job.touches.production" in absent
+	doc := {"scope": _scope, "job": {"o/r#prod/deploy": job}}
+	"job.touches.production" in data.controls.rollouts.smoke_and_rollback._no_test(job) with input as doc
 }
 
 test_unknown_doubtful_rollback if {
