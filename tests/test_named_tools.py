@@ -110,3 +110,21 @@ def test_the_address_of_a_hook_is_a_key_even_with_an_identity(tmp_path):
 def test_a_server_builds_the_service_that_it_starts(tmp_path):
     write(tmp_path, {"deploy": job(run("ssh host 'docker compose build shop && docker compose up -d shop'"))})
     assert results(tmp_path, "signatures.release_signs_digest") == {"fail"}
+
+
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        ("sync build web:shop", {"pass"}),
+        ("--transfers 8 copy build web:shop --header-upload 'Cache-Control: no-cache'", {"pass"}),
+        ("sync build web:shop || true", {"fail"}),
+        ("sync build web:shop --dry-run", set()),
+        ("sync web:shop build", set()),
+        ("copy build C:/shop", set()),
+    ],
+)
+def test_an_upload_with_rclone_deploys_beside_other_changes(tmp_path, arguments, expected):
+    upload = step(f'export RCLONE_CONFIG_WEB_SECRET_ACCESS_KEY="$STORE_KEY"\nrclone {arguments}', "STORE_KEY")
+    purge = step('curl -X POST -H "Key: $CDN_KEY" https://cdn.example.com/purge', "CDN_KEY", name="Purge")
+    write(tmp_path, {"promote": job(upload, purge, environment="production")})
+    assert results(tmp_path, "rollouts.watched") - {"not_applicable"} == expected

@@ -148,7 +148,7 @@ def _is_within_bucket(words: list[str]) -> bool:
 def _copies_files(touch: Touch, job: JobSigns) -> bool:
     words = {touch.tool, *job.clues(touch.at).arguments}
     is_upload = bool(words & _STORAGE and words & {"cp", "rsync", "sync", "upload-batch"})
-    return touch.tool in {"rsync", "scp", "sftp"} or (is_upload and touch.tool != "ssh")
+    return touch.tool in {"rclone", "rsync", "scp", "sftp"} or (is_upload and touch.tool != "ssh")
 
 
 def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unknown"]:
@@ -159,7 +159,7 @@ def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unkn
     words = [copy.tool, *job.clues(copy.at).arguments]
     has_package = any(map(_PACKAGE.search, words))
     is_folder = (
-        not _FOLDER_COPIES.isdisjoint(words) or (bool(copy.program) and not has_package)
+        not _FOLDER_COPIES.isdisjoint(words) or (bool(copy.program or copy.tool == "rclone") and not has_package)
     ) and copy.tool != "curl"
     paths = [
         word for word in words[1:-1] if "/" in word and not word.startswith(("-", "~/.ssh/")) and "://" not in word

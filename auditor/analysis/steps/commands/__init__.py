@@ -225,10 +225,17 @@ def _run_tool(command: Command, context: JobContext) -> None:
             context.add_unknown_command(clip(" ".join(command.words)), command.at)
     elif not (
         _run_dependency_audit(command, context)
+        or (name == "rclone" and _run_rclone(command, context))
         or migrations.record_migration(command, context)
         or checks.record_check(command, context)
     ):
         _run_other_program(command, context)
+
+
+def _run_rclone(command: Command, context: JobContext) -> bool:
+    from auditor.analysis.steps.commands import rclone
+
+    return rclone.record_upload(command, context)
 
 
 def _has_unlisted_subcommand(command: Command) -> bool:
