@@ -17,7 +17,7 @@ _OTHER_WORK = _LISTS.words("other_work")
 _MIGRATE = frozenset({"migrate", "migrating", "migration", "migrations", "migrator"})
 _TOOLS = frozenset({"alembic", "flyway", "liquibase"})
 _ENDPOINT = compile_lazily(r"(?:https?://|\$).*[^/]/([\w-]+)/?(?:\?.*)?")
-_WORD = compile_lazily(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+_WORD = compile_lazily(r"(?i:db(?=migrat)|migrate(?=db))|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:and|then)(?![a-z])|[,&+]")
 _CONTEXT = compile_lazily(r"(?i)(?<![a-z])(?:after|before|for|post|pre)[ _-](?:the |db |database )*migrat.*")
 """Says only when or why a step does other work, as in "Back up before migration"."""
