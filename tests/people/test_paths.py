@@ -68,6 +68,7 @@ def test_jobs_behind_the_same_gate_share_their_paths():
         "A change reaches `main` with 1 approval, and `prod/job0` (or 9 other jobs) runs after 1 approval in `approve`."
     )
     assert paths[2].closed_by == ["branches.approvals_required", "duties.code_owners_cover_risk"]
+    assert "`prod/job0` (or `prod/job1` or `prod/job2`)" in count_people(service(*jobs[:3])).paths[3].summary
 
 
 def test_jobs_in_other_files_or_behind_other_gates_keep_their_paths():

@@ -35,7 +35,7 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
             proven = counter.proven(path.route)
             names = {other.target.name for other in others} - {path.target.name}
             least = counter.least(path.route)
-            described.append(_describe(path, len(names), least, proven or possible, bool(proven)))
+            described.append(_describe(path, sorted(names), least, proven or possible, bool(proven)))
             solved[id(described[-1])] = path, proven or possible
             if path.route.outsiders:
                 entries[id(described[-1])] = path.route.machines[0].entry
@@ -65,7 +65,7 @@ def _trigger(path: Path) -> str:
     return path.target.trigger if path.type != "job file" else "on a push"
 
 
-def _describe(path: Path, other_jobs: int, least: int, solution: Solution, proven: bool) -> ProductionPath:
+def _describe(path: Path, other_jobs: list[str], least: int, solution: Solution, proven: bool) -> ProductionPath:
     """Return a path without its steps, because many paths are not kept."""
     target, change, plan = path.target, path.route.change, solution.plan
     summary, used = _summarize(path, plan, other_jobs), _input_of(path)
@@ -119,7 +119,7 @@ def _uses_second_account(solution: Solution) -> bool:
     return len({(actor.person, actor.account.partition(":")[0]) for actor in actors}) < len(actors)
 
 
-def _summarize(path: Path, plan: Plan, other_jobs: int) -> str:
+def _summarize(path: Path, plan: Plan, other_jobs: list[str]) -> str:
     target, change, name = path.target, path.route.change, quote(path.target.name)
     gates = _summarize_gates(path, plan)
     if isinstance(target, DirectAccess):
@@ -129,8 +129,10 @@ def _summarize(path: Path, plan: Plan, other_jobs: int) -> str:
     if target.name == UNREAD_FILES:
         return "a file that was not read may define another deployment."
     assert change
-    if other_jobs:
-        name += f" (or {plural(other_jobs, 'other job', commas=False)})"
+    if len(other_jobs) > 2:
+        name += f" (or {len(other_jobs)} other jobs)"
+    elif other_jobs:
+        name += f" (or {' or '.join(map(quote, other_jobs))})"
     if used := target.input:
         who = "" if used.actor == "third_party" else f"{change.branch.writers.name} "
         edit = who + conjugate(used.action) if used.action else _summarize_change(change, plan, "a change")
