@@ -397,11 +397,13 @@ def _is_stored_key(secret: Received) -> bool:
 
 
 def _list_database_keys(secrets: list[Received], touch: Touch) -> list[Credential]:
-    """Return the passwords with which a migration logs in, and the URLs that contain them."""
+    """Return the passwords with which a migration logs in, the URLs that contain them, or the token of a host."""
     named = [item for item in secrets if any(map(login_names.names_database_login, (item.variable, item.name)))]
     named = named or [item for item in secrets if item.name == touch.credential and item.origin == "step"]
     return [
-        Credential(kind="key", name=secret.name, platform=secret_names.DATABASE, at=secret.at)
+        _as_key(secret)
+        if secret_names.platform_of_variable(secret.variable) in secret_names.HOSTS
+        else Credential(kind="key", name=secret.name, platform=secret_names.DATABASE, at=secret.at)
         for secret in named
         if not names_other_environment(secret.name)
     ]
