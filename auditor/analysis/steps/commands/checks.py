@@ -218,7 +218,7 @@ def runs_own_program(command: Command) -> bool:
 def record_check_command(command: Command, context: JobContext) -> None:
     """Record the check of a program that also does other work, such as `rails test` or `terraform validate`."""
     name, given = command.name, set(command.words[1:])
-    if name in {"dotnet", "mvn", "mvnw", "next", "pytest", "rake"}:
+    if name in {"dotnet", "mvn", "mvnw", "netlify", "next", "pytest", "rake", "vercel"}:
         from auditor.analysis.steps.commands.configured_checks import note_configured_checks
 
         note_configured_checks(command, context)

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+from posixpath import join
+
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -15,6 +18,18 @@ _MAVEN = (
         _SCAN: compile_lazily(r"dependency-check-maven"),
     },
 )
+_BUILD_SCRIPT = r'"(?:pre|post|vercel-)?build(?::azure)?" *: *"(?:[^"\\\n]|\\.){0,500}?'
+_HOST = (
+    ("package.json",),
+    {
+        "lint": compile_lazily(
+            rf"{_BUILD_SCRIPT}(?:(?<!no-)lint|\btsc\b|type-?check)"
+            rf'|\A(?=(?s:.*)"(?:eslint|typescript)" *:)(?s:.*){_BUILD_SCRIPT}next build'
+        ),
+        "test": compile_lazily(rf"{_BUILD_SCRIPT}\b(?:jest|(?:p?npm|run|yarn) test|vitest)\b"),
+    },
+)
+"""Hosting tools run the `build` script of the package."""
 _SETTINGS = {
     "dotnet": (
         ("Directory.Build.props",),
@@ -25,6 +40,7 @@ _SETTINGS = {
     ),
     "mvn": _MAVEN,
     "mvnw": _MAVEN,
+    "netlify": _HOST,
     "next": (("package.json",), {"lint": compile_lazily(r'"(?:eslint|typescript)" *:')}),
     "pytest": (
         ("pyproject.toml", "pytest.ini", "setup.cfg", "tox.ini"),
@@ -38,6 +54,8 @@ _SETTINGS = {
             _SCAN: compile_lazily(r"(?i)brakeman|bundler?\W{1,2}audit"),
         },
     ),
+    "swa": _HOST,
+    "vercel": _HOST,
 }
 """Program -> its files, and the texts in them that suggest each task."""
 
@@ -45,13 +63,20 @@ _SETTINGS = {
 def note_configured_checks(command: Command, context: JobContext) -> None:
     """Note these checks as unread tasks, so that they count neither as present nor as missing."""
     name, words = command.name, command.words[1:]
-    if name == "next" and "build" not in words:
+    if name in {"netlify", "next", "vercel"} and {"--build", "build"}.isdisjoint(words):
         return
     if name == "rake" and any(word != "default" and not word.startswith("-") for word in words):
         return  # the name of the task shows its purpose
+    note_settings(name, words, command.files, context)
+
+
+def note_settings(
+    name: str, words: Sequence[str], written: Mapping[str, str], context: JobContext, folder: str = ""
+) -> None:
+    """Note the checks that the arguments of a program and its files in a folder suggest."""
     files, patterns = _SETTINGS[name]
     try:
-        lines = [line for file in files for line in (context.read_text(file, command.files) or "").splitlines()]
+        lines = [line for file in files for line in (context.read_text(join(folder, file), written) or "").splitlines()]
     except Unreadable:
         context.actions.unread_tasks += patterns
         return

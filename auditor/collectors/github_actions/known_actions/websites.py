@@ -97,6 +97,9 @@ def deploy_to_heroku(step: ActionStep) -> None:
 def deploy_static_web_app(step: ActionStep) -> None:
     """Record `Azure/static-web-apps-deploy`. Pull requests and other branches than `production_branch` get previews."""
     if not step.is_enabled("skip_app_build"):
+        from auditor.analysis.steps.commands.configured_checks import note_settings
+
+        note_settings("swa", (), {}, step.context, step.value("app_location").strip("/"))
         step.context.actions.checks.append(Check(of="build", blocks=not step.why, why=step.why, at=step.at))
     is_production = _may_run_for(step, *step.items("production_branch"))
     environment = step.value("deployment_environment", _production_of(step) if is_production else "preview")
