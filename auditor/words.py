@@ -72,6 +72,8 @@ def shorten(text: str, limit: int, *, keep_space: bool = False) -> str:
     return (text[: limit - 1] if keep_space else text[: limit - 1].rstrip()) + "…"
 
 
-def clip(text: str) -> str:
-    """Return the part of an untrusted name or value that a message quotes."""
-    return text[:MAX_QUOTED]
+def clip(text: str, limit: int = MAX_QUOTED) -> str:
+    """Return the part of an untrusted name or value that a message quotes. A cut expression ends with `... }}`."""
+    part = text[:limit]
+    is_open = len(text) > limit and part.rfind("${{") > part.rfind("}}")
+    return part.rstrip(" .}") + " ... }}" if is_open else part

@@ -514,7 +514,7 @@ class JobContext(Struct, kw_only=True):
         values = self.variables.get(reference.name, ())
         if reference.name in self.secrets or len(values) != 1 or not values[0]:
             is_plain = not reference.text.startswith("${{") or reference.text == f"${{{{ secrets.{reference.name} }}}}"
-            return reference.text if is_plain else f"${{{{ {reference.name} }}}}"
+            return reference.text if is_plain or reference.name == "*" else f"${{{{ {reference.name} }}}}"
         return values[0]
 
     def resolve_expression(self, text: str) -> str:

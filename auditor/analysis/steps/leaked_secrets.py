@@ -27,6 +27,7 @@ from auditor.readers.text.references import is_reference, mask_references, split
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.short_texts import cache_short_texts
 from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
 
 _LISTS = WordLists(__file__, "leaked_secrets.yaml")
 
@@ -434,7 +435,7 @@ def _shorten(command: str, secret: str, exposure: str) -> str:
     kept = sorted({0, 1, 2, index - 1, index} & set(range(len(words))))
     kept = [number for number in kept if number in {0, index} or len(words[number]) <= MAX_COMMAND // 2]
     parts = [words[number] if number + 1 in {*kept, len(words)} else f"{words[number]} ..." for number in kept]
-    return " ".join(parts)[: 2 * MAX_COMMAND]
+    return clip(" ".join(parts), 2 * MAX_COMMAND)
 
 
 def record_disclosure(secret: str, exposure: str, text: str, at: At, context: JobContext) -> None:

@@ -12,7 +12,7 @@ from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
-ADDRESS = compile_lazily(r"""https?://[^\s'"()|]+""")
+ADDRESS = compile_lazily(r"""https?://(?>\$\{\{[^{}\n]{1,200}\}\}|[^\s'"()|])++""")
 COMMIT = compile_lazily(r"[0-9a-f]{40}")
 RUN_COMMIT = compile_lazily(r"\$\{\{ ?github\.sha ?\}\}|\$\{?(?:GITHUB_SHA|CI_COMMIT_SHA)\}?")
 _OWN_REPOSITORY = compile_lazily(r"\$\{\{ ?github\.repository ?\}\}|\$\{?GITHUB_REPOSITORY\}?")

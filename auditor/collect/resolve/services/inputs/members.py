@@ -39,6 +39,7 @@ def list_variable_writers(use: Use) -> Iterator[Write]:
     the organization. Only administrators can change those of an environment."""
     name, environment = use.input.source, use.job.environment if use.job is not None else ""
     stored = use.repository.settings.find_variable(name, environment) if environment else None
+    name = "vars[...]" if name == "*" else name  # an expression selects the variable
     if stored is not None and stored.place == "not recorded":
         use.not_evaluated.add(VARIABLES)
     elif stored is None and use.job is not None and use.job.unknown_environment:

@@ -108,7 +108,7 @@ def name_of(use: Use) -> str:
     """Return the name of an input for a message. `IMAGE` stands for a name that the files do not contain."""
     name = use.input.name.removeprefix("artifact ").replace("`", "'").replace("${image}", "IMAGE")
     if use.input.type != "image":
-        return clip(name)
+        return "vars[...]" if name == "vars.*" else clip(name)
     name = _DERIVED_TAG.sub("", name[: _LONGEST_IMAGE + 1])
     return f"{name[:_LONGEST_IMAGE]}..." if len(name) > _LONGEST_IMAGE else name
 
