@@ -256,6 +256,8 @@ def test_notification_for_a_call_needs_its_own_job(tmp_path, deploy, fix):
         ("clever deploy --force", "pass"),
         ("clever deploy --exit-on deploy-start", "fail"),
         ("scalingo --app shop deploy shop.tgz", "pass"),
+        ("scalingo integration-link-manual-deploy main", "fail"),
+        ("scalingo integration-link-manual-deploy --follow main", "pass"),
         ("scalingo --app=shop deploy --no-follow shop.tgz", "fail"),
         ("render deploys create shop --wait", "pass"),
         ("render deploys create shop", "fail"),

@@ -201,6 +201,7 @@ sam: {platform: other, waits: always}
 samkirkland/web-deploy: {platform: source, waits: always}
 sanity: {platform: source, waits: always}
 scalingo deploy: {platform: source, waits: unless --no-follow}
+scalingo integration-link-manual-deploy: {platform: source, waits: with --follow -f, deploys: "true"}
 scw container container deploy: {platform: containers, waits: never, deploys: "true"}  # `--wait` accepts the state `error`
 scw container container update: {platform: containers, waits: never, deploys: "true"}
 serverless: {platform: source, waits: always}
