@@ -24,6 +24,8 @@ def list_jobs(root):
         ("zork", "PUBLIC_ECR_ACCESS_KEY", "fail"),
         ("zork", "DEPLOY_PUBLIC_KEY", "pass"),
         ("zork", "PUBLIC_MAP_KEY", "pass"),
+        ("zork", "NEXT_PUBLIC_WALLET_PRIVATE_KEY", "fail"),
+        ("zork", "NEXT_PUBLIC_MAP_ACCESS_KEY", "pass"),
     ],
 )
 def test_secrets_in_arguments(tmp_path, command, secret, status):
