@@ -654,6 +654,20 @@ _does_not_need(held) if {
 	data.lib.stages.is_mentioned(lower(touch.environment))
 }
 
+# A job for a side branch pushes nothing, but has the token that pushes the manifests of production.
+_does_not_need(held) if {
+	[held.job.touches, held.job.unread, held.job.tag_creations] == [[], [], []]
+	not held.job.pipeline in _reaching_production
+	not data.lib.scope.production_environment(held.job.environment)
+	some secret in held.job.secrets
+	secret.name == held.credential.name
+	branch := secret.side_branch
+	every pattern in input.scope.production.branches { not glob.match(pattern, null, branch) }
+	some touch in data.lib.jobs.production[held.credential.used_by].touches
+	data.lib.jobs.is_commit(touch)
+	touch.credential == secret.name
+}
+
 # A plan needs only read access, and other changes need their own key. In the pipeline or environment of
 # production, they prepare the deployment.
 _does_not_need(held) if {

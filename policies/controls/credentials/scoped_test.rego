@@ -528,3 +528,16 @@ test_a_job_needs_only_the_deployment_keys_of_its_pipeline if {
 	}
 	unneeded == {"OTHER"}
 }
+
+test_side_branches_do_not_need_the_token_for_manifests if {
+	job := {
+		"pipeline": "o/r#qa", "environment": "", "touches": [], "unread": [], "tag_creations": [],
+		"secrets": [{"name": "KEY", "side_branch": "qa"}],
+	}
+	held := {"job": job, "credential": {"name": "KEY", "used_by": "o/r#prod/deploy-prod"}}
+	deployment := data.lib.sample_test.deploy("prod", data.lib.sample_test.built)
+	commit := object.union(deployment, {"commits": [{}], "credential": "KEY"})
+	scope := {"scope": {"production": {"branches": ["main"]}}}
+	doc := object.union(_with("prod/deploy-prod", {"touches": [commit]}), scope)
+	data.controls.credentials.scoped._does_not_need(held) with input as doc
+}
