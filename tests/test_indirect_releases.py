@@ -48,3 +48,81 @@ def test_a_module_selects_its_image_by_a_tag(tmp_path, block, image, expected):
     write(tmp_path, {"deploy": job(step("terraform apply -auto-approve"), environment="production")})
     write_file(tmp_path, "main.tf", f'{block}resource "aws_lambda_function" "app" {{\n  image_uri = "{image}"\n}}\n')
     assert results(tmp_path, "digests.deploy_by_digest") == {"deploy": expected}
+
+
+MAIN = {"push": {"branches": ["main"]}}
+CREATED = "${{ steps.release.outputs.release_created }}"
+VERSION = "${{ steps.release.outputs.tag_name }}"
+
+
+def use(name, **inputs):
+    return {"uses": f"{name}@v4", "with": inputs}
+
+
+def build(tags="acme/shop:${{ github.sha }}", **inputs):
+    return use("docker/build-push-action", push=True, tags=tags, **inputs) | {"id": "build"}
+
+
+def commit_manifests(edit):
+    checkout = use("actions/checkout", repository="acme/gitops", ref="prod", token="${{ secrets.BOT_TOKEN }}")
+    return job(build(), checkout, edit, step("git commit -am update && git push", ""))
+
+
+@pytest.mark.parametrize(
+    ("rules", "keys", "expected"),
+    [
+        (f"type=raw,value=latest\ntype=raw,value={VERSION}", {}, "fail"),
+        ("type=raw,value=latest", {"if": CREATED}, "pass"),
+        (f"type=raw,value=latest,enable={CREATED}", {}, "pass"),
+        (f"type=semver,value={VERSION}", {}, "pass"),
+    ],
+)
+def test_release_please_does_not_approve_an_independent_image(tmp_path, rules, keys, expected):
+    names = use("docker/metadata-action", images="acme/shop", tags=rules) | {"id": "names"}
+    image = build("${{ steps.names.outputs.tags }}") | keys
+    write(tmp_path, {"go": job(RELEASE | {"id": "release"}, names, image)}, MAIN)
+    assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+@pytest.mark.parametrize(("keys", "expected"), [({}, "fail"), ({"if": "needs.first.outputs.new"}, "pass")])
+def test_release_please_does_not_approve_an_independent_job(tmp_path, keys, expected):
+    first = job(RELEASE | {"id": "release"}, outputs={"new": CREATED})
+    write(tmp_path, {"first": first, "go": job(build("acme/shop:latest"), needs="first", **keys)}, MAIN)
+    assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+@pytest.mark.parametrize(
+    ("edit", "expected"),
+    [
+        (use("acme/actions/edit", value="${{ github.sha }}"), "fail"),
+        (use("acme/actions/edit", value="${{ steps.build.outputs.digest }}"), "unknown"),
+        (use("acme/actions/pin", value="${{ github.sha }}"), "unknown"),
+        (step("zork", ""), "unknown"),
+        (step("python edit.py", ""), "unknown"),
+    ],
+)
+def test_an_unread_edit_without_a_digest_commits_a_tag(tmp_path, edit, expected):
+    write(tmp_path, {"go": commit_manifests(edit)}, MAIN)
+    assert results(tmp_path, "digests.deploy_by_digest") == {"go": expected}
+
+
+@pytest.mark.parametrize(("branches", "fails"), [(["main", "staging"], True), (["main"], False)])
+def test_side_branches_do_not_need_the_token_for_manifests(tmp_path, branches, fails):
+    write(tmp_path, {"go": commit_manifests(use("acme/actions/edit"))}, MAIN)
+    image = build(secrets="TOKEN=${{ secrets.BOT_TOKEN }}")
+    write(tmp_path, {"image": job(image)}, {"push": {"branches": branches}}, "image")
+    assert ("fail" in results(tmp_path, "credentials.scoped").values()) == fails
+
+
+@pytest.mark.parametrize(
+    ("on", "command", "expected"),
+    [
+        ({"push": {"tags": ["v*"]}}, "ls", ["fail"]),
+        ({"push": {"tags": ["v*"]}}, "pytest", ["pass"]),
+        ({"release": {"types": ["published"]}}, "ls", []),
+    ],
+)
+def test_a_release_for_a_pushed_tag_needs_tests(tmp_path, on, command, expected):
+    write(tmp_path, {"go": job(step(command, ""), use("softprops/action-gh-release"))}, on)
+    found = results(tmp_path, "pipelines.main_green_before_tag").values()
+    assert [status for status in found if status != "not_applicable"] == expected

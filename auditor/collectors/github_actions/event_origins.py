@@ -18,6 +18,7 @@ from auditor.analysis.steps.traced_values import (
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup, Path
+from auditor.collectors.github_actions.workflow import Step
 from auditor.model.place import At
 from auditor.readers.github_expressions import (
     ANY_STATUS,
@@ -35,6 +36,8 @@ _OWN = compile_lazily(
 )
 _JOB_OUTPUT = compile_lazily(r"\b(?:jobs|needs)\.([\w-]+)\.outputs\.([\w-]+)")
 _RELEASED = compile_lazily(r"\$\{\{ *steps\.[\w-]+\.outputs\.(?:releases?_created|new[-_]release[-_]published) *\}\}")
+_RUN_VALUE = compile_lazily(r"\b(?:outputs|inputs\.|matrix\.|github\.event\.(?!pull_request\.head|repository))")
+_OTHER_TAGS = compile_lazily(r"steps\.[\w-]+\.outputs\.(?:annotations|labels|tags)\b|type=raw,(?!.*latest).*")
 _BASE = compile_lazily(r"base_ref|event\.pull_request\.base\.(?:ref|sha)")
 _COMMIT = compile_lazily(
     r"event\.(?:pull_request\.(?:head\.sha|merge_commit_sha)|review\.commit_id|sha"
@@ -176,6 +179,21 @@ def needs_new_release(lookup: Lookup, nodes: Mapping[str, JobNode]) -> bool:
         for match in _JOB_OUTPUT.finditer(text)
         if _reports_release(match[0], position.node.caller, nodes)
     )
+
+
+def ignores_release_please(step: Step, lookup: Lookup) -> bool:
+    """Return whether a workflow runs release-please, whose result can neither skip a step nor select the tag `latest`."""
+    job, jobs = lookup.node.job, lookup.node.workflow.jobs.values()
+    if not any(each.uses is not None and "/release-please" in each.uses.text for one in jobs for each in one.steps):
+        return False
+    texts = [text for text, _ in _list_conditions(lookup.node, lookup)] + [each.text for each in job.env.values()]
+    for each in job.steps:
+        if each.uses is None or "/release-please" not in each.uses.text:
+            texts += [part.text for part in (each.condition, each.run, *each.env.values()) if part is not None]
+            texts += [_OTHER_TAGS.sub("", value.text) for value in each.inputs.values()]
+        if each.at == step.at:
+            break
+    return not any(map(_RUN_VALUE.search, texts))
 
 
 def _reports_release(text: str, caller: JobNode | None, nodes: Mapping[str, JobNode]) -> bool:

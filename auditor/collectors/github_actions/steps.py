@@ -44,6 +44,7 @@ from auditor.collectors.github_actions.conditions import (
     may_run,
 )
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
+from auditor.collectors.github_actions.event_origins import ignores_release_please
 from auditor.collectors.github_actions.fetching_actions import record_fetched_files
 from auditor.collectors.github_actions.images import COMMIT, container_image, referenced_code
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
@@ -178,6 +179,7 @@ class StepReader(Struct, kw_only=True):
                 evaluated.append((step, inner))
                 counts.append(count_actions(actions))
                 self._run_step(step, inner, level, ordered[position + 1 :], counts[-1])
+                self._note_latest(step, inner, level, counts[-1]["publishes"])
                 self.outsiders.leave_step(step, inner, self.value_inputs.code, audience)
                 self.credentials.add(step, inner, self.context.actions, before, is_optional=self._in_optional_action)
                 self.accounts.add(step, inner, self.context)
@@ -250,6 +252,13 @@ class StepReader(Struct, kw_only=True):
             [*places, *(each.at for each in actions.dispatches[dispatch_count:])],
             handles_failure=handles_failure,
         )
+
+    def _note_latest(self, step: Step, lookup: Lookup, level: int, first: int) -> None:
+        """Mark the tags `latest` that a step publishes even if release-please creates no release."""
+        images = self.context.actions.publishes
+        for index, image in enumerate(images[first:], first):
+            if not level and image.tag == "latest" and ignores_release_please(step, lookup):
+                images[index] = replace(image, without_release=True)
 
     def _note_clues(self, step: Step, lookup: Lookup, places: list[At], *, handles_failure: bool) -> None:
         note_step(step, lookup, self.context, places, self.credentials.list_stored(), handles_failure=handles_failure)

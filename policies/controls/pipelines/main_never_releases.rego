@@ -9,6 +9,7 @@
 #     `when`.
 #   - In GitHub Actions, the control accepts a job that waits for an environment with required reviewers. It
 #     also accepts release-please, because a person decides to release by merging that tool's pull request.
+#     This does not cover a tag `latest` that is also published without a release.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -105,9 +106,11 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": publish.at, "absent": absent,
 	"fix": fix, "example": example,
 } if {
-	some id, job in _jobs
+	some pipeline in subjects
+	some id, job in data.lib.pipelines.jobs(pipeline)
 	is_array(job.publishes)
 	some publish in job.publishes
+	_is_unapproved(id, job, publish)
 	absent := array.concat(_undecided(job), array.concat(_release_doubts(publish), _sent_tag(job, publish)))
 	message := sprintf("%v and publishes %v.", [
 		_runs(job), data.lib.releases.describe(publish),
@@ -225,6 +228,13 @@ _jobs[id] := job if {
 	some pipeline in subjects
 	some id, job in data.lib.pipelines.jobs(pipeline)
 	not _approved(id, job)
+}
+
+_is_unapproved(id, _, _) if _jobs[id]
+
+_is_unapproved(_, job, publish) if {
+	publish.without_release
+	not data.lib.gates.approved(job)
 }
 
 _approved(_, job) if {

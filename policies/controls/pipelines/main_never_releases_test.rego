@@ -205,3 +205,9 @@ test_unknown_unnamed_image_of_another_stage if {
 		count(_said(_with_job("main/build", {"publishes": [publish]}))) == number
 	}
 }
+
+test_fail_latest_is_published_without_a_release if {
+	release := object.union(data.lib.sample_test.tag, {"tool": "release-please", "what": "release"})
+	publish := object.union(data.lib.sample_test.publish("latest", "moving", "build"), {"without_release": true})
+	count(_github({"gates": [], "touches": [], "tag_creations": [release], "publishes": [publish]})) == 1
+}
