@@ -10,6 +10,7 @@ from auditor.analysis.production.declared import is_other_environment, matches_a
 from auditor.analysis.production.names import (
     ENVIRONMENT_PARENTS,
     ends_with_other_environment,
+    ends_with_production,
     is_shared,
     may_be_product_name,
     names_other_environment,
@@ -17,6 +18,9 @@ from auditor.analysis.production.names import (
 )
 from auditor.evidence.context import CollectContext
 from auditor.readers.folders import is_below, parents_of
+
+_LOCAL_CLUSTERS = frozenset({"docker-desktop", "k3d", "kind", "minikube"})
+"""Tools that run a cluster on a developer's computer."""
 
 
 class Environments:
@@ -89,6 +93,8 @@ class Environments:
         """Return whether production has its own folder beside this one, which therefore is another environment."""
         if is_shared(folder.name) or self._is_declared(folder.name):
             return False
+        if folder.name in _LOCAL_CLUSTERS and self._shares_bases(folder, self._list_siblings_with_production(folder)):
+            return True
         if folder.parent not in self._production:
             self._production[folder.parent] = [
                 other
@@ -99,6 +105,11 @@ class Environments:
         return bool(production) and (
             folder.parent.name in ENVIRONMENT_PARENTS or self._shares_bases(folder, production)
         )
+
+    def _list_siblings_with_production(self, folder: Path) -> list[Path]:
+        """Return the folders beside this one that contain a production overlay, such as `cloud` for `cloud/prod`."""
+        overlays = [other for other, bases in self._bases.items() if bases and ends_with_production(other.name)]
+        return [other for other in self._list_siblings(folder) if any(is_below(each, other) for each in overlays)]
 
     def original_of(self, folder: Path) -> Path | None:
         """Return the folder beside this one that has the same name without a word for another environment, such as

@@ -91,6 +91,31 @@ def test_a_declared_environment_is_production(tmp_path, declared):
     assert pods(read(tmp_path, files, **declared)) == {"web", "load"}
 
 
+@pytest.mark.parametrize(
+    ("local", "other", "base", "declared", "is_production"),
+    [
+        ("overlays/kind", "overlays/cloud/prod", "web", [], False),
+        ("k8s/minikube/shop", "k8s/cloud/shop/prod", "web", [], False),
+        ("overlays/kind", "overlays/cloud/prod", "web", ["kind"], True),
+        ("overlays/kind", "overlays/cloud/prod", "web", ["overlays/kind/"], True),
+        ("overlays/kind", "overlays/cloud/prod", "policies", [], True),
+        ("overlays/kind", "overlays/cloud/qa", "web", [], True),
+        ("overlays/kind", "overlays/cloud/live-chat", "web", [], True),
+        ("overlays/kind", "overlays/kind/prod", "web", [], True),
+        ("overlays/kind/prod", "overlays/cloud/prod", "web", [], True),
+        ("overlays/kind-words", "overlays/cloud/prod", "web", [], True),
+        ("overlays/k3s", "overlays/cloud/prod", "web", [], True),
+    ],
+)
+def test_a_local_cluster_beside_a_nested_production_overlay(tmp_path, local, other, base, declared, is_production):
+    up = "../" * (local.count("/") + 1)
+    files = {
+        f"{local}/kustomization.yaml": listing(f"{up}web", f"{up}load"),
+        f"{other}/kustomization.yaml": listing("../" * (other.count("/") + 1) + base),
+    }
+    assert ("load" in pods(read(tmp_path, files, environments=declared))) == is_production
+
+
 def test_flux_applies_a_folder_to_another_environment(tmp_path):
     files = {
         "clusters/perf/a.yaml": FLUX.replace("PATH", "./load"),
