@@ -68,9 +68,9 @@ def _split_ref(ref: Value) -> tuple[str, str]:
 
 
 def _short_names(refs: Values) -> Values:
-    """Return `github.ref_name` for the values of `github.ref`. That of a pull request starts with its number."""
+    """Return `github.ref_name` for the values of `github.ref`. That of a pull request is `NUMBER/merge`."""
     if refs.options == (Prefix("refs/pull/"),):
-        return known(*map(Prefix, "123456789"))
+        return known(*(Prefix(digit, (("endswith", "/merge", True),)) for digit in "123456789"))
     return known(*map(_short_name, refs.options))
 
 

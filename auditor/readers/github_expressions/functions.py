@@ -88,7 +88,8 @@ def ends_with(text: Value, end: Value) -> Truth:
     if isinstance(ending, Prefix):
         return EITHER if isinstance(whole, Prefix) or fold_case(ending.text) in fold_case(whole) else FALSE
     if isinstance(whole, Prefix):
-        return EITHER if ending else TRUE
+        tail = next((fold_case(part) for test, part, result in whole.tests if test == "endswith" and result), "")
+        return TRUE if tail.endswith(fold_case(ending)) else EITHER if fold_case(ending).endswith(tail) else FALSE
     return TRUE if fold_case(whole).endswith(fold_case(ending)) else FALSE
 
 
