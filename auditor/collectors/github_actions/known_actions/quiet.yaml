@@ -149,6 +149,7 @@ notifying_actions:
   - jayqi/failed-build-issue-action
   - jdcargile/ms-teams-notification
   - marocchino/sticky-pull-request-comment
+  - mattermost/action-mattermost-notify
   - mshick/add-pr-comment
   - peter-evans/commit-comment
   - peter-evans/create-issue-from-file
