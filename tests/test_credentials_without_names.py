@@ -70,3 +70,62 @@ def test_an_earlier_step_fetches_the_password(tmp_path, source, command, env, fa
     fetch = step(f'VALUE=$({source})\necho "LOGIN=$VALUE" >> "$GITHUB_ENV"', "")
     write(tmp_path, {"ship": job(fetch, step(command, "", env=env))})
     assert ("fail" in results(tmp_path, "credentials.not_on_argv")) is fails
+
+
+READ = "P=$(kubectl get secret cache -o jsonpath='{.data.password}' | base64 -d)\n"
+CUT = 'U=$(kubectl -n shop get configmap app -o jsonpath="{.data.URL}")\nP=$(echo "$U" | cut -d: -f3)\n'
+
+
+@pytest.mark.parametrize(
+    ("script", "fails"),
+    [
+        (READ + 'redis-cli -a "$P" ping', True),
+        (READ + 'zork --password "$P"', True),
+        (CUT + 'kubectl exec cache -- redis-cli -a "$P" ping', True),
+        (CUT + 'kubectl exec cache -- sh -c "redis-cli -h cache -a $P ping"', True),
+        (READ + 'mongosh -u shop -p "$P"', True),
+        (CUT + 'kubectl exec cache -- sh -c "redis-cli ping; ls -a $P"', False),
+        (READ + 'REDISCLI_AUTH="$P" redis-cli ping', False),
+        (CUT + 'redis-cli -p "$P" ping', False),
+        (CUT + 'docker run -p "$P" shop', False),
+        (CUT + 'ls -a "$P"', False),
+        ("kind create cluster\n" + READ + 'redis-cli -a "$P" ping', False),
+    ],
+)
+def test_a_password_from_a_cluster_is_a_secret(tmp_path, script, fails):
+    write(tmp_path, {"flush": job(step(script, "KUBECONFIG"))})
+    assert ("fail" in results(tmp_path, "credentials.not_on_argv")) is fails
+
+
+@pytest.mark.parametrize(("key", "fails"), [("VPN_KEY", True), ("STAGING_VPN_KEY", False)])
+def test_other_environments_do_not_connect_with_the_key_of_production(tmp_path, key, fails):
+    for stage, name in (("production", "VPN_KEY"), ("staging", key)):
+        connect = {"uses": "my-org/openvpn-connect@v1", "with": {"client_key": f"${{{{ secrets.{name} }}}}"}}
+        inputs = {"host": stage, "key": f"${{{{ secrets.SSH_{stage.upper()}_KEY }}}}", "script": "./deploy.sh"}
+        deploy = {"uses": "appleboy/ssh-action@v1", "with": inputs}
+        write(tmp_path, {f"deploy-{stage}": job(connect, deploy)}, file=stage)
+    assert ("fail" in results(tmp_path, "credentials.scoped")) is fails
+
+
+@pytest.mark.parametrize(
+    ("condition", "fails"),
+    [
+        ("endsWith(github.ref_name, '.x')", False),
+        ("!endsWith(github.ref_name, '/merge')", False),
+        ("!endsWith(github.ref_name, '.x')", True),
+        ("endsWith(github.ref_name, 'MERGE')", True),
+        ("endsWith(github.ref_name, '7/merge')", True),
+        ("endsWith(github.head_ref, '.x')", True),
+    ],
+)
+def test_the_ref_name_of_a_pull_request_ends_with_merge(tmp_path, condition, fails):
+    push = step("docker buildx build --push -t ghcr.io/my-org/shop:latest .", "", **{"if": condition})
+    write(tmp_path, {"build": job(push)}, "pull_request")
+    assert ("fail" in results(tmp_path, "pipelines.pr_never_publishes")) is fails
+
+
+@pytest.mark.parametrize(("owner", "is_unknown"), [("mattermost", False), ("other", True)])
+def test_a_known_chat_action_only_sends_messages(tmp_path, owner, is_unknown):
+    notify = step(f"{owner}/action-mattermost-notify@v2", "DEPLOY_WEBHOOK_URL")
+    write(tmp_path, {"tell": job(notify)}, "pull_request_target")
+    assert ("unknown" in results(tmp_path, "pipelines.pr_never_publishes")) is is_unknown

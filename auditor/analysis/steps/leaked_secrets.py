@@ -93,6 +93,12 @@ _PIPED_PASSWORD = compile_lazily(_PASSWORD_OUTPUT + r"[^\n]{0,200}--password-std
 """A login in a script that is itself an argument, such as that of `ssh`."""
 _FETCHED_PASSWORD = compile_lazily(_PASSWORD_OUTPUT + r"|\$\((?:aws|az|gcloud) [^()]*(?:password|token)")
 """A password from a cloud or an earlier step. It stays valid after the job."""
+_CLUSTER_VALUE = compile_lazily(r"""(?:\$\(echo "?)?\$\((?:kubectl|oc) [^()|]*\bget (?:cm|configmaps?|secrets?)[ /]""")
+_CLIENT_PASSWORD = compile_lazily(
+    r"(?<![\w-])(?:(?:redis|valkey)-cli(?: [^\n;|&]{0,200}?)? -a"
+    r"""|mongo(?:dump|restore|sh)(?: [^\n;|&]{0,200}?)? -p) ["']?(?=\$)"""
+)
+"""A database client up to its password. It can be in the arguments of `kubectl exec`, `sh -c` or `ssh`."""
 _VARIABLE_EXPRESSION = compile_lazily(r"\$\{\{\s*env\.(\w+)\s*\}\}")
 _NAMED_SETTING = compile_lazily(r"--?backend-config=(?:bucket|key|prefix|\w+_name)=")
 """Where Terraform stores its state."""
@@ -214,6 +220,10 @@ def _record_fetched_passwords(state: State, context: JobContext) -> None:
     for command in state.commands:
         if command.name in BUILTINS:
             continue
+        line = " ".join(command.words)[:MAX_WORD]
+        for client in _CLIENT_PASSWORD.finditer(line) if "-cli " in line or "mongo" in line else ():
+            if _is_fetched_password(line[client.end() :], context):
+                record_disclosure("", "argument", f"{client[0]}...", command.at, context)
         for option, word in pairwise(command.words):
             is_password = option == "--password" or (option == "-p" and _LOGIN.match(" ".join(command.words[:3])))
             if is_password and _is_fetched_password(word, context):
@@ -227,7 +237,10 @@ def _is_fetched_password(word: str, context: JobContext) -> bool:
     """Return whether an argument is a fetched password, or an expression for a variable that contains one."""
     variable = _VARIABLE_EXPRESSION.fullmatch(word)
     values = context.variables.get(variable[1], ()) if variable else (word,)
-    return any(_FETCHED_PASSWORD.match(value[:MAX_WORD]) for value in values)
+    has_access = context.actions.logins or any(name != "GITHUB_TOKEN" for name in context.secrets)
+    is_remote = has_access and not context.actions.has_own_cluster
+    sources = (_FETCHED_PASSWORD, _CLUSTER_VALUE) if is_remote else (_FETCHED_PASSWORD,)
+    return any(source.match(value[:MAX_WORD]) for source in sources for value in values)
 
 
 def record_arguments(words: list[str], at: At, context: JobContext) -> None:

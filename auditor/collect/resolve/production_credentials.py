@@ -217,6 +217,7 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
                 if not authenticates and credential.platform == APPLICATION:
                     yield _Use("secret", credential.name, identity, job, authenticates, is_for_application=True)
                     continue
+                authenticates |= any(key.name == credential.name for key in touch.vpn_keys or ())
                 yield _Use(
                     "role" if credential.kind == "role" else "secret", credential.name, identity, job, authenticates
                 )

@@ -17,7 +17,7 @@
 #     them too, set the parameter `webhooks` to true. In GitHub Actions, a webhook that deploys always fails.
 #   - A value in `vars` counts as a secret if both its name and its use show a token or password.
 #   - `GITHUB_TOKEN` is not reported, because it expires when the job ends.
-#   - A password that the job fetches, such as that of Amazon ECR, must not follow `--password`.
+#   - A password that the job fetches from a cloud or cluster must not follow `--password` or `redis-cli -a`.
 #     A login in a command for `ssh` must not contain it either.
 #     Variables such as `DB_PASSWORD` count as fetched if the job uses a secret manager or writes `.env`.
 #   - Only shell scripts and the programs that PowerShell starts are checked. The result is unknown if a

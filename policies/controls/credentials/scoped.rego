@@ -20,7 +20,7 @@
 #     that publishes an image for production is a production credential too. So is the last role that a job
 #     assumes before it deploys with Kamal or an unread command, unless its name shows read access, a cache
 #     or packages. With other tools, the name of this role must show production.
-#   - A key that decrypts other secrets, such as `RAILS_MASTER_KEY`, counts as a key too.
+#   - A key that decrypts other secrets, such as `RAILS_MASTER_KEY`, or opens a VPN counts as a key too.
 #   - Pipelines for other environments must not push their images or manifests with a production credential.
 #     The same applies to jobs for other environments or side branches, and to jobs that only deployments to
 #     other environments wait for. Such pipelines must not use it for a dry run, login or cleanup either.
@@ -392,7 +392,7 @@ _in_request(held) := {
 }
 
 _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
-	_apart_from_production(held.job)
+	_is_held_elsewhere(held)
 	_does_not_need(held)
 	not _uploads_to_registry(held)
 	text := sprintf("%v change production%v, but can use", [_certainty(held), _events(held.job)])
@@ -416,6 +416,18 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	held.credential.through == "workflow"
 	held.credential.authenticates == true
 	held.credential.used_by != held.job_id
+}
+
+# A signature on the image of another environment does not justify the key that pushes it or its manifest.
+_is_held_elsewhere(held) if {
+	_apart_from_production(held.job)
+} else if {
+	is_array(held.job.publishes)
+	{object.get(image, "for_stage", false) | some image in held.job.publishes} == {true}
+	is_array(held.job.touches)
+	every touch in held.job.touches { not _concerns(touch) }
+	some push in array.concat(held.job.publishes, held.job.touches)
+	push.credential == held.credential.name
 }
 
 # The pipeline is named after another environment, and at most reads from production, as in a dry run.
