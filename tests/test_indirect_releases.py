@@ -112,17 +112,3 @@ def test_side_branches_do_not_need_the_token_for_manifests(tmp_path, branches, f
     image = build(secrets="TOKEN=${{ secrets.BOT_TOKEN }}")
     write(tmp_path, {"image": job(image)}, {"push": {"branches": branches}}, "image")
     assert ("fail" in results(tmp_path, "credentials.scoped").values()) == fails
-
-
-@pytest.mark.parametrize(
-    ("on", "command", "expected"),
-    [
-        ({"push": {"tags": ["v*"]}}, "ls", ["fail"]),
-        ({"push": {"tags": ["v*"]}}, "pytest", ["pass"]),
-        ({"release": {"types": ["published"]}}, "ls", []),
-    ],
-)
-def test_a_release_for_a_pushed_tag_needs_tests(tmp_path, on, command, expected):
-    write(tmp_path, {"go": job(step(command, ""), use("softprops/action-gh-release"))}, on)
-    found = results(tmp_path, "pipelines.main_green_before_tag").values()
-    assert [status for status in found if status != "not_applicable"] == expected

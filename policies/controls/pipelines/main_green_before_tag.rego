@@ -35,7 +35,7 @@
 #   step: 3
 #   aspects: [design]
 #   subjects: [pipeline.starts, job.pipeline, job.tag_creations.tool, job.tag_creations.what, job.publishes]
-#   subjects_description: pipelines that create a tag or release, or publish a release image
+#   subjects_description: pipelines that create a tag or publish a release image
 #   reads: [job.pipeline, job.tag_creations, job.publishes, job.after, job.run_checks, absent job.checks]
 #   looks_up: [job.tag_creations, absent pipeline.starts, absent pipeline.name, absent job.builds]
 #   per: repository
@@ -158,18 +158,6 @@ _cuts contains _cut(job, creation, what) if {
 	some creation in job.tag_creations
 	_cuts_anew(job.pipeline, creation)
 	what := sprintf("creates a %v", [creation.what])
-}
-
-_cuts contains _cut(job, creation, "creates a release for a tag") if {
-	some job in data.lib.jobs.with_tag_creations
-	data.lib.pipelines.judged[job.pipeline]
-	not data.lib.scope.repository_of(job.pipeline) in _tagging
-	not _published[job.pipeline]
-	causes := _causes(job.pipeline)
-	{cause | some cause in causes} == {"tag"}
-	_tag_or_release(input.pipeline[job.pipeline]) == "tag"
-	some creation in job.tag_creations
-	creation.what == "release"
 }
 
 _cuts contains _cut(publication.job, publish, what) if {

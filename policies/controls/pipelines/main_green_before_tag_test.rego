@@ -458,9 +458,3 @@ test_a_source_can_name_an_earlier_stage if {
 	data.controls.pipelines.main_green_before_tag._stage_words("ghcr.io/o/uat/app:v1") == {"uat"}
 	data.controls.pipelines.main_green_before_tag._stage_words("eu-docker.pkg.dev/o/devices:latest") == set()
 }
-
-test_fail_release_of_a_tag_that_a_person_pushes if {
-	jobs := object.filter(_by_tag_elsewhere.job, ["o/r#release/deploy-stage"])
-	some message in _said(object.union(object.remove(_by_tag_elsewhere, ["job"]), {"job": jobs}))
-	contains(message, "creates a release for a tag")
-}
