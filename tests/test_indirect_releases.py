@@ -91,19 +91,9 @@ def test_release_please_does_not_approve_an_independent_job(tmp_path, keys, expe
     assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
 
 
-@pytest.mark.parametrize(
-    ("edit", "expected"),
-    [
-        (use("acme/actions/edit", value="${{ github.sha }}"), "fail"),
-        (use("acme/actions/edit", value="${{ steps.build.outputs.digest }}"), "unknown"),
-        (use("acme/actions/pin", value="${{ github.sha }}"), "unknown"),
-        (step("zork", ""), "unknown"),
-        (step("python edit.py", ""), "unknown"),
-    ],
-)
-def test_an_unread_edit_without_a_digest_commits_a_tag(tmp_path, edit, expected):
-    write(tmp_path, {"go": commit_manifests(edit)}, MAIN)
-    assert results(tmp_path, "digests.deploy_by_digest") == {"go": expected}
+def test_an_unread_edit_may_commit_a_digest(tmp_path):
+    write(tmp_path, {"go": commit_manifests(use("acme/actions/edit", value="${{ github.sha }}"))}, MAIN)
+    assert results(tmp_path, "digests.deploy_by_digest") == {"go": "unknown"}
 
 
 @pytest.mark.parametrize(("branches", "fails"), [(["main", "staging"], True), (["main"], False)])

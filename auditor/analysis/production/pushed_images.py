@@ -16,7 +16,6 @@ from auditor.analysis.production.names import (
 from auditor.analysis.production.purposes import names_deployment, names_publication
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.deployments import record_touch
-from auditor.analysis.steps.digest_access import is_edited_without_digest
 from auditor.analysis.steps.passed_tags import find_requested_tag
 from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.readers.text.files import Unreadable
@@ -143,7 +142,7 @@ def add_swapped_images(jobs: Sequence[JobSigns]) -> None:
 
 
 def add_committed_image(touch: Touch, job: JobSigns) -> Touch:
-    """Return a commit without a known image as the deployment of the image that the run has pushed, if any."""
+    """Return a commit without a known image as the deployment of an unknown reference, if the run has pushed an image."""
     if touch.verb != "change" or not touch.commits:
         return touch
     if touch.commits[0].files and not job.context.actions.unknown_effects:  # all edits are known
@@ -151,8 +150,4 @@ def add_committed_image(touch: Touch, job: JobSigns) -> Touch:
     if not (job.context.actions.publishes or any(each.possible_pushes for each in job.context.earlier_jobs.values())):
         return touch
     image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text="git"), at=touch.at)
-    actions, earlier_jobs = job.context.actions, job.context.earlier_jobs.values()
-    pushed = next((publish for each in (actions, *earlier_jobs) for publish in each.publishes), None)
-    if pushed is not None and is_edited_without_digest(actions, earlier_jobs):
-        image = replace(image, key=pushed.image or "image", form="tag", trace=Trace(kind="tag"))
     return replace(touch, verb="deploy", images=[image])

@@ -24,7 +24,7 @@ _SENT_DATA = compile_lazily(r"(?i)digest|sha256|outputs\.|@[\w./$-]+\.json|\$\((
 """Text of one request or server script that can contain a digest. Any output or file content counts."""
 _RESOLVER = compile_lazily(r"(?i)(?<![a-z])(?:bazel|dagger|digest\w*|kbld|ko|pin|resolve|skaffold|werf)(?![a-z])")
 _PRODUCT = compile_lazily(
-    r"\w[\w.-]*/(?!\S*\.ya?ml@)[\w./-]+@\S+$|(?:node|perl|python3?|ruby) -(?:[ce]\b|$| )"
+    r"\w[\w.-]*/[\w.-]+@\S+$|(?:node|perl|python3?|ruby) -(?:[ce]\b|$| )"
     r"|(?:\$\S+ )?envsubst(?: |$)"  # the variable contains assignments
     r"|(?:caprover|curl|docker|docker-compose|ecs|ecs-deploy|ecspresso|gomplate|j2|jinja2|nomad|render|sshpass)"
     r"(?: |$)"
@@ -77,13 +77,6 @@ def may_look_up_digest(job: Actions) -> bool:
     commands = [effect.command for effect in job.unknown_effects]
     words = () if job.follows_push or job.publishes else (word for text in commands for word in text.split()[:4])
     return any(map(_RESOLVER.search, commands)) or any(map(SCRIPT.fullmatch, words))
-
-
-def is_edited_without_digest(job: Actions, earlier_jobs: Collection[Actions]) -> bool:
-    """Return whether a job has unknown commands that only use the reference which they receive, and no digest."""
-    effects = job.unknown_effects[job.effects_before_build :]
-    is_passed = bool(effects) and all(_PRODUCT.match(effect.command) for effect in effects)
-    return is_passed and not run_has_digest(job, earlier_jobs)
 
 
 def _may_read_digest(effect: UnknownCommand) -> bool:
