@@ -259,22 +259,6 @@ def test_only_its_own_approval_stops_a_job_of_a_pull_request(tmp_path, keys, sta
 
 
 @pytest.mark.parametrize(
-    ("action", "inputs", "permissions", "status"),
-    [
-        ("peaceiris/actions-gh-pages", {}, {}, "unknown"),
-        ("peaceiris/actions-gh-pages", {}, {"permissions": {"contents": "write"}}, "unknown"),
-        ("peaceiris/actions-gh-pages", {}, {"permissions": {"contents": "read"}}, "pass"),
-        ("peaceiris/actions-gh-pages", {"deploy_key": "${{ secrets.DEPLOY_KEY }}"}, {}, "pass"),
-        ("actions/deploy-pages", {}, {}, "pass"),
-    ],
-)
-def test_the_token_of_a_pull_request_may_push_the_site(tmp_path, action, inputs, permissions, status):
-    write(tmp_path, {"deploy-production": job({"uses": f"{action}@v4", "with": inputs})})
-    write(tmp_path, {"build": job(step("npm run build", ""), **permissions)}, "pull_request", "pr")
-    assert results(tmp_path, REQUESTS)["build"] == status
-
-
-@pytest.mark.parametrize(
     ("command", "key", "status"),
     [("cp a.zip", "STAGING", "unknown"), ("cp a.zip", "PREVIEW", "pass"), ("ls", "STAGING", "pass")],
 )

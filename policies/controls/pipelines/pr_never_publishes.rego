@@ -42,8 +42,7 @@
 #     required reviewers. An approval does not count if the job checks out the branch of a fork, because that
 #     branch can change after the approval. With `pull_request`, an earlier job's approval does not count
 #     either, because authors can remove `needs`.
-#   - The result is unknown if a job changes an unnamed target with a key for staging. It is also unknown if
-#     the job's `GITHUB_TOKEN` can push, and production pushes to GitHub Pages with such a token.
+#   - The result is unknown if a job changes an unnamed target with a key for staging.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -298,43 +297,6 @@ failures contains {
 	some word in split(lower(touch.credential), "_")
 	data.lib.scope.stage_environment(word)
 	message := sprintf("%v may change staging with `%v`.", [_title(id, job), touch.credential])
-}
-
-failures contains {
-	"subject": id, "message": message, "at": job.at, "absent": ["unread branch rules"], "fix": fix,
-} if {
-	some repository, users in _site_pushers
-	some id, job in data.lib.pipelines.unreviewed
-	data.lib.scope.repository_of(id) == repository
-	some scope in job.token_writes
-	_can_push(scope, users)
-	not id in users # its change of production is a failure already
-	message := sprintf("%v runs unreviewed code with a `GITHUB_TOKEN` that may push to %v.", [
-		_title(id, job), "the branch of the production site on GitHub Pages",
-	])
-	fix := sprintf("Set `permissions: {contents: read}` in job `%v`, or deploy with `actions/deploy-pages`.", [
-		data.lib.fixes.name(id),
-	])
-}
-
-# Jobs that push the production site to a branch with `GITHUB_TOKEN`: repository -> ids.
-_site_pushers[repository] contains id if {
-	some id, job in data.lib.jobs.production
-	job.authentication == "token"
-	is_array(job.touches)
-	some touch in job.touches
-	touch.tool in {"gh-pages", "github-pages"}
-	data.lib.jobs.on_production(touch)
-	not "actions/deploy-pages" in {image.name | some image in job.images}
-	repository := data.lib.scope.repository_of(id)
-}
-
-_can_push(scope, _) if scope in {"*", "contents"}
-
-# The default permissions include write access if a deployment relies on them.
-_can_push("default", users) if {
-	some id in users
-	"default" in input.job[id].token_writes
 }
 
 # The access of a self-hosted runner is a credential of each job that runs on it.

@@ -312,21 +312,6 @@ test_unknown_target_of_a_staging_key if {
 	[failure.absent | some failure in _github({"touches": [touch]}, _request)] == [["unread targets"]]
 }
 
-_beside_site(own, production) := [failure.absent |
-	base := data.lib.github_sample_test.testing({"token_writes": [own]})
-	touch := object.union(base.job["o/r#deploy.yml/deploy"].touches[0], {"tool": "github-pages"})
-	site := {"authentication": "token", "token_writes": [production], "touches": [touch]}
-	doc := object.union(base, {"job": {"o/r#deploy.yml/deploy": site}})
-	found := data.controls.pipelines.pr_never_publishes.failures with input as doc
-	some failure in found
-]
-
-test_unknown_token_may_push_the_site if {
-	_beside_site("contents", "contents") == [["unread branch rules"]]
-	_beside_site("default", "default") == [["unread branch rules"]]
-	_beside_site("default", "contents") == []
-}
-
 test_pass_merge_queue if {
 	queue := data.lib.github_sample_test.start("pull_request", "merge_group")
 	count(_github(_secret("PROD_TOKEN"), [queue])) == 0
