@@ -36,24 +36,6 @@ def test_the_plan_of_a_wrapper_for_terraform_is_a_build(tmp_path, verb, is_missi
     assert ("test, linter or build" in messages(tmp_path, "pipelines.roles")) == is_missing
 
 
-@pytest.mark.parametrize(
-    ("script", "is_change"),
-    [
-        ("echo connected", False),
-        ("whoami && hostname", False),
-        ("echo 2 > version", True),
-        ("echo $(./update)", True),
-        ("echo ./update | sh", True),
-        ("echo deploy", True),
-        ("true", True),
-    ],
-)
-def test_a_connection_test_changes_no_server(tmp_path, script, is_change):
-    steps = step(f"ssh host '{script}'", "SSH_KEY"), step("flyctl deploy")
-    write(tmp_path, {"deploy-production": job(*steps)})
-    assert ("`ssh`" in messages(tmp_path, "pipelines.main_never_releases")) == is_change
-
-
 def test_a_deployment_job_that_only_logs_in_may_start_a_forced_command(tmp_path):
     write(tmp_path, {"deploy": job(step("ssh host echo ok", "SSH_KEY"))})
     assert statuses(tmp_path) != {"deploy": "no"}

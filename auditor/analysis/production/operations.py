@@ -30,7 +30,6 @@ _UPLOAD = compile_lazily(
 _STORED_VALUE = compile_lazily(r"\$\{\{ *((?:secrets|vars)\.\w+) *\}\}")
 _REFERENCE = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+\}?")
 _SEPARATOR = compile_lazily(r"[ ,/=]")
-_PRINTS = frozenset({"echo", "hostname", "id", "pwd", "uname", "whoami"})
 _ARCHIVES = (".jar", ".tar.gz", ".tgz", ".war", ".zip")
 
 
@@ -41,19 +40,11 @@ def is_byproduct(touch: Touch, job: JobSigns) -> bool:
     return bool(variants) and all(_BYPRODUCT.match(" ".join(words)) for words in variants)
 
 
-def _tests_connection(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a login only prints a text. Without a deployment in its job, it may start a forced command."""
-    commands = job.clues(touch.at).server_commands if (touch.tool, touch.verb) == ("ssh", "change") else []
-    prints = {each.name in _PRINTS and not (each.writes or names_deployment(" ".join(each.words))) for each in commands}
-    return prints == {True} and any(each.verb == "deploy" for each in job.context.actions.touches)
-
-
 def mark_byproducts(job: JobSigns, scope: Scope) -> None:
-    """Record that byproducts and connection tests change no service. Each change of a declared target still counts."""
+    """Record that byproducts change no service. Each change of a declared target still counts."""
     touches = job.context.actions.touches
     for index, touch in enumerate(touches):
-        is_harmless = is_byproduct(touch, job) or _tests_connection(touch, job)
-        if is_harmless and not (has_declared_targets(scope) and on_production(touch, scope)):
+        if is_byproduct(touch, job) and not (has_declared_targets(scope) and on_production(touch, scope)):
             touches[index] = replace(touch, verb="observe")
 
 
