@@ -113,6 +113,8 @@ def test_a_copied_tag_can_have_the_signature_of_another_pipeline(tmp_path, sourc
     ("script", "expected"),
     [
         ("T=qa_$(date +%s)", None),
+        ("T=test-runner-$(cat a)", "fail"),
+        ("T=dev-portal-v$(cat a)", "fail"),
         ("T=prod_$(date +%s)", "fail"),
         ("T=$(cat test/name)", "fail"),
         ("if [ -f a ]; then T=$(cat a); else T=qa_$(date +%s); fi", "fail"),

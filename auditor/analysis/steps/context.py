@@ -295,7 +295,7 @@ class Actions(Struct):
     tag_kinds: dict[str, TagKind] = {}
     """Output -> the type of tag that its value shows."""
     stage_tags: frozenset[str] = frozenset()
-    """The outputs of a step that always start with the name of another environment, such as `qa_$(date +%s)`."""
+    """The outputs of a step that consist of the name of another environment and a date, such as `qa_$(date +%s)`."""
     tag_values: dict[str, tuple[str, ...]] = {}
     """Output -> the texts that it can have."""
     commit_cases: frozenset[tuple[str, str, str]] = frozenset()

@@ -38,6 +38,7 @@ _LOWER_CASE = compile_lazily(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?
 # Commands that may run only under a condition.
 _BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
 _OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
+_DATED_TAG = compile_lazily(r"([A-Za-z]+[_-])\$\(date [^()]*\)")
 _WORD = compile_lazily(r"[A-Za-z0-9][A-Za-z0-9_.-]*")
 _ARGUMENTS = compile_lazily(r"[\w.:=/-]+(?: [\w.:=/-]+)+")
 _RESULT = compile_lazily(r"(?:&&|\|\||\{\{)\s*([\w./-]+)\s*(?=\|\||\}\})")
@@ -115,8 +116,8 @@ class StepValues(Struct):
         for name, values in self._read(OUTPUTS, state).items():
             step.tag_kinds[name] = find_common_kind(values, self.context)
             if is_complete and len(values) == 1 and not _BRANCH.search(script):
-                prefix = values[0].partition("$")[0]
-                if _WORD.fullmatch(prefix) and prefix in script and names_other_environment(prefix):
+                dated = _DATED_TAG.fullmatch(values[0])
+                if dated and dated[1] in script and names_other_environment(dated[1]):
                     step.stage_tags |= {name}
             if is_complete and set(values) == {"true", "false"} and len(step.outputs) > 1:
                 from auditor.collectors.github_actions.paired_outputs import list_commit_cases
