@@ -24,7 +24,8 @@ DIGEST = "${aws_ecr_repository.app.repository_url}@${data.aws_ecr_image.app.imag
         (PUSHES, job(SEND), "fail"),
         (PUSHES, job(SEND, environment="production"), "unknown"),
         (PUSHES, job(SEND, **{"if": "startsWith(github.ref, 'refs/tags/')"}), None),
-        (PUSHES, job(RELEASE, SEND), None),
+        (PUSHES, job(RELEASE, SEND), "fail"),
+        (PUSHES, job(RELEASE | {"id": "r"}, SEND | {"if": "steps.r.outputs.release_created"}), None),
         ("workflow_dispatch", job(SEND), None),
     ],
 )
@@ -89,6 +90,41 @@ def test_release_please_does_not_approve_an_independent_job(tmp_path, keys, expe
     first = job(RELEASE | {"id": "release"}, outputs={"new": CREATED})
     write(tmp_path, {"first": first, "go": job(build("acme/shop:latest"), needs="first", **keys)}, MAIN)
     assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+@pytest.mark.parametrize("command", ["flyctl deploy --app shop-prod", "zork deploy --prod"])
+@pytest.mark.parametrize(
+    ("keys", "expected"),
+    [
+        ({}, "fail"),
+        ({"if": "github.ref_name == 'main'"}, "fail"),
+        ({"if": CREATED}, "pass"),
+        ({"if": "steps.release.outputs['web--release_created'] == 'true'"}, "pass"),
+        ({"if": "!steps.release.outputs.release_created"}, "unknown"),
+        ({"if": "steps.release.outputs.pr"}, "unknown"),
+        ({"if": "contains(github.event.head_commit.message, 'release')"}, "unknown"),
+    ],
+)
+def test_release_please_approves_only_steps_that_require_a_release(tmp_path, command, keys, expected):
+    staging = step("flyctl deploy --app shop-staging")
+    write(tmp_path, {"go": job(RELEASE | {"id": "release"}, staging, step(command) | keys)}, MAIN)
+    assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+@pytest.mark.parametrize(("keys", "expected"), [({}, "fail"), ({"if": "needs.first.outputs.new"}, "pass")])
+def test_release_please_approves_only_calls_that_require_a_release(tmp_path, keys, expected):
+    first = job(RELEASE | {"id": "release"}, outputs={"new": VERSION})
+    call = {"uses": "./.github/workflows/inner.yml", "secrets": "inherit", "needs": "wait"}
+    write(tmp_path, {"first": first, "wait": job(step("ls", ""), needs="first", **keys), "go": call}, MAIN)
+    write(tmp_path, {"deploy": job(step("flyctl deploy --app shop-prod"))}, "workflow_call", "inner")
+    assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+def test_staging_can_share_a_script_with_a_release(tmp_path):
+    write_file(tmp_path, "ship.sh", 'flyctl deploy --app "shop-$1"\n')
+    steps = use("actions/checkout"), step("sh ship.sh staging"), step("sh ship.sh prod") | {"if": CREATED}
+    write(tmp_path, {"go": job(RELEASE | {"id": "release"}, *steps)}, MAIN)
+    assert "fail" not in results(tmp_path, "pipelines.main_never_releases").values()
 
 
 def test_an_unread_edit_may_commit_a_digest(tmp_path):

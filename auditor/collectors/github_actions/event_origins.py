@@ -18,7 +18,6 @@ from auditor.analysis.steps.traced_values import (
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.expand import JobNode
 from auditor.collectors.github_actions.lookup import Lookup, Path
-from auditor.collectors.github_actions.workflow import Step
 from auditor.model.place import At
 from auditor.readers.github_expressions import (
     ANY_STATUS,
@@ -36,8 +35,6 @@ _OWN = compile_lazily(
 )
 _JOB_OUTPUT = compile_lazily(r"\b(?:jobs|needs)\.([\w-]+)\.outputs\.([\w-]+)")
 _RELEASED = compile_lazily(r"\$\{\{ *steps\.[\w-]+\.outputs\.(?:releases?_created|new[-_]release[-_]published) *\}\}")
-_RUN_VALUE = compile_lazily(r"\b(?:outputs|inputs\.|matrix\.|github\.event\.(?!pull_request\.head|repository))")
-_OTHER_TAGS = compile_lazily(r"steps\.[\w-]+\.outputs\.(?:annotations|labels|tags)\b|type=raw,(?!.*latest).*")
 _BASE = compile_lazily(r"base_ref|event\.pull_request\.base\.(?:ref|sha)")
 _COMMIT = compile_lazily(
     r"event\.(?:pull_request\.(?:head\.sha|merge_commit_sha)|review\.commit_id|sha"
@@ -175,25 +172,10 @@ def needs_new_release(lookup: Lookup, nodes: Mapping[str, JobNode]) -> bool:
     """Return whether a job is skipped unless a tool such as release-please has created a release in the run."""
     return any(
         not _can_run(lookup, {match[0].lower(): known("")}, "needs.")
-        for text, position in _list_conditions(lookup.node, lookup)
+        for text, position in list_conditions(lookup.node, lookup)
         for match in _JOB_OUTPUT.finditer(text)
         if _reports_release(match[0], position.node.caller, nodes)
     )
-
-
-def ignores_release_please(step: Step, lookup: Lookup) -> bool:
-    """Return whether a workflow runs release-please, whose result can neither skip a step nor select the tag `latest`."""
-    job, jobs = lookup.node.job, lookup.node.workflow.jobs.values()
-    if not any(each.uses is not None and "/release-please" in each.uses.text for one in jobs for each in one.steps):
-        return False
-    texts = [text for text, _ in _list_conditions(lookup.node, lookup)] + [each.text for each in job.env.values()]
-    for each in job.steps:
-        if each.uses is None or "/release-please" not in each.uses.text:
-            texts += [part.text for part in (each.condition, each.run, *each.env.values()) if part is not None]
-            texts += [_OTHER_TAGS.sub("", value.text) for value in each.inputs.values()]
-        if each.at == step.at:
-            break
-    return not any(map(_RUN_VALUE.search, texts))
 
 
 def _reports_release(text: str, caller: JobNode | None, nodes: Mapping[str, JobNode]) -> bool:
@@ -210,9 +192,7 @@ def _reports_release(text: str, caller: JobNode | None, nodes: Mapping[str, JobN
 def _list_named_branches(event: Event, lookup: Lookup) -> list[str]:
     """Return the names of head branches that the conditions or the filter of `workflow_run` allow, [] for any name."""
     if not _can_run(lookup, {f"{_RUN}head_branch": known("\0")}):
-        written = [
-            name for condition, _ in _list_conditions(lookup.node, lookup) for name in _STRING.findall(condition)
-        ]
+        written = [name for condition, _ in list_conditions(lookup.node, lookup) for name in _STRING.findall(condition)]
         names = [
             name
             for name in dict.fromkeys([*written, lookup.run.default_branch or "main"])
@@ -236,7 +216,7 @@ def _list_first_refs(event: Event, lookup: Lookup) -> Iterator[str]:
             yield "tag *" if trigger.event == "release" else "*"
 
 
-def _list_conditions(node: JobNode, lookup: Lookup) -> Iterator[tuple[str, Lookup]]:
+def list_conditions(node: JobNode, lookup: Lookup) -> Iterator[tuple[str, Lookup]]:
     """Yield the conditions that must be true for a job: its own, and those of its callers and of the jobs it needs."""
     pending, seen = [node.job], {node.job.id}
     for job in pending:
@@ -246,7 +226,7 @@ def _list_conditions(node: JobNode, lookup: Lookup) -> Iterator[tuple[str, Looku
         seen |= needs
         pending += [node.workflow.jobs[name] for name in sorted(needs) if name in node.workflow.jobs]
     if node.caller is not None:
-        yield from _list_conditions(node.caller, lookup)
+        yield from list_conditions(node.caller, lookup)
 
 
 def ignores_results(condition: str) -> bool:
@@ -256,7 +236,7 @@ def ignores_results(condition: str) -> bool:
 
 def _can_run(lookup: Lookup, fields: Mapping[str, Values], word: str = "workflow_run") -> bool:
     """Return whether the conditions of a job that contain a word allow these values."""
-    for text, position in _list_conditions(lookup.node, lookup):
+    for text, position in list_conditions(lookup.node, lookup):
 
         def read(path: Path, position: Lookup = position) -> Values:
             return fields.get(".".join(path).lower()) or position(path)

@@ -98,6 +98,7 @@ from auditor.collectors.github_actions.weakening import count_actions
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import IdentityToken, Touch
 from auditor.model.gap import Gap, gap_at
+from auditor.model.place import At
 from auditor.model.record import Fact
 from auditor.readers.text.regex import compile_lazily
 
@@ -384,6 +385,16 @@ def _find_handled_tests(jobs: list[AnalyzedJob], handlers: list[AnalyzedJob], pi
     }
 
 
+def _list_without_release(job: AnalyzedJob, others: EarlierJobs, pipeline: Pipeline) -> tuple[list[At], list[At]]:
+    """Return the commands that run without a release of release-please, and those that may do so."""
+    jobs = (job.actions, *others.list_stopping_actions(job)) if job.reader.effects else ()
+    if not any(each.tool.startswith("release-please") for actions in jobs for each in actions.tag_creations):
+        return [], []
+    from auditor.collectors.github_actions.release_please import list_independent_effects
+
+    return list_independent_effects(job.reader.effects, job.lookup, pipeline.graph.nodes)
+
+
 def _build_job(
     job: AnalyzedJob,
     others: EarlierJobs,
@@ -431,6 +442,7 @@ def _build_job(
         yield gap_at(node.job.environment.name.at, "deployment", job.id, reason, hint=hint, origin="history")
     if isinstance(gates, Gap):
         yield gates
+    without_release, possibly_without_release = _list_without_release(job, others, pipeline)
     fetches_request = uses_request(actions.inputs, job.lookup)
     runs_request: bool | None = fetches_request or any(event.runs_request_code for event in pipeline.events)
     if job.has_undecided_start and (runs_request or changes_production):
@@ -455,6 +467,8 @@ def _build_job(
             source_branches=list_source_branches(job.lookup) or msgspec.UNSET,
             needs_release=(bool(actions.touches) and needs_new_release(job.lookup, pipeline.graph.nodes))
             or msgspec.UNSET,
+            without_release=without_release or msgspec.UNSET,
+            possibly_without_release=possibly_without_release or msgspec.UNSET,
             token_writes=list_token_writes(node),
             stage="",
             needs=[f"{identity}/{name}" for name in node.needs if name in by_node],

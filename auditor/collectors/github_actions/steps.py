@@ -44,7 +44,6 @@ from auditor.collectors.github_actions.conditions import (
     may_run,
 )
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
-from auditor.collectors.github_actions.event_origins import ignores_release_please
 from auditor.collectors.github_actions.fetching_actions import record_fetched_files
 from auditor.collectors.github_actions.images import COMMIT, container_image, referenced_code
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
@@ -116,6 +115,8 @@ class StepReader(Struct, kw_only=True):
     """The first local action that could not be read."""
     unread_scan: Text | None = None
     """The first unknown action whose name indicates a scan."""
+    effects: dict[At, list[At]] = {}
+    """Step of the job -> the locations of its changes, images, unknown commands and dispatches."""
     has_upstream_files: bool = False
     """Whether a step extracts an artifact of the run that started the workflow into the workspace."""
     chosen_ref: str = ""
@@ -178,8 +179,10 @@ class StepReader(Struct, kw_only=True):
                 audience = self.outsiders.enter_step(step, inner, self.value_inputs.code)
                 evaluated.append((step, inner))
                 counts.append(count_actions(actions))
+                unknown_count, dispatch_count = len(actions.unknown_effects), len(actions.dispatches)
                 self._run_step(step, inner, level, ordered[position + 1 :], counts[-1])
-                self._note_latest(step, inner, level, counts[-1]["publishes"])
+                if not level:
+                    self._note_effects(step, counts[-1], unknown_count, dispatch_count)
                 self.outsiders.leave_step(step, inner, self.value_inputs.code, audience)
                 self.credentials.add(step, inner, self.context.actions, before, is_optional=self._in_optional_action)
                 self.accounts.add(step, inner, self.context)
@@ -253,12 +256,14 @@ class StepReader(Struct, kw_only=True):
             handles_failure=handles_failure,
         )
 
-    def _note_latest(self, step: Step, lookup: Lookup, level: int, first: int) -> None:
-        """Mark the tags `latest` that a step publishes even if release-please creates no release."""
-        images = self.context.actions.publishes
-        for index, image in enumerate(images[first:], first):
-            if not level and image.tag == "latest" and ignores_release_please(step, lookup):
-                images[index] = replace(image, without_release=True)
+    def _note_effects(self, step: Step, counts: dict[str, int], unknown_count: int, dispatch_count: int) -> None:
+        actions = self.context.actions
+        places = [each.at for each in actions.touches[counts["touches"] :]]
+        places += [each.at for each in actions.publishes[counts["publishes"] :]]
+        places += [each.at for each in actions.unknown_effects[unknown_count:]]
+        places += [each.at for each in actions.dispatches[dispatch_count:]]
+        if places:
+            self.effects.setdefault(step.at, []).extend(places)
 
     def _note_clues(self, step: Step, lookup: Lookup, places: list[At], *, handles_failure: bool) -> None:
         note_step(step, lookup, self.context, places, self.credentials.list_stored(), handles_failure=handles_failure)

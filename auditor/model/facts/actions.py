@@ -352,9 +352,6 @@ class Publish(Record, frozen=True, kw_only=True):
     """`true` if a job for another environment publishes the image, and production has its own. Missing otherwise."""
     unresolved: bool | UnsetType = UNSET
     """`true` if the files do not show the value of the tag, so that it can be `latest` or a version. Missing otherwise."""
-    without_release: bool | UnsetType = UNSET
-    """`true` if the workflow runs release-please, but publishes `latest` even if that tool creates no release. Missing
-    otherwise."""
     source: Trace = Trace(kind="none")
     """Origin of the copied image, for a promotion."""
     joined: bool = False

@@ -173,6 +173,10 @@ class Job(Fact, frozen=True, kw_only=True):
     """For `workflow_run`: patterns of the branches of the other workflow that its conditions allow. Missing for all."""
     needs_release: bool | UnsetType = UNSET
     """`true` if the job changes other systems only after an earlier job has created a release. Missing otherwise."""
+    without_release: list[At] | UnsetType = UNSET
+    """Commands that run even if release-please, in this job or an earlier one, creates no release. Missing if empty."""
+    possibly_without_release: list[At] | UnsetType = UNSET
+    """Commands for which the files do not show whether they require such a release. Missing if empty."""
     token_writes: list[str] = []
     """Permissions with write access that the `GITHUB_TOKEN` of the job has, such as `contents`. `*`: all permissions;
     `default`: the workflow does not define `permissions`. Empty for gocdnext."""

@@ -9,7 +9,8 @@
 #     `when`.
 #   - In GitHub Actions, the control accepts a job that waits for an environment with required reviewers. It
 #     also accepts release-please, because a person decides to release by merging that tool's pull request.
-#     This does not cover a tag `latest` that is also published without a release.
+#     This does not cover a deployment, dispatch or tag `latest` that also occurs without a release. If the
+#     `if` of a deployment or dispatch does not show this, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -80,12 +81,17 @@ subjects contains id if some id, _ in _senders
 
 # Workflow -> the jobs that dispatch it after a push, if no push starts it in another way.
 _senders[id] contains start.sender if {
+	some id, starts in _dispatches
+	some start in starts
+}
+
+_dispatches[id] contains start if {
 	some id, pipeline in data.lib.pipelines.judged
 	is_array(pipeline.starts)
 	some start in pipeline.starts
 	start.sender_cause == "push"
 	data.lib.scope.repository_of(start.sender) == data.lib.scope.repository_of(id)
-	not _approved(start.sender, input.job[start.sender])
+	not _approved_at(start.sender, input.job[start.sender], start)
 	not data.lib.pipelines.main[id]
 	not id in _after_pushes
 }
@@ -140,20 +146,23 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": touch.at,
 	"absent": absent, "fix": fix,
 } if {
-	some id, job in _jobs
+	some pipeline in subjects
+	some id, job in data.lib.pipelines.jobs(pipeline)
 	data.lib.jobs.with_touches[id]
 	changes := [change |
 		some change in job.touches
 		is_string(change.verb)
 		change.verb != "observe"
 		data.lib.jobs.on_production(change)
+		not _approved_at(id, job, change)
 	]
 	changes != []
 	not _reviewed(job)
-	absent := _undecided(job)
 	cause := data.lib.fixes.by_credential(id, job)
-	fix := [text | some text in [cause, _move(id, job, "production")]; text != ""][0]
+	fixes := [cause, _release_condition(id), _move(id, job, "production")]
+	fix := [text | some text in fixes; text != ""][0]
 	some touch in changes
+	absent := array.concat(_undecided(job), _condition_doubts(id, touch))
 	program := data.lib.platforms.program(touch)
 	message := sprintf("%v and changes production with %v.", [_runs(job), program])
 }
@@ -233,9 +242,31 @@ _jobs[id] := job if {
 _is_unapproved(id, _, _) if _jobs[id]
 
 _is_unapproved(_, job, publish) if {
-	publish.without_release
+	publish.tag == "latest"
+	publish.at in job.without_release
 	not data.lib.gates.approved(job)
 }
+
+_approved_at(id, job, action) if {
+	_approved(id, job)
+	not _may_skip_release(job, action)
+}
+
+_may_skip_release(job, action) if {
+	some field in ["without_release", "possibly_without_release"]
+	action.at in job[field]
+	not data.lib.gates.approved(job)
+}
+
+_condition_doubts(id, action) := ["unread conditions" |
+	job := input.job[id]
+	action.at in job.possibly_without_release
+	_approved(id, job)
+]
+
+_dispatch_doubts(pipeline) := ["pipeline.starts.sender", "unread conditions"] if {
+	every start in _dispatches[pipeline] { _condition_doubts(start.sender, start) != [] }
+} else := ["pipeline.starts.sender"]
 
 _approved(_, job) if {
 	data.lib.ci.is_github(job)
@@ -261,7 +292,7 @@ _reviewed(job) if {
 	data.lib.gates.reviewed(job)
 }
 
-_undecided(job) := array.concat(data.lib.gates.undecided(job), ["pipeline.starts.sender"]) if {
+_undecided(job) := array.concat(data.lib.gates.undecided(job), _dispatch_doubts(job.pipeline)) if {
 	_senders[job.pipeline]
 } else := data.lib.gates.undecided(job) if {
 	data.lib.ci.is_github(job)
@@ -270,6 +301,10 @@ _undecided(job) := array.concat(data.lib.gates.undecided(job), ["pipeline.starts
 _for_users(publish) if publish.tag_kind == "release"
 
 _for_users(publish) if publish.tag == "latest"
+
+_release_condition(id) := "Require the output `release_created` of release-please in the step's `if`." if {
+	not _jobs[id]
+} else := ""
 
 _move(id, job, role) := sprintf(
 	"Move job `%v` to the %v pipeline, which starts only manually (%v).",

@@ -208,6 +208,26 @@ test_unknown_unnamed_image_of_another_stage if {
 
 test_fail_latest_is_published_without_a_release if {
 	release := object.union(data.lib.sample_test.tag, {"tool": "release-please", "what": "release"})
-	publish := object.union(data.lib.sample_test.publish("latest", "moving", "build"), {"without_release": true})
-	count(_github({"gates": [], "touches": [], "tag_creations": [release], "publishes": [publish]})) == 1
+	publish := data.lib.sample_test.publish("latest", "moving", "build")
+	job := {"gates": [], "touches": [], "tag_creations": [release], "publishes": [publish]}
+	count(_github(object.union(job, {"without_release": [publish.at]}))) == 1
+}
+
+test_deployment_without_a_release if {
+	release := object.union(data.lib.sample_test.tag, {"tool": "release-please", "what": "release"})
+	places := [failure.at | some failure in _github({"gates": []})]
+	every field, absent in {"without_release": [], "possibly_without_release": ["unread conditions"]} {
+		found := _github({"gates": [], "tag_creations": [release], field: places})
+		{failure.absent | some failure in found} == {absent}
+	}
+}
+
+test_unknown_dispatch_may_require_a_release if {
+	release := object.union(data.lib.sample_test.tag, {"tool": "release-please", "what": "release"})
+	start := {"cause": "dispatch", "sender": "o/r#ci.yml/notify", "sender_cause": "push", "at": release.at}
+	started := data.lib.github_sample_test.started_by([start])
+	job := started.job["o/r#deploy.yml/deploy"]
+	fields := {"gates": [], "tag_creations": [release], "possibly_without_release": [release.at]}
+	doc := object.union(started, {"job": {start.sender: object.union(job, fields)}})
+	"unread conditions" in data.controls.pipelines.main_never_releases._undecided(job) with input as doc
 }
