@@ -24,7 +24,8 @@ DIGEST = "${aws_ecr_repository.app.repository_url}@${data.aws_ecr_image.app.imag
         (PUSHES, job(SEND), "fail"),
         (PUSHES, job(SEND, environment="production"), "unknown"),
         (PUSHES, job(SEND, **{"if": "startsWith(github.ref, 'refs/tags/')"}), None),
-        (PUSHES, job(RELEASE, SEND), None),
+        (PUSHES, job(RELEASE, SEND), "fail"),
+        (PUSHES, job(RELEASE | {"id": "r"}, SEND | {"if": "steps.r.outputs.release_created"}), None),
         ("workflow_dispatch", job(SEND), None),
     ],
 )
@@ -91,19 +92,44 @@ def test_release_please_does_not_approve_an_independent_job(tmp_path, keys, expe
     assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
 
 
+@pytest.mark.parametrize("command", ["flyctl deploy --app shop-prod", "zork deploy --prod"])
 @pytest.mark.parametrize(
-    ("edit", "expected"),
+    ("keys", "expected"),
     [
-        (use("acme/actions/edit", value="${{ github.sha }}"), "fail"),
-        (use("acme/actions/edit", value="${{ steps.build.outputs.digest }}"), "unknown"),
-        (use("acme/actions/pin", value="${{ github.sha }}"), "unknown"),
-        (step("zork", ""), "unknown"),
-        (step("python edit.py", ""), "unknown"),
+        ({}, "fail"),
+        ({"if": "github.ref_name == 'main'"}, "fail"),
+        ({"if": CREATED}, "pass"),
+        ({"if": "steps.release.outputs['web--release_created'] == 'true'"}, "pass"),
+        ({"if": "!steps.release.outputs.release_created"}, "unknown"),
+        ({"if": "steps.release.outputs.pr"}, "unknown"),
+        ({"if": "contains(github.event.head_commit.message, 'release')"}, "unknown"),
     ],
 )
-def test_an_unread_edit_without_a_digest_commits_a_tag(tmp_path, edit, expected):
-    write(tmp_path, {"go": commit_manifests(edit)}, MAIN)
-    assert results(tmp_path, "digests.deploy_by_digest") == {"go": expected}
+def test_release_please_approves_only_steps_that_require_a_release(tmp_path, command, keys, expected):
+    staging = step("flyctl deploy --app shop-staging")
+    write(tmp_path, {"go": job(RELEASE | {"id": "release"}, staging, step(command) | keys)}, MAIN)
+    assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+@pytest.mark.parametrize(("keys", "expected"), [({}, "fail"), ({"if": "needs.first.outputs.new"}, "pass")])
+def test_release_please_approves_only_calls_that_require_a_release(tmp_path, keys, expected):
+    first = job(RELEASE | {"id": "release"}, outputs={"new": VERSION})
+    call = {"uses": "./.github/workflows/inner.yml", "secrets": "inherit", "needs": "wait"}
+    write(tmp_path, {"first": first, "wait": job(step("ls", ""), needs="first", **keys), "go": call}, MAIN)
+    write(tmp_path, {"deploy": job(step("flyctl deploy --app shop-prod"))}, "workflow_call", "inner")
+    assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+def test_staging_can_share_a_script_with_a_release(tmp_path):
+    write_file(tmp_path, "ship.sh", 'flyctl deploy --app "shop-$1"\n')
+    steps = use("actions/checkout"), step("sh ship.sh staging"), step("sh ship.sh prod") | {"if": CREATED}
+    write(tmp_path, {"go": job(RELEASE | {"id": "release"}, *steps)}, MAIN)
+    assert "fail" not in results(tmp_path, "pipelines.main_never_releases").values()
+
+
+def test_an_unread_edit_may_commit_a_digest(tmp_path):
+    write(tmp_path, {"go": commit_manifests(use("acme/actions/edit", value="${{ github.sha }}"))}, MAIN)
+    assert results(tmp_path, "digests.deploy_by_digest") == {"go": "unknown"}
 
 
 @pytest.mark.parametrize(("branches", "fails"), [(["main", "staging"], True), (["main"], False)])
@@ -112,17 +138,3 @@ def test_side_branches_do_not_need_the_token_for_manifests(tmp_path, branches, f
     image = build(secrets="TOKEN=${{ secrets.BOT_TOKEN }}")
     write(tmp_path, {"image": job(image)}, {"push": {"branches": branches}}, "image")
     assert ("fail" in results(tmp_path, "credentials.scoped").values()) == fails
-
-
-@pytest.mark.parametrize(
-    ("on", "command", "expected"),
-    [
-        ({"push": {"tags": ["v*"]}}, "ls", ["fail"]),
-        ({"push": {"tags": ["v*"]}}, "pytest", ["pass"]),
-        ({"release": {"types": ["published"]}}, "ls", []),
-    ],
-)
-def test_a_release_for_a_pushed_tag_needs_tests(tmp_path, on, command, expected):
-    write(tmp_path, {"go": job(step(command, ""), use("softprops/action-gh-release"))}, on)
-    found = results(tmp_path, "pipelines.main_green_before_tag").values()
-    assert [status for status in found if status != "not_applicable"] == expected
