@@ -101,6 +101,8 @@ def test_release_please_does_not_approve_an_independent_job(tmp_path, keys, expe
         ({"if": CREATED}, "pass"),
         ({"if": "steps.release.outputs['web--release_created'] == 'true'"}, "pass"),
         ({"if": "!steps.release.outputs.release_created"}, "unknown"),
+        ({"if": "steps.release.outputs.releases_created == 'true'"}, "pass"),
+        ({"if": "steps.release.outputs.releases_created"}, "unknown"),
         ({"if": "steps.release.outputs.pr"}, "unknown"),
         ({"if": "contains(github.event.head_commit.message, 'release')"}, "unknown"),
     ],

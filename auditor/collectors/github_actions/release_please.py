@@ -22,6 +22,8 @@ from auditor.readers.text.regex import compile_lazily
 _OUTPUT = compile_lazily(r"\$\{\{ *(jobs|needs|steps)\.([\w-]+)\.(outputs)(?:\.|\[')([\w./-]+)(?:'\])? *\}\}")
 _RUN_VALUE = compile_lazily(r"\b(?:outputs|inputs\.|matrix\.|github\.event\.(?!pull_request\.head|repository))")
 _OTHER_TAGS = compile_lazily(r"steps\.[\w-]+\.outputs\.(?:annotations|labels|tags)\b|type=raw,(?!.*latest).*")
+_WITHOUT_RELEASE = {"paths_released": known("[]"), "releases_created": known("", "false")}
+"""Output -> its values without a release. Since version 4, the action sets the text `false`, which counts as true."""
 _MAX_DEPTH = 8
 
 
@@ -54,12 +56,11 @@ def _is_release_please(step: Step) -> bool:
 
 
 def _requires_release(condition: str, lookup: Lookup, nodes: Mapping[str, JobNode]) -> bool:
-    """Return whether a condition is false if the outputs that describe a release are empty."""
+    """Return whether a condition is false if release-please creates no release."""
 
     def read(path: Path) -> Values:
-        if _describes_release(path, lookup.node, nodes):
-            return known("[]" if path[3] == "paths_released" else "")
-        return lookup(path)
+        output = _find_release_output(path, lookup.node, nodes)
+        return _WITHOUT_RELEASE.get(output, known("")) if output else lookup(path)
 
     try:
         return "outputs" in condition and not evaluate_condition(parse_condition(condition), read, ANY_STATUS).can_be(
@@ -69,19 +70,19 @@ def _requires_release(condition: str, lookup: Lookup, nodes: Mapping[str, JobNod
         return False
 
 
-def _describes_release(path: Path, node: JobNode, nodes: Mapping[str, JobNode], depth: int = 0) -> bool:
-    """Return whether a reference leads to an output of release-please, other than those for its pull requests."""
+def _find_release_output(path: Path, node: JobNode, nodes: Mapping[str, JobNode], depth: int = 0) -> str:
+    """Return the output of release-please that a reference leads to, "" for none or for one about its pull requests."""
     if len(path) != 4 or path[2] != "outputs" or depth > _MAX_DEPTH:
-        return False
+        return ""
     context, name, _, output = path
     if context == "steps":
         steps = (step for step in node.job.steps if step.id.lower() == name.lower())
-        return output not in {"pr", "prs", "prs_created"} and any(map(_is_release_please, steps))
+        return output if output not in {"pr", "prs", "prs_created"} and any(map(_is_release_please, steps)) else ""
     caller = node if context == "jobs" else node.caller
     other = nodes.get(f"{caller.id}/{name}" if caller else name)
     if other is None:
-        return False
+        return ""
     trigger = nodes[other.called[0]].workflow.trigger("workflow_call") if other.called else None
     value = (trigger or other.job).outputs.get(output)
     match = _OUTPUT.fullmatch(value.text) if value is not None else None
-    return match is not None and _describes_release(match.groups(), other, nodes, depth + 1)
+    return _find_release_output(match.groups(), other, nodes, depth + 1) if match else ""

@@ -544,13 +544,14 @@ test_side_branches_do_not_need_the_token_for_manifests if {
 
 test_an_attestation_does_not_justify_the_key_that_pushes_for_another_stage if {
 	commit := {"commits": [{}], "credential": "GIT", "namespace": "", "environment": "qa", "verb": "deploy"}
+	doc := data.lib.sample_test.sound
 	apart := {[name, for_stage] |
 		some name in ["GIT", "REGISTRY", "SIGNING"]
 		some for_stage in [true, false]
 		image := {"credential": "REGISTRY", "for_stage": for_stage}
 		job := {"signs": [], "attests": [{}], "touches": [commit], "publishes": [image]}
 		held := {"job": job, "credential": {"name": name}}
-		data.controls.credentials.scoped._is_held_elsewhere(held) with input as data.lib.sample_test.sound
+		data.controls.credentials.scoped._is_held_elsewhere(held) with input as doc
 	}
 	apart == {["GIT", true], ["REGISTRY", true]}
 }
