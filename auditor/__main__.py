@@ -32,10 +32,11 @@ def main() -> None:
 
 def _run(arguments: list[str]) -> int:
     try:
-        from auditor.cli import run
-        from auditor.cli.startup_cache import keep_prepared_values
+        from auditor.startup_cache import keep_prepared_values
 
         with keep_prepared_values(arguments):
+            from auditor.cli import run
+
             return run(arguments)
     except KeyboardInterrupt:  # while the command line is being imported
         sys.stderr.write("auditor: Interrupted.\n")

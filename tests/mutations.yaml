@@ -251,7 +251,7 @@ job.inputs: {survives: 'it counts only for events that the service does not have
 job.isolated:
   fails: [attestations.isolated_builder]
 job.pipeline:
-  fails: [attestations.provenance_attested, attestations.sbom_attested, migrations.before_deploy, pipelines.pr_validates, rollouts.stage_first, signatures.release_signs_digest]
+  fails: [attestations.promotion_waits, attestations.provenance_attested, attestations.sbom_attested, migrations.before_deploy, pipelines.pr_validates, pipelines.scan_before_publish, rollouts.stage_first, signatures.release_signs_digest]
 job.production_credentials:
   fails: [credentials.scoped, pipelines.pr_never_publishes]
 job.publishes:

@@ -192,3 +192,75 @@ def test_a_variable_name_stands_for_the_other_images_of_a_matrix(tmp_path, name,
 def test_kubectl_may_apply_a_manifest_without_a_namespace_to_production(tmp_path, command, status):
     results = audit(tmp_path, {"image": "IMG:1", "steps": ["BUILD", command]})
     assert find_status(results, "rollouts.production_uses_rollouts") == status
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [("k8s", "fail pass"), ("- < k8s/app.yaml", "fail pass"), ("k8s/cart.yaml", "pass"), ("$(ls out)", "pass unknown")],
+)
+def test_a_workload_in_production_does_not_hide_one_without_a_namespace(tmp_path, files, expected):
+    cart = MANIFEST.replace("{name: shop}", "{name: cart, namespace: prod}") % f"IMG-cart@sha256:{'a' * 64}"
+    case = {"image": "IMG:1", "files": {"k8s/cart.yaml": cart}, "steps": ["BUILD", f"kubectl apply -n prod -f {files}"]}
+    assert find_status(audit(tmp_path, case), "digests.workloads_by_digest") == expected
+
+
+PINNED = f"IMG@sha256:{'a' * 64}"
+APPLY, SET, PIN = "kubectl apply -f", "kubectl set image -n prod", 'sed "s|IMG:1|IMG@<digest>|"'
+PATCH = json.dumps({"spec": {"template": {"spec": {"containers": [{"name": "shop", "image": "IMG@<digest>"}]}}}})
+
+
+def list_workload_statuses(root, files, command):
+    results = audit(root, {"files": files, "steps": ["BUILD", command]})
+    found = sorted((each.subject, each.status) for each in results if each.control == "digests.workloads_by_digest")
+    return " ".join(status for _, status in found)
+
+
+def in_production(name, image):
+    return MANIFEST.replace("{name: shop}", f"{{name: {name}, namespace: prod}}") % image
+
+
+@pytest.mark.parametrize(
+    ("image", "command", "expected"),
+    [
+        (PINNED, f"{APPLY} k8s", "pass fail"),
+        (PINNED, f"{APPLY} k8s/cart.yaml", "pass fail"),
+        (PINNED, f"{SET} deploy/shop shop={PINNED}", "pass pass"),
+        (PINNED, f"{SET} deploy/$NAME shop=IMG@<digest>", "pass unknown"),
+        ("IMG-cart:1", f"{SET} deploy/$NAME shop=IMG@<digest>", "fail pass"),
+        ("IMG:1", f"{PIN} -i k8s/cart.yaml; {APPLY} k8s/cart.yaml", "pass fail"),
+        ("IMG:1", f"{PIN} -i k8s/cart.yaml; {APPLY} k8s", "unknown unknown"),
+        ("IMG:2", f"{PIN} -i k8s/app.yaml; {APPLY} k8s", "fail pass"),
+        ("IMG:1", f"{PIN} -i k8s/cart.yaml k8s/app.yaml; {APPLY} k8s", "pass pass"),
+        ("IMG:1", f"{PIN} -i k8s/*.yaml; {APPLY} k8s", "pass pass"),
+        ("IMG:1", f"{PIN} -i k8s/*.yml; {APPLY} k8s", "fail fail"),
+        ("IMG:1", f"{SET} deploy -l app=shop shop=IMG@<digest>", "unknown unknown"),
+        ("IMG:1", f"{PIN} k8s/cart.yaml > out.yaml; {APPLY} out.yaml; {APPLY} k8s/app.yaml", "unknown unknown"),
+        ("IMG:1", f"{APPLY} k8s; {SET} deploy/cart shop=IMG@<digest>", "pass fail"),
+        ("IMG:1", f"{APPLY} k8s; {SET} deploy cart shop '*=IMG@<digest>'", "pass pass"),
+        ("IMG:1", f"{SET} deploy/cart setup=IMG@<digest>", "fail fail"),
+        ("IMG:1", f"{SET}-eu deploy/cart shop=IMG@<digest>; {APPLY} k8s -n prod", "fail fail"),
+        ("IMG:1", f"kubectl patch -n prod deploy cart -p '{PATCH}'", "pass fail"),
+        ("IMG:1", "kubectl run -n prod check --image IMG@<digest>", "fail fail"),
+    ],
+)
+def test_a_digest_counts_only_for_the_workload_that_gets_it(tmp_path, image, command, expected):
+    files = {"k8s/cart.yaml": in_production("cart", image), "k8s/app.yaml": in_production("shop", "IMG:1")}
+    assert list_workload_statuses(tmp_path, files, command) == expected
+
+
+@pytest.mark.parametrize(
+    ("other", "command", "expected"),
+    [
+        (
+            MANIFEST % PINNED + "---\n" + in_production("cart", PINNED),
+            f"{APPLY} k8s/app.yaml -n prod; {APPLY} k8s/us.yaml -n prod --context us",
+            "pass fail",
+        ),
+        (in_production("shop", PINNED), f"{APPLY} k8s/app.yaml -n prod", "unknown pass"),
+        (in_production("cart", PINNED), f"kubectl patch -n prod deploy/cart -p '{PATCH}'", "pass"),
+        (in_production("cart", PINNED), "kubectl run -n prod check --image IMG@<digest>", "pass"),
+    ],
+)
+def test_each_applied_workload_without_a_namespace_has_a_result(tmp_path, other, command, expected):
+    files = {"k8s/app.yaml": MANIFEST % "IMG:1", "k8s/us.yaml": other}
+    assert list_workload_statuses(tmp_path, files, command) == expected

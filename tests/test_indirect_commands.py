@@ -304,3 +304,22 @@ def test_an_unknown_action_needs_access_to_push_an_image(tmp_path, access, runne
     keys = {"permissions": {"packages": access}, "runs-on": runner}
     write(tmp_path, {"make": job({"uses": "other/publish-image@v1"}, **keys)}, {"push": {"tags": ["v*"]}})
     assert ("unknown" in results(tmp_path, "signatures.release_signs_digest").values()) == may_push
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "expected"),
+    [
+        (step("pip-audit -f json -o a.json || true"), step("pip-audit"), "pass"),
+        (step("npm audit --json", **{"continue-on-error": True}), step("npm audit --audit-level high"), "pass"),
+        (step("npm audit || true"), step("npm audit --audit-level critical"), "fail"),
+        (step("pip-audit -r a.txt || true"), step("pip-audit -r b.txt"), "fail"),
+        (step("cd web; npm audit || true"), step("npm audit"), "fail"),
+        (step("npm audit --prefix web || true"), step("npm audit"), "fail"),
+        (step("uv run --project web pip-audit || true"), step("uv run pip-audit"), "fail"),
+        (step("npm audit || true", **{"working-directory": "web"}), step("npm audit"), "fail"),
+        (step("npm audit || true"), step("npm audit", **{"continue-on-error": True}), "fail"),
+    ],
+)
+def test_a_scan_that_is_repeated_may_only_report(tmp_path, first, second, expected):
+    write(tmp_path, {"scan": job(first, second)})
+    assert results(tmp_path, "pipelines.scan_blocks") == {"scan": expected}

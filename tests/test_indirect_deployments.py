@@ -6,6 +6,7 @@ from auditor.discovery import unsupported_deployments
 from tests import auditing
 from tests.test_ordinary_deployments import SMOKE, WATCHED, messages, over_ssh, results
 from tests.test_production_jobs import job, step, write
+from tests.test_steps_around_deployments import LOGIN
 
 KEY, CHECK = "AWS_SECRET_ACCESS_KEY", "curl -fsS https://shop.example/health"
 SERVICE = 'resource "aws_ecs_service" "shop" {\n  wait_for_steady_state = %s\n}\n'
@@ -47,6 +48,11 @@ def test_generated_terraform_may_deploy_the_application(tmp_path, arguments, wai
         ('resource "google_cloud_scheduler_job" "a" {}', None),
         ('resource "google_cloud_run_v2_service" "a" {}', "pass"),
         ('resource "google_compute_instance" "a" {}', "unknown"),
+        ('resource "google_storage_bucket_iam_member" "a" {}', None),
+        ('resource "kubernetes_namespace_v1" "a" {}', None),
+        ('resource "azurerm_resource_group_template_deployment" "a" {}', "unknown"),
+        ('resource "azurerm_container_registry_task" "a" {}', "unknown"),
+        ('resource "acme_namespace_app" "a" {}', "unknown"),
         ('module "a" {\n  source = "acme/shop/google"\n}', "unknown"),
         ('resource "google_pubsub_topic" "a" {\n  provisioner "local-exec" {}\n}', "unknown"),
     ],
@@ -159,3 +165,74 @@ def test_a_request_of_a_playbook_waits_if_each_error_fails_it(tmp_path, codes, k
     playbook = f"- hosts: all\n  tasks:\n  - docker_compose_v2: {{project_src: /srv}}\n  - {request}"
     deploy(tmp_path, step("ansible-playbook deploy.yml", "SSH_KEY"), files={"deploy.yml": playbook})
     assert (results(tmp_path, WATCHED)["deploy"] == "pass") == passes
+
+
+@pytest.mark.parametrize(
+    ("tag", "deployed", "keys", "expected"),
+    [
+        ("latest", "prod shop=acme/shop:latest", {}, "fail"),
+        ("latest", "prod shop=acme/shop:latest", {"environment": "production"}, "unknown"),
+        ("latest", "prod shop=acme/cart:latest", {}, None),
+        ("latest", "staging shop=acme/shop:latest", {}, None),
+        ("previous", "prod shop=acme/shop:latest", {}, None),
+        ("1.2.3", "prod shop=acme/shop:1.2.3", {}, None),
+    ],
+)
+def test_moving_the_tag_of_production_needs_an_approval(tmp_path, tag, deployed, keys, expected):
+    move = job(step(f"crane copy acme/shop:tested acme/shop:{tag}", ""), **keys)
+    start = job(step(f"kubectl set image deployment/shop -n {deployed}"), needs="move")
+    write(tmp_path, {"move": move, "start": start}, "workflow_dispatch")
+    assert results(tmp_path, "duties.production_gated").get("move") == expected
+
+
+@pytest.mark.parametrize(
+    ("tag", "needs", "expected"), [("latest", "move", "fail"), ("edge", "move", None), ("latest", [], None)]
+)
+def test_a_server_pulls_the_tag_that_an_earlier_job_moves(tmp_path, tag, needs, expected):
+    move = job(step(f"crane copy acme/shop:tested acme/shop:{tag}", ""))
+    start = step("ssh shop 'docker compose pull && docker compose up -d'", "SSH_KEY")
+    write(tmp_path, {"move": move, "start": job(start, needs=needs, environment="production")}, "workflow_dispatch")
+    assert results(tmp_path, "duties.production_gated").get("move") == expected
+
+
+@pytest.mark.parametrize(
+    ("command", "template", "expected"),
+    [
+        ("envsubst < run.tpl > run.sh", 'curl -u "me:$API_TOKEN" https://shop.example', "fail"),
+        ("envsubst '$API_TOKEN' < run.tpl > run", "#!/bin/sh\nzork --token '${API_TOKEN}'", "fail"),
+        ("cat run.tpl | envsubst | bash", "zork --token $API_TOKEN", "fail"),
+        ("envsubst < run.tpl > run.sh", "echo $API_TOKEN | zork login", "pass"),
+        ("envsubst '$HOST' < run.tpl > run.sh", "zork --token $API_TOKEN", "pass"),
+        ("envsubst < run.tpl > app.yaml", "token: $API_TOKEN", "pass"),
+        ("envsubst < run.tpl > run.sh", 'zork --token "$API_TOKEN', "unknown"),
+    ],
+)
+def test_a_script_template_can_put_a_secret_into_arguments(tmp_path, command, template, expected):
+    deploy(tmp_path, step(command), files={"run.tpl": template})
+    assert results(tmp_path, "credentials.not_on_argv") == {"deploy": expected}
+
+
+@pytest.mark.parametrize(
+    ("options", "files", "expected"),
+    [
+        ("-f ./app.yaml", {"app.yaml": "build: {dockerfile: Dockerfile}"}, "unknown"),
+        ("--config=app.json", {"app.json": '{"builder": "docker"}'}, "unknown"),
+        ("", {"zork.toml": 'dockerfile = "Dockerfile"'}, "unknown"),
+        ("", {"zork.toml": '# dockerfile = "Dockerfile"'}, None),
+        ("", {"compose.yaml": "dockerfile: Dockerfile"}, None),
+    ],
+)
+def test_an_unknown_tool_may_build_the_image_in_its_configuration(tmp_path, options, files, expected):
+    deploy(tmp_path, step(f"zork deploy {options}"), files=files | {"Dockerfile": "FROM scratch"})
+    assert results(tmp_path, "signatures.release_signs_digest").get("deploy") == expected
+
+
+@pytest.mark.parametrize(("event", "expected"), [({"push": {"branches": ["main"]}}, "pass"), ("pull_request", "fail")])
+def test_the_build_of_a_promoted_image_needs_the_password_of_the_registry(tmp_path, event, expected):
+    move = job(LOGIN, step("crane copy acme/shop:tested acme/shop:latest", ""))
+    start = job(step("kubectl set image deployment/shop -n prod shop=acme/shop:latest"), needs="move")
+    write(tmp_path, {"move": move, "start": start}, "workflow_dispatch", "production")
+    build = job(LOGIN, step("docker build --push -t acme/shop:tested -t acme/shop:1.2.3 .", ""))
+    staging = job(step("kubectl set image deployment/shop -n staging shop=acme/shop:tested", ""), needs="build")
+    write(tmp_path, {"build": build, "staging": staging}, event)
+    assert results(tmp_path, "credentials.scoped")["build#HUB_KEY"] == expected

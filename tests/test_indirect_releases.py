@@ -73,15 +73,42 @@ def commit_manifests(edit):
     ("rules", "keys", "expected"),
     [
         (f"type=raw,value=latest\ntype=raw,value={VERSION}", {}, "fail"),
+        (f"type=raw,value=latest\ntype=raw,value={VERSION},enable=${{{{ github.ref_name == 'main' }}}}", {}, "fail"),
         ("type=raw,value=latest", {"if": CREATED}, "pass"),
         (f"type=raw,value=latest,enable={CREATED}", {}, "pass"),
         (f"type=semver,value={VERSION}", {}, "pass"),
+        (f"type=semver,value={VERSION}\ntype=raw,value=latest", {}, "fail"),
+        (f"type=raw,value=1.2.3\ntype=raw,value=latest,enable={CREATED}", {}, "fail"),
+        (f"type=sha\ntype=raw,value=1.2.3,enable={CREATED}", {}, "pass"),
+        ("type=raw,value=latest,enable=${{ steps.release.outputs.releases_created }}", {}, "pass"),
+        ("type=raw,value=1.2.3,enable=${{ !steps.release.outputs.release_created }}", {}, "unknown"),
     ],
 )
 def test_release_please_does_not_approve_an_independent_image(tmp_path, rules, keys, expected):
     names = use("docker/metadata-action", images="acme/shop", tags=rules) | {"id": "names"}
     image = build("${{ steps.names.outputs.tags }}") | keys
     write(tmp_path, {"go": job(RELEASE | {"id": "release"}, names, image)}, MAIN)
+    assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
+
+
+@pytest.mark.parametrize(
+    ("action", "expected"),
+    [
+        (build("acme/shop:stable"), "fail"),
+        (build("acme/shop:stable") | {"if": CREATED}, "pass"),
+        (build("acme/shop:edge"), "pass"),
+        (build("acme/shop:1.2.3"), "fail"),
+        (build("${{ steps.login.outputs.registry }}/shop:latest"), "fail"),
+        (build(f"acme/shop:{VERSION}"), "pass"),
+        (build(f"acme/shop:{VERSION},acme/shop:latest"), "unknown"),
+        (step("git tag v1.2.3 && git push --tags", ""), "fail"),
+        (step("git tag v1.2.3 && git push --tags", "") | {"if": CREATED}, "pass"),
+    ],
+)
+def test_release_please_does_not_approve_an_independent_tag(tmp_path, action, expected):
+    write(tmp_path, {"go": job(RELEASE | {"id": "release"}, action)}, MAIN)
+    deployment = job(step("kubectl set image -n prod deployment/shop shop=acme/shop:stable"))
+    write(tmp_path, {"deploy": deployment}, "workflow_dispatch", "deploy")
     assert list(results(tmp_path, "pipelines.main_never_releases").values()) == [expected]
 
 

@@ -65,6 +65,36 @@ def test_name_of_a_task_adds_nothing_to_its_migration_tool(tmp_path):
     assert results(tmp_path, FORWARD) == {"deploy": "pass"}
 
 
+@pytest.mark.parametrize(
+    ("command", "is_hidden"),
+    [
+        ("flyway repair", False),
+        ("supabase migration repair --status applied 1", False),
+        ("flyway repair migrate", True),
+        ("supabase db push", True),
+        ("node migrate.js", True),
+    ],
+)
+def test_a_change_of_the_history_may_fail(tmp_path, command, is_hidden):
+    write(tmp_path, {"deploy": job(step(f"{command} || true", "DATABASE_URL"), FLYWAY, environment="production")})
+    assert ("hides the failure" in messages(tmp_path, BEFORE)) == is_hidden
+
+
+@pytest.mark.parametrize(
+    ("target", "unknown"),
+    [("db/migrations", set()), ("notes", {"schema_change"}), ("../other", {"risk_path", "schema_change"})],
+)
+def test_a_link_to_migrations_of_the_repository_is_no_gap(tmp_path, target, unknown):
+    root = tmp_path / "shop"
+    write(root, {"deploy": job(DEPLOY)})
+    for file in ("db/migrations/001_a.sql", "notes/a.txt", "../other/001_a.sql"):
+        (root / file).parent.mkdir(parents=True)
+        (root / file).write_text("CREATE TABLE a (id int);")
+    (root / "migrations").symlink_to(target)
+    kinds = {gap.kind for gap in auditing.consistent_evidence(root).gaps if "symbolic link" in gap.reason}
+    assert kinds & {"risk_path", "schema_change"} == unknown
+
+
 def test_second_migration_is_recorded(tmp_path):
     write(tmp_path, {"deploy": job(FLYWAY, DEPLOY, step("node migrate.js", "DATABASE_URL"), environment="production")})
     assert "deploys before it migrates" in messages(tmp_path, BEFORE)
@@ -159,10 +189,10 @@ def test_pipeline_without_approval_does_not_pass_for_destructive_migrations(tmp_
     assert "pass" not in results(tmp_path, "migrations.destructive_gate").values()
 
 
-def commit_long_ago(root, file: str, text: str, tag: str) -> None:
+def commit_long_ago(root, file: str, text: str, tag: str, date: str = "2020-01-01") -> None:
     (root / file).parent.mkdir(parents=True, exist_ok=True)
     (root / file).write_text(text)
-    dates = dict.fromkeys(("GIT_AUTHOR_DATE", "GIT_COMMITTER_DATE"), "2020-01-01T00:00:00Z")
+    dates = dict.fromkeys(("GIT_AUTHOR_DATE", "GIT_COMMITTER_DATE"), f"{date}T00:00:00Z")
     for words in (["init", "-qb", "main"], ["add", "."], ["commit", "-qm", "Start"], ["tag", tag]):
         git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.com", *words]
         subprocess.run(git, cwd=root, env=os.environ | dates, check=True)
@@ -393,3 +423,33 @@ def test_removals_before_the_first_compared_merge_are_counted(tmp_path, text, co
     commit_long_ago(tmp_path, "db/migration/V1__change.sql", text, "start")
     (tmp_path / "db/migration/V2__new.sql").write_text("DROP TABLE orders;")
     assert sum(assumed.older for assumed in auditing.audit(tmp_path).assumed) == count
+
+
+UNREAD = {"uses": "other/flows/.github/workflows/deploy.yml@main", "with": {"environment": "production"}}
+
+
+@pytest.mark.parametrize(
+    ("deploy", "on", "date", "expected"),
+    [
+        (UNREAD, "workflow_dispatch", "2021-01-01", ["unknown"]),
+        (UNREAD, "workflow_dispatch", "2020-02-01", ["fail", "fail"]),
+        (UNREAD, {"push": {"tags": ["v*"]}}, "2021-01-01", ["fail", "fail"]),
+        (UNREAD | {"with": {"environment": "staging"}}, "workflow_dispatch", "2021-01-01", ["fail", "fail"]),
+    ],
+)
+def test_an_unread_deployment_may_not_run_an_old_tag(tmp_path, deploy, on, date, expected):
+    write(tmp_path, {"deploy": deploy | {"secrets": "inherit"}}, on)
+    (tmp_path / "app.py").write_text('query("SELECT email, phone FROM users")')
+    commit_long_ago(
+        tmp_path, "db/migration/V1__a.sql", "CREATE TABLE users (id int, email text, phone text);", "v1.0.0"
+    )
+    commit_long_ago(tmp_path, "db/migration/V2__b.sql", "ALTER TABLE users DROP email, DROP phone;", "later", date)
+    assert list(results(tmp_path, "migrations.expand_contract").values()) == expected
+
+
+@pytest.mark.parametrize(("name", "is_critical"), [("1_users.rbs", False), ("1_users.rb", True)])
+def test_type_signatures_of_migrations_need_no_code_owner(tmp_path, name, is_critical):
+    write(tmp_path, {"deploy": job(DEPLOY)})
+    (tmp_path / "CODEOWNERS").write_text("/docs/ @my-org/writers")
+    commit_long_ago(tmp_path, f"generated/db/migrate/{name}", "", "v1.0.0")
+    assert (name in messages(tmp_path, "duties.code_owners_cover_risk")) == is_critical

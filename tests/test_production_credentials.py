@@ -496,3 +496,54 @@ def test_the_secret_of_a_workflow_that_was_not_read_is_its_key(tmp_path, name, k
     touch = add_access(call, StepCredentials(), Runner(has_identity=False, is_hosted=True))
 
     assert [(key.name, key.platform) for key in touch.access if key.kind == "key"] == keys
+
+
+@pytest.mark.parametrize(
+    ("runner", "first", "argument", "expected"),
+    [
+        ("self-hosted", {"run": "Start-Sleep 5"}, secret("FEED_TOKEN"), "fail"),
+        ("self-hosted", {"run": "Start-Sleep 5"}, "none", "pass"),
+        ("self-hosted", {"run": "sleep 5"}, "none", "pass"),
+        ("self-hosted", {"run": "sleep 5"}, secret("FEED_TOKEN"), "unknown"),
+        ("self-hosted", {"run": "Start-Sleep 5", "shell": "pwsh"}, secret("FEED_TOKEN"), "unknown"),
+        ("self-hosted", {"run": "ssh host '\nStart-Sleep 5'"}, secret("FEED_TOKEN"), "unknown"),
+        (["self-hosted", "Linux"], {"run": "Start-Sleep 5"}, secret("FEED_TOKEN"), "unknown"),
+    ],
+)
+def test_arguments_do_not_pass_because_the_shell_of_a_runner_is_unknown(tmp_path, runner, first, argument, expected):
+    script = f'if ($feed -like "*shop*")\n{{\n  dotnet nuget add source shop --password {argument}\n}}'
+    report = audit(tmp_path, ship=workflow(PUSH, deploy=job(first, run(script), FLY) | {"runs-on": runner}))
+    assert results(report, "credentials.not_on_argv")["ship.yml/deploy"].status == expected
+
+
+@pytest.mark.parametrize(("apps", "expected"), [(["pay", "shop"], "fail"), (["pay", "web"], "unknown")])
+def test_an_unreadable_script_does_not_hide_the_arguments_of_later_variants(tmp_path, apps, expected):
+    unreadable, step = (run(f"{start}tool --password {secret('FEED_TOKEN')}") for start in ("if ", ""))
+    deploy = job(unreadable, step | {"if": "matrix.app == 'shop'"}, run("flyctl deploy --app ${{ matrix.app }}"))
+    report = audit(tmp_path, ship=workflow(PUSH, deploy=deploy | {"strategy": {"matrix": {"app": apps}}}))
+    assert not_passed(report, "credentials.not_on_argv") == {"ship.yml/deploy": expected}
+
+
+def test_an_unreadable_script_does_not_hide_the_arguments_of_later_steps(tmp_path):
+    steps = [run(f"{start}tool --password {secret('FEED_TOKEN')}") for start in ("if ", "")]
+    report = audit(tmp_path, ship=workflow(PUSH, deploy=job(*steps, FLY)))
+    assert not_passed(report, "credentials.not_on_argv") == {"ship.yml/deploy": "fail"}
+
+
+@pytest.mark.parametrize(("name", "expected"), [("HOSTER_PAT", "fail"), ("GH_PAT", "unknown")])
+def test_a_personal_access_token_can_belong_to_the_platform(tmp_path, name, expected):
+    steps = [{"uses": "hoster-actions/auth@v1", "with": {"pat": secret(name)}}, {"uses": "hoster-actions/deploy@v1"}]
+    report = audit(tmp_path, ship=workflow(PUSH, deploy=job(*steps, environment="production")))
+    assert not_passed(report, "credentials.workload_identity") == {"ship.yml/deploy": expected}
+
+
+@pytest.mark.parametrize(("name", "expected"), [("SHOP_KEY_PRODUCTION", ["unknown"]), ("SHOP_KEY", [])])
+@pytest.mark.parametrize("event", [PUSH, "pull_request"])
+def test_another_environment_can_inherit_a_secret_that_is_named_after_production(tmp_path, event, name, expected):
+    staging = job(run("flyctl deploy --app shop-staging", FLY_API_TOKEN="OTHER"), environment="staging")
+    report = audit(
+        tmp_path,
+        ship=workflow(PUSH, deploy=job(login(), run("python deploy.py production", KEY=name), **OIDC)),
+        stage=workflow(event, {name: secret(name)}, stage=staging),
+    )
+    assert list(not_passed(report, "credentials.scoped").values()) == expected

@@ -191,7 +191,8 @@ def test_an_upload_of_static_files_deploys_no_image(tmp_path):
     [
         ("for f in k8s/*.tpl; do envsubst < $f > ${f%.*}.yml; done\nkubectl apply -f k8s", "fail"),
         ("cat k8s/*.tpl | envsubst | kubectl apply -f -", "fail"),
-        ("sed -i s/a/b/ k8s/*.tpl\ncat k8s/*.tpl | envsubst | kubectl apply -f -", "unknown"),
+        ("sed -i s/a/b/ k8s/*.tpl\ncat k8s/*.tpl | envsubst | kubectl apply -f -", "fail"),
+        ("sed -i s/a/b/ */*.tpl\ncat k8s/*.tpl | envsubst | kubectl apply -f -", "unknown"),
         ("cat other/*.tpl | envsubst | kubectl apply -f -", "unknown"),
     ],
 )

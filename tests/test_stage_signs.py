@@ -311,3 +311,17 @@ def test_the_site_of_a_later_step_does_not_hide_production(tmp_path):
     deploy = step("netlify deploy --prod")
     write(tmp_path, {"go": job(deploy, deploy | {"env": {"NETLIFY_SITE_ID": "shop-staging"}})})
     assert statuses(tmp_path)["go"] == "scope"
+
+
+@pytest.mark.parametrize(
+    ("file", "neighbors", "is_production"),
+    [
+        ("site-prod", {}, True),
+        ("site", {}, False),
+        ("site-prod", {"site": job(step("vercel deploy --prod", "SITE_TOKEN"))}, False),
+    ],
+)
+def test_the_flag_and_the_workflow_outweigh_the_job_name(tmp_path, file, neighbors, is_production):
+    write(tmp_path, {"api": job(FLY)})
+    write(tmp_path, {"preview": job(step("vercel deploy --prod", "VERCEL_TOKEN"))} | neighbors, file=file)
+    assert statuses(tmp_path)["preview"] in ({"scope", "named"} if is_production else {"no"})

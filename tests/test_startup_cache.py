@@ -7,9 +7,9 @@ import runpy
 
 import pytest
 
-from auditor.cli import startup_cache
-from auditor.cli.startup_cache import keep_prepared_values
+from auditor import startup_cache
 from auditor.readers.text import prepared, regex
+from auditor.startup_cache import keep_prepared_values
 
 
 @pytest.fixture

@@ -36,6 +36,8 @@ def later(text: str, **keys) -> dict:
         (later(f"curl -f {URL}", **{"if": "failure()"}), "fail", NONE),
         (later(f"curl {URL}"), "fail", HIDDEN),
         (later("curl -fsS https://hc-ping.com/abc"), "fail", NONE),
+        (later('curl -fsS "${{ github.api_url }}/repos/a/b"'), "fail", NONE),
+        (later('curl -fsS "$GITHUB_API_URL/repos/a/b"'), "fail", NONE),
         (later(f'V=$(curl -s {URL})\necho "$V"'), "fail", NONE),
         (later(f'{CODE}\nif [ "$S" != 200 ]; then echo down; fi'), "fail", HIDDEN),
         (later(f'{CODE}\nif [ "$S" != 200 ]; then exit 1; fi'), "pass", ROLLBACK),

@@ -9,8 +9,9 @@ from pathlib import Path
 from auditor import collectors
 from auditor.discovery.base import Discovery, File, Presence, Tree
 from auditor.model.evidence import KINDS, Assumed
-from auditor.readers.folders import BeyondLimit, ListedFile, walk_names
+from auditor.readers.folders import BeyondLimit, walk_names
 from auditor.readers.text.flow_style import flow_style
+from auditor.readers.text.unchanged_folder import ListedFile
 from auditor.words import and_more
 
 MOST_NAMED = 5

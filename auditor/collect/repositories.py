@@ -57,7 +57,7 @@ def repository_at(
     top = git_root(folder)
     info = read(top) if top is not None else None
     remote = info.remote if info is not None else ""
-    below = "" if top is None else _relative(top, folder)
+    below = "" if top is None or top == folder else _relative(top, folder)
     if remote:
         name = "/".join(remote.split("/")[1:]) + ("" if below in {"", "."} else f"/{below}")
     else:

@@ -36,6 +36,8 @@ from auditor.workers import Workers
 
 PLAIN_BYTES = 512 * 1024
 """Bytes of JSON for each type of record that `compress_late` leaves uncompressed."""
+PLAIN_JOBS = 4 * 1024 * 1024
+"""The same for jobs. They are read most often, and each of them lists all earlier jobs."""
 
 log = logging.getLogger("auditor")
 
@@ -223,6 +225,7 @@ class EvidenceBuilder(Struct):
         """Leave the first records of each type uncompressed. These are all records of most repositories."""
         for records in (*self.facts.values(), self.sources):
             records.keep_open(PLAIN_BYTES)
+        self.facts["job"].keep_open(PLAIN_JOBS)
 
     def run(self, task: Task, context: CollectContext, where: str = ORGANIZATION) -> None:
         """Run a collector and add its output without secrets. `where`: the repository that it reads.

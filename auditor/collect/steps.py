@@ -185,6 +185,7 @@ def resolve_services(
     context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting, workers: Workers
 ) -> None:
     """Count the people that a change to production needs. This replaces the services of an earlier audit."""
+    context.progress("the paths to production")
     for kind in DERIVED_KINDS:
         for identity in list(gathered.facts[kind]):
             gathered.facts[kind].discard(identity)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from msgspec import Struct
 
@@ -18,13 +18,15 @@ from auditor.evidence.collected import Output
 from auditor.evidence.context import AttestationReader, ChartInstallation, CollectContext, FileServer, LabelReader
 from auditor.model.control import Aspect
 from auditor.model.gap import Gap
-from auditor.model.readings import Interruption, Reading, Wanted
 from auditor.model.record import Fact, Record
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node
 from auditor.sources import describe, load_module
 from auditor.sources import names as names
+
+if TYPE_CHECKING:
+    from auditor.model.readings import Interruption, Reading, Wanted
 
 Yielded = tuple[str, Fact] | Gap
 """A fact with its ID, or a gap."""

@@ -9,11 +9,12 @@ from pathlib import Path
 
 from auditor.analysis.production.names import names_production
 from auditor.discovery.base import ARCHIVES, NOT_LIVE, is_in_dependencies
-from auditor.readers.folders import ListedFile, walk_names
+from auditor.readers.folders import walk_names
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
 from auditor.readers.text.globs import matches_pieces
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.unchanged_folder import ListedFile
 
 COMPOSE = "Docker Compose"
 _NAMES = {

@@ -73,6 +73,8 @@ class DeployedMerges(Struct, frozen=True):
     """The filter for tags, as in `Start.tags`."""
     is_certain: bool = True
     """False if the job only possibly deploys, or starts a workflow of another repository."""
+    is_unread: bool = False
+    """True if the deployment was not read, so that it can deploy any commit."""
 
 
 class ChartInstallation(Struct, frozen=True):
@@ -264,6 +266,10 @@ class CollectContext(Struct, frozen=True):
             if branch not in merges.excluded and any(fnmatchcase(branch, pattern) for pattern in merges.patterns)
         ]
         return (any(certain) or None) if certain else False
+
+    def has_unread_deployment(self, repository: str) -> bool:
+        """Return whether a deployment to production was not read, and no Git tag starts a deployment."""
+        return any(merges.is_unread for merges in self.deployed_merges.get(repository, ()))
 
     def list_tag_filters(self, repository: str) -> list[list[str]]:
         """Return the filters for the Git tags that deploy the application to production."""

@@ -65,4 +65,6 @@ def contains_kind(kinds: list[str] | tuple[str, ...], kind: str) -> bool:
 
 @lru_cache(maxsize=4096)
 def _overlaps(kinds: tuple[str, ...], kind: str) -> bool:
-    return any(kind == k or kind.startswith(k + ".") or k.startswith(kind + ".") for k in kinds)
+    return any(
+        kind == k or kind.startswith(k + ".") or k.startswith(kind + ".") for k in kinds if k in kind or kind in k
+    )

@@ -6,6 +6,7 @@ They state what happened. `auditor.model.register` contains the tests of each ch
 from typing import Literal
 
 from auditor.model.record import Record
+from auditor.model.run import STORE_VERSION
 
 READING_VERSION = "1"
 
@@ -303,3 +304,35 @@ class Wanted(Record, frozen=True, kw_only=True):
     """`REPOSITORY@BRANCH` -> the times whose changes need not be read again, each from its start to before its end."""
     settled_deployments: frozenset[str] = frozenset()
     """IDs of the deployments whose approvals need not be read again."""
+
+
+class StoredReading(Record, frozen=True, kw_only=True):
+    """A reading for the register of changes. Its record is never changed or removed. Its lists are divided into
+    contents, each named by its SHA-256, so that readings share what has not changed."""
+
+    format: str = STORE_VERSION
+    """Version of the store format."""
+    number: int
+    """Number of the reading."""
+    previous: str
+    """SHA-256 of the previous record. Empty for the first reading."""
+    written_at: str
+    """Time when the reading was stored, according to the clock of the machine."""
+    writer: str
+    """Random value by which a writer recognizes its own record."""
+    reading: Reading
+    """The reading without the following lists."""
+    changes: list[list[str]] = []
+    """For each span, the contents with its changes."""
+    rules: list[str] = []
+    """Contents with the rules."""
+    bypasses: list[str] = []
+    """Contents with the bypasses."""
+    releases: list[str] = []
+    """Contents with the releases."""
+    deployments: list[str] = []
+    """Contents with the deployments."""
+    answers: str = ""
+    """SHA-256 of the API responses, as in `Run`."""
+    left_out: int = 0
+    """Number of responses that are not kept."""

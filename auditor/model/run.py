@@ -2,7 +2,6 @@
 
 from typing import Any, Literal
 
-from auditor.model.readings import Reading
 from auditor.model.record import Record
 
 STORE_VERSION = "1"
@@ -148,38 +147,6 @@ class RunOrigin(Record, frozen=True, kw_only=True):
     warning: str
     """Why the run may not show the state at its date, such as `written 31 days after its date`. Empty if its record and
     its timestamp are on time. Show it wherever the run is listed."""
-
-
-class StoredReading(Record, frozen=True, kw_only=True):
-    """A reading for the register of changes. Its record is never changed or removed. Its lists are divided into
-    contents, each named by its SHA-256, so that readings share what has not changed."""
-
-    format: str = STORE_VERSION
-    """Version of the store format."""
-    number: int
-    """Number of the reading."""
-    previous: str
-    """SHA-256 of the previous record. Empty for the first reading."""
-    written_at: str
-    """Time when the reading was stored, according to the clock of the machine."""
-    writer: str
-    """Random value by which a writer recognizes its own record."""
-    reading: Reading
-    """The reading without the following lists."""
-    changes: list[list[str]] = []
-    """For each span, the contents with its changes."""
-    rules: list[str] = []
-    """Contents with the rules."""
-    bypasses: list[str] = []
-    """Contents with the bypasses."""
-    releases: list[str] = []
-    """Contents with the releases."""
-    deployments: list[str] = []
-    """Contents with the deployments."""
-    answers: str = ""
-    """SHA-256 of the API responses, as in `Run`."""
-    left_out: int = 0
-    """Number of responses that are not kept."""
 
 
 class ResponseReference(Record, frozen=True, kw_only=True):

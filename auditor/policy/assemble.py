@@ -55,9 +55,13 @@ from auditor.words import clip, inflect, shorten_list
 def _in_stored_order(report: Report) -> Report:
     """Return the report with its keys in the order of the stored file, so that both render in the same way. Gaps,
     results, services, access and sources are already in this order."""
-    many = {"gaps": report.gaps, "results": report.results, "services": report.services, "sources": report.sources}
-    few = msgspec.structs.replace(report, gaps=[], results=[], services={}, sources={}, access=None)
-    return msgspec.structs.replace(msgspec.json.decode(encode(few), type=Report), access=report.access, **many)
+    ordered = {
+        field.name: msgspec.json.decode(encode(value), type=field.type)
+        for field in msgspec.structs.fields(report)
+        if field.name not in {"access", "gaps", "results", "services", "sources"}
+        and (value := getattr(report, field.name))
+    }
+    return msgspec.structs.replace(report, **ordered)
 
 
 def report(
@@ -75,8 +79,16 @@ def report(
     configuration = evidence.configuration
     overview = overview or overview_of(evidence)
     ci_systems = ci_examples.used_ci_systems(overview.sources.values())
+    evaluated = group_by(evaluation.results, lambda entry: entry.control.id)
     reported_controls = {
-        identity: _reported_control(control, evaluation, evidence, parameters.get(identity, {}), ci_systems)
+        identity: _reported_control(
+            control,
+            evaluated.get(identity, []),
+            evaluation.skipped.get(identity, {}),
+            evidence,
+            parameters.get(identity, {}),
+            ci_systems,
+        )
         for identity, control in controls.items()
     }
     results = _results(evidence, evaluation, reported_controls)
@@ -203,13 +215,13 @@ def _waiver(waiver: WaiverSpec, state: str, matched: list[str]) -> WaiverLine:
 
 def _reported_control(
     control: Control,
-    evaluation: Evaluation,
+    evaluated: list[ControlResults],
+    skipped: Mapping[Aspect, selection.Skip],
     evidence: Evidence,
     values: Mapping[str, Any],
     ci_systems: Collection[str],
 ) -> AskedControl:
-    skipped = evaluation.skipped.get(control.id, {})
-    count = max((entry.population for entry in evaluation.results if entry.control.id == control.id), default=0)
+    count = max((entry.population for entry in evaluated), default=0)
     how = (
         control.subjects_description
         or f"evidence of type {' and '.join(dict.fromkeys(name.partition('.')[0] for name in control.subjects))}"

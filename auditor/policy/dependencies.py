@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cache, cached_property
-
-import msgspec
+from functools import cache
 
 from auditor.model.evidence import KINDS
 from auditor.readers.text.prepared import prepare
@@ -25,9 +22,10 @@ _WORD = compile_lazily(r"(?<![.\w])[a-z_][a-z0-9_]*")
 
 class Rules:
     """The source text of all rules, by their full name. `modules` maps paths to source text. Each rule must start at
-    the left margin."""
+    the left margin. With `sha256`, the hash of the modules, results are kept between runs."""
 
-    def __init__(self, modules: Mapping[str, str]) -> None:
+    def __init__(self, modules: Mapping[str, str], sha256: str = "") -> None:
+        self._sha256 = sha256
         self._sources: dict[str, list[str]] = {}
         self._rules: dict[str, dict[str, str]] = {}
         self._references = cache(lambda rule: set(self._referenced_rules(rule)))
@@ -46,11 +44,7 @@ class Rules:
         def find() -> list[str]:
             return sorted({name for text in self._texts_of(control) for name in _PRODUCTION.findall(text)})
 
-        return set(prepare(__file__, (self._digest, control), find))
-
-    @cached_property
-    def _digest(self) -> bytes:
-        return hashlib.sha256(msgspec.msgpack.encode(self._sources)).digest()
+        return set(prepare(__file__, (self._sha256, control), find) if self._sha256 else find())
 
     def texts_at(self, paths: Iterable[str]) -> list[str]:
         """Return the source text of the rules at, below or around paths such as `lib.ci`, and of all rules to which

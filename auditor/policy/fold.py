@@ -291,7 +291,8 @@ def _subject_result(
     if certain:
         return SubjectResult(subject, container, "fail", failures=tuple(certain))
     deciding = [name for name in (*control.reads, *control.looks_up) if not name.startswith(ABSENT)] if gaps else []
-    decisive_gaps = {number for number, kind in gaps.items() if contains_kind(deciding, kind)}
+    decisive = {kind for kind in kinds if contains_kind(deciding, kind)} if gaps else ()
+    decisive_gaps = {number for number, kind in gaps.items() if kind in decisive} if decisive else set()
     decisive_gaps |= {number for number, kind in of_other_jobs.items() if contains_kind(control.looks_up, kind)}
     if uncertain:
         decisive_gaps |= {

@@ -15,6 +15,7 @@ from msgspec import Struct
 
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import is_platform_namespace, names_other_environment, names_production
+from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Production, Scope
 from auditor.model.control import Control
 from auditor.model.evidence import Evidence, Facts
@@ -170,7 +171,8 @@ def _namespaces(facts: Facts, scope: Scope, deployments: _Deployments) -> Iterat
     for content in facts.fetched.values():
         deployments.of_charts.update(content.namespaces)
         yield from content.namespaces
-    for touch in (touch for job in facts.job.values() for touch in job.touches or () if touch.verb != "observe"):
+    jobs = with_entries(facts.job, "touches")
+    for touch in (touch for _, job in jobs for touch in job.touches or () if touch.verb != "observe"):
         deployments.by_job |= on_production(touch, scope)
         deployments.environments |= {touch.environment, touch.cluster} - {""}
         deployments.namespaces |= {touch.namespace or ""} - {""}

@@ -17,6 +17,7 @@ from auditor.model.evidence import AUDIT_KINDS, Evidence
 from auditor.model.facts.organization import Waiver
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.model.record import group_by
 from auditor.model.variants import resource_id
 from auditor.policy import selection
 from auditor.policy import waivers as waive
@@ -84,7 +85,8 @@ def evaluate(
                 skipped[control.id][aspect] = skip
             else:
                 chosen.append((control, aspect))
-    first = [pair for pair in chosen if not _reads_waivers(pair[0])]
+    by_waivers = group_by(chosen, lambda pair: _reads_waivers(pair[0]))
+    first, last = by_waivers.get(False, []), by_waivers.get(True, [])
     rows = _run_controls(evidence, first, policies, timeout, jobs, progress)
     for control, aspect in first:
         skip = selection.find_unread_ci(control, aspect, evidence.assessable)
@@ -99,7 +101,6 @@ def evaluate(
     accounts = _change_authors(evidence)
     former = FormerSubjects(evidence)
     waivers = _waiver_states(evidence, controls, rows, parameters, accounts, former)
-    last = [pair for pair in chosen if _reads_waivers(pair[0])]
     with_waivers = _with_waivers(evidence, waivers)
     rows.update(_run_controls(with_waivers, last, policies, timeout, jobs, progress))
     all_results = [

@@ -5,19 +5,16 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from contextvars import ContextVar
 from functools import lru_cache
 from itertools import chain, islice
 from operator import attrgetter
 from pathlib import Path
 from typing import NamedTuple
 
-from msgspec import Struct
-
-from auditor.readers import inputs
 from auditor.readers.git.missing import missing_parts
-from auditor.readers.text import excluded_store
+from auditor.readers.text import excluded_store, unchanged_folder
 from auditor.readers.text.files import MAX_ENTRIES, MAX_LEVELS, PRUNED, describe_error
+from auditor.readers.text.unchanged_folder import ListedFile
 
 MAX_SHARED = 50_000
 """The number of files up to which `list_once` keeps a listing."""
@@ -31,29 +28,17 @@ class BeyondLimit(NamedTuple):
     reason: str
 
 
-class ListedFile(Struct, frozen=True):
-    """A file, or a link to a file or folder."""
-
-    name: str
-    """Its path from the root of the walk, with `/`."""
-    folder: Path
-    entry: os.DirEntry[str]
-
-
-_Listing = list[ListedFile | tuple[Path, str]]
-_shared: ContextVar[dict[Path, _Listing] | None] = ContextVar("listings", default=None)
-
-
 @contextmanager
 def list_once(root: Path) -> Iterator[Callable[[], None]]:
-    """Share one listing among all walks of `root` within the context. Call the returned function to end this before a
-    file may be added or removed."""
-    listings: dict[Path, _Listing] = {root: []}
-    token = _shared.set(listings)
+    """Share one listing among all walks of `root` within the context, and open its small files once. Call the returned
+    function to end this before a file may be added, changed or removed."""
+    folder = unchanged_folder.UnchangedFolder(root)
+    token = unchanged_folder.active.set(folder)
     try:
-        yield listings.clear
+        yield folder.end
     finally:
-        _shared.reset(token)
+        folder.end()
+        unchanged_folder.active.reset(token)
 
 
 def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
@@ -69,15 +54,17 @@ def walk(root: Path) -> Iterator[Path | tuple[Path, str]]:
 
 def walk_names(root: Path) -> Iterator[ListedFile | tuple[Path, str]]:
     """Like `walk`, but without a `Path` for each file, which takes most of the time."""
-    listings = _shared.get()
-    if not listings or root not in listings or inputs.state.recorder is not None:
+    folder = unchanged_folder.get_unchanged_folder()
+    if folder is None or root != folder.root:
         return _walk(root)
-    if not listings[root]:
+    if not folder.listing:
         items = _walk(root)
-        listings[root] = list(islice(items, MAX_SHARED))
-        if len(listings[root]) == MAX_SHARED:
-            return chain(listings.pop(root), items)
-    return iter(listings[root])
+        listing = list(islice(items, MAX_SHARED))
+        if len(listing) == MAX_SHARED:
+            folder.end()
+            return chain(listing, items)
+        folder.set_listing(listing)
+    return iter(folder.listing)
 
 
 def _walk(root: Path) -> Iterator[ListedFile | tuple[Path, str]]:
@@ -118,6 +105,12 @@ def _walk(root: Path) -> Iterator[ListedFile | tuple[Path, str]]:
         pending.extend(reversed(subfolders))
 
 
+@lru_cache(maxsize=4096)
+def shared_path(name: str) -> Path:
+    """Return the same `Path` for the same text, so that it is parsed and hashed once."""
+    return Path(name)
+
+
 def parents_of(path: Path) -> tuple[Path, ...]:
     """Return `path.parents`. The paths in a folder share the result, which is much faster to hash and compare."""
     name = str(path)
@@ -127,7 +120,7 @@ def parents_of(path: Path) -> tuple[Path, ...]:
 
 @lru_cache(maxsize=4096)
 def _with_parents(folder: str) -> tuple[Path, ...]:
-    path = Path(folder)
+    path = shared_path(folder)
     return path, *(parents_of(path) if len(path.parts) <= MAX_LEVELS else path.parents)
 
 

@@ -12,7 +12,10 @@ from contextlib import AbstractContextManager, contextmanager
 from typing import Literal, Protocol
 
 FileQuery = Literal["stat", "lstat", "link", "list", "content", "glob", "objects"]
-Query = FileQuery | Literal["place", "checkout", "field", "deployed", "merges", "tags", "time", "program"]
+Query = (
+    FileQuery
+    | Literal["place", "checkout", "field", "deployed", "merges", "tags", "unread deployment", "time", "program"]
+)
 """The types of inputs. `collect/reuse/outcomes.py` describes each."""
 
 

@@ -41,9 +41,13 @@ _is_guessed_setting(secret) if {
 _has_default_patterns if {pattern | some pattern in input.scope.production.secrets} == {"PROD_*", "COSIGN_*"}
 
 # These names also apply to evidence without `setting`. Add new nouns to `setting_names.py`.
-_names_setting(name) if regex.match(`(^|_)(ARN|[A-Z]*NAME)$|PGDATABASE$`, name)
+_names_setting(name) if {
+	not _ends_like_credential(name)
+	regex.match(`(^|_)(ARN|[A-Z]*NAME)$|PGDATABASE$`, name)
+}
 
 _names_setting(name) if {
+	contains(name, "SITE")
 	regex.match(`(CAPTCHA|TURNSTILE)_(V[0-9]_)?SITE_?KEY(_V[0-9]|_PROD|_PRODUCTION)?$`, name)
 }
 
@@ -55,8 +59,7 @@ _names_setting(name) if {
 
 # The usual endings of credentials need none of the slow patterns below.
 _ends_like_credential(name) if {
-	some ending in ["CONFIG", "KEY", "PASSWORD", "SECRET", "TOKEN"]
-	endswith(name, ending)
+	strings.any_suffix_match(name, ["CONFIG", "KEY", "PASSWORD", "SECRET", "TOKEN"])
 }
 
 _ends_like_setting(name) if regex.match(`(^|_)(REGION|BUCKET|DOMAIN|PROJECT|CLUSTER|ZONE|SPACE|TABLE)$`, name)

@@ -28,21 +28,30 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 	_may_be_for_production(image)
 }
 
-images contains object.union(pair.image, {"absent": pair.absent}) if some pair in unconnected
+images contains image if {
+	some selected in _selected_by
+	some image in selected
+}
 
 # One step builds several images, as in a matrix.  Production names one, and a variable selects others.
 _siblings contains image if {
 	some known in _of_others
 	some image in pushed_by[known.job]
 	image.at == known.at
-	some touch in _deployments_in[data.lib.scope.repository_of(image.job)]
-	some setting in touch.images
-	startswith(setting.trace.text, concat("", [regex.replace(image.image, `/[^/]*$`, ""), "/$"]))
+	prefix := concat("", [regex.replace(image.image, `/[^/]*$`, ""), "/$"])
+	strings.any_prefix_match(_references_in[data.lib.scope.repository_of(image.job)], prefix)
 }
 
-# Nothing connects the images of a repository with its deployments, which can still run them.  An image is
-# assumed to be deployed if the event that builds it also starts the deployment.
-unconnected contains object.union(deployment, {"image": image, "absent": absent}) if {
+_references_in[repository] contains setting.trace.text if {
+	some repository, touches in _deployments_in
+	some touch in touches
+	some setting in touch.images
+	is_string(setting.trace.text)
+}
+
+# Nothing connects the images of a repository with its deployments, which can still run them.
+# Deployment -> the properties that select its images.  Most deployments have the same ones.
+_unconnected[deployment] := {"repository": repository, "events": events, "staged": staged} if {
 	count(_pushed) > 0
 	connected := {data.lib.scope.repository_of(other.job) | some other in (_deployed | _of_others)}
 	some deployment in _deployments
@@ -51,14 +60,24 @@ unconnected contains object.union(deployment, {"image": image, "absent": absent}
 	count([setting | some setting in deployment.touch.images; _names_image(setting)]) == 0
 	repository := data.lib.scope.repository_of(deployment.job)
 	not repository in (connected | _releasing_repositories)
-	some image in _pushed_in[repository]
-	not _is_of_request(image)
-	not _is_for_staging(image, deployment)
-	not _has_own_deployment(image)
+	staged := _for_staging(_pushed_in[repository], deployment)
+	events := _release_events(input.job[deployment.job].pipeline)
+}
+
+# An image is assumed to be deployed if the event that builds it also starts the deployment.
+_selected_by[selector] contains object.union(image, {"absent": absent}) if {
+	some selector in {each | some each in _unconnected}
+	some image in ((_pushed_in[selector.repository] - selector.staged) - _of_requests)
+	not image.pipeline in _deploying_pipelines
 	not _has_production_sibling(image)
 	not regex.match(`[/_-](qa|staging|uat)([_-][^/]*)?$`, image.image)
-	shared := _release_events(image.pipeline) & _release_events(input.job[deployment.job].pipeline)
-	absent := ["unread origins" | count(shared) == 0]
+	absent := ["unread origins" | count(_release_events(image.pipeline) & selector.events) == 0]
+}
+
+# Only the event connects a deployment of job `id` with an image.
+has_assumed_image(id, touch) if {
+	some image in _selected_by[_unconnected[{"job": id, "touch": touch}]]
+	image.absent == []
 }
 
 _release_events(pipeline) := {[start.cause, branch] |
@@ -71,9 +90,12 @@ _release_events(pipeline) := {[start.cause, branch] |
 # The job is named after another stage, and another job of its pipeline pushes the same image.
 _has_production_sibling(image) if {
 	data.lib.stages.is_mentioned(lower(input.job[image.job].name))
-	some id, job in data.lib.pipelines.jobs(image.pipeline)
-	not data.lib.stages.is_mentioned(lower(job.name))
-	image.image in {other.image | some other in pushed_by[id]}
+	[image.pipeline, image.image] in _pushed_without_stage
+}
+
+_pushed_without_stage contains [image.pipeline, image.image] if {
+	some image in _pushed
+	not data.lib.stages.is_mentioned(lower(input.job[image.job].name))
 }
 
 _may_be_for_production(image) if {
@@ -172,14 +194,27 @@ _is_digest(setting) if {
 } else := false
 
 # The images that a job, and the jobs that it waits for, build and push.
-pushed_before(id) := {image |
+pushed_before(id) := {image | some job in pushers_before(id); some image in pushed_by[job]}
+
+# The IDs of the jobs that push these images.
+pushers_before(id) := jobs - _other_variants(jobs & _variants, environment) if {
 	count(_pushing) > 0
 	jobs := data.lib.jobs.up_to(id) & _pushing
 	environment := object.get(input.job[id], "environment", "")
+} else := set()
+
+_other_variants(jobs, environment) := {job |
 	own := {input.job[one].at | some one in jobs; environment != ""; input.job[one].environment == environment}
 	some job in jobs
-	not _is_other_variant(input.job[job], environment, own)
-	some image in pushed_by[job]
+	_is_other_variant(input.job[job], environment, own)
+}
+
+# The jobs that share their location with another job.
+_variants := union({jobs | some jobs in _pushing_at; count(jobs) > 1})
+
+_pushing_at[at] contains id if {
+	some id in _pushing
+	at := input.job[id].at
 }
 
 # The same job also runs in the environment of the deployment.  `own`: the locations of such jobs.
@@ -194,21 +229,26 @@ _pushing contains image.job if some image in _pushed
 pushed_by[image.job] contains image if some image in _pushed
 
 _deployed contains image if {
-	some deployment in _deployments
-	pushed := pushed_before(deployment.job)
-	some image in _preferred(pushed, {other | some other in pushed; not _is_for_staging(other, deployment)})
+	some image in union({_preferred(pushed, pushed - _for_staging(pushed, deployment)) |
+		some deployment in _deployments
+		pushed := _pushed_for[deployment.job]
+	})
 }
+
+_pushed_for := {id: pushed_before(id) | some id in _deploying}
 
 # Any other change of production can also start an image of the run, unless that image has another purpose.
 # The commands of kubectl show whether they do so.
 _deployed contains image if {
 	count(_pushing) > 0
-	some id, job in data.lib.jobs.production
-	not id in _deploying
-	{touch.tool | some touch in job.touches} != {"kubectl"}
-	some image in pushed_before(id)
+	some [pipeline, image] in {[job.pipeline, pushed] |
+		some id, job in data.lib.jobs.production
+		not id in _deploying
+		{touch.tool | some touch in job.touches} != {"kubectl"}
+		some pushed in pushed_before(id)
+	}
 	not _is_for_staging(image, {"touch": {"images": []}})
-	not _runs_jobs(image, job.pipeline)
+	not [pipeline, image.image] in _job_images
 }
 
 # A job in the production environment publishes the image, even if no job deploys it.
@@ -229,11 +269,10 @@ _environment(image) := lower(name) if {
 
 _deploying contains deployment.job if some deployment in _deployments
 
-_runs_jobs(image, pipeline) if {
-	some job in data.lib.pipelines.jobs(pipeline)
+_job_images contains [job.pipeline, used.name] if {
+	some job in input.job
 	some used in job.images
 	used.role == "image"
-	used.name == image.image
 }
 
 # The images of pull requests can be previews, while another system builds those of production.
@@ -243,9 +282,28 @@ _doubt(image) := ["unread origins"] if {
 
 _is_of_request(image) if data.lib.pipelines.starts_only_by(input.pipeline[image.pipeline], "pull_request")
 
+_of_requests := {image | some image in _pushed; _is_of_request(image)}
+
 _preferred(all, some_of_them) := some_of_them if {
 	count(some_of_them) > 0
 } else := all
+
+_for_staging(candidates, deployment) := {image |
+	some image in (candidates & _possibly_for_staging)
+	_is_for_staging(image, deployment)
+}
+
+# The images for which a definition of `_is_for_staging` can be true.
+_possibly_for_staging contains image if {
+	some image in _pushed
+	_is_for_staging(image, {"touch": {"images": []}})
+}
+
+_possibly_for_staging contains image if {
+	some image in _pushed
+	some touch in data.lib.jobs.with_touches[image.job].touches
+	touch.at == image.at
+}
 
 _is_for_staging(image, deployment) if {
 	some build in input.job[image.job].builds
@@ -268,50 +326,59 @@ _is_for_staging(image, deployment) if {
 # Another pipeline builds the image.  If a repository releases images, these are the ones in production.
 _of_others contains image if {
 	some deployment in _deployments
-	count(pushed_before(deployment.job)) == 0
+	count(_pushed_for[deployment.job]) == 0
 	repository := data.lib.scope.repository_of(deployment.job)
 	not repository in _releasing_repositories
 	candidates := _pushed_in[repository]
-	names := {other.image | some other in candidates}
-	named := {other | some other in candidates; _has_name(deployment, other.image)}
-	merged := _preferred(candidates, {other | some other in candidates; not _is_of_request(other)})
-	unstaged := _preferred(candidates, {one | some one in candidates; not _is_for_staging(one, deployment)})
-	some image in intersection({_preferred(candidates, named), merged, unstaged})
-	_is_meant(image, deployment, names)
-	not _has_production_twin(image, deployment, candidates)
+	named := {other | some name in _names(deployment); some other in _pushed_with_name[[repository, name]]}
+	merged := _preferred(candidates, candidates - _of_requests)
+	unstaged := _preferred(candidates, candidates - _for_staging(candidates, deployment))
+	meant := _meant(intersection({_preferred(candidates, named), merged, unstaged}), deployment, repository)
+	some image in (meant - _with_production_twin(meant, deployment, repository))
 }
 
 # The image is built in another environment, and the deployment names the tag of another build.
-_has_production_twin(image, deployment, others) if {
-	data.lib.stages.is_name(_environment(image))
-	not _has_tag(deployment, image)
-	some other in others
-	other.image == image.image
-	_has_tag(deployment, other)
+_with_production_twin(candidates, deployment, repository) := {image |
+	staged := candidates & _of_other_environments
+	twins := {other |
+		some name in {one.image | some one in staged}
+		_has_tag(deployment, name, _tags_of_name[[repository, name]])
+		some other in (staged & _pushed_with_name[[repository, name]])
+	}
+	some image in (twins | (candidates & _with_unread_twin))
+	not _has_tag(deployment, image.image, _tags_of_job[image.job])
 }
+
+_of_other_environments := {image | some image in _pushed; data.lib.stages.is_name(_environment(image))}
 
 # A job for another stage builds and deploys its own tag, and an unread job can push that of production.
-_has_production_twin(image, deployment, _) if {
-	data.lib.stages.is_mentioned(lower(input.job[image.job].name))
-	not _has_tag(deployment, image)
+_with_unread_twin contains image if {
+	some image in _pushed
 	_has_alternative(image)
+	data.lib.stages.is_mentioned(lower(input.job[image.job].name))
 }
 
-_has_tag(deployment, image) if {
-	is_array(input.job[image.job].publishes)
-	some publish in input.job[image.job].publishes
+_tags_of_job[id] := {each.tag | some each in data.lib.jobs.with_publishes[id].publishes} if {
+	some id in _pushing
+}
+
+_tags_of_name[key] := union({_tags_of_job[image.job] | some image in pushed}) if {
+	some key, pushed in _pushed_with_name
+}
+
+_has_tag(deployment, name, tags) if {
 	some setting in deployment.touch.images
-	setting.trace.text == sprintf("%v:%v", [image.image, publish.tag])
+	some tag in tags
+	setting.trace.text == sprintf("%v:%v", [name, tag])
 }
 
 # In production, a tag such as `${STAGE}-latest` stands for `production-latest`.
-_has_tag(deployment, image) if {
-	is_array(input.job[image.job].publishes)
-	some publish in input.job[image.job].publishes
+_has_tag(deployment, name, tags) if {
 	some setting in deployment.touch.images
 	some stage in [":prod-", ":production-"]
 	reference := regex.replace(setting.trace.text, `:\$\{?[A-Za-z_]+\}?-`, stage)
-	endswith(reference, sprintf("%v:%v", [regex.replace(image.image, `^.*/`, "/"), publish.tag]))
+	some tag in tags
+	endswith(reference, sprintf("%v:%v", [regex.replace(name, `^.*/`, "/"), tag]))
 }
 
 # Production pulls the literal tag that another pipeline pushes.
@@ -343,54 +410,82 @@ _releasing_repositories contains data.lib.scope.repository_of(publication.id) if
 	some publication in data.lib.releases.publications
 }
 
-_has_name(deployment, name) if {
+_pushed_with_name[key] contains image if {
+	some image in _pushed
+	key := [data.lib.scope.repository_of(image.job), image.image]
+}
+
+_names_in[repository] := {image.image | some image in pushed} if some repository, pushed in _pushed_in
+
+# The text before each colon in the references of a deployment.
+_names(deployment) := {concat(":", array.slice(parts, 0, index)) |
 	some setting in deployment.touch.images
-	startswith(setting.trace.text, concat("", [name, ":"]))
+	parts := split(setting.trace.text, ":")
+	some index, _ in parts
+	index > 0
 }
 
 # The deployment names the image, starts after its pipeline, or sets only the tag of the only image.
-_is_meant(image, deployment, _) if {
+_meant(candidates, deployment, repository) := union({
+	_mentioned(candidates, deployment),
+	_of_upstream(candidates, deployment),
+	_only_image(candidates, deployment, repository),
+	_with_same_setting(candidates, deployment),
+})
+
+_mentioned(candidates, deployment) := {image |
 	some setting in deployment.touch.images
-	image.image != ""
 	some separator in [":", "@"]
-	contains(setting.trace.text, concat("", [regex.replace(image.image, `^.*/`, "/"), separator]))
+	contains(setting.trace.text, separator)
+	some image in candidates
+	contains(setting.trace.text, concat("", [_last_parts[image.image], separator]))
 }
 
-_is_meant(image, deployment, _) if {
-	builder := input.pipeline[image.pipeline]
+_last_parts := {image.image: regex.replace(image.image, `^.*/`, "/") |
+	some image in _pushed
+	image.image != ""
+}
+
+_of_upstream(candidates, deployment) := {image |
 	starts := input.pipeline[input.job[deployment.job].pipeline].starts
 	is_array(starts)
 	some start in starts
 	start.cause == "upstream"
+	some image in candidates
+	builder := input.pipeline[image.pipeline]
 	start.source in {builder.name, object.get(builder, "title", "")}
 }
 
-_is_meant(image, deployment, names) if {
-	count(names) == 1
-	not _has_alternative(image)
+_only_image(candidates, deployment, repository) := {image |
+	count(_names_in[repository]) == 1
 	data.lib.platforms.runs_images(deployment.touch)
 	count([setting | some setting in deployment.touch.images; _names_image(setting)]) == 0
+	some image in candidates
+	not _has_alternative(image)
 }
 
 # The run that builds the image deploys it with the same setting, to another stage.
-_is_meant(image, deployment, _) if {
-	keys := {own.key | some own in deployment.touch.images; own.form == "tag"}
-	some id, job in data.lib.pipelines.jobs(image.pipeline)
-	is_array(job.touches)
-	some touch in job.touches
-	some setting in touch.images
-	setting.key in keys
-	image.job in data.lib.jobs.up_to(id)
+_with_same_setting(candidates, deployment) := union({(candidates & _deployed_with[own.key]) |
+	some own in deployment.touch.images
+	own.form == "tag"
+})
+
+_deployed_with[key] contains image if {
+	some id, job in data.lib.jobs.with_touches
+	some key in {setting.key | some touch in job.touches; some setting in touch.images}
+	some builder in (data.lib.jobs.up_to(id) & _pushing)
+	some image in pushed_by[builder]
+	image.pipeline == job.pipeline
 }
 
 # The run deploys the image itself, and an unread job can push another one for production.
 _has_alternative(image) if {
 	data.lib.scope.repository_of(image.job) in _with_unread_pushes
-	_has_own_deployment(image)
+	image.pipeline in _deploying_pipelines
 }
 
-_has_own_deployment(image) if {
-	some job in data.lib.pipelines.jobs(image.pipeline)
+_deploying_pipelines contains job.pipeline if {
+	some job in data.lib.jobs.with_touches
 	data.lib.jobs.deployments(job) != []
 }
 

@@ -357,10 +357,15 @@ test_a_variable_name_stands_for_the_other_images_of_a_step if {
 }
 
 test_the_image_of_a_staging_job_is_not_meant_if_an_unread_job_can_push_another if {
-	staging := {"name": "staging", "pipeline": "o/r#a", "publishes": [], "touches": [{"verb": "deploy"}]}
+	staging := {
+		"name": "staging", "pipeline": "o/r#a", "publishes": [], "touches": [{"verb": "deploy"}],
+		"builds": [{"image": "r/web", "at": 1, "pushes": true}],
+	}
 	doc := {"job": {"o/r#a/staging": staging, "o/r#b/build": {"pipeline": "o/r#b", "publishes": null}}}
-	image := {"job": "o/r#a/staging", "pipeline": "o/r#a"}
-	data.lib.deployed_images._has_production_twin(image, {"touch": {"images": []}}, set()) with input as doc
+	own := {{"job": "o/r#a/staging", "pipeline": "o/r#a", "image": "r/web", "at": 1}}
+	deployment := {"touch": {"images": []}}
+	found := data.lib.deployed_images._with_production_twin(own, deployment, "o/r") with input as doc
+	found == own
 }
 
 test_mutable_tags_of_production_are_final if {

@@ -144,17 +144,27 @@ _builds(id, setting) := named if {
 
 # A deployment is less likely to use an image with a name such as `shop-base`.
 bases_last(builds) := [pushed |
-	some is_base in [false, true]
+	some wanted in [false, true]
 	some pushed in builds
-	regex.match(`[/_-](base|builder)$`, sprintf("%v", [pushed.build.image])) == is_base
+	is_base(pushed.build.image) == wanted
 ]
+
+is_base(name) := regex.match(`[/_-](base|builder)$`, sprintf("%v", [name]))
 
 _before_job(id) := data.lib.jobs.up_to(id) & _building[input.job[id].pipeline]
 
 _named(id, jobs, setting) := [pushed |
-	some pushed in _pushed(id, jobs)
-	contains(setting.trace.text, _last_parts[pushed.build.image])
+	text := setting.trace.text
+	builders := union({ids | some part, ids in _builders[input.job[id].pipeline]; contains(text, part)})
+	some pushed in _pushed(id, jobs & builders)
+	contains(text, _last_parts[pushed.build.image])
 ]
+
+_builders[job.pipeline][part] contains id if {
+	some id, job in data.lib.jobs.with_builds
+	some build in job.builds
+	part := _last_parts[build.image]
+}
 
 # Image -> the text that a reference to one of its tags contains.
 _last_parts[build.image] := concat("", [regex.replace(build.image, `^.*/`, "/"), ":"]) if {
@@ -171,17 +181,13 @@ _pushed(id, jobs) := [{"job": other, "build": build} |
 ]
 
 # Pipeline -> the IDs of its jobs that build an image.
-_building[job.pipeline] contains id if {
-	some id, job in input.job
-	is_array(job.builds)
-	count(job.builds) > 0
-}
+_building[job.pipeline] contains id if some id, job in data.lib.jobs.with_builds
 
 # Pipeline -> the IDs of its jobs that check a digest.
 _verifying[job.pipeline] contains id if {
 	some id, job in input.job
+	job.digest_checks != []
 	is_array(job.digest_checks)
-	count(job.digest_checks) > 0
 }
 
 # The digest of a build, if the job can already read it.

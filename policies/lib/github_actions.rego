@@ -74,13 +74,13 @@ _deploys_elsewhere(job) if {
 	_is_other_target(job, touch)
 }
 
-# The location of a job -> its IDs: one for each caller, event and stage of a matrix.
-_runs_at[at] contains id if {
+# The location and key of a job -> its IDs: one for each caller, event and stage of a matrix.
+_runs_at[place] contains id if {
 	some id, job in data.lib.jobs.with_touches
-	at := job.at
+	place := [job.at, job_key(job.name)]
 }
 
-runs(job) := {id | some id in _runs_at[job.at]; job_key(input.job[id].name) == job_key(job.name)}
+runs(job) := {id | place := [job.at, job_key(job.name)]; some id in _runs_at[place]}
 
 # The runs that change only other targets.  `_skip_requests` handles those for pull requests.
 _other_runs(job) := [other |
@@ -96,7 +96,9 @@ _is_not_skipped(job, other) if {
 } else if not data.lib.pipelines.pr[other.pipeline]
 
 # The names of the jobs that call the workflow of a job, the outermost first.
-callers(job) := array.slice(parts, 0, count(parts) - 1) if {
+callers(job) := [] if {
+	contains(job.name, "/") == false
+} else := array.slice(parts, 0, count(parts) - 1) if {
 	parts := split(regex.replace(job.name, ` \([^)]*\)`, ""), "/")
 }
 

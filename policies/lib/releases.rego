@@ -110,47 +110,88 @@ signs(job, build, name) if {
 	not other_image(sign.image, name)
 }
 
-# One of the jobs scans the image.  The other arguments are those of `scans`.
+# One of the jobs scans the image.  The other arguments are those of `scans`.  For custom controls.
 is_scanned(jobs, build, name) if {
 	some job in jobs
-	job.scans != []
 	scans(job, build, name)
 }
 
-# One of the jobs signs the image.
+# One of the jobs signs the image.  For custom controls.
 is_signed(jobs, build, name) if {
 	some job in jobs
-	job.signs != []
 	signs(job, build, name)
 }
 
-# The jobs of a pipeline whose `attests`, `scans` or `signs` can be about the image of job `build`: id -> job.
-provers(pipeline, field, build) := jobs if {
+# One of the jobs, which are `earlier(publication)`, creates a proof.  Other arguments are those of `proving`.
+is_proven_before(publication, jobs, proof, build, name) if {
+	count(object.filter(jobs, proving(publication.pipeline, proof, build, name) - {publication.id})) > 0
+} else if _proves(jobs[publication.id], build, name, proof)
+
+# The jobs of a pipeline whose attestations can be about the image of job `build`: id -> job.
+attesters(pipeline, build) := jobs if {
 	build != ""
 	is_string(build)
-	jobs := {id: input.job[id] | some target in ["", build]; some id in _provers[[pipeline, field, target]]}
-} else := data.lib.pipelines.jobs_with(pipeline, field)
+	jobs := {id: input.job[id] | some target in ["", build]; some id in _attesters[[pipeline, target]]}
+} else := data.lib.pipelines.jobs_with(pipeline, "attests")
 
-_provers[key] contains id if {
-	some field, jobs in {
-		"attests": data.lib.jobs.with_attests,
-		"scans": data.lib.jobs.with_scans,
-		"signs": data.lib.jobs.with_signs,
-	}
-	some id, job in jobs
-	some proof in job[field]
-	key := [job.pipeline, field, _builder(proof)]
+_attesters[key] contains id if {
+	some id, job in data.lib.jobs.with_attests
+	some attest in job.attests
+	key := [job.pipeline, concat("", _known_build(object.get(attest, "target", {})))]
 }
 
-_builder(proof) := proof.target.job if {
-	proof.target.kind == "build"
-	is_string(proof.target.job)
-} else := ""
+# The IDs of the jobs of a pipeline that create a proof (`scan`, `signature`, `sbom`, `provenance`) for the
+# image.  The other arguments are those of `scans`.
+proving(pipeline, proof, build, name) := union({_proving[[pipeline, proof, key]] |
+	some key in _search_keys(_known_job(build), _known_name(name))
+})
+
+_proving[entry] contains id if {
+	some [id, proof, target, name] in _proofs
+	is_object(target)
+	some key in _index_keys(_known_build(target), name)
+	entry := [input.job[id].pipeline, proof, key]
+}
+
+_proofs contains [id, "scan", scan.target, name] if {
+	some id, job in data.lib.jobs.with_scans
+	some scan in image_scans(job)
+	name := [known | some known in _known_name(data.lib.traces.image(scan.target))]
+}
+
+_proofs contains [id, "signature", sign.target, name] if {
+	some id, job in data.lib.jobs.with_signs
+	some sign in job.signs
+	name := _known_name(object.get(sign, "image", ""))
+}
+
+_proofs contains [id, predicate, attest.target, name] if {
+	some id, job in data.lib.jobs.with_attests
+	some attest in job.attests
+	predicate := predicate_of(attest)
+	name := _known_name(object.get(attest, "image", ""))
+}
+
+# Keys of an index by build and image name.  Each of the two is `[value]`, or `[]` if it is unknown.
+# An unknown value matches every value, in the index and in a search.
+_index_keys(build, name) := {[build, name], [build, "any"], ["any", name], ["any", "any"]}
+
+_search_keys(build, name) := {[one, other] | some one in _matching(build); some other in _matching(name)}
+
+_matching(known) := {"any"} if {
+	known == []
+} else := {known, []}
+
+_known_build(trace) := [trace.job | trace.kind == "build"; is_string(trace.job)]
+
+_known_job(id) := [id | is_string(id); id != ""]
+
+_known_name(name) := [_short_name(name) | is_string(name); _has_no_variable(name)]
 
 # A job of the pipeline attests an SBOM or provenance for an image of `images`.
 attested(image, predicate) if {
-	some job in provers(image.pipeline, "attests", image.origin)
-	attests(job, image.origin, image.image, predicate)
+	count(data.lib.jobs.with_attests) > 0
+	count(proving(image.pipeline, predicate, image.origin, image.image)) > 0
 }
 
 # A job attests the predicate (`sbom`, `provenance`) for the image.  Other arguments are those of `scans`.
@@ -307,8 +348,6 @@ _promoting contains publication.id if {
 	publication.publish.by == "promotion"
 }
 
-_images_of[image.pipeline] contains image if some image in images
-
 # The image with its tag.  The tag is empty if a variable contains the whole reference.
 reference(publish) := shown(publish.image) if {
 	publish.tag == ""
@@ -319,6 +358,7 @@ describe(publish) := describe_name(reference(publish))
 
 # A tag such as `{{version}}` stands for the tags that a tool derives, and may not be in the files.
 describe_name(name) := sprintf("a %v tag of %v", [kind, _quoted(found[0][1])]) if {
+	contains(name, "{{")
 	found := regex.find_all_string_submatch_n(`^(.+):[^:/${]*\{\{([a-z_]+)\}\}[^:/]*$`, name, 1)
 	kind := _templates[found[0][2]]
 } else := _quoted(name)
@@ -346,30 +386,41 @@ resource_of(_, job) := job.pipeline if not data.lib.ci.is_github(job)
 
 # The resources for the images that a job of the pipeline signs or attests.  Other arguments are those of
 # `signs`.
-resources(pipeline, target, name) := {image.resource |
-	some image in _images_of[pipeline]
-	_concerns(image, target, name)
+resources(pipeline, target, name) := union({_resources[[pipeline, key]] |
+	some key in _search_keys(_known_build(target), _known_name(name))
+})
+
+_resources[entry] contains image.resource if {
+	some image in images
+	some key in _resource_keys(image)
+	entry := [image.pipeline, key]
 }
 
-_concerns(image, target, name) if {
+_resource_keys(image) := _index_keys([], []) if {
 	image.resource == image.pipeline
-} else if {
-	not data.lib.traces.of_other_build(target, image.origin)
-	not other_image(name, image.image)
-}
+} else := _index_keys(_known_job(image.origin), _known_name(image.image))
 
 # Missing evidence that belongs to no resource: in GitHub Actions, another job was not read completely, or the
 # image can have the proof (`signature`, `sbom`, `provenance`) from another pipeline.
 unread(image, proof) := ["unread jobs"] if {
 	image.resource != image.pipeline
 	field := object.get({"signature": "signs"}, proof, "attests")
-	some job in data.lib.pipelines.jobs_with(image.pipeline, field)
-	not is_array(job[field])
+	[image.pipeline, field] in _unread_fields
 } else := ["unread origins"] if {
-	some publication in publications
-	[publication.pipeline, reference(publication.publish)] == [image.pipeline, image.name]
+	some publication in _published_as[[image.pipeline, image.name]]
 	may_inherit(publication, proof)
 } else := object.get(image, "absent", [])
+
+_published_as[key] contains publication if {
+	some publication in publications
+	key := [publication.pipeline, reference(publication.publish)]
+}
+
+_unread_fields contains [job.pipeline, field] if {
+	some job in input.job
+	some field in ["attests", "signs"]
+	job[field] == null
+}
 
 # A promotion only adds a tag to an image, and another pipeline creates the proof for images with this name.
 may_inherit(publication, proof) if {
@@ -399,6 +450,9 @@ _copies_existing(publication, name) if {
 _proves(job, build, name, proof) if {
 	proof == "signature"
 	signs(job, build, name)
+} else if {
+	proof == "scan"
+	scans(job, build, name)
 } else if attests(job, build, name, proof)
 
 # The name of the image that a publication copies, "" if it is unknown.

@@ -91,10 +91,10 @@ _is_portable(text) if {
 
 # A deployment receives an image that no step pushes, and whose name has no registry or account.
 is_local(job, image) if {
-	regex.match(`^[a-z0-9._-]+$`, image)
 	job.publishes in {[], null}
 	is_array(job.touches)
 	true in {touch.unread | some touch in job.touches}
+	regex.match(`^[a-z0-9._-]+$`, image)
 }
 
 # Steps that sign the image (`sign`), or attest its `provenance` or `sbom`.

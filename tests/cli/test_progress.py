@@ -34,7 +34,7 @@ def test_terminal_shows_the_files_of_the_discovery(audit, monkeypatch):
     lines = audit(seconds=1).split("\r\x1b[2K")
     assert lines[1] == "Looking for sources …"
     assert "Looking for sources: .gocdnext/prod.yaml …" in lines
-    assert "Reading gocdnext …" in lines
+    assert lines.index("Reading gocdnext …") < lines.index("Reading the paths to production …")
     assert lines[-1] == ""
 
 

@@ -26,7 +26,7 @@ def collect(tmp_path):
         place = RepositoryRoot("o/r", tmp_path, tmp_path)
         context = CollectContext(tmp_path, "2026-11-24T14:30:00Z", Scope(organization="o"), [place])
         paths = [entry.relative_to(tmp_path).as_posix() for entry in walk(tmp_path) if not isinstance(entry, tuple)]
-        found = [item for item in facts(place, paths, {}, [], context) if not isinstance(item, Assumed)]
+        found = [item for item in facts(place, paths, {}, {}, context) if not isinstance(item, Assumed)]
         return dict(item for item in found if not isinstance(item, Gap)), [
             item for item in found if isinstance(item, Gap)
         ]

@@ -211,12 +211,12 @@ def test_the_inputs_of_a_job(tmp_path, name):
     assert list_inputs(tmp_path, files) == expected
 
 
-def after(first, condition="true", **filters) -> dict:
+def after(first, condition="true", checkout: str = CHECKOUT, **filters) -> dict:
     """Return a workflow that deploys the commit of another run."""
     on = {"workflow_run": {"workflows": ["checks"], **filters}}
     checks = {"name": "checks", "on": first, "jobs": {"test": {"runs-on": "ubuntu-24.04", "steps": [{"run": "true"}]}}}
     condition = condition.replace("run.", "github.event.workflow_run.")
-    return deploy([HEAD], on, **{"if": condition}) | {"pay/.github/workflows/checks.yml": checks}
+    return deploy([HEAD | {"uses": checkout}], on, **{"if": condition}) | {"pay/.github/workflows/checks.yml": checks}
 
 
 def deploy(steps, on, **keys) -> dict:
@@ -234,7 +234,8 @@ PEOPLE = {
     "title in a run without the environment": (deploy([TITLE], BOTH), 2),
     "after any run": (after("push"), 1),
     "after pushes to main": (after(ON_MAIN), 2),
-    "after a fork's main": (after(BOTH, branches=["main"]), 1),
+    "after a fork's main": (after(BOTH, checkout="actions/checkout@v4.2.2", branches=["main"]), 1),
+    "the checkout rejects forks": (after(BOTH, branches=["main"]), 2),
     "only pushes": (after(BOTH, "run.event == 'push'"), 2),
     "only main": (after("push", "run.head_branch == 'main'"), 2),
     "all but main": (after("push", "run.head_branch != 'main'"), 1),

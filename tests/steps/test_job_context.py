@@ -93,3 +93,13 @@ def test_the_shell_reader_names_no_ci_system():
     strays = [path.name for path in paths if re.search(r"(?i)gocdnext|github_|gitlab_|\bCI_[A-Z]", path.read_text())]
     assert paths
     assert strays == []
+
+
+def test_kubectl_sets_the_image_of_the_workload_in_a_file(run):
+    (touch,) = run("kubectl set image -f pay.yaml pay=r.io/my-org/pay:1").actions.touches
+    assert [image.trace.text for image in touch.images] == ["r.io/my-org/pay:1"]
+
+
+def test_a_revision_is_no_workload(run):
+    (touch,) = run("kubectl rollout status deployment pay --revision 3").actions.touches
+    assert touch.workloads == ["pay"]

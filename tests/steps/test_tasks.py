@@ -134,6 +134,8 @@ to-%:
         ("npm run to -- x", HOOKS, "x"),
         ("pnpm run to x", HOOKS, "x"),
         ("pnpm deploy out", HOOKS, ""),
+        ("pnpm deploy", HOOKS, "d"),
+        ("pnpm deploy --prod out", HOOKS, ""),
         ("yarn deploy", HOOKS, "d"),
         ('cd "$OTHER"; npm run go', HOOKS, ""),
         ("git clone https://example.com/other; cd other; npm run go", HOOKS, ""),
@@ -183,6 +185,10 @@ to-%:
         ("nix develop .#ci -c just step x", JUST, "x"),
         ("nix develop --command bash -c 'cd ops && make'", MAKE, "ops"),
         ("nix-shell --run 'make live'", MAKE, "prod"),
+        ("dotenv -f .env run --override make live", MAKE, "prod"),
+        ("dotenv run -- make live", MAKE, "prod"),
+        ("dotenv -e .env -- make live", MAKE, "prod"),
+        ("dotenv set run make live", MAKE, ""),
         ("direnv exec . make live", MAKE, "prod"),
     ],
 )
@@ -287,6 +293,7 @@ def test_the_hooks_of_npm_publish_are_followed(actions, command, hook, expected)
     ("text", "blocks"),
     [
         ("ifdef A\nF = -v\nendif\ngo:\n\tpytest $(F)\n", True),
+        ("ifdef A\nF = -v\nendif\ngo:\n\tpytest tests/etcd $(F)\n", True),
         ("ifdef A\nF = --collect-only\nendif\ngo:\n\tpytest $(F)\n", False),
         ("ifdef A\nF = echo\nendif\ngo:\n\t$(F) pytest\n", False),
         ("ifdef A\nF = -v\nendif\ngo:\n\t-pytest $(F)\n", False),
@@ -296,3 +303,15 @@ def test_the_hooks_of_npm_publish_are_followed(actions, command, hook, expected)
 )
 def test_check_in_every_branch_of_a_makefile_always_runs(actions, text, blocks):
     assert any(check.blocks for check in actions("make go", {"Makefile": text}).checks) == blocks
+
+
+@pytest.mark.parametrize(("ending", "fails"), [("", True), (" || true", False)])
+def test_each_variant_of_a_recipe_starts_in_the_folder_of_the_makefile(actions, ending, fails):
+    choice = "ifeq ($(shell uname),Linux)\nTO := a\nelse\nTO := b\nendif\n"
+    files = {
+        "Makefile": f"{choice}go:\n\tcd app && $(MAKE) go SPACE=$(TO){ending}\n",
+        "app/Makefile": f"go:\n\t{HELM} $(SPACE)\n",
+    }
+    found = actions("make go", files)
+    assert {(touch.namespace, touch.fails) for touch in found.touches} == {("a", fails), ("b", fails)}
+    assert not found.unknown_effects

@@ -34,3 +34,22 @@ def test_manifests_of_a_large_folder_are_not_known(workspace, tmp_path):
         (tmp_path / "d" / f"{number}.txt").touch()
     assert workspace.manifests() is None
     assert workspace.manifests("gone") is None
+
+
+@pytest.mark.parametrize(
+    ("folder", "has_dockerfile", "has_compose"),
+    [
+        ("a", True, True),
+        ("a/b", True, False),
+        ("a/b/c", False, False),
+        (".a", False, False),
+        ("node_modules", False, False),
+    ],
+)
+def test_only_the_first_levels_are_searched_for_containers(tmp_path, folder, has_dockerfile, has_compose):
+    (tmp_path / folder).mkdir(parents=True)
+    for name in ("web.dockerfile", "compose.prod.yml"):
+        (tmp_path / folder / name).touch()
+    files = Workspace((tmp_path,), CollectContext(tmp_path, "2026-11-24T14:30:00Z", Scope(organization="o")))
+    assert files.has_dockerfile() is has_dockerfile
+    assert files.list_compose_files() == ([f"{folder}/compose.prod.yml"] if has_compose else [])

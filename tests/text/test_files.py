@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from auditor.readers.folders import BeyondLimit, walk
+from auditor.readers.folders import BeyondLimit, list_once, walk
 from auditor.readers.text import files
 
 
@@ -111,3 +111,31 @@ def test_a_link_to_a_folder_cannot_leave_the_root(tmp_path):
     (tmp_path / "root/inner/link").symlink_to(tmp_path / "other")
     reason = unreadable(tmp_path / "root/inner/link/file", root=tmp_path / "root")
     assert reason == "a symbolic link to a file outside the audited folder"
+
+
+def test_listed_file_is_opened_once_until_the_sharing_ends(tree):
+    (file := tree / "a.yaml").write_text("old")
+    with list_once(tree) as end:
+        list(walk(tree))
+        assert files.read(file, root=tree) == b"old"
+        file.write_text("new")
+        assert files.read_listed(str(file), root=tree) == b"old"
+        end()
+        assert files.read(file, root=tree) == b"new"
+
+
+def test_kept_file_has_the_same_limits_and_tracking(tree):
+    (file := tree / "a.yaml").write_text("a" * 2000)
+    (link := tree / "link").symlink_to("../outside")
+    with list_once(tree):
+        list(walk(tree))
+        assert files.read(file)
+        assert files.read(link)
+        assert unreadable(file, limit=1024) == "larger than 1 KiB"
+        assert "outside" in unreadable(file, root=tree / "other")
+        assert "outside" in unreadable(link, root=tree)
+        with files.track_opened_files() as opened:
+            files.read(file, is_tracked=False)
+            assert not opened
+            files.read(file)
+        assert opened == {file.stat().st_ino}

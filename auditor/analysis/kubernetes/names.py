@@ -8,6 +8,7 @@ from os.path import isfile, normpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.definitions import parse_manifest
+from auditor.readers.folders import shared_path
 from auditor.readers.inputs import identify
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
@@ -89,14 +90,14 @@ def listed_files(kustomizations: Mapping[Path, bytes], roots: Iterable[Path]) ->
             target = _resolve(path, entry.text)
             if target not in files:
                 files.add(target)
-                if len(kustomizations) > 1:  # otherwise, there is only the root
+                if len(kustomizations) > 1 and not isfile(target):  # noqa: PTH113 - most entries are files
                     pending += [inner for name in KUSTOMIZATIONS if (inner := target / name) in kustomizations]
     return files
 
 
 def _resolve(file: Path, name: str) -> Path:
     """Return the path of a name that is relative to the folder of a file."""
-    return Path(normpath(name if name.startswith("/") else f"{file}/../{name}"))
+    return shared_path(normpath(name if name.startswith("/") else f"{file}/../{name}"))
 
 
 def relevant_kustomizations(kustomizations: Mapping[Path, bytes], manifests: Collection[Path]) -> set[Path]:

@@ -41,7 +41,7 @@ _MARKERS = {
     **dict.fromkeys(("cjs", "js", "mjs", "ts"), ("JavaScript", _SCRIPT)),
 }
 _DATABASE_CODE = compile_lazily(
-    r"(?i)(?:^|/)(?:data|database|datastore|db|persistence|schema|sqlstore|storage|store)(?:/[^/]+|\.\w+)\Z"
+    r"/(?i:data|database|datastore|db|persistence|schema|sqlstore|storage|store)(?:/[^/]+|\.\w+)\Z"
 )
 """A file that has the name of the database layer, or is directly in such a folder."""
 _TESTS = ("_test.go", ".d.ts", ".test.ts", ".spec.ts", ".test.js", ".spec.js", "Test.java", "Test.kt", "Test.php")
@@ -59,8 +59,11 @@ def may_use_builder(path: str) -> bool:
 
 def may_be_migration(path: str) -> bool:
     """Return whether a source file is in a folder, or has a name, that mentions migrations or the database."""
-    is_source = path.rpartition(".")[2] in _MARKERS and not path.endswith(".Designer.cs") and not is_test(path)
-    return is_source and (mentions_migrations(path) or _DATABASE_CODE.search(path) is not None)
+    return (
+        path.rpartition(".")[2] in _MARKERS
+        and (mentions_migrations(path) or _DATABASE_CODE.search(f"/{path}") is not None)
+        and not (path.endswith(".Designer.cs") or is_test(path))
+    )
 
 
 def mentions_migrations(path: str) -> bool:

@@ -24,7 +24,7 @@ def facts(
     place: RepositoryRoot,
     paths: list[str],
     unlisted: Mapping[str, str],
-    links: list[str],
+    links: Mapping[str, str],
     context: CollectContext,
     declared: Declarations | None = None,
     is_deployed: Callable[[str], bool | None] = lambda _: False,
@@ -32,7 +32,8 @@ def facts(
     """Return the facts of KINDS, with gaps and assumptions. Each fact and gap is returned once.
 
     `paths`: files below the repository's root. `unlisted`: folders that could not be listed, with the reason.
-    `links`: symbolic links to folders. `is_deployed`: returns whether each merge to a branch is deployed.
+    `links`: symbolic links to folders, with their targets.
+    `is_deployed`: returns whether each merge to a branch is deployed.
     """
     seen: set[tuple[str, str]] = set()
     for item in _collect_repository(
@@ -51,21 +52,16 @@ def _collect_repository(
     place: RepositoryRoot,
     paths: list[str],
     unlisted: Mapping[str, str],
-    links: list[str],
+    links: Mapping[str, str],
     context: CollectContext,
     declared: Declarations,
     is_deployed: Callable[[str], bool | None],
 ) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
     reader = RepositoryReader(place, context)
-    unread_folders = dict(unlisted) | {
-        link: "it is a symbolic link to a folder, which is not followed" for link in links if is_home(link)
-    }
-    for unread_folder, reason in unread_folders.items():
-        for kind in KINDS:
-            path = f"{place.name}/{unread_folder}" if unread_folder else place.name
-            yield Gap(kind=kind, path=path, reason=describe_read_error(path, reason), hint=_READABLE)
+    linked = {link: "it is a symbolic link to a folder, which is not followed" for link in links if is_home(link)}
+    yield from _list_folder_gaps(place, unlisted)
     yield from _contracts(reader, paths)
-    if not declared.places and not any(map(needs_search, paths)):
+    if not (declared.places or linked) and not any(map(needs_search, paths)):
         return
     from auditor.analysis.migrations import assumptions
     from auditor.analysis.migrations.finding import find
@@ -74,6 +70,9 @@ def _collect_repository(
     if (remaining := declared.for_second_search(locations)) is not None:
         locations.join(find(filter(remaining.is_open, paths), reader.peek, remaining))
     declared.record_matches(locations)
+    found = {home.path for home in locations.folders}
+    linked = {link: reason for link, reason in linked.items() if links[link] not in found}
+    yield from _list_folder_gaps(place, linked)
     for path, reason in locations.unread.items():
         source = context.mention(place.root / path, status=reason).source
         for kind in MADE:
@@ -86,11 +85,18 @@ def _collect_repository(
         from auditor.analysis.migrations.folder_facts import folder_facts  # with the parsers, which are slow to import
 
         schema_dumps = yield from folder_facts(
-            locations, paths, reader, declared, all_listed=not unread_folders, is_deployed=is_deployed
+            locations, paths, reader, declared, all_listed=not (unlisted or linked), is_deployed=is_deployed
         )
     read = reader.documents.keys() - schema_dumps
     code = {file for _, file in locations.code.values()}
     yield from assumptions.assume_not_migrations(place, context, paths, {*read, *locations.unread, *code})
+
+
+def _list_folder_gaps(place: RepositoryRoot, reasons: Mapping[str, str]) -> Iterator[Gap]:
+    for folder, reason in reasons.items():
+        path = f"{place.name}/{folder}" if folder else place.name
+        for kind in KINDS:
+            yield Gap(kind=kind, path=path, reason=describe_read_error(path, reason), hint=_READABLE)
 
 
 def _contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple[str, Fact] | Gap]:

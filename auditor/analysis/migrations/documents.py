@@ -45,16 +45,15 @@ _KEYWORDS = {
     "destructive gate": ("destructive",),
 }
 """Each match of a pattern in `_SAYS` contains one of these texts. Searching for them first is much faster."""
-_REQUIRED = {
-    "forward-only": ("forward", "no", "never", "correct"),
-    "expand/contract": ("contract", "parallel"),
-    "compatible": ("backward", "previous", "before", "prior", "old", "last"),
+_STARTS = {
+    "forward-only": ("forward", "roll", "fix", "no", "correct", "never"),
+    "expand/contract": ("expand", "parallel change"),
+    "compatible": ("backward", "previous", "before it", "prior", "old", "last", "code of the"),
     "destructive gate": ("destructive",),
 }
-"""Each match also contains one of these texts, unless it has a letter of `_SPECIAL_I`."""
+"""Each match starts with one of these texts."""
 _SPECIAL_I = "\u0130\u0131"
 """Letters that match `i` in patterns, but not after `casefold`."""
-_KEYWORD = compile_lazily("|".join(word for words in _KEYWORDS.values() for word in words))
 _SUFFIXES = (".md", ".markdown", ".rst", ".adoc", ".txt")
 _PATH = compile_lazily(
     r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)|(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
@@ -77,18 +76,21 @@ def documented_policies(text: str) -> tuple[list[str], int]:
     text = _ASIDE.sub(lambda comment: "\n" * comment[0].count("\n"), text) if "<!--" in text else text
     if not _is_about_migrations(text):
         return [], 0
-    is_regular = not any(letter in text for letter in _SPECIAL_I)
+    joined = " ".join(map(str.strip, text.split("\n")))  # contains each sentence
+    lower = joined.casefold()
+    possible = {word: pattern for word, pattern in _SAYS.items() if _has_match(pattern, _STARTS[word], joined, lower)}
     lines: dict[str, int] = {}
     about = False
-    for number, line, title in _sentences(text.split("\n")):
+    for number, line, title in _sentences(text.split("\n")) if possible else ():
         about = about or _is_about_migrations(line)
-        if title or not _KEYWORD.search(lower := line.casefold()):
+        if title:
             continue
-        for word, pattern in _SAYS.items():
+        lower = line.casefold()
+        for word, pattern in possible.items():
             if (
                 word not in lines
                 and any(map(lower.__contains__, _KEYWORDS[word]))
-                and (not is_regular or any(map(lower.__contains__, _REQUIRED[word])))
+                and _has_match(pattern, _STARTS[word], line, lower)
                 and any(_is_requirement(line, match) for match in pattern.finditer(line))
                 and not _OPEN.search(line)
             ):
@@ -100,12 +102,17 @@ def documented_policies(text: str) -> tuple[list[str], int]:
 
 def _is_about_migrations(text: str) -> bool:
     lower = text.casefold()
+    return any(map(lower.__contains__, _TOPICS)) and _has_match(_ABOUT, _TOPICS, text, lower)
+
+
+def _has_match(pattern: re.Pattern[str], starts: tuple[str, ...], text: str, lower: str) -> bool:
+    """Return whether a text contains a pattern that begins with one of `starts`. `lower`: the result of `casefold`."""
     if len(lower) != len(text) or any(letter in text for letter in _SPECIAL_I):  # `lower` does not show each position
-        return any(map(lower.__contains__, _TOPICS)) and _ABOUT.search(text) is not None
-    for topic in _TOPICS:
+        return pattern.search(text) is not None
+    for start in starts:
         position = -1
-        while (position := lower.find(topic, position + 1)) >= 0:
-            if _ABOUT.match(text, position):
+        while (position := lower.find(start, position + 1)) >= 0:
+            if pattern.match(text, position):
                 return True
     return False
 

@@ -92,7 +92,8 @@ def folder_facts(
         yield assumptions.assume_branch_released(place, releases.tags[-1].tag, has_old_tags=len(releases.tags) > 1)
     if releases.deployed_branch:
         yield assumptions.assume_merges_released(place, releases.deployed_branch)
-    if any(not isinstance(past, Unreadable) for past in pasts.read()) and (tag := releases.find_outdated_tag()):
+    has_history = any(not isinstance(past, Unreadable) for past in pasts.read())
+    if has_history and (tag := releases.find_outdated_tag()) and not _find_release_doubt(releases, reader):
         yield assumptions.assume_tag_running(place, tag)
     releases.close()
     return {step.file for folder in schema_dumps for step in folder.steps}
@@ -130,13 +131,14 @@ def _changes(
             searched.tables |= set(past.schema.tables)
             searched.models |= {model.table: model.name for model in past.schema.models.by_key.values()}
     older, unused, counts = 0, list[SchemaChange](), dict[str, int]()
+    doubt = _find_release_doubt(pasts.history.releases, reader)
     for folder, current in zip(folders, schemas, strict=True):
         past = pasts.read_history(folder)
-        if pasts.history.releases.of_components and not isinstance(past, Unreadable):
+        if doubt and not isinstance(past, Unreadable):
             released = Counter(step.content for step in past.old if not reader.context.older)
             new = Counter(step.content for step in folder.steps) - released
             if _needs_releases([step for step in folder.steps if step.content in new]):
-                past = Unreadable(COMPONENT_TAGS, TAG_HINT)
+                past = doubt
         if isinstance(past, Unreadable):
             if _needs_releases(folder.steps) or (isinstance(past, ShallowClone) and _is_unclear(folder)):
                 at = reader.context.mention(reader.place.root / folder.path)
@@ -185,6 +187,25 @@ def _changes(
     yield from assumptions.assume_objects_unused(place, context, unused, counts)
     if older and not context.older:
         yield assumptions.assume_older_irrelevant(place, older)
+
+
+def _find_release_doubt(releases: Releases, reader: RepositoryReader) -> Unreadable | None:
+    """Return why it is unknown which migrations production has run since the last release before the audit period."""
+    if releases.of_components:
+        return Unreadable(COMPONENT_TAGS, TAG_HINT)
+    context, tag = reader.context, releases.find_outdated_tag()
+    if (
+        tag is None
+        or context.older
+        or tag.time >= releases.since
+        or not context.has_unread_deployment(reader.place.name)
+    ):
+        return None
+    return Unreadable(
+        f"it is unknown which release production runs: tag `{tag.tag}` is months behind the default branch, and the "
+        "deployment was not read",
+        "Tag the last two commits that you deployed: `git tag VERSION COMMIT`.",
+    )
 
 
 def _needs_releases(steps: list[Step]) -> bool:

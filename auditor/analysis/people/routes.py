@@ -103,7 +103,7 @@ def list_routes(permissions: Permissions) -> list[Route]:
     return list(dict.fromkeys(path.route for path in list_paths(permissions)))
 
 
-@lru_cache(maxsize=256)
+@lru_cache(maxsize=1024)
 def paths_through(job: Job) -> tuple[Path, ...]:
     """Return the paths through a job. The first one is the regular deployment, if there is one."""
     template = Route(gates=job.gates, machines=job.machines, outsiders=job.outsiders, unread=job.unread)

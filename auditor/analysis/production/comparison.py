@@ -180,7 +180,7 @@ def compare_with_production(change: Change, others: Repository, scope: Scope) ->
         return "question"  # a copy of the production job can still differ in its region
     if job.is_for_feature_branches and _find_application(touch, job) in others.applications:
         return change.status
-    if change.status != "unnamed":
+    if change.status != "unnamed" or (job.offers_all_environments and touch.tool in others.gated_tools):
         return change.status
     if has_only_channels(job) and _identify_tool(change) in others.releases:
         return "apart"

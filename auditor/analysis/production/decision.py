@@ -68,6 +68,7 @@ from auditor.analysis.production.pushed_images import (
     add_committed_image,
     add_requested_images,
     add_swapped_images,
+    record_moved_tags,
 )
 from auditor.analysis.production.questions import (
     ask_about_images,
@@ -143,6 +144,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
     if is_complete:
         side_jobs = dismiss_side_jobs(jobs, keys) if keys is not None else []
         assumptions |= {item.what: item for item in map(_assume_apart, side_jobs)}
+        assumptions |= {item.what: item for item in map(_assume_moved_tag, record_moved_tags(jobs, production, scope))}
         _complete_jobs(jobs, changes, scope)
     return [*assumptions.values(), *(job.assumption for job in jobs if job.assumption is not None)]
 
@@ -183,6 +185,11 @@ def _classify_jobs(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool)
 def _assume_apart(job: JobSigns) -> Assumed:
     value = "it is assumed not to change production, because other jobs deploy there"
     return Assumed(what=f"other stage in {job.identity}", value=value, line=job.setting("jobs"))
+
+
+def _assume_moved_tag(job: JobSigns) -> Assumed:
+    value = "it moves the image tag that production pulls"
+    return Assumed(what=PRODUCTION_JOB + job.identity, value=value, line=job.setting("excluded_jobs"))
 
 
 def _list_production_keys(production: list[Change]) -> set[str] | None:

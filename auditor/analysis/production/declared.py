@@ -19,7 +19,7 @@ def matches_any(patterns: Iterable[str], name: str) -> bool:
 
 @lru_cache(maxsize=1024)
 def _matches_any(patterns: tuple[str, ...], name: str) -> bool:
-    return any(fnmatchcase(name, pattern) for pattern in patterns)
+    return any(name == each if set(each).isdisjoint("*?[") else fnmatchcase(name, each) for each in patterns)
 
 
 def list_targets(touch: Touch) -> list[str]:

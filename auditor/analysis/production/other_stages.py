@@ -41,7 +41,7 @@ _LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|p
 _REQUEST_TARGET = compile_lazily(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
 _TARGET_OPTION = compile_lazily(r"(?is).*\b(?:zone|namespace|name|app|stage|env|environment|alias|workspace)=\S*\$")
 _SITE = compile_lazily(
-    r"(?:--site|-s|--project)="
+    r"(?:--site|-s|--project|--project-name)="
     r"(?:\$\{\{ *(?:secrets|vars)\.(\w+?)(?:_NETLIFY|_VERCEL)?(?:_PROJECT|_SITE)?(?:_ID)? *\}\}|([\w-]+)|(?s:.*))"
 )
 """An option that selects a site, with the name of its stored or literal value."""
@@ -129,22 +129,24 @@ def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -
         job.context.actions.touches[:] = [_apply_site_stage(touch, job) for touch in job.context.actions.touches]
     side_jobs = [job for job in jobs if job.named_stages == {"other"} or publishes_documentation(job)]
     side_ids = {job.identity for job in side_jobs}
-    sites = {
-        _describe_site(touch, job)
-        for job in (jobs if side_jobs else ())
-        for touch in job.context.actions.touches
-        if touch.verb == "deploy" and job.identity not in side_ids and not job.is_elsewhere(touch.at, touch.environment)
-    }
+    sites: dict[tuple[str, frozenset[str]], set[str]] = {}
+    for job in jobs if side_jobs else ():
+        for touch in () if job.identity in side_ids else job.context.actions.touches:
+            if touch.verb == "deploy" and not job.is_elsewhere(touch.at, touch.environment):
+                sites.setdefault(_describe_site(touch, job), set()).add(_find_project(touch, job))
     side_sites = set() if has_declared_targets else mark_stored_archives(jobs)
     for job in side_jobs:
         touches = job.context.actions.touches
         for index, touch in enumerate(touches):
             if touch.credential and is_public_name(touch.credential) and job.is_elsewhere(touch.at):
                 touches[index] = replace(touch, credential="")
+            if _is_main_site(touch, job) and _is_only_job_of_production_pipeline(job, jobs):
+                continue
+            own = _find_project(touch, job)
             if (
                 (_is_main_site(touch, job) or (_is_main_slot(touch, job) and not has_declared_targets))
                 and sites
-                and _describe_site(touch, job) not in sites
+                and all(own and name and own != name for name in sites.get(_describe_site(touch, job), ()))
             ):
                 touches[index] = replace(touches[index], environment="")
                 side_sites.add((job.identity, touch.at))
@@ -217,6 +219,15 @@ def _is_main_site(touch: Touch, job: JobSigns) -> bool:
     return touch.environment == _MAIN_SITE and not is_named
 
 
+def _is_only_job_of_production_pipeline(job: JobSigns, jobs: Sequence[JobSigns]) -> bool:
+    """Return whether the pipeline of a job is named after production, and no other job explains this name."""
+    stages = {stage for name in job.unexplained_pipeline_names for stage in stages_of_title(name)}
+    if stages != {"production"} or job.is_called_for_other_stage:
+        return False
+    workflow = job.pipeline.partition(" (")[0]
+    return all(other.plain_id == job.plain_id for other in jobs if other.pipeline.partition(" (")[0] == workflow)
+
+
 def _apply_site_stage(touch: Touch, job: JobSigns) -> Touch:
     """Return a deployment with the stage that the name of its site shows. `--prod` only selects a slot of this site."""
     if touch.tool not in {"netlify", "vercel"} or not _is_main_site(touch, job) or "production" in job.named_stages:
@@ -233,6 +244,13 @@ def _find_site(words: list[str]) -> str:
     """Return the name of the site that the options of a command select, or ""."""
     options = [word if "=" in word else f"{word}={value}" for word, value in pairwise([*words, ""])]
     return next((found[1] or found[2] or "" for found in map(_SITE.fullmatch, reversed(options)) if found), "")
+
+
+def _find_project(touch: Touch, job: JobSigns) -> str:
+    """Return the only literal project of a deployment to Cloudflare Pages, or "". Other hosts accept names and IDs."""
+    variants = job.clues(touch.at).variants if touch.tool == "wrangler" else []
+    names = {_find_site([word.replace("${{", "$") for word in words]) for words in variants if "pages" in words}
+    return names.pop() if len(names) == 1 else ""
 
 
 def _is_main_slot(touch: Touch, job: JobSigns) -> bool:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from msgspec.structs import replace
 
+from auditor.analysis.production.changes import Change
 from auditor.analysis.production.names import (
     PRODUCTION_WORDS,
     names_build_image,
@@ -17,6 +18,7 @@ from auditor.analysis.production.purposes import names_deployment, names_publica
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.deployments import record_touch
 from auditor.analysis.steps.passed_tags import find_requested_tag
+from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -49,11 +51,41 @@ def record_pushed_image(job: JobSigns) -> range:
     for image in islice((each for each in images if not job.is_elsewhere(each.at) and _is_pulled(each, job)), 1):
         trace = Trace(kind="tag", text=image.tag)
         setting = ImageSetting(key=image.image or "image", form="tag", trace=trace, at=image.at)
-        credentials = context.login_credentials() or [login.secret for login in context.actions.logins][-1:]
+        credentials = _list_push_credentials(job)
         record_touch(
             context, image.at, "deploy", PULLED_IMAGE, credentials=credentials, images=[setting], platform="containers"
         )
     return range(first, len(touches))
+
+
+def record_moved_tags(jobs: Sequence[JobSigns], production: Sequence[Change], scope: Scope) -> Iterator[JobSigns]:
+    """Record a change of production for each job that only copies an image of an earlier run to a mutable tag which
+    production runs. Yield these jobs."""
+    for job in jobs:
+        context, actions = job.context, job.context.actions
+        copies = [each for each in actions.publishes if each.tag_kind == "moving" and each.source.kind == "tag"]
+        if not copies or actions.touches or job.declaration(scope):
+            continue
+        if actions.builds or any(each.pushed_images for each in context.earlier_jobs.values()):
+            continue
+        moved = (each for each in copies if any(_pulls(change, each, job) for change in production))
+        for image in islice(moved, 1):
+            record_touch(context, image.at, "change", PULLED_IMAGE, credentials=_list_push_credentials(job))
+            actions.touches[:] = [replace(touch, production="assumed") for touch in actions.touches]
+            yield job
+
+
+def _pulls(change: Change, image: Publish, publisher: JobSigns) -> bool:
+    """Return whether a change names a tag, or starts unnamed containers after the push of `latest` or `production`."""
+    known = [each for each in change.touch.images if each.trace.kind != "unknown"]
+    if known or change.touch.platform != "containers":
+        return any(f"{image.image}:{image.tag}" in {each.trace.text, f"{each.key}:{each.trace.text}"} for each in known)
+    is_later = publisher.identity in change.job.context.earlier_jobs and not publisher.is_elsewhere(image.at)
+    return is_later and (image.tag == "latest" or _can_be_production(image.tag))
+
+
+def _list_push_credentials(job: JobSigns) -> list[str]:
+    return job.context.login_credentials() or [login.secret for login in job.context.actions.logins][-1:]
 
 
 def _is_pulled(image: Publish, job: JobSigns) -> bool:

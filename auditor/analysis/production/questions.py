@@ -29,9 +29,13 @@ from auditor.analysis.steps.job_fields import find_unknown_publication
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import PossibleChange, Touch
 from auditor.model.place import At
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
+from auditor.readers.text.regex import compile_lazily
 
 _POSSIBLE_CHANGES: dict[str, PossibleChange] = {"deploy": "deploy", "migrate": "migrate"}
+_CONFIGURATIONS = (".hcl", ".json", ".toml", ".yaml", ".yml")
+_IMAGE_BUILD = compile_lazily(r"(?im)^[^#\n]{0,500}?(?:(?:container|docker)file|\bdocker\b(?![./-]))")
 
 
 def _points_to_production(job: JobSigns, places: list[At]) -> bool:
@@ -133,7 +137,7 @@ def limit_unknown_pushes(jobs: Sequence[JobSigns], scope: Scope) -> None:
 
 def _find_building_deployment(job: JobSigns) -> Question | None:
     """Return a deployment that may run the image of the repository's Dockerfile: it sets an image, or an unknown tool or
-    workflow has access to a registry."""
+    workflow has access to a registry, or its configuration refers to Docker."""
     actions, hint = job.context.actions, "Build and push the image in an earlier step."
     if not job.is_releasing or actions.builds:
         return None
@@ -147,10 +151,20 @@ def _find_building_deployment(job: JobSigns) -> Question | None:
             continue
         if any(each.form == "tag" or not is_well_known(split(each.trace.text)[0]) for each in touch.images):
             found.append(Question(f"`{touch.tool}` deploys an image, and no job is known to build it", hint, touch.at))
-        elif has_login and touch.unread and not (touch.platform or touch.images):
+        elif touch.unread and not (touch.platform or touch.images) and (has_login or _may_configure_build(touch, job)):
             found.append(Question(f"`{touch.tool}` was not evaluated, and may build and push an image", hint, touch.at))
     found = [each for each in found if not job.is_elsewhere(each.at)]
     return found[0] if found and job.context.workspace.has_dockerfile() else None
+
+
+def _may_configure_build(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a file in the arguments of an unknown tool, or with its name, refers to Docker or is unreadable."""
+    names = [word.rpartition("=")[2] for word in job.clues(touch.at).arguments if word.endswith(_CONFIGURATIONS)]
+    names = names or [touch.tool + suffix for suffix in _CONFIGURATIONS]
+    try:
+        return any(_IMAGE_BUILD.search(job.context.read_text(name, {}) or "") for name in names)
+    except Unreadable:
+        return True
 
 
 def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:

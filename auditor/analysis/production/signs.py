@@ -280,8 +280,13 @@ class JobSigns(Struct, kw_only=True):
             arguments = [word for word in arguments if not _REQUEST_VALUE.fullmatch(word)]
         if "pm2" in arguments[:2] and self.named_stages == {"other"}:  # staging also runs Node.js in this mode
             arguments = [word for word in arguments if word != "production"]
-        doubtful: set[Stage] = {"other"} if has_unknown_value or _has_counterpart(clues.variants) else set()
-        yield stages_of_arguments(_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments) - doubtful
+
+        def find_certain(words: Iterable[str]) -> set[Stage]:
+            stages = stages_of_arguments(words)
+            is_doubtful = "other" in stages and (has_unknown_value or _has_counterpart(clues.variants))
+            return stages - {"other"} if is_doubtful else stages
+
+        yield find_certain(_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments)
         logins = [login.role for login in self.context.actions.logins]
         yield {"other"} if clues.roles and all(has_production_twin(role, logins) for role in clues.roles) else set()
         keys = [stages_of_secret(name) for name in clues.credentials if is_for_infrastructure(name)]
@@ -291,11 +296,11 @@ class JobSigns(Struct, kw_only=True):
         has_branch = any("ref_name" in word.lower() for word in arguments)  # the branch selects the target
         yield _unite(map(stages_of_name, [*choices, *(self.branches if has_branch else ())])) & {"production"}
         yield _unite(map(stages_of_title, self.names))
-        yield stages_of_arguments(clues.settings) - doubtful
+        yield find_certain(clues.settings)
         roles = self._find_role_stages(at)
         yield roles & {"other"}  # a pipeline for staging can also read from production
         yield self._find_pipeline_stages()
-        yield stages_of_arguments(arguments) - doubtful
+        yield find_certain(arguments)
         yield _agree(list(map(stages_of_name, choices)))
         yield _agree(list(map(stages_of_name, self.branches)))
         yield roles

@@ -121,8 +121,8 @@ def _is_listed_deployment(command: str) -> bool:
 def targets_production(effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether the arguments of a command name production, and it does not address the runner itself."""
     arguments = job.clues(effect.at).arguments
-    is_local = not job.context.actions.has_tunnel and any(map(_LOOPBACK.search, arguments))
-    return "production" in stages_of_arguments(arguments) and not is_local
+    is_named = "production" in stages_of_arguments(arguments)
+    return is_named and (job.context.actions.has_tunnel or not any(map(_LOOPBACK.search, arguments)))
 
 
 def runs_other_work(command: str, *, is_named: bool) -> bool:

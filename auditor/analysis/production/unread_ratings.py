@@ -17,6 +17,7 @@ from auditor.analysis.production.purposes import (
     names_backup,
     names_cleanup,
     names_deployment,
+    names_documentation,
     names_maintenance,
     names_other_work,
     names_start_of_deployment,
@@ -47,11 +48,12 @@ from auditor.analysis.steps.commands import DEPLOYMENT_TOOLS
 from auditor.analysis.steps.commands.inspections import reads_state
 from auditor.analysis.steps.commands.platforms import find_target
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
-from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.analysis.steps.leaked_secrets import is_confidential, is_public_name
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.text.regex import compile_lazily
 
 _PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
+_PAGES_TOOL = compile_lazily(r"(?:docusaurus deploy|gh-pages|mkdocs gh-deploy)(?: |$)")
 _REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
 DEPLOY_ACTION = compile_lazily(r"\./\S+/deploy|[\w.-]+/[\w./-]*(?<![a-z])deploy@\S+")
 """An action whose name ends with the verb. Others only record a deployment on GitHub."""
@@ -101,8 +103,7 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     if effect.runs == "push" or reads_state(effect.command):
         return None
     is_named = is_named_deployment(effect, job)
-    names_production = targets_production(effect, job)
-    if _prepares_image(effect, job) and not (is_named or names_production or effect.runs or declared):
+    if _prepares_image(effect, job) and not (is_named or effect.runs or declared or targets_production(effect, job)):
         return None
     is_explained = any(map(names_other_work, clues.titles[:1])) or builds_for_neighbor(job)
     is_explained = is_explained or names_backup(find_purpose(effect, job))
@@ -110,6 +111,10 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     is_other_work = is_other_work or writes_file(clues)
     is_in_deployment = is_deployment_job(job) or (job.has_own_runner and is_titled_deployment(effect, job))
     is_pages = _PAGES.search(effect.command) is not None
+    if not credentials and _is_live_site(effect, job):
+        return UnreadStep(
+            effect, sorted(filter(is_for_git_host, filter(is_confidential, clues.credentials))) or [""], True
+        )
     if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
         is_certain = is_in_deployment and not is_pages and job.find_stage(effect.at) == "production"
@@ -125,6 +130,7 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         )
     if effect.runs == "deployment":  # another system deploys, and may have its own approval gate
         return None if job.is_elsewhere(effect.at) else UnreadStep(effect, credentials, False)
+    names_production = targets_production(effect, job)
     is_typed = is_typed_command(effect) and any(map(is_for_infrastructure, credentials))
     is_change = is_typed or _changes_infrastructure(effect, credentials, job)
     if not is_other_work and (is_named or is_in_deployment or names_production or is_change):
@@ -150,6 +156,17 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         is_possible = _is_unexplained(job)
     is_possible = is_possible or (not is_other_work and _is_for_production(effect, job))
     return UnreadStep(effect, credentials, False) if is_possible else None
+
+
+def _is_live_site(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether a tool publishes to GitHub Pages in a job that is named after production, not documentation."""
+    clues = job.clues(effect.at)
+    if not _PAGES_TOOL.match(effect.command) or not {"--help", "--no-push", "-n"}.isdisjoint(clues.arguments):
+        return False
+    is_named = job.named_stages == {"production"} and not any(
+        map(names_documentation, [*job.names, *job.pipeline_names])
+    )
+    return is_named and job.is_releasing and not (clues.is_possible or job.is_elsewhere(effect.at))
 
 
 def _may_only_read_production(effect: UnknownCommand, job: JobSigns) -> bool:

@@ -27,7 +27,6 @@ from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.deployments import record_touch
-from auditor.analysis.steps.terraform_modules import read_module
 from auditor.model.facts.actions import ImageSetting, Touch, Trace, UnknownCommand
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
@@ -107,11 +106,11 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     words = clues.arguments or effect.command.split()
     if ACTION.fullmatch(effect.command):
         target = find_action_target(tool)
-        if (
-            _APPLIES_TERRAFORM.search(tool)
-            and read_module("${folder}", job.context.workspace).find_waiting() == "deployment"
-        ):
-            return {"waits": "deployment", "why": clues.why}
+        if _APPLIES_TERRAFORM.search(tool):
+            from auditor.analysis.steps.terraform_modules import read_module
+
+            if read_module("${folder}", job.context.workspace).find_waiting() == "deployment":
+                return {"waits": "deployment", "why": clues.why}
     else:
         own = _list_own_calls(effect, clues)
         words = [word for each in own for word in each] or words

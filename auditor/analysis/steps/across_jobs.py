@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
-from operator import attrgetter
 
 import msgspec
 
@@ -35,7 +34,7 @@ def add_smoke_tests(actions: Actions, earlier_jobs: Collection[Actions], scope: 
     """Record requests and tests after a deployment as smoke tests."""
     if not actions.probes:
         return
-    changes = filter(None, map(attrgetter("touches"), earlier_jobs))
+    changes = [job.touches for job in earlier_jobs if job.touches]
     earlier_deployments = [touch for touches in changes for touch in touches if touch.verb == "deploy"]
     deployed = [*earlier_deployments, *(touch for touch in actions.touches if touch.verb == "deploy")]
     smoke_tests = [

@@ -414,6 +414,10 @@ class Actions(Struct):
     """Location of a probe -> the locations of the changes and unknown commands before it, which may turn out to deploy."""
     staged_deployments: list[At] = []
     """The deployments whose version receives no traffic yet."""
+    launchers: list[str] = []
+    """The launchers that start the current command, with their options."""
+    scan_scopes: dict[tuple[str, ...], list[int]] = {}
+    """The folder and arguments of a scanner -> the positions of its runs in `scans`."""
     staged_tests: dict[At, Command] = {}
     """The requests and tests that follow such a deployment, by their location."""
     rollback_commands: set[Command] = set()

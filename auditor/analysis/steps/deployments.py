@@ -48,6 +48,7 @@ def record_touch(
     unread: bool = False,
     platform: Platform | UnsetType = UNSET,
     workloads: list[str] | None = None,
+    manifests: list[At] | None = None,
     without_rollouts: bool = False,
     folder: str = "",
     builds_image: bool = False,
@@ -77,6 +78,7 @@ def record_touch(
             name=resolved_name(name) or "",
             waits=waits,  # type: ignore[arg-type]
             workloads=workloads or UNSET,
+            manifests=manifests or UNSET,
             without_rollouts=without_rollouts or UNSET,
             platform=platform,
             builds_image=(builds_image and not images) or UNSET,

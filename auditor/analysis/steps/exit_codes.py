@@ -114,7 +114,8 @@ def _is_option(word: str, option: str) -> bool:
 
 def _is_set(option: str, words: list[str]) -> bool:
     """Return whether an option is present, and not set to false."""
-    values = [word.partition("=")[2].lower() for word in words if _is_option(word, option)]
+    name = option.lstrip("-")
+    values = [word.partition("=")[2].lower() for word in words if name in word and _is_option(word, option)]
     return bool(values) and values[-1] != "false"
 
 

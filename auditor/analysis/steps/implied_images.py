@@ -165,7 +165,7 @@ def note_unread_pushes(actions: Actions, earlier_jobs: Collection[Actions]) -> N
     """Record the pushes that a deployment implies. An unknown command pushes the local image that it receives. If no job
     pushes the image that a command deploys, an unread build may do so."""
     deployments = [touch for touch in actions.touches if touch.verb == "deploy"]
-    jobs = (*earlier_jobs, actions)
+    jobs = _select_builders([*earlier_jobs, actions]) if deployments else []
     if not deployments or any(job.publishes for job in jobs):
         return
     unread = [touch for touch in deployments if touch.unread and touch.platform != "source"]
@@ -180,6 +180,15 @@ def note_unread_pushes(actions: Actions, earlier_jobs: Collection[Actions]) -> N
             job.possible_pushes += [each.at for each in job.unknown_effects if _NAMES_BUILD.fullmatch(each.command)]
 
 
+def _select_builders(jobs: Collection[Actions]) -> list[Actions]:
+    """Return the jobs that push an image or may do so. Most jobs of a long pipeline do not."""
+    return [
+        job
+        for job in jobs
+        if job.publishes or job.possible_pushes or job.unknown_effects or "publishes" in job.unknown_lists
+    ]
+
+
 def _list_values(clues: Clues) -> set[str]:
     """Return the arguments of a command, and the values of those in the form `KEY=VALUE`."""
     return {part for word in clues.arguments for part in (word, word.partition("=")[2])}
@@ -191,17 +200,18 @@ def add_pushed_images(actions: Actions, earlier_jobs: Collection[Actions]) -> No
     if not actions.touches:
         return
     jobs = (*earlier_jobs, actions)
-    publishes = [publish for job in jobs for publish in job.publishes]
+    builders = _select_builders(jobs)
+    publishes = [publish for job in builders for publish in job.publishes]
     actions.follows_push = bool(publishes)
     has_digest = not publishes or run_has_digest(actions, earlier_jobs)
     add_passed_tags(actions, publishes, has_digest=has_digest)
-    if _has_mutable_tag(publishes) or any(job.possible_pushes for job in jobs):
+    if _has_mutable_tag(publishes) or any(job.possible_pushes for job in builders):
         mark_restarts(actions, [touch for job in jobs for touch in job.touches if touch.verb == "deploy"])
     if _has_mutable_tag(publishes) and not any(touch.verb == "deploy" for job in jobs for touch in job.touches):
         _mark_app_restarts(actions, publishes[-1])
     if publishes:
         add_only_tag(actions, publishes, has_digest=has_digest)
-    has_image = any(job.possible_pushes or "publishes" in job.unknown_lists for job in jobs)
+    has_image = any(job.possible_pushes or "publishes" in job.unknown_lists for job in builders)
     add_option_images(actions, has_image=has_image, has_digest=bool(publishes) and has_digest)
 
 

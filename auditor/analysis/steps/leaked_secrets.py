@@ -185,6 +185,12 @@ def record_disclosures(state: State, context: JobContext) -> None:
         files = _note_file_secrets(files, command.files, context)
         if powershell.IN_PROCESS in command.prefix or powershell.is_internal(command.name):
             continue  # no process is started
+        if command.name == "envsubst":
+            from auditor.analysis.steps.script_templates import list_template_programs
+
+            for words, at in list_template_programs(command, context):
+                if words and words[0] not in BUILTINS:
+                    record_arguments(words, at, context)
         if command.words and not ("/" not in command.words[0] and command.words[0] in BUILTINS):
             for index, word in enumerate(command.words):
                 if "--build-arg" in word or "--build-arg" in command.words[index - 1]:

@@ -17,6 +17,7 @@ from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.path_patterns import matches, matches_path
 from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting, Trace
+from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
@@ -40,6 +41,7 @@ _UNSUPPORTED_FEATURES = (
     "replacements",
 )
 """Keys of a kustomization that can change images."""
+_SUFFIXES = (".json", ".yaml", ".yml")
 _KUSTOMIZE_OPTIONS = frozenset({"-o", "--output", "--load-restrictor", "--helm-command", "--reorder"})
 _REFERENCE = compile_lazily(r"\$\{\{[^{}\n]{0,500}\}\}|\$\{[^{}\n]{0,500}\}|\$\([^()\n]{0,500}\)")
 _HIDDEN = compile_lazily("\ue004([0-9]{1,9})\ue004")
@@ -97,6 +99,26 @@ def applied_images(
     if applied.has_no_pods and not applied.images:
         return "change", []
     return "deploy", [_create_setting(image, "image", command, context) for image in applied.images]
+
+
+def list_files(arguments: Options, command: Command, context: JobContext) -> list[At]:
+    """Return the files of the repository that `kubectl -f` applies, [] unless all of them are known."""
+    names, paths = arguments.all("-f", "--filename"), list[str]()
+    try:
+        if arguments.has("-R", "--recursive", "-l", "--selector") or context.actions.image_settings:
+            return []
+        if not all(_manifest_text(name, command, context) for name in names):
+            return []
+        if names == ["-"] and command.stdin.startswith(("$(cat ", "$(sed ")):
+            names = [word for word in split_words(command.stdin[2:-1].partition(" | ")[0]) if word.endswith(_SUFFIXES)]
+        for name in names:
+            path = file_text.candidate_paths(name, context)[0]
+            inner = [file for file in context.workspace.files(path) if "/" not in file and file.endswith(_SUFFIXES)]
+            paths += [join_path(path, file) for file in inner] or [path]
+        documents = [context.workspace.document(path) for path in paths]
+    except Unreadable:  # the deployment has a gap
+        return []
+    return [At(source=each.source) for each in documents if each] if all(documents) else []
 
 
 def unknown_setting(file: str, command: Command) -> ImageSetting:
@@ -173,7 +195,7 @@ def _manifest_text(name: str, command: Command, context: JobContext) -> str | No
     names = [
         path
         for path in dict.fromkeys([*context.workspace.files(folder), *written])
-        if "/" not in path and path.endswith((".yaml", ".yml", ".json"))
+        if "/" not in path and path.endswith(_SUFFIXES)
     ]
     texts = [file_text.read_file(f"{name.rstrip('/')}/{file}", command, context) for file in names[: MAX_FILES + 1]]
     return (

@@ -39,8 +39,7 @@ def is_message(words: list[str]) -> bool:
         return True
     text = " ".join(words)
     return name in HTTP_CLIENTS and (
-        any(messenger in text.lower() for messenger in _MESSENGERS)
-        or (_BODY.search(text) is not None and _has_hook(words))
+        any(map(text.lower().__contains__, _MESSENGERS)) or (_BODY.search(text) is not None and _has_hook(words))
     )
 
 

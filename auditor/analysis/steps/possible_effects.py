@@ -77,7 +77,8 @@ def mark_possible_effects(choices: Sequence[Choice], added: Added, context: JobC
 
 def mark_certain_checks(alternatives: Sequence[Sequence[Sequence[Command]]], actions: Actions) -> None:
     """Let a kind of check block the job if each branch of an `if` runs it."""
-    checks, by_place = actions.checks, dict[At, list[int]]()
+    by_place: dict[At, list[int]] = {}
+    checks = actions.checks
     for index, check in enumerate(checks if alternatives else ()):
         if check.why == SOMETIMES and check.of in {"build", "lint", "tests"}:
             by_place.setdefault(check.at, []).append(index)

@@ -141,10 +141,11 @@ class ScriptInputs(Struct, kw_only=True):
     def _assign(self, name: str, value: Traced, at: At) -> None:
         self._variables[name] = value
         self._assigned.add(name)
-        self.record([value] if name in LOADING else (), at)
+        if name in LOADING:
+            self.record([value], at)
 
     def _run_items(self, items: Iterable[tree.Item], stdin: Traced) -> Output:
-        output = Output()
+        output: Output = []
         for item in items:
             if self._has_ended:
                 break
@@ -152,7 +153,7 @@ class ScriptInputs(Struct, kw_only=True):
             results = self._test(item.pipes[0])
             for operator, pipe in zip(item.operators, item.pipes[1:], strict=True):
                 skipped, taken = results if operator == "&&" else results[::-1]
-                output += self._branch([(taken, partial(self._run_pipe, pipe, stdin)), (skipped, Output)])
+                output += self._branch([(taken, partial(self._run_pipe, pipe, stdin)), (skipped, list)])
                 results = ({}, {}) if operator == "||" else (results[0], {})
         return output
 
@@ -177,7 +178,9 @@ class ScriptInputs(Struct, kw_only=True):
     def _branch(self, arms: Iterable[tuple[Checked, Callable[[], Output]]]) -> Output:
         """Evaluate alternatives, and unite the variables of those that do not end the script."""
         before, was_certain, has_ended, folder = self._variables, self.is_certain, self._has_ended, self.folder
-        output, ends, folders = Output(), list[dict[str, Traced]](), [folder]
+        output: Output = []
+        ends: list[dict[str, Traced]] = []
+        folders = [folder]
         for checked, run in arms:
             self._variables, self.is_certain, self._has_ended, self.folder = before | checked, False, False, folder
             output += run()
@@ -191,7 +194,8 @@ class ScriptInputs(Struct, kw_only=True):
         return output
 
     def _run_pipe(self, pipe: tree.Pipe, stdin: Traced) -> Output:
-        output, self._templates = Output(), []
+        output: Output = []
+        self._templates = []
         for index, part in enumerate(pipe.parts):
             self.steps += 1
             if self.steps > MAX_COMMANDS:
@@ -233,7 +237,7 @@ class ScriptInputs(Struct, kw_only=True):
         """Record the content of a file. A further line in GITHUB_ENV sets any variable, unless a random delimiter ends it."""
         self.files[path] = [*self.files.get(path, ()), *output][-200:]
         self.data.write(path, output)
-        has_delimiter = any(
+        has_delimiter = path == "$GITHUB_ENV" and any(
             "<<" in text and "$" in text.split("\n")[0] for part in self.files[path] for text in part.texts
         )
         for part in output if path == "$GITHUB_ENV" and not has_delimiter else ():
@@ -261,7 +265,7 @@ class ScriptInputs(Struct, kw_only=True):
         if node.variable:
             self._assign(node.variable, either(map(self._expand, node.words)), self.locate(0))
         was_in_loop, self._is_in_loop = self._is_in_loop, not node.variable and bool(self._arguments)
-        output = self._branch([({}, partial(self._run_items, (*node.condition, *node.body), stdin)), ({}, Output)])
+        output = self._branch([({}, partial(self._run_items, (*node.condition, *node.body), stdin)), ({}, list)])
         self._is_in_loop = was_in_loop
         return output
 
@@ -291,7 +295,7 @@ class ScriptInputs(Struct, kw_only=True):
             self._tested.update(checked)
             arms.append((checked, partial(self._run_items, body, stdin)))
         has_default = any(word.raw == "*" for patterns in node.patterns for word in patterns)
-        return self._branch(arms if has_default else [*arms, ({}, Output)])
+        return self._branch(arms if has_default else [*arms, ({}, list)])
 
     def _run_nested(self, run: Callable[[], Output], arguments: Sequence[Traced] | None = None) -> Output:
         """Evaluate a function, script or subshell. Its variables are kept, except for its arguments."""
@@ -345,13 +349,18 @@ class ScriptInputs(Struct, kw_only=True):
         return self.expressions[index] if index < len(self.expressions) else OTHER
 
     def _run_simple(self, node: tree.SimpleCommand, stdin: Traced) -> Output:
-        at, words, unquoted = self.locate(node.line), list[Traced](), list[Traced]()
+        words: list[Traced] = []
+        unquoted: list[Traced] = []
+        at = self.locate(node.line)
         for word in node.words:
             if word.raw in {'"$@"', '"${@}"'}:
                 words += self._arguments
                 continue
             if _LITERAL.fullmatch(word.raw):
                 words.append(plain(word.raw))
+                continue
+            if len(word.pieces) == 1 and word.pieces[0].quoted and "[@]" not in word.raw:
+                words.append(self._expand_piece(word.pieces[0]))
                 continue
             pieces = [self._expand_piece(piece) for piece in word.pieces]
             for piece, value in zip(word.pieces, pieces, strict=True):
@@ -395,7 +404,7 @@ class ScriptInputs(Struct, kw_only=True):
             self.record([program.part(*(_FIRST_WORD.findall(text)[0] for text in program.texts))], at)
         if program.text in self._functions:
             return self._call_function(self._functions[program.text], arguments, stdin)
-        if self._run_builtin(name, arguments, stdin, at):
+        if self._run_builtin(name, arguments, texts, stdin, at):
             return []
         if name not in {"echo", "git", "printf"}:
             self.code.note_run("sh" if name in {".", "source"} else program.text, texts, self.folder, at)
@@ -408,7 +417,7 @@ class ScriptInputs(Struct, kw_only=True):
             return self._run_text(" ".join(texts), None, at)
         if inner := find_inner_command(name, arguments):
             self._run_nested(partial(self._run_command, inner, stdin, at))
-        self._note_outsiders(name, arguments, stdin, at)
+        self._note_outsiders(name, arguments, texts, stdin, at)
         if name == "git":
             self.code.run_git(arguments, self.folder, at, is_certain=self.is_certain)
         elif name in {"gh", "hub"} and texts[:2] == ["pr", "checkout"]:
@@ -430,9 +439,8 @@ class ScriptInputs(Struct, kw_only=True):
         output = [self._trace_output(name, arguments, stdin, at)]
         return [blend([*output, *printed])] if any(map(has_data, printed)) else output
 
-    def _note_outsiders(self, name: str, arguments: Sequence[Traced], stdin: Traced, at: At) -> None:
+    def _note_outsiders(self, name: str, arguments: Sequence[Traced], texts: list[str], stdin: Traced, at: At) -> None:
         """Record a command that gives a text of an outsider to an agent, or gets a fork without a checkout."""
-        texts = [word.text for word in arguments]
         if name in outsider_texts.AGENT_PROGRAMS:
             self.record([outsider_texts.rename(outsider_texts.list_open([*arguments, stdin]), f"prompt of {name}")], at)
         elif name in {"curl", "wget"} and (content := outsider_texts.download_fork(arguments)):
@@ -505,9 +513,8 @@ class ScriptInputs(Struct, kw_only=True):
         else:
             self.code.note_command(self.folder, paths)
 
-    def _run_builtin(self, name: str, arguments: Sequence[Traced], stdin: Traced, at: At) -> bool:
+    def _run_builtin(self, name: str, arguments: Sequence[Traced], texts: list[str], stdin: Traced, at: At) -> bool:
         """Evaluate a command that changes the state of the shell. Return False for other commands."""
-        texts = [word.text for word in arguments]
         if name in DECLARING:
             for word in (word for word in arguments if "=" in word.text):
                 value = Traced(tuple(text.partition("=")[2] for text in word.texts), word.origins)

@@ -102,7 +102,8 @@ def describe_repository(workspace: Workspace, find_own_path: Callable[[str], str
 
 def _interpret_commands(state: State, context: JobContext) -> None:
     """Record the effects of all commands."""
-    actions, added = context.actions, dict[Command, Mapping[str, Sequence[int]]]()
+    added: dict[Command, Mapping[str, Sequence[int]]] = {}
+    actions = context.actions
     earlier = chain(actions.touches, *filter(None, map(attrgetter("touches"), context.earlier_jobs.values())))
     has_deployed = any(
         each.verb == "deploy" and (not context.environment or each.environment in {"", context.environment})

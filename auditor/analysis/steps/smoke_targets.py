@@ -24,6 +24,7 @@ _URL = compile_lazily(
 _SERVICE = compile_lazily(r"^[a-z0-9-]{1,63}\.([a-z0-9-]{1,63})\.svc(?:\.|$)")
 _OWN = compile_lazily(r"^(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\]|0\.0\.0\.0)$")
 _HOST = compile_lazily(r"(?:https?://)?([\w-]{1,63}\.[\w.-]{1,200})(?:/|$)")
+_GITHUB_API = compile_lazily(r"(?i)^\$[{ ]*github[._](?:api|graphql)_url\b[ }]*")
 _THIRD_PARTIES = _LISTS.words("third_parties")
 _TUNNELS = _LISTS.words("tunnels")
 
@@ -48,7 +49,8 @@ def is_own_host(host: str) -> bool:
 
 def is_third_party(words: Iterable[str]) -> bool:
     """Return whether a request goes to a public service that no pipeline deploys, such as a monitor for cron jobs."""
-    hosts = [f".{match[1].lower()}" for word in words if (match := _HOST.match(word))]
+    urls = (_GITHUB_API.sub("api.github.com", word) for word in words)
+    hosts = [f".{match[1].lower()}" for url in urls if (match := _HOST.match(url))]
     return any(host.endswith(f".{domain}") for host in hosts for domain in _THIRD_PARTIES)
 
 

@@ -30,8 +30,10 @@ _WAITING_SERVICE = compile_lazily(
 _TASKS = frozenset({"azurerm_container_app_job", "google_cloud_run_v2_job", "kubernetes_cron_job_v1"})
 _TYPE = compile_lazily(r'(?m)^[ \t]*(?:provisioner|resource)[ \t]+"?([\w-]+)')
 _SUPPORTS_TASKS = compile_lazily(
-    r"_(?:iam|identity|logging|monitoring|namespace|project_service|pubsub|registry|resource_group|role|scheduler"
-    r"|secret|service_account)(?:_|$)"
+    r"azurerm_(?:container_registry|key_vault_secret|resource_group|role_(?:assignment|definition)|user_assigned_identity)"
+    r"|google_(?:artifact_registry|cloud_scheduler|iam|logging|monitoring|pubsub|secret_manager)_\w+"
+    r"|google_(?:\w+_iam_(?:binding|custom_role|member|policy)|project_service(?:_identity)?|service_account(?:_key)?)"
+    r"|kubernetes_(?:(?:cluster_)?role(?:_binding)?|namespace|secret|service_account)(?:_v1)?"
 )
 _SKIPS_WAITING = compile_lazily(r"(?m)^[ \t]*wait(?:_for_rollout)?[ \t]*=(?![ \t]*true)[ \t]*(\w*)")
 BLOCK_START = compile_lazily(r"(?m)^(?=(?:data|locals|module|output|resource|variable)\b)")
@@ -67,7 +69,7 @@ class Module(NamedTuple):
         """Return whether all containers run once or on a schedule, and no other resource can serve requests."""
         types = {name for text in self.texts for name in _TYPE.findall(text)}
         is_read = self.is_complete and not self.has_remote_modules
-        return is_read and bool(types & _TASKS) and all(map(_SUPPORTS_TASKS.search, types - _TASKS))
+        return is_read and bool(types & _TASKS) and all(map(_SUPPORTS_TASKS.fullmatch, types - _TASKS))
 
     def deploys_package(self) -> bool:
         """Return whether the module updates the code of a function or an application."""

@@ -21,7 +21,7 @@ def mark_third_party(actions: Actions, earlier_jobs: Collection[Actions], owner:
     deployments = [(index, touch) for index, touch in enumerate(actions.touches) if touch.verb == "deploy"]
     if not any(touch.images for _, touch in deployments):
         return
-    published = [publish.image for job in (*earlier_jobs, actions) for publish in job.publishes]
+    published = [publish.image for job in (*earlier_jobs, actions) if job.publishes for publish in job.publishes]
     own = [*scope.production.images, *(scope.built_images or ()), *published]
     releases = {release.at: release for release in actions.releases}
     for index, touch in deployments:

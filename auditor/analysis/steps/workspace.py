@@ -3,23 +3,29 @@
 from __future__ import annotations
 
 import os
+import re
 import stat
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from pathlib import Path
 
 from msgspec import Struct, field
 
 from auditor.evidence.context import CollectContext
 from auditor.model.place import At
-from auditor.readers.folders import walk
+from auditor.readers.folders import walk_names
 from auditor.readers.shell.memo import Memo
 from auditor.readers.shell.state import Script
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import PRUNED, Unreadable
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.unchanged_folder import ListedFile
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import TextError, decode
 
 _LISTS = WordLists(__file__, "workspace.yaml")
+_DOCKERFILE = compile_lazily("[Dd]ockerfile|Containerfile")
+_COMPOSE_FILE = compile_lazily(r"compose.*\.y.*ml$")
 
 MAX_SETTINGS = 512 * 1024
 MAX_SCRIPT = 256 * 1024
@@ -44,7 +50,7 @@ def join_path(folder: str, name: str) -> str:
     """Join a folder and a path, and resolve `.` and `..` if possible."""
     if folder in {"", "."} and "/" not in name:
         return str(name) or "."
-    parts = list[str]()
+    parts: list[str] = []
     for part in f"{folder}/{name}".split("/"):
         if part == ".." and parts and parts[-1] != "..":
             parts.pop()
@@ -93,17 +99,16 @@ class Workspace(Struct):
     def files(self, name: str) -> list[str]:
         """Return all files in a folder and its subfolders, as paths relative to it. Raises Unreadable."""
         start, files = self.folder(name), list[str]()
-        for item in walk(start) if start is not None else ():
-            if isinstance(item, tuple):
+        for item in walk_names(start) if start is not None else ():
+            if not isinstance(item, ListedFile):
                 raise Unreadable(f"{name}: {item[1]}")
-            files.append(item.relative_to(start or item).as_posix())
+            files.append(item.name)
         return files
 
     def all_files(self) -> list[str]:
         """Return the files of the repository that can be listed."""
         if self._all_files is None:
-            root = self.roots[0]
-            self._all_files = [item.relative_to(root).as_posix() for item in walk(root) if not isinstance(item, tuple)]
+            self._all_files = [item.name for item in walk_names(self.roots[0]) if isinstance(item, ListedFile)]
         return self._all_files
 
     def document(self, name: str) -> Document | None:
@@ -168,18 +173,24 @@ class Workspace(Struct):
     def has_dockerfile(self) -> bool:
         """Return whether the first three levels of the repository contain a Dockerfile."""
         if self._has_dockerfile is None:
-            patterns = (
-                f"{'[!.]*/' * level}*{name}*" for level in range(3) for name in ("[Dd]ockerfile", "Containerfile")
-            )
-            self._has_dockerfile = any(
-                "node_modules" not in path.parts for pattern in patterns for path in self.roots[0].glob(pattern)
-            )
+            self._has_dockerfile = any(self._find_paths(_DOCKERFILE, 3))
         return self._has_dockerfile
 
     def list_compose_files(self) -> list[str]:
         """Return the Compose files in the first two levels of the repository."""
-        paths = (path for level in range(2) for path in self.roots[0].glob(f"{'[!.]*/' * level}*compose*.y*ml"))
-        return sorted(path.relative_to(self.roots[0]).as_posix() for path in paths)
+        return sorted(self._find_paths(_COMPOSE_FILE, 2))
+
+    def _find_paths(self, name: re.Pattern[str], levels: int) -> Iterator[str]:
+        """Yield the paths with such a name in the first levels, except in hidden folders and dependencies."""
+        folders = [""]
+        for folder in folders:
+            with suppress(OSError), os.scandir(self.roots[0] / folder) as entries:
+                for entry in entries:
+                    if name.search(entry.name):
+                        yield folder + entry.name
+                    is_searched = entry.name[0] != "." and entry.name not in PRUNED and folder.count("/") + 1 < levels
+                    if is_searched and (entry.is_symlink() or entry.is_dir()):
+                        folders.append(f"{folder}{entry.name}/")
 
     def list_folders(self, name: str) -> list[str] | None:
         """Return the names of the subfolders of a folder, None if it does not exist or cannot be read."""

@@ -12,9 +12,8 @@ from auditor.api.runtime import Runtime
 from auditor.api.store.default_place import default_place
 from auditor.errors import StoreError, UsageError
 from auditor.evidence.chunks import hash_content
-from auditor.model.readings import Reading
+from auditor.model.readings import Reading, StoredReading
 from auditor.model.record import ORGANIZATION
-from auditor.model.run import StoredReading
 from auditor.readers.http.response_store import ResponseStore, UsedResponse
 from auditor.readers.text.files import git_root
 from auditor.runs.register import has_register, load_readings

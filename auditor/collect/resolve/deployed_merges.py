@@ -55,6 +55,8 @@ def find_deployed_merges(
                 by_tag.setdefault(repository, []).append(DeployedMerges([], [], start.tags or []))
         if job.needs_release or (job.product == "gocdnext" and job.gates != []):  # only selected commits are deployed
             continue
+        if all(touch.unread for touch in deployments) and job.pipeline not in versioned():
+            merges.setdefault(repository, []).append(DeployedMerges([], [], is_unread=True))
         # With a filter for paths, the job must show that it deploys more than a part such as the documentation.
         is_application = any(touch.images or touch.builds_image or touch.verb == "migrate" for touch in deployments)
         has_source = any(each.builds_image or each.platform == "source" for each in deployments)

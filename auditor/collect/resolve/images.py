@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from itertools import chain
 from posixpath import basename
 
 import msgspec
@@ -12,7 +14,7 @@ from auditor.analysis.production.names import names_other_environment, names_pro
 from auditor.collect.resolve.gaps import hides_steps
 from auditor.evidence.compressed import candidates
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import ImageSetting
+from auditor.model.facts.actions import ImageSetting, Touch
 from auditor.model.facts.kubernetes import Workload, WorkloadContainer
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap, gap_at
@@ -33,6 +35,7 @@ _PLACE = compile_lazily(
     r"(?:\benvironment:\s*(?:name:\s*)?|\b(?:overlays|env(?:ironment)?s?|clusters?)/|\s(?:-n|--namespace|--context)[ =])([\w-]+)"
 )
 _TOOLS = ("kubectl", "argocd")
+_TASKS = frozenset({"CronJob", "Job", "Pod"})
 _AROUND = 600
 """Number of characters before and after a command that are searched for its deployment target."""
 HINT = "Write the digest into the file in the repository."
@@ -46,20 +49,19 @@ def connect_images(
 
     Yield a gap if the image is unknown: a variable, an unsupported pipeline or an unreadable file can set it.
     """
+    applied = list(_apply_namespaces(workloads, jobs, scope))
+    yield from applied
     concerned = {
         identity: workload
-        for identity, workload in workloads.items()
+        for identity, workload in chain(workloads.items(), (each for each in applied if isinstance(each, tuple)))
         if matches_any(scope.production.namespaces, workload.namespace)
         and any(container.own and container.digest is not None for container in workload.containers)
     }
     if not concerned:
-        yield from _find_unknown_namespaces(workloads, jobs, scope)
         return
-    settings = _ImageSettings(jobs, gaps, scope, texts)
+    settings = _ImageSettings(concerned.values(), jobs, gaps, scope, texts)
     for identity, workload in concerned.items():
-        resolved = [
-            settings.resolve(container) if container.own else (container, None) for container in workload.containers
-        ]
+        resolved = [settings.resolve(each, workload) if each.own else (each, None) for each in workload.containers]
         containers = [container for container, _ in resolved]
         if containers != workload.containers:
             yield identity, msgspec.structs.replace(workload, containers=containers)
@@ -68,20 +70,58 @@ def connect_images(
             yield msgspec.structs.replace(doubt, kind="workload.containers.digest", path=identity)
 
 
-def _find_unknown_namespaces(workloads: Mapping[str, Workload], jobs: Mapping[str, Job], scope: Scope) -> Iterator[Gap]:
-    """Yield one gap if production has no first-party workload, but `kubectl --namespace` may apply one there."""
-    own = {identity: each for identity, each in workloads.items() if _may_be_first_party(each, scope)}
-    unplaced = sorted(identity for identity, each in own.items() if each.namespace == "default")
-    if not unplaced or any(matches_any(scope.production.namespaces, each.namespace) for each in own.values()):
+def _apply_namespaces(
+    workloads: Mapping[str, Workload], jobs: Mapping[str, Job], scope: Scope
+) -> Iterator[tuple[str, Workload] | Gap]:
+    """Yield the first-party workloads that get a production namespace from `kubectl --namespace`, and one gap if others
+    may do so. Progressive delivery also gives a gap, because its other objects keep their namespace."""
+    unplaced = {
+        key: each for key, each in workloads.items() if each.namespace == "default" and _may_be_first_party(each, scope)
+    }
+    if not unplaced or matches_any(scope.production.namespaces, "default"):
         return
+    placed, doubts = set[str](), dict[str, tuple[Job, Touch]]()
     for _, job in candidates(jobs, "tool", "kubectl"):
         for touch in job.touches or ():
             applies = (touch.tool, touch.verb) == ("kubectl", "deploy") and not (touch.command or touch.third_party)
-            if applies and touch.namespace and matches_any(scope.production.namespaces, touch.namespace):
-                reason = f"Job `{job.name}` may apply manifests without a namespace to `{touch.namespace}`."
-                hint = "Set `namespace` in the manifests or in a kustomization."
-                yield gap_at(touch.at, "workload", unplaced[0].partition("/")[0], reason, hint=hint)
-                return
+            if not applies or touch.workloads:
+                continue
+            if not (touch.namespace and matches_any(scope.production.namespaces, touch.namespace)):
+                continue
+            sources = {at.source for at in touch.manifests or ()}
+            for identity, workload in unplaced.items():
+                if not _may_change(touch, sources, workload):
+                    continue
+                target = identity.replace("/default/", f"/{touch.namespace}/", 1)
+                other = workloads.get(target.partition(" (")[0])
+                if other and (not sources or other.at.source in sources):
+                    continue
+                if sources and target not in workloads and _is_plain(workload):
+                    placed.add(identity)
+                    yield target, msgspec.structs.replace(workload, namespace=touch.namespace)
+                else:
+                    doubts.setdefault(identity, (job, touch))
+    for identity in sorted(doubts.keys() - placed)[:1]:
+        job, touch = doubts[identity]
+        reason = f"Job `{job.name}` may apply manifests without a namespace to `{touch.namespace}`."
+        hint = "Set `namespace` in the manifests or in a kustomization."
+        yield gap_at(touch.at, "workload", identity.partition("/")[0], reason, hint=hint)
+
+
+def _may_change(touch: Touch, sources: set[str], workload: Workload) -> bool:
+    """Return whether a command can change a workload. `sources`: the files that it applies, if they are known."""
+    if touch.platform == "task" and workload.kind not in _TASKS:
+        return False
+    if touch.workloads:
+        return workload.name in touch.workloads
+    return not sources or workload.at.source in sources
+
+
+def _is_plain(workload: Workload) -> bool:
+    """Return whether a workload has a first-party image, no unknown image and no progressive delivery."""
+    is_known = all(each.digest is not None for each in workload.containers)
+    is_progressive = workload.kind == "Rollout" or workload.rolled_out == "stepwise"
+    return is_known and not is_progressive and any(each.own for each in workload.containers)
 
 
 def _may_be_first_party(workload: Workload, scope: Scope) -> bool:
@@ -91,48 +131,89 @@ def _may_be_first_party(workload: Workload, scope: Scope) -> bool:
     )
 
 
+class _Deployment(msgspec.Struct, frozen=True):
+    """A command that deploys manifests or images to production."""
+
+    job: str
+    touch: Touch
+    sources: set[str]
+    """The files that it applies. Empty if they are unknown."""
+    tags: Counter[str]
+    """Reference by tag -> number of containers that get it."""
+
+
 class _ImageSettings:
     """The images that pipelines set in production manifests."""
 
-    def __init__(self, jobs: Mapping[str, Job], gaps: Iterable[Gap], scope: Scope, texts: Texts) -> None:
-        self._set = [
-            (job, setting)
-            for job, setting in _production_settings(jobs, scope)
-            if "tag" not in {setting.form, setting.trace.kind}
-        ]
+    def __init__(
+        self, workloads: Iterable[Workload], jobs: Mapping[str, Job], gaps: Iterable[Gap], scope: Scope, texts: Texts
+    ) -> None:
+        containers = [each for workload in workloads for each in workload.containers]
+        self._written = Counter(map(_full_reference, containers))
+        self._namesakes = Counter((name, split(each.image)[0]) for each in containers for name in (each.name, "*"))
+        self._applied_tags = set[str]()
+        self._by_name: dict[str, list[tuple[_Deployment, ImageSetting]]] = {}
+        has_tags = any(each.own and each.digest == "" for each in containers)
+        for deployment in _list_deployments(jobs, scope) if has_tags else ():
+            self._applied_tags.update(deployment.tags)
+            for setting in deployment.touch.images or ():
+                if not setting.why and "tag" not in {setting.form, setting.trace.kind}:
+                    for name in {setting.key, split(setting.trace.text)[0]}:
+                        self._by_name.setdefault(name, []).append((deployment, setting))
+        lost = (gap for gap in gaps if gap.kind == "job" or hides_steps(gap, jobs))
+        self._lost = next((gap for gap in lost if not gap.unapplied), None)
         self._tagged = {
             image.trace.text
-            for _, job in candidates(jobs, "verb", "deploy")
+            for _, job in (candidates(jobs, "verb", "deploy") if has_tags and self._lost is not None else ())
             for touch in job.touches or ()
             for image in touch.images or ()
             if touch.unread and image.trace.kind == "tag" and on_production(touch, scope)
         }
-        """The references that unread workflows and tools deploy by tag."""
-        self._first: dict[str, int] = {}
-        """Name of an image -> index of its first setting."""
-        for number, (_, setting) in enumerate(self._set):
-            for name in (setting.key, split(setting.trace.text)[0]):
-                self._first.setdefault(name, number)
-        lost = (gap for gap in gaps if gap.kind == "job" or hides_steps(gap, jobs))
-        self._lost = next((gap for gap in lost if not gap.unapplied), None)
+        """The references that unread workflows and tools deploy by tag. Only needed if a pipeline is unread."""
         read = list(texts())
         self._unjudged = [
             setting for source, name, text in read for setting in _unsupported_settings(source, name, text)
         ]
         self._unread = next(((name, source) for source, name, text in read if text is None), None)
 
-    def resolve(self, container: WorkloadContainer) -> tuple[WorkloadContainer, Gap | None]:
+    def _is_set(
+        self, container: WorkloadContainer, workload: Workload, deployment: _Deployment, setting: ImageSetting
+    ) -> bool | None:
+        """Return whether a setting replaces the tag of a container, None if it may be for another container."""
+        touch, reference, name = deployment.touch, _full_reference(container), split(container.image)[0]
+        if not _may_change(touch, deployment.sources, workload):
+            return False
+        if touch.command == "set image" or touch.workloads:
+            key = setting.key if touch.command and "$" not in setting.key else "*"
+            is_elsewhere = touch.namespace and "$" not in touch.namespace and touch.namespace != workload.namespace
+            if is_elsewhere or key not in {"*", container.name}:
+                return False
+            return True if touch.workloads or self._namesakes[key, name] == 1 else None
+        if deployment.tags[reference] >= self._written[reference]:
+            return False
+        if not deployment.sources and (reference in self._applied_tags or setting.trace.text in self._written):
+            return None
+        has_new_tag = any(tag not in self._written and split(tag)[0] == name for tag in deployment.tags)
+        return None if has_new_tag or reference in deployment.tags else True
+
+    def resolve(self, container: WorkloadContainer, workload: Workload) -> tuple[WorkloadContainer, Gap | None]:
         """Return a container with the image that runs, and a gap if this image is unknown."""
-        numbers = [self._first[name] for name in _image_names(container) if name in self._first]
-        job, setting = self._set[min(numbers)] if numbers else ("", None)
         if container.digest is None:
             return container, None
-        if not container.digest and setting is not None:
+        found = [
+            (is_set, deployment.job, setting)
+            for name in ([] if container.digest else sorted(_image_names(container), key=len, reverse=True))
+            for deployment, setting in self._by_name.get(name, ())
+            if (is_set := self._is_set(container, workload, deployment, setting)) is not False
+        ]
+        if found:
+            is_set, job, setting = next((each for each in found if each[0]), found[0])
             text = setting.trace.text
-            if "@" in text:
+            if is_set and "@" in text:
                 fields = {"image": text, "tag": "", "digest": split(text)[2], "at": setting.at}
                 return msgspec.structs.replace(container, **fields), None
-            return _with_unknown_image(container, f"{job} sets it to `{text}`", setting.at.source, setting.at.line)
+            reason = f"{job} sets it to `{text}`" if is_set else f"{job} may set `{text}` only for other containers"
+            return _with_unknown_image(container, reason, setting.at.source, setting.at.line)
         for name, by_digest, file, source in self._unjudged:
             if name in _image_names(container) and by_digest is not bool(container.digest):
                 return _with_unknown_image(container, f"{file}, which is not supported, sets it", source)
@@ -155,12 +236,18 @@ def _with_unknown_image(
     )
 
 
-def _production_settings(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, ImageSetting]]:
-    """Yield the image settings of jobs that deploy manifests to production."""
+def _list_deployments(jobs: Mapping[str, Job], scope: Scope) -> Iterator[_Deployment]:
+    """Yield the commands of kubectl and Argo CD that deploy to production."""
     for identity, job in candidates(jobs, "tool", *_TOOLS):
         for touch in job.touches or ():
             if touch.verb == "deploy" and touch.tool in _TOOLS and on_production(touch, scope):
-                yield from ((identity, setting) for setting in touch.images or () if not setting.why)
+                tags = Counter(each.trace.text for each in touch.images or () if each.trace.kind == "tag")
+                yield _Deployment(identity, touch, {at.source for at in touch.manifests or ()}, tags)
+
+
+def _full_reference(container: WorkloadContainer) -> str:
+    """Return the image of a container, with `latest` if it has neither tag nor digest."""
+    return container.image if any(split(container.image)[1:]) else f"{container.image}:latest"
 
 
 def _image_names(container: WorkloadContainer) -> set[str]:

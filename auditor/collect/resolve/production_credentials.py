@@ -7,7 +7,8 @@ they decide. A role that is written out is the same in every environment.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from functools import cache
 from itertools import groupby
 from typing import Literal
 
@@ -20,8 +21,9 @@ from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.mentions import stages_of_job
 from auditor.analysis.production.names import names_other_environment, names_production, names_reader
 from auditor.analysis.production.purposes import stages_of_name
+from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.steps.leaked_secrets import is_public_name
-from auditor.analysis.steps.secret_names import APPLICATION, POSSIBLE_KEY, SECRET_MANAGER
+from auditor.analysis.steps.secret_names import APPLICATION, POSSIBLE_KEY, SECRET_MANAGER, names_key
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys
 from auditor.collect.resolve.production_roles import is_deployment_role, list_assumed_roles, list_session_roles
@@ -92,17 +94,18 @@ def _resolve_repository(
     for identity, job in jobs.items():
         for use in (*_list_possible_uses(identity, job, scope), *_list_preview_keys(identity, jobs, scope)):
             uses.setdefault((use.kind, _normalize(use.name, job)), [use])
+    rank = cache(lambda user: _rank(jobs[user], scope))
     for identity, job in jobs.items() if uses else ():
         is_for_requests = _runs_request_code(job, pipelines.get(job.pipeline))
         found = [
             credential
             for candidates in uses.values()
             if candidates[0].has_known_target or (is_for_requests and candidates[0].identity != identity)
-            if (credential := _find_credential(identity, job, candidates, jobs, scope, stored)) is not None
+            if (credential := _find_credential(identity, job, candidates, jobs, scope, stored, rank)) is not None
         ]
         for index, item in enumerate(found):  # the value outside of the environment may publish the production image
             if item.same is None and (pushes := also_for_images.get((item.kind, _normalize(item.name, job)))):
-                other = _find_credential(identity, job, pushes, jobs, scope, stored)
+                other = _find_credential(identity, job, pushes, jobs, scope, stored, rank)
                 found[index] = other if other is not None and other.same and other.used_by != identity else item
         if any(item.same is None for item in found) and _has_no_caller(pipelines.get(job.pipeline)):
             # A caller in another repository has its own secrets and environments.
@@ -195,6 +198,8 @@ def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
     for touch in job.touches or ():
         if touch.verb == "observe" or not on_production(touch, scope):
             continue
+        if (touch.verb, touch.tool) == ("change", PULLED_IMAGE):
+            continue  # `list_image_keys` yields the password of the registry, which the build needs too
         if touch.commits:
             keys = _list_request_keys(job, touch) if touch.commits[0].needs_review is False else _list_push_keys(touch)
             yield from (_Use("secret", name, identity, job, authenticates=False) for name in keys)
@@ -344,7 +349,13 @@ def _normalize(name: str, job: Job) -> str:
 
 
 def _find_credential(
-    identity: str, job: Job, uses: list[_Use], jobs: Mapping[str, Job], scope: Scope, stored: Mapping[str, StoredNames]
+    identity: str,
+    job: Job,
+    uses: list[_Use],
+    jobs: Mapping[str, Job],
+    scope: Scope,
+    stored: Mapping[str, StoredNames],
+    rank: Callable[[str], tuple[int, bool, bool]],
 ) -> ProductionCredential | None:
     """Return a credential if the job receives it. `uses`: the jobs that change production with one of this name."""
     received = _find_received(job, uses[0])
@@ -359,12 +370,14 @@ def _find_credential(
     if any(use.identity == identity for use in uses):
         return replace(received, used_by=identity)
     is_per_stage = _has_value_per_stage(uses, jobs)
-    compared = ((use, _is_same(job, use, received, scope, stored, jobs, is_per_stage=is_per_stage)) for use in uses)
-    results = [(use, same if use.is_certain else None) for use, same in compared if same is not False]
-    if not results:
-        return None
-    use, same = min(results, key=lambda item: (not item[1], item[0].indirect != indirect, _rank(item[0].job, scope)))
-    return replace(received, used_by=use.identity, same=same, indirect=use.indirect and indirect)
+    doubtful = None
+    for use in sorted(uses, key=lambda use: (use.indirect != indirect, rank(use.identity))):
+        same = _is_same(job, use, received, scope, stored, jobs, is_per_stage=is_per_stage)
+        if same and use.is_certain:
+            return replace(received, used_by=use.identity, same=True, indirect=use.indirect and indirect)
+        if same is not False and doubtful is None:
+            doubtful = replace(received, used_by=use.identity, same=None, indirect=use.indirect and indirect)
+    return doubtful
 
 
 def _rank(job: Job, scope: Scope) -> tuple[int, bool, bool]:
@@ -465,7 +478,11 @@ def _is_same(
     environment = use.job.environment.lower()
     if use.kind == "role" and "$" in _STORED_VALUE.sub("", use.name):  # it is computed in each job
         return None if job.runs_request_code and job.environment.lower() in {"", environment} else False
-    if job.environment.lower() == environment:
+    is_selected = use.job.unknown_environment and bool(use.job.runner)  # a call has no runner
+    twin = jobs.get(f"{use.job.pipeline}/{job.name}") if is_selected else None  # the same job for another event
+    lacks_selection = twin is not None and twin.at == job.at and twin.unknown_environment
+    lacks_selection &= not (job.environment or job.unknown_environment or job.runs_request_code)
+    if job.environment.lower() == environment and not lacks_selection:
         is_replaceable = use.kind == "role" and "/secrets/" in received.at.pointer  # by a secret of the environment
         return None if is_replaceable and _are_calls_for_separate_stages(job, use.job) else True
     if _is_outside_of_environment(job, use) and _is_outside_of_environment(use.job, use, must_be_renamed=True):
@@ -481,10 +498,10 @@ def _is_same(
             return True
         if use.authenticates and use.is_certain and not (environment or use.job.unknown_environment):
             return None  # the value of the repository applies, unless the environment replaces it
-        if use.authenticates and names_production(use.name) and names_other_environment(job.environment):
+        is_key = use.authenticates or (use.is_certain and not (environment or use.indirect) and names_key(use.name))
+        if is_key and names_production(use.name) and names_other_environment(job.environment):
             return None  # the secret is empty if only the production environment has it
         is_exposed = (job.runs_request_code or job.has_dispatched_request) and use.authenticates
-        is_selected = use.job.unknown_environment and bool(use.job.runner)  # a call has no runner
         is_separate = environment or (is_selected and names_other_environment(job.environment))
         if is_exposed and received.name in _list_keys_of_same_site(job, use.job, scope):
             return None  # another value may have the same access

@@ -140,6 +140,8 @@ class Outcomes:
                 return self._folder.encode(self._context.deployed(subject))
             case "merges":
                 return self._context.deploys_each_merge(subject, detail)
+            case "unread deployment":
+                return self._context.has_unread_deployment(subject)
             case "tags":
                 return self._context.list_tag_filters(subject)
             case "time":

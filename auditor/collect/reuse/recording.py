@@ -163,6 +163,11 @@ class _ObservedContext(CollectContext, frozen=True):
         with inputs.unrecorded():
             return super().deploys_each_merge(repository, branch)
 
+    def has_unread_deployment(self, repository: str) -> bool:
+        inputs.depend_on("unread deployment", repository)
+        with inputs.unrecorded():
+            return super().has_unread_deployment(repository)
+
     def list_tag_filters(self, repository: str) -> list[list[str]]:
         inputs.depend_on("tags", repository)
         with inputs.unrecorded():

@@ -218,8 +218,9 @@ def _list_push_keys(touch: Touch, steps: StepCredentials) -> list[Credential]:
 def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Credential]:
     """Return the keys, roles and other secrets of one step."""
     platform = secret_names.platform_of_tool(touch.tool)
-    hook = touch.credential if touch.verb == "deploy" and may_be_deploy_hook(touch.credential) else ""
-    secrets = [item for item in reach.secrets if _may_give_access(item) or item.name == hook]
+    is_key = touch.verb == "deploy" and (may_be_deploy_hook(touch.credential) or _has_vendor_token(touch))
+    key_name = touch.credential if is_key else ""
+    secrets = [item for item in reach.secrets if _may_give_access(item) or item.name == key_name]
     if touch.tool == "nais":  # the other variables of the workflow are not for its action
         secrets = [item for item in secrets if item.origin != "workflow" or item.variable in {"APIKEY", "VAR"}]
     if touch.tool == "curl":  # it reads no variables, and the address alone can start a deployment
@@ -281,6 +282,12 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
         names = _list_download_keys(reach)
         others = [replace(item, platform=secret_names.POSSIBLE_KEY) if item.name in names else item for item in others]
     return [*keys, *roles, *others]
+
+
+def _has_vendor_token(touch: Touch) -> bool:
+    """Return whether a tool deploys with a personal access token that is named after it, and not after GitHub."""
+    vendor, _, rest = touch.credential.lower().partition("_")
+    return "pat" in rest.split("_") and vendor == re.split(r"\W", touch.tool.lower())[0] and not is_for_git_host(vendor)
 
 
 def _adjust_keys(keys: list[Credential], secrets: list[Received], touch: Touch, reach: Reach) -> list[Credential]:

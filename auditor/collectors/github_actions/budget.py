@@ -21,6 +21,8 @@ MAX_PAIRS = 125_000
 """Pairs of jobs of which one waits for the other, also through further jobs."""
 MAX_TEST_PAIRS = 30_000
 """Pairs of a deployment and a migration, or a test or wait that can follow it. The controls evaluate each pair."""
+MAX_IMAGE_PAIRS = 30_000
+"""Pairs of a deployment and a push in the same or an earlier job. Each image can be an input of each deployment."""
 MAX_RUN_STEPS = MAX_OPERATIONS // STEP
 """Steps of one workflow for all events and matrix values. They are counted before the work begins."""
 
@@ -34,6 +36,7 @@ class Budget(Struct, eq=False):
 
     operations: int = 0
     is_limited: bool = False
+    _image_pairs: int = 0
     _remaining: dict[str, int] = {}
     """Name of similar steps -> how often they are still to be evaluated."""
     _lowest: dict[str, int] = {}
@@ -68,6 +71,12 @@ class Budget(Struct, eq=False):
         self.operations += operations
         if self.operations > MAX_OPERATIONS:
             self._refuse()
+
+    def add_image_pairs(self, count: int) -> None:
+        """Count pairs of a deployment and a push. Raises TooLargeError."""
+        self._image_pairs += count
+        if self.is_limited and self._image_pairs > MAX_IMAGE_PAIRS:
+            raise TooLargeError(f"it has more than {MAX_IMAGE_PAIRS:,} pairs of a deployment and a pushed image")
 
     def _refuse(self) -> None:
         if self.is_limited:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from itertools import pairwise
 
 from msgspec import Struct
@@ -15,9 +16,12 @@ from auditor.collectors.github_actions.outcomes import JobGraph
 from auditor.collectors.github_actions.workflow import Step
 from auditor.model.place import At
 from auditor.readers.github_expressions import Values, known
+from auditor.readers.github_expressions.values import ANYTHING
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
+_COMPARISONS = 50
+"""Comparisons of two steps that count as one operation, because they evaluate no expression."""
 _SWITCH = compile_lazily(
     r"(?<![\w.])(?:(?:vars|env|(?:github\.event\.)?inputs)\.[\w-]+|github\.event\.head_commit\.message)"
 )
@@ -28,6 +32,7 @@ _REPORTING_JOB = compile_lazily(r"(?i)(?:(?:clean-?up|failure|notif[a-z]+|on|rep
 class _Effects(Struct):
     """The locations of the scans, signatures and attestations of a step, and the positions of its other actions."""
 
+    position: int
     step: Step
     lookup: Lookup
     scans: set[At]
@@ -40,7 +45,7 @@ def mark_bypassed_steps(
     steps: Sequence[tuple[Step, Lookup]], counts: Sequence[Mapping[str, int]], actions: Actions
 ) -> None:
     """Mark the scans that do not protect later steps. `counts`: the numbers of actions before each step and at the end."""
-    effects = []
+    effects: list[_Effects] = []
     for (step, lookup), (start, end) in zip(steps, pairwise(counts), strict=True):
         scans, signs, attests = (
             {each.at for each in getattr(actions, name)[start[name] : end[name]]}
@@ -49,26 +54,20 @@ def mark_bypassed_steps(
         publishes = range(start["publishes"], end["publishes"])
         touches = actions.touches[start["touches"] : end["touches"]]
         delivers = bool(publishes) or any(touch.verb != "observe" for touch in touches)
-        effects.append(_Effects(step, lookup, scans, scans | signs | attests, publishes, delivers))
-    for position, own in enumerate(effects):
-        if not own.proofs:
-            continue
-        own.lookup.run.budget.spend(len(effects))
-        if own.scans and (switch := _find_switch(effects, position)):
-            _mark_scans(actions, counts[0], own.scans, f"`{switch}` can skip the step")
-        results = {own.step.id: "failure"}
-        for later in effects[position + 1 :]:
-            if not _runs_after_failure(later, results):
-                results[later.step.id] = "skipped"
-                continue
+        effects.append(_Effects(len(effects), step, lookup, scans, scans | signs | attests, publishes, delivers))
+    job, reasons = _Steps(effects), dict[At, str]()
+    for own in (each for each in effects if each.proofs):
+        if own.scans and (switch := job.find_switch(own)):
+            reasons |= {at: f"`{switch}` can skip the step" for at in own.scans if at not in reasons}
+        for later in job.list_after_failure(own):
             # A step that runs only after a failure rolls back or keeps the image for an analysis.
             is_regular = later.step.condition and is_possible(later.step.condition, later.lookup, SUCCEEDED)
             for index in later.publishes:
                 image = actions.publishes[index]
-                if is_regular:
-                    why = "a later step publishes the image even if the scan fails"
-                    _mark_scans(actions, counts[0], own.scans.intersection(image.follows), why)
+                for at in own.scans.intersection(image.follows) if is_regular else ():
+                    reasons.setdefault(at, "a later step publishes the image even if the scan fails")
                 actions.publishes[index] = replace(image, follows=[at for at in image.follows if at not in own.proofs])
+    _mark_scans(actions, counts[0], reasons)
 
 
 def mark_bypassed_job(actions: Actions, counts: Mapping[str, int], lookup: Lookup, graph: JobGraph) -> None:
@@ -84,37 +83,81 @@ def mark_bypassed_job(actions: Actions, counts: Mapping[str, int], lookup: Looku
         names = [name for name in names if name.startswith("vars.")]
         is_exposed = node.caller is None and not (actions.publishes or actions.touches)
     if names and is_exposed:
-        _mark_scans(actions, counts, {scan.at for scan in actions.scans}, f"`{names[0]}` can skip the job")
+        _mark_scans(actions, counts, {scan.at: f"`{names[0]}` can skip the job" for scan in actions.scans})
 
 
-def _find_switch(effects: Sequence[_Effects], position: int) -> str:
-    """Return a setting that skips a scan, but not what the scan protects. Return "" if there is none."""
-    scan = effects[position]
-    lookup, node = scan.lookup, scan.lookup.node
-    if not can_be_skipped(scan.step, lookup):
+class _Steps:
+    """The steps of a job or composite action. A scan is compared only with those that can change its result."""
+
+    def __init__(self, effects: Sequence[_Effects]) -> None:
+        self._delivering = [each for each in effects if each.delivers]
+        self._scanning = [(each.step.condition, each.lookup) for each in effects if each.scans and each.step.condition]
+        self._replaced: dict[tuple[str, str | bool], bool] = {}
+        self._positions = {each.step.id: each.position for each in effects}
+        self._continuing = [each for each in effects if (each.publishes or each.step.id) and _may_continue(each.step)]
+        while self._continuing and not self._continuing[-1].publishes:
+            self._continuing.pop()
+
+    def find_switch(self, scan: _Effects) -> str:
+        """Return a setting that skips a scan, but not what the scan protects. Return "" if there is none."""
+        lookup, node = scan.lookup, scan.lookup.node
+        if not can_be_skipped(scan.step, lookup):
+            return ""
+        jobs = node.workflow.jobs
+        lookup.run.budget.spend((len(self._delivering) + len(self._scanning)) // _COMPARISONS)
+        needed = {need.text for job in jobs.values() for need in job.needs}
+        others = (job for name, job in jobs.items() if name in needed or not _REPORTING_JOB.fullmatch(name))
+        later = [job for job in others if any(jobs.get(need.text) is node.job for need in job.needs)]
+        delivering = [each.step for each in self._delivering]
+        following = [each.step for each in self._delivering if each.position > scan.position]
+        conditions = [*(step.condition for step in following or delivering), *(job.condition for job in later)]
+        protected = {each.text if each else "": each for each in conditions}.values()
+        for name, value in _list_skipping_settings(scan.step.condition, lookup):
+            is_replaced = self._is_replaced(name, value)
+            selects_push = any(name in step.inputs["push"].text for step in delivering if "push" in step.inputs)
+            is_exposed = (
+                any(_runs_with(each, lookup, name, value) for each in protected) if protected else "inputs." not in name
+            )
+            if is_exposed and not (is_replaced or selects_push) and _runs_with(node.job.condition, lookup, name, value):
+                return name
         return ""
-    jobs = node.workflow.jobs
-    needed = {need.text for job in jobs.values() for need in job.needs}
-    others = (job for name, job in jobs.items() if name in needed or not _REPORTING_JOB.fullmatch(name))
-    later = [job for job in others if any(jobs.get(need.text) is node.job for need in job.needs)]
-    delivering = [each.step for each in effects if each.delivers]
-    following = [each.step for each in effects[position + 1 :] if each.delivers]
-    protected = [*(step.condition for step in following or delivering), *(job.condition for job in later)]
-    for name, value in _list_skipping_settings(scan.step.condition, lookup):
-        is_replaced = any(
-            each.scans
-            and (other := each.step.condition)
-            and name in other.text
-            and _runs_with(other, each.lookup, name, value)
-            for each in effects
-        )
-        selects_push = any(name in step.inputs["push"].text for step in delivering if "push" in step.inputs)
-        is_exposed = (
-            any(_runs_with(each, lookup, name, value) for each in protected) if protected else "inputs." not in name
-        )
-        if is_exposed and not (is_replaced or selects_push) and _runs_with(node.job.condition, lookup, name, value):
-            return name
-    return ""
+
+    def _is_replaced(self, name: str, value: str | bool) -> bool:
+        """Return whether a value of a setting selects a scan."""
+        if (name, value) not in self._replaced:
+            self._replaced[name, value] = any(
+                _runs_with(condition, lookup, name, value)
+                for condition, lookup in self._scanning
+                if name in condition.text
+            )
+        return self._replaced[name, value]
+
+    def list_after_failure(self, failed: _Effects) -> Iterator[_Effects]:
+        """Yield the later steps that can publish an image after a step has failed."""
+        started = set[str]()
+
+        def read(later: _Effects, path: tuple[str, ...]) -> Values:
+            match path:
+                case ("job", "status"):
+                    return known("failure")
+                case ("steps", failed.step.id, "outcome" | "conclusion"):
+                    return known("failure")
+                case ("steps", name, "outcome" | "conclusion") | ("steps", name, "outputs", _):
+                    if name not in started and failed.position < self._positions.get(name, 0) < later.position:
+                        return known("" if path[2] == "outputs" else "skipped")
+            return later.lookup(path)
+
+        failed.lookup.run.budget.spend(len(self._continuing))
+        for later in (each for each in self._continuing if each.position > failed.position):
+            if later.step.condition and is_possible(later.step.condition, partial(read, later), FAILED):
+                started.add(later.step.id)
+                if later.publishes:
+                    yield later
+
+
+def _may_continue(step: Step) -> bool:
+    """Return whether a step can run in a failed job, for any values in its condition."""
+    return step.condition is not None and is_possible(step.condition, lambda _: known(ANYTHING), FAILED)
 
 
 def _list_skipping_settings(condition: Text | None, lookup: Lookup) -> list[tuple[str, str | bool]]:
@@ -151,24 +194,10 @@ def _runs_with(condition: Text | None, lookup: Lookup, name: str, value: str | b
     return is_possible(condition, read, SUCCEEDED)
 
 
-def _runs_after_failure(later: _Effects, results: Mapping[str, str]) -> bool:
-    """Return whether a step can run in a failed job. `results`: those of earlier steps, by their IDs."""
-
-    def read(path: tuple[str, ...]) -> Values:
-        match path:
-            case ("job", "status"):
-                return known("failure")
-            case ("steps", name, "outcome" | "conclusion") if name in results:
-                return known(results[name])
-            case ("steps", name, "outputs", _) if results.get(name) == "skipped":
-                return known("")
-        return later.lookup(path)
-
-    return later.step.condition is not None and is_possible(later.step.condition, read, FAILED)
-
-
-def _mark_scans(actions: Actions, counts: Mapping[str, int], places: Collection[At], why: str) -> None:
+def _mark_scans(actions: Actions, counts: Mapping[str, int], reasons: Mapping[At, str]) -> None:
     actions.scans[counts["scans"] :] = [
-        replace(scan, fails=False, why=why, cause="bypassed") if scan.fails and scan.at in places else scan
+        replace(scan, fails=False, why=reasons[scan.at], cause="bypassed")
+        if scan.fails and scan.at in reasons
+        else scan
         for scan in actions.scans[counts["scans"] :]
     ]

@@ -61,7 +61,8 @@ class CertainValues(Struct):
             if layer:
                 outer = replace(lookup, env=lookup.env[depth + 1 :])
                 environment |= {name: evaluate(text, outer) for name, text in layer.items()}
-        expressions, guesses = dict[str, Options](), set[str]()
+        expressions: dict[str, Options] = {}
+        guesses: set[str] = set()
         for written in dict.fromkeys(script.text[start:end] for start, end, _ in find_expressions(script.text)):
             filled, options = lookup.fill(written), evaluate(Text(written, script.at), lookup)
             if (variable := VARIABLE.fullmatch(filled)) and variable[1] in self.written:
@@ -118,7 +119,9 @@ class _RunVariables(Mapping[str, Options]):
 def list_written(state: State, path: str) -> dict[str, Options]:
     """Return the values of the lines `NAME=VALUE` that a script writes to a file. They include UNSET if it may not write
     the line."""
-    names = [line.partition("=")[0].partition("<<")[0] for line in state.files.get(path, "").splitlines()]
+    if path not in state.files:
+        return {}
+    names = [line.partition("=")[0].partition("<<")[0] for line in state.files[path].splitlines()]
     writers = [command for command in state.commands if path in command.writes]
     pipes = [command.sources for command in writers if command.name == "tee"]
     writers += [source for sources in pipes if all(each.name == "echo" for each in sources) for source in sources]

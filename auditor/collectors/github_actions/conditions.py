@@ -75,6 +75,11 @@ def is_possible(condition: Text, lookup: ReadContext, status: Status) -> bool:
         return True
 
 
+def reacts_to_failure(step: Step, lookup: Lookup) -> bool:
+    """Return whether a step can run after an earlier step has failed."""
+    return step.condition is not None and is_possible(step.condition, lookup, FAILED)
+
+
 def follows_failure(condition: Text, lookup: Lookup) -> bool:
     """Return whether the `if` of a job can be true after a job that it needs has failed."""
     failed = {lookup.prefix + need.text: 1 << index for index, need in enumerate(lookup.node.job.needs)}

@@ -27,8 +27,10 @@ class EarlierJobs:
         ordered = self._list_jobs(graph.nodes)
         self._gated = [job for job in ordered if may_have_gate(job) and len(self.by_node[job.node.id]) == 1]
         self._ids, self._actions = [job.id for job in ordered], [job.actions for job in ordered]
-        names = [job.node.id for job in ordered]
-        self._stops = {name: list(map(graph.stopping_jobs(name).__contains__, names)) for name in self.by_node}
+        self._stops = {name: graph.flag_stopping_jobs(name) for name in self.by_node}
+        positions = [index for index, name in enumerate(graph.nodes) for _ in self.by_node.get(name, ())]
+        if positions != list(range(len(graph.nodes))):  # a call has no analyzed job, and a matrix can have several
+            self._stops = {name: bytes([flags[index] for index in positions]) for name, flags in self._stops.items()}
 
     def list_stopping_ids(self, job: AnalyzedJob) -> list[str]:
         """Return the IDs of the jobs whose failure prevents a job from starting, in the order of the workflow."""

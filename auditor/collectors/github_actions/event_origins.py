@@ -170,6 +170,11 @@ def list_source_branches(lookup: Lookup) -> list[str]:
 
 def needs_new_release(lookup: Lookup, nodes: Mapping[str, JobNode]) -> bool:
     """Return whether a job is skipped unless a tool such as release-please has created a release in the run."""
+    node = lookup.node
+    while not node.workflow.has_output_conditions:
+        if node.caller is None:
+            return False
+        node = node.caller
     return any(
         not _can_run(lookup, {match[0].lower(): known("")}, "needs.")
         for text, position in list_conditions(lookup.node, lookup)

@@ -31,6 +31,7 @@ from auditor.collectors.github_actions.expand import JobNode, sort_jobs
 from auditor.collectors.github_actions.job_files import UNKNOWN_REVISION, JobFiles
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup, RunContext, condition_key, output_key, unite
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
+from auditor.collectors.github_actions.runners import runs_on_windows
 from auditor.collectors.github_actions.step_outcomes import has_always_failed
 from auditor.collectors.github_actions.targets import uses_input
 from auditor.collectors.github_actions.workflow import Script, Step, local_path
@@ -227,8 +228,7 @@ class _Job(Struct):
     def _run_script(self, step: Step, script: Script, lookup: Lookup) -> None:
         job, self.values = lookup.node.job, self.values or CertainValues()
         shell = step.shell or (job.shell if lookup.call is None else None)
-        is_windows = any("windows" in lookup.fill(text.text).lower() for text in job.runs_on)
-        is_posix = not is_windows if shell is None else shell.text.startswith(("bash", "sh"))
+        is_posix = not runs_on_windows(lookup) if shell is None else shell.text.startswith(("bash", "sh"))
         folder, state = lookup.folder_of(step), None
         if is_posix:
             state = self.scripts.run_script(script, lookup.fill(folder.text) if folder else "", lookup, self.values)
@@ -240,19 +240,20 @@ class _Job(Struct):
         if self.summary is not None:
             self.summary.update(entry for command in state.commands for entry in _summarize(command))
             self.summary.update(_summarize_undecided(state))
-        has_other_writers = runs_unread_code(state) or any(command.name not in HARMLESS for command in state.commands)
         may_end = is_optional or lookup.call is not None or step.continue_on_error is not None
         self.variables.record_script(script.text, state, is_optional=may_end)
+        if not step.id or state.choices or step.continue_on_error is not None:
+            return
+        has_other_writers = runs_unread_code(state) or any(command.name not in HARMLESS for command in state.commands)
         unset = constants.ANY if has_other_writers else ""
         written = list_written(state, OUTPUTS)
         if not any("$" in name for name in written):
             written = dict.fromkeys(_list_mentioned_outputs(script.text), (constants.UNSET,)) | written
-        if step.id and not state.choices and step.continue_on_error is None:
-            texts = {
-                name: (*(unset if value == constants.UNSET else value for value in options), *[""] * is_optional)
-                for name, options in written.items()
-            }
-            self._add_outputs(step, lookup, texts)
+        texts = {
+            name: (*(unset if value == constants.UNSET else value for value in options), *[""] * is_optional)
+            for name, options in written.items()
+        }
+        self._add_outputs(step, lookup, texts)
 
     def _add_outputs(self, step: Step, lookup: Lookup, texts: Mapping[str, tuple[str, ...]]) -> None:
         """Keep the outputs that are fully known, unless a step that can run after a failure reads them."""

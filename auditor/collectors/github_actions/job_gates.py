@@ -26,12 +26,14 @@ def find_gates(
     node, owners = job.node, [job, *required] if has_own_gate else required
     if node.problem and any(touch.verb != "observe" for touch in touches):  # a declaration shows no environments
         return job_gap(job.id, "gates", f"{node.problem}. Its environments are unknown", node.hint, node.job.at)
-    if (owner := next((other.node for other in owners if other.environment is None), None)) is not None:
+    environments = [other.environment for other in owners]
+    if None in (distinct := dict.fromkeys(environments)):
+        owner = owners[environments.index(None)].node
         name = "the job" if owner is node else f"the earlier job `{owner.id}`"
         reason = f"the environment of {name} depends on a value that the files do not contain"
         location = owner.job.environment.name.at if owner.job.environment is not None else node.job.at
         return job_gap(job.id, "gates", reason, "Use an input of type `choice` or a literal name.", location)
-    names = dict.fromkeys(other.environment for other in owners if other.environment)
+    names = list(filter(None, distinct))
     for call in required if not names and _changes_production(touches, repository) else ():
         if _changes_production(call.actions.touches, repository):
             reason = f"{call.node.problem}. The job waits for this deployment, which may require an approval"

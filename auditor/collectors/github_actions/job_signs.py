@@ -51,6 +51,9 @@ _PREFIXED_VERSION = compile_lazily(rf"([a-z]+)[-_/]{_VERSION.pattern}")
 """A pattern such as `staging-v*`. With more words, as in `dev-portal-v*`, it names a component."""
 _COMPARED_INPUT = compile_lazily(r"\binputs\.[\w-]+ *== *'([\w-]+)'")
 _WHOLE_VALUE = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.[\w-]+ *(?:\|\|[^{}]*)?\}\}")
+_PAYLOAD_VALUE = compile_lazily(
+    r"\$\{\{ *(?:[\w.-]+ *\|\| *)*github\.event\.client_payload\.[\w.-]+ *(?:\|\|[^{}]*)?\}\}"
+)
 
 
 def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> JobSigns:
@@ -114,9 +117,11 @@ def _names_deployment(node: JobNode) -> bool:
 def _offers_all_environments(lookup: Lookup) -> bool:
     """Return whether the person who starts a run can enter or select any environment."""
     environment = lookup.node.job.environment
-    if environment is None or "inputs." not in environment.name.text:
+    if environment is None or not any(name in environment.name.text for name in ("inputs.", "client_payload.")):
         return False
     text = lookup.fill(environment.name.text)
+    if any(event.name == "repository_dispatch" for event in lookup.run.events) and _PAYLOAD_VALUE.fullmatch(text):
+        return True
     types = {"environment", "string"} if _WHOLE_VALUE.fullmatch(text) else {"environment"}
     inputs = (item for event in lookup.run.events if event.cause == "manual" for item in event.trigger.inputs.items())
     return any(each.type in types and f"inputs.{name}" in text for name, each in inputs)

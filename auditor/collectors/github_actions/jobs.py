@@ -78,7 +78,7 @@ from auditor.collectors.github_actions.pipelines import Pipeline, list_excluded_
 from auditor.collectors.github_actions.possible_releases import note_unexplained_login
 from auditor.collectors.github_actions.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.registry_keys import add_push_key
-from auditor.collectors.github_actions.runners import has_own_runner, list_runners
+from auditor.collectors.github_actions.runners import has_own_runner, list_runners, runs_on_windows
 from auditor.collectors.github_actions.secrets import find_all_secrets, list_secrets, mark_unused_secrets
 from auditor.collectors.github_actions.selected_stages import note_selected_stage
 from auditor.collectors.github_actions.selections import describe_selection, list_other_options, remove_other_secrets
@@ -118,6 +118,7 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
     nodes, traced = pipeline.graph.nodes, dict[str, Any]()
     keys = {name: f"{identity}/{name}" for name in nodes}
     visits = list_visits(pipeline.graph)
+    pushes: dict[str, int] = {}  # by the name of the node, so a matrix counts as one job
     has_commit_cases = False
     for name in _sort(pipeline):
         node = nodes[name]
@@ -142,6 +143,11 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
                 job.id = job.signs.identity = f"{job.id} ({legs.stage or legs.environment or 'no environment'})"
             _complete_changes(job, repository)
             jobs.append(job)
+        if job.actions.publishes:
+            pushes[name] = len({publish.at for publish in job.actions.publishes})
+        if pushes and (deployments := {touch.at for touch in job.actions.touches if touch.verb == "deploy"}):
+            images = sum(pushes.get(other, 0) for other in (name, *pipeline.graph.preceding_jobs(name)))
+            pipeline.graph.run.budget.add_image_pairs(len(deployments) * images)
         variants = [(job.actions, job.variants) for job in jobs[-len(groups) :]]
         done[keys[name]] = combine_variants(node, keys[name], variants)
         has_commit_cases |= bool(done[keys[name]].commit_cases)
@@ -205,7 +211,7 @@ def _analyze(
         declared=repository.declared_actions,
         locked=repository.locked_actions(node.workflow),
         images=list_job_images(lookup),
-        windows=any("windows" in lookup.fill(text.text).lower() for text in node.job.runs_on),
+        windows=runs_on_windows(lookup),
     )
     signs = describe_job(legs.combine_inputs(), pipeline, context)
     signs.selection = describe_selection(legs.lookups, repository.find_action)
@@ -227,6 +233,7 @@ def _analyze(
         variants.append(finish_variant(variant, context))
         effects.append(take_effects(context.actions))
     restore_effects(context.actions, effects)
+    reader.note_unread_arguments()
     context.actions.has_own_cluster = all(own_clusters)
     context.actions.run_checks += list_run_checks(node, pipeline.graph)
     remove_duplicates(context.actions)
@@ -386,12 +393,14 @@ def _find_handled_tests(jobs: list[AnalyzedJob], handlers: list[AnalyzedJob], pi
 
 
 def _list_without_release(job: AnalyzedJob, others: EarlierJobs, pipeline: Pipeline) -> tuple[list[At], list[At]]:
-    """Return the commands that run without a release of release-please, and those that may do so."""
+    """Return the commands that run without a release of release-please, and those that may do so. Mark the image
+    tags that require one."""
     jobs = (job.actions, *others.list_stopping_actions(job)) if job.reader.effects else ()
     if not any(each.tool.startswith("release-please") for actions in jobs for each in actions.tag_creations):
         return [], []
-    from auditor.collectors.github_actions.release_please import list_independent_effects
+    from auditor.collectors.github_actions.release_please import list_independent_effects, mark_release_tags
 
+    job.actions.publishes = mark_release_tags(job.actions.publishes, job.lookup, pipeline.graph.nodes)
     return list_independent_effects(job.reader.effects, job.lookup, pipeline.graph.nodes)
 
 
@@ -406,6 +415,7 @@ def _build_job(
     node, actions, at, by_node = job.node, job.actions, job.node.job.at, others.by_node
     runner = describe_runner(job.lookup, has_identity=job.actions.has_identity)
     _add_credentials(job, runner)
+    without_release, possibly_without_release = _list_without_release(job, others, pipeline)
     if repository.scope is not UNDECLARED:  # the scope is not assumed from inputs
         actions.inputs = list(list_job_inputs(job, others, pipeline, repository))
     releases = any(on_production(touch, repository.scope) for touch in actions.touches)
@@ -442,7 +452,6 @@ def _build_job(
         yield gap_at(node.job.environment.name.at, "deployment", job.id, reason, hint=hint, origin="history")
     if isinstance(gates, Gap):
         yield gates
-    without_release, possibly_without_release = _list_without_release(job, others, pipeline)
     fetches_request = uses_request(actions.inputs, job.lookup)
     runs_request: bool | None = fetches_request or any(event.runs_request_code for event in pipeline.events)
     if job.has_undecided_start and (runs_request or changes_production):

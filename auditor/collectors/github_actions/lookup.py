@@ -321,7 +321,9 @@ class Lookup(Struct, frozen=True, kw_only=True):
         text = fill(text, self)
         if "${{" not in text:
             return text
-        parts, position, filled = list[str](), 0, dict[str, str]()
+        parts: list[str] = []
+        filled: dict[str, str] = {}
+        position = 0
         for start, end, body in find_expressions(text):
             if body not in filled:
                 filled[body] = self._globalize(body, text[start:end])

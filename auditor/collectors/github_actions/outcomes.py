@@ -34,11 +34,15 @@ class JobGraph(Struct, eq=False):
     run: RunContext
     _conditions: dict[str, Condition | None] = {}
     _before: dict[str, frozenset[str]] = {}
+    _preceding_runs: dict[str, Runs] = {}
+    """The runs of the jobs in `_before`."""
     _started_after: dict[Result, dict[str, Runs]] = {}
     """The runs in which each job starts. In each run, the job in `_runs` has this result."""
     _runs: dict[str, Runs] = {}
     _selected: dict[Callable[[JobNode], bool], list[JobNode]] = {}
     _skippable: dict[str, bool] = {}
+    _optional: frozenset[str] | None = None
+    """The IDs of the jobs that can be skipped."""
     _stopping: dict[str, frozenset[str]] = {}
     _running: list[tuple[RunContext, dict[str, JobNode]]] = []
 
@@ -63,12 +67,15 @@ class JobGraph(Struct, eq=False):
     def _find_preceding(self, node: JobNode) -> frozenset[str]:
         if node.id not in self._before:
             self._before[node.id] = frozenset()  # for cycles, which GitHub rejects
-            preceding = set[str]()
-            for need in (name for name in node.needs if name in self.nodes):
-                preceding.update([need], self._called_jobs(need), self._find_preceding(self.nodes[need]))
+            parents = [name for name in node.needs if name in self.nodes]
+            direct = frozenset(parents).union(*map(self._called_jobs, parents))
             if node.caller is not None and node.caller.id in self.nodes:
-                preceding |= self._find_preceding(node.caller)
-            self._before[node.id] = frozenset(preceding)
+                parents.append(node.caller.id)
+            self._before[node.id] = direct.union(*[self._find_preceding(self.nodes[name]) for name in parents])
+            runs = sum(map(self._runs.__getitem__, direct))
+            for name in parents:
+                runs |= self._preceding_runs.get(name, 0)
+            self._preceding_runs[node.id] = runs
         return self._before[node.id]
 
     def _called_jobs(self, identity: str) -> set[str]:
@@ -81,7 +88,7 @@ class JobGraph(Struct, eq=False):
         for known_run, running in self._running:
             if known_run == run:
                 return running
-        graph, running = JobGraph(self.nodes, run, self._conditions, self._before), {}
+        graph, running = JobGraph(self.nodes, run, self._conditions, self._before, self._preceding_runs), {}
         excluded = {name: 1 for name, node in self.nodes.items() if not graph._can_start(node)}
         started = Simulation(graph, 1, {}, excluded).run() if excluded else {}
         if any(not runs and name not in excluded for name, runs in started.items()):  # a failure can start a rollback
@@ -144,14 +151,23 @@ class JobGraph(Struct, eq=False):
     def stopping_jobs(self, identity: str) -> frozenset[str]:
         """Return the earlier jobs whose failure prevents a job from starting."""
         if identity not in self._stopping:
-            ignored = self._simulate("failure")[identity]
-            for node in self.select_jobs(self._continues_on_error):
-                ignored |= self._runs[node.id]
-            earlier = self.preceding_jobs(identity)
-            if ignored & sum(map(self._runs.__getitem__, earlier)):
+            ignored, earlier = self._find_ignored(identity), self.preceding_jobs(identity)
+            if ignored & self._preceding_runs[identity]:
                 earlier = frozenset(name for name in earlier if not ignored & self._runs[name])
             self._stopping[identity] = earlier
         return self._stopping[identity]
+
+    def flag_stopping_jobs(self, identity: str) -> bytes:
+        """Return one byte for each job in `nodes`. It is zero unless the job is in `stopping_jobs`."""
+        runs = self._preceding_runs[identity] & ~self._find_ignored(identity) if self.stopping_jobs(identity) else 0
+        return f"{runs:b}".zfill(len(self.nodes))[::-1].encode().replace(b"0", b"\0")
+
+    def _find_ignored(self, identity: str) -> Runs:
+        """Return the runs in which a job starts although another one fails."""
+        ignored = self._simulate("failure")[identity]
+        for node in self.select_jobs(self._continues_on_error):
+            ignored |= self._runs[node.id]
+        return ignored
 
     def stops(self, earlier: str, later: str) -> bool:
         """Return whether a job does not start if an earlier one failed."""
@@ -164,8 +180,11 @@ class JobGraph(Struct, eq=False):
 
     def required_jobs(self, identity: str) -> frozenset[str]:
         """Return the earlier jobs for which `is_required` holds."""
-        optional = (node.id for node in self.select_jobs(self.can_be_skipped))
-        return self.stopping_jobs(identity) - {name for name in optional if not self.is_required(name, identity)}
+        if self._optional is None:
+            self._optional = frozenset(name for name, node in self.nodes.items() if self.can_be_skipped(node))
+        stopping = self.stopping_jobs(identity)
+        ignored = {name for name in stopping & self._optional if self.starts_after(name, "skipped", identity)}
+        return stopping - ignored if ignored else stopping
 
     def is_required(self, earlier: str, later: str) -> bool:
         """Return whether a job starts only if an earlier one succeeded: neither a failure nor a skipped job lets it start."""

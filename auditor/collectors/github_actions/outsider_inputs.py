@@ -13,7 +13,7 @@ from auditor.analysis.steps.checked_out_code import ANY_RUN, Audience, CheckedOu
 from auditor.analysis.steps.traced_values import FORK_ONLY, ValueOrigin, chosen
 from auditor.collectors.github_actions import known_actions
 from auditor.collectors.github_actions.account_uses import AGENTS
-from auditor.collectors.github_actions.event_origins import lacks_request_runs
+from auditor.collectors.github_actions.event_origins import lacks_request_runs, list_source_branches
 from auditor.collectors.github_actions.fetching_actions import searches_forks
 from auditor.collectors.github_actions.guards import Guards, Visit
 from auditor.collectors.github_actions.job_signs import available_secrets
@@ -40,6 +40,7 @@ _COMMENTING = frozenset(
     {"checks", "discussions", "issues", "pull-requests", "repository-projects", "security-events", "statuses"}
 )
 """Permissions of the token that can neither change code nor publish anything."""
+_UPSTREAM_COMMIT = "github.event.workflow_run.head_sha"
 _GUARD_HINT = "Pass the text in `env`, or exclude forks and outsiders in the `if` of the job."
 
 
@@ -49,6 +50,8 @@ class OutsiderInputs(Struct):
     guards: Guards
     doubts: list[tuple[str, str, At]] = []
     """Reason, hint and location for each input that an outsider may choose."""
+    _may_get_request: bool = False
+    """Whether the commit of the run that starts the workflow can reach the job from a fork or an unreviewed branch."""
     _deployed: list[Input] = []
     """Files of outsiders that a program only receives. They count if the job changes production."""
     _deployed_doubts: list[tuple[str, str, At]] = []
@@ -119,6 +122,7 @@ class OutsiderInputs(Struct):
 
     def finish_job(self, lookup: Lookup, code: CheckedOutCode) -> None:
         """Mark the checkouts and artifacts that a step has run."""
+        self._may_get_request |= any(code.list_foreign()) or not _follows_default_branch(lookup)
         for files in code.list_foreign():
             for each in files.inputs if files.named_by else ():
                 if (marked := self._mark(each, files.named_by, self._deployed_doubts)).outsiders:
@@ -147,6 +151,8 @@ class OutsiderInputs(Struct):
         inputs = [*inputs, *(self._deployed if changes_production else ())]
         self.doubts += self._deployed_doubts if changes_production else ()
         marked = {replace(each, outsiders=UNSET, needs_label=UNSET) for each in inputs if each.outsiders}
+        if self._job and not (self._may_get_request or marked):
+            inputs = [each for each in inputs if (each.type, each.name) != ("code", _UPSTREAM_COMMIT)]
         kept = (each for each in inputs if each.outsiders or (each.ref != FORK_ONLY and each not in marked))
         return [replace(each, ref="") if each.ref == FORK_ONLY else each for each in kept]
 
@@ -232,6 +238,15 @@ class OutsiderInputs(Struct):
         elif refuses:
             files.audience = {index: why for index, why in files.audience.items() if index not in checked}
             self.guards.fail(step, lookup, checked if len(ref.texts) == 1 else ())
+
+
+def _follows_default_branch(lookup: Lookup) -> bool:
+    """Return whether `workflow_run` directly follows pull requests, and accepts only the name of the default branch.
+    Later in a chain of workflows, `actions/checkout` does not reject forks."""
+    is_direct = any(event.follows_request and "workflow_run" not in event.upstream for event in lookup.run.events)
+    return (
+        is_direct and not lookup.node.problem and list_source_branches(lookup) == [lookup.run.default_branch or "main"]
+    )
 
 
 def _dispatches_for_members(action: ActionStep) -> bool:

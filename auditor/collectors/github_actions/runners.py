@@ -18,11 +18,22 @@ _MACHINE_TYPE = compile_lazily(r"(?i)\$|codebuild|\d.?(?:core|v?cpu)|large|mediu
 _STANDARD = compile_lazily(
     r"(?i)(?:ubuntu|windows|macos)-(?:latest|slim|\d[\d.]*)(?:-(?:arm|intel|vs\d+))?|macos-(?:latest|\d+)-x?large"
 )
+_CMDLET = compile_lazily(r"(?>\s*#.*\n)*+\s*(?:\$\w+ = )?[A-Z][a-z]+-[A-Z][a-z]\w*\s")
+"""The start of a script that only PowerShell can run. Later lines can be a script for another machine."""
 
 
 def is_hosted(label: str) -> bool:
     """Return whether GitHub or a provider creates the machine with this label for each job."""
     return _HOSTED.fullmatch(label.lower()) is not None
+
+
+def runs_on_windows(lookup: Lookup) -> bool:
+    """Return whether a job runs on Windows. If no label names a system, a cmdlet in the default shell shows this."""
+    job = lookup.node.job
+    labels = " ".join([lookup.fill(text.text) for text in job.runs_on]).lower()
+    if "ubuntu" in labels or "windows" in labels or "linux" in labels or "macos" in labels or job.shell:
+        return "windows" in labels
+    return any(_CMDLET.match(step.run.text) for step in job.steps if step.run and not (step.shell or step.condition))
 
 
 def has_own_runner(lookup: Lookup) -> bool:

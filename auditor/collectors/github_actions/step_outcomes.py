@@ -35,6 +35,8 @@ _DELIVERS = compile_lazily(r"(?i)deploy|publish|release|migrat|\b(?:apply|push|s
 def raise_saved_code(identity: str, script: Script, later_steps: Iterable[Step], lookup: Lookup) -> Script:
     """Return a script that ends with the exit code that it saves as an output, if a later step fails the job for this
     code before anything is delivered."""
+    if "GITHUB_OUTPUT" not in script.text:
+        return script
     saved = next((each for each in list(_SAVED.finditer(script.text))[:20] if _is_final_code(each)), None)
     if saved is None or _DELIVERS.search(script.text):
         return script

@@ -74,9 +74,12 @@ class StepValues(Struct):
         if lookup.call is not None:
             variables["GITHUB_ACTION_PATH"] = (lookup.call.folder,)
         for depth, layer in reversed(list(enumerate(lookup.env))):
-            outer = replace(lookup, env=lookup.env[depth + 1 :])
+            outer = replace(lookup, env=lookup.env[depth + 1 :]) if layer else lookup
             for name, text in layer.items():
                 options = outer.value_of(text).options
+                if len(options) == 1 and isinstance(options[0], str):
+                    variables[name] = (options[0],)
+                    continue
                 values = [option for option in options if isinstance(option, str)]
                 known_values = len(values) == len(options) and values
                 if len(values) > 1 and _OUTPUT.search(outer.fill(text.text)):  # they can depend on each other
@@ -91,6 +94,8 @@ class StepValues(Struct):
     def fill_written(self, text: str) -> str:
         """Replace `${{ env.NAME }}` by the text that earlier steps wrote to GITHUB_ENV, if there is only one. Computed
         images, also those in outputs, replace only whole items of a list: a script would run their commands."""
+        if "${{" not in text:
+            return text
 
         def fill(match: re.Match[str]) -> str:
             values = [_name_commit_in_tag(value) for value in self.written.get(match[1], ())]
@@ -187,7 +192,7 @@ class StepValues(Struct):
 
     def record_variables(self, script: str, state: State, *, is_optional: bool) -> None:
         """Keep the variables that the last script wrote to GITHUB_ENV. `is_optional`: whether the step can be skipped."""
-        has_branches = _BRANCH.search(script) is not None
+        has_branches = ENVIRONMENT in self.context.actions.files and _BRANCH.search(script) is not None
         has_unnamed = has_unnamed_values(self.context, ENVIRONMENT)
         self.may_be_replaced |= (
             "GITHUB_ENV" in script and self.context.actions.storage.ran_unknown_program

@@ -28,6 +28,7 @@ from auditor.analysis.steps.implied_images import (
 )
 from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
+from auditor.analysis.steps.leaked_secrets import is_chat_webhook, is_confidential
 from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.analysis.steps.tag_values import list_tag_values
 from auditor.analysis.steps.tags import list_tag_kinds
@@ -36,12 +37,11 @@ from auditor.collectors.github_actions.account_uses import AccountUses
 from auditor.collectors.github_actions.budget import STEP
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
 from auditor.collectors.github_actions.conditions import (
-    FAILED,
     SUCCEEDED,
     can_be_skipped,
-    follows_failure,
     is_possible,
     may_run,
+    reacts_to_failure,
 )
 from auditor.collectors.github_actions.declared_actions import find_declaration, record_declaration, suggest_declaration
 from auditor.collectors.github_actions.fetching_actions import record_fetched_files
@@ -56,7 +56,6 @@ from auditor.collectors.github_actions.known_actions.image_tags import (
     find_passed_tags,
     move_conditions_to_tags,
 )
-from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.similar_images import record_similar_build, record_similar_copy
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.collectors.github_actions.lookup import ActionCall, Lookup
@@ -68,13 +67,13 @@ from auditor.collectors.github_actions.references import step_key
 from auditor.collectors.github_actions.selected_stages import fill_other_stages
 from auditor.collectors.github_actions.skipped_releases import may_ignore_requests, remove_release, skips_release
 from auditor.collectors.github_actions.step_credentials import StepCredentials, count_effects
+from auditor.collectors.github_actions.step_notifications import StepNotifications
 from auditor.collectors.github_actions.step_outcomes import is_failure_raised, list_handled_steps, raise_saved_code
 from auditor.collectors.github_actions.step_values import DIGEST_ORIGINS, StepValues
 from auditor.collectors.github_actions.value_inputs import ValueInputs, keep_outputs, step_outputs_key
 from auditor.collectors.github_actions.weakening import count_actions, ignore_tests, mark_tested_outputs, weaken
 from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Script, Step, local_path, split_reference
 from auditor.model.facts.actions import JobImage, Trace
-from auditor.model.facts.pipelines import Notification
 from auditor.model.place import At
 from auditor.readers.github_expressions import Prefix, known
 from auditor.readers.shell.simple import SHELLS
@@ -105,7 +104,7 @@ class StepReader(Struct, kw_only=True):
     locked: Mapping[str, str] = {}
     """Reference of an action -> commit, from the lockfile."""
     images: list[JobImage] = []
-    notifications: list[Notification] = []
+    notifications: StepNotifications = msgspec.field(default_factory=StepNotifications)
     values: StepValues
     value_inputs: ValueInputs
     outsiders: OutsiderInputs
@@ -134,6 +133,8 @@ class StepReader(Struct, kw_only=True):
     """Whether the job checks out another repository, to which its tests can belong."""
     _other_folders: set[str] = set()
     """The subfolders with other repositories. Only the steps that use these folders can belong to them."""
+    _unread_arguments: tuple[str, At] | None = None
+    """Why the first script with a secret could not be evaluated, and its location."""
     _in_optional_action: bool = False
     """Whether the current step belongs to a composite action that can be skipped."""
 
@@ -161,6 +162,11 @@ class StepReader(Struct, kw_only=True):
         self.outsiders.finish_job(lookup, self.value_inputs.code)
         self.value_inputs.finish_job(lookup)
         finish_downloads(self.context)
+
+    def note_unread_arguments(self) -> None:
+        """Record a gap for an unreadable script with a secret, unless any variant of the job discloses a secret."""
+        if self._unread_arguments and all(each.where == "webhook" for each in self.context.actions.disclosures):
+            self.context.mark_unknown(("disclosures",), *self._unread_arguments, "Correct the script, or set `shell`.")
 
     def _run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
         """Evaluate steps. `level`: the number of composite actions that contain them."""
@@ -229,10 +235,7 @@ class StepReader(Struct, kw_only=True):
         if is_ignored and is_output_tested(step, later_steps, lookup):
             mark_tested_outputs(actions, counts["touches"], lambda _: True)
         self._note_tests(step, lookup, counts, later_steps, has_inner_tests=has_inner_tests)
-        if step.condition is not None and self._reacts_to_failure(step, lookup):
-            self._note_notification(step, handles_failure)
-        elif not level and (job_condition := lookup.node.job.condition) and follows_failure(job_condition, lookup):
-            self._note_notification(step, not is_possible(job_condition, lookup, SUCCEEDED))
+        self.notifications.add(step, lookup, level, actions.touches, (counts["touches"], unknown_count))
         if handles_failure:
             # The job has not failed yet if a later step raises the failure of a request.
             pending = [earlier for earlier in self._continued if is_failure_raised(earlier, later_steps, lookup)]
@@ -246,7 +249,7 @@ class StepReader(Struct, kw_only=True):
             self._probes[step.id] = range(counts["probes"], len(actions.probes))
         places = [touch.at for touch in actions.touches[counts["touches"] :]]
         places += [effect.at for effect in actions.unknown_effects[unknown_count:]]
-        if not (level or self._continued or self._reacts_to_failure(step, lookup)):
+        if not (level or self._continued or reacts_to_failure(step, lookup)):
             for probe in actions.probes[: counts["probes"]]:
                 actions.skipped_effects.setdefault(probe.at, set()).update(places if probe.fails else ())
         self._note_clues(
@@ -259,7 +262,9 @@ class StepReader(Struct, kw_only=True):
     def _note_effects(self, step: Step, counts: dict[str, int], unknown_count: int, dispatch_count: int) -> None:
         actions = self.context.actions
         places = [each.at for each in actions.touches[counts["touches"] :]]
-        places += [each.at for each in actions.publishes[counts["publishes"] :]]
+        places += [
+            each.at for name in ("publishes", "tag_creations") for each in getattr(actions, name)[counts[name] :]
+        ]
         places += [each.at for each in actions.unknown_effects[unknown_count:]]
         places += [each.at for each in actions.dispatches[dispatch_count:]]
         if places:
@@ -282,7 +287,7 @@ class StepReader(Struct, kw_only=True):
         actions = self.context.actions
         self._tests.append(PassedTests())
         staged = dict(actions.staged_tests) if step.continue_on_error is not None else None
-        if actions.staged_tests and self._reacts_to_failure(step, lookup):
+        if actions.staged_tests and reacts_to_failure(step, lookup):
             staged, actions.staged_tests = actions.staged_tests, {}
         if step.run is not None:
             if actions.storage.scan_reports and (why or can_be_skipped(step, lookup)):
@@ -389,15 +394,27 @@ class StepReader(Struct, kw_only=True):
         unknown -= {command.at for command in state.commands if command.name in HARMLESS}
         record_script_checks(step.name, state, unknown, self.context, since=check_count)
         if actions.unreadable_reason:  # the effects of other steps are still known
-            at, command = actions.unreadable_at or script.at, actions.unreadable_script or "run"
-            self.context.add_unknown_effect(actions.unreadable_reason, at, command)
-            actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
+            self._note_unreadable_script(text, script.at)
         if step.id:
             origins = self._set_script_outputs(step, state, lookup)
             if len(actions.unknown_effects) == unknown_count:
                 self.values.record_outputs(step.id, script.text, state, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
         self.values.record_variables(script.text, state, is_optional=is_optional)
+
+    def _note_unreadable_script(self, text: str, start: At) -> None:
+        actions = self.context.actions
+        at, command = actions.unreadable_at or start, actions.unreadable_script or "run"
+        self.context.add_unknown_effect(actions.unreadable_reason, at, command)
+        if not actions.unreadable_script and self._mentions_secret(text):
+            self._unread_arguments = self._unread_arguments or (actions.unreadable_reason, at)
+        actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
+
+    def _mentions_secret(self, script: str) -> bool:
+        """Return whether a script refers to a confidential secret, directly or by the name of a variable."""
+        values = (value for name, values in self.context.variables.items() if name in script for value in values)
+        secrets = self.context.secrets_in(" ".join([script, *values]))
+        return any(is_confidential(name) and not is_chat_webhook(name) for name in secrets)
 
     def _set_script_outputs(self, step: Step, state: State, lookup: Lookup) -> dict[str, Trace]:
         """Keep the outputs of the last script with their tags. Return their origins."""
@@ -600,17 +617,6 @@ class StepReader(Struct, kw_only=True):
             texts = inner.list_output_texts(text) or (() if "${{ steps." in text else (text,))
             if step.id and texts and outputs[name].kind not in DIGEST_ORIGINS:
                 lookup.script_outputs[f"{lookup.step_prefix}{step.id}.{name}"] = texts
-
-    def _reacts_to_failure(self, step: Step, lookup: Lookup) -> bool:
-        return step.condition is not None and is_possible(step.condition, lookup, FAILED)
-
-    def _note_notification(self, step: Step, handles_failure: bool) -> None:
-        name = step.uses.text.partition("@")[0] if step.uses is not None else ""
-        inputs = {key.lower(): value for key, value in step.inputs.items()}
-        if is_notification(name.lower(), inputs, step.run.text if step.run is not None else "", step.env):
-            self.notifications.append(
-                Notification(on="failure" if handles_failure else "always", plugin=name or "run", at=step.at)
-            )
 
 
 def _fill_script(step: Step, script: Script, lookup: Lookup) -> str:

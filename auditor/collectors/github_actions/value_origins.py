@@ -75,7 +75,8 @@ class _Tracer:
         self._steps, self._run = 0, run
 
     def trace_text(self, text: Text, lookup: Lookup) -> Traced:
-        parts, position = list[Traced](), 0
+        parts: list[Traced] = []
+        position = 0
         for start, end, body in find_expressions(text.text):
             self._steps += 1
             if lookup.level > MAX_LEVELS or self._steps > MAX_STEPS:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from functools import cached_property
 from typing import Literal
 
 from msgspec import Struct
@@ -184,7 +185,7 @@ class Job(Struct, frozen=True, kw_only=True):
     """`secrets: inherit`"""
 
 
-class Workflow(Struct, frozen=True, kw_only=True):
+class Workflow(Struct, frozen=True, kw_only=True, dict=True):
     """A workflow file."""
 
     path: str
@@ -206,6 +207,11 @@ class Workflow(Struct, frozen=True, kw_only=True):
     def trigger(self, event: str) -> Trigger | None:
         """Return the trigger for an event."""
         return next((trigger for trigger in self.triggers if trigger.event == event), None)
+
+    @cached_property
+    def has_output_conditions(self) -> bool:
+        """Return whether the `if` of any job names an output."""
+        return any(job.condition is not None and ".outputs." in job.condition.text for job in self.jobs.values())
 
 
 class WorkflowFile(Struct, kw_only=True):

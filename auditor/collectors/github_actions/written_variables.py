@@ -67,10 +67,15 @@ class WrittenVariables(Struct):
     has_other_writers: bool = False
     """Whether an unknown action or an unread program has run, which can set a variable that no script has set."""
 
+    @property
+    def _can_forget(self) -> bool:
+        """Whether `forget` can change anything."""
+        return bool(self.options) or not self.has_other_writers
+
     def record_script(self, script: str, state: State, *, is_optional: bool) -> None:
         """Keep the variables that a script writes. `is_optional`: whether its step can be skipped or fail."""
         written = list_written(state, ENVIRONMENT)
-        if _has_other_writes(script, state) or not all(map(str.isidentifier, written)):
+        if self._can_forget and (_has_other_writes(script, state) or not all(map(str.isidentifier, written))):
             self.forget()
         is_undecided = bool(state.choices) or (self.has_other_writers and _READS_VARIABLE.search(script) is not None)
         self.record_skipped(script)
@@ -82,7 +87,7 @@ class WrittenVariables(Struct):
 
     def record_action(self, step: Step, uses: str) -> None:
         """Note an action whose steps are not read."""
-        if _may_set_variables(step, uses):
+        if self._can_forget and _may_set_variables(step, uses):
             self.forget()
 
     def record_skipped(self, script: str) -> None:

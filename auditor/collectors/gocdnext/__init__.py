@@ -18,7 +18,7 @@ import re
 from collections.abc import Iterator
 from datetime import UTC, timedelta
 from pathlib import Path
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from msgspec.structs import replace
 
@@ -28,12 +28,14 @@ from auditor.evidence.context import CollectContext
 from auditor.model.control import Aspect
 from auditor.model.evidence import Assumed, Period
 from auditor.model.gap import Gap
-from auditor.model.readings import Interruption, Reading, Wanted
 from auditor.model.record import Fact, Record
 from auditor.readers.http import address
 from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.times import format_time, parse_time
 from auditor.readers.text.yaml import Node
+
+if TYPE_CHECKING:
+    from auditor.model.readings import Interruption, Reading, Wanted
 
 FILE_KINDS = ("pipeline_file", "pipeline", "job", "gate", "quorum_override")
 SERVER_KINDS = (

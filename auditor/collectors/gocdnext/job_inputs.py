@@ -33,7 +33,8 @@ def list_job_inputs(job: Job, jobs: Mapping[str, JobContext], pipeline: Pipeline
                 yield Input(type="file", name=name, origin="run", ref=ref, source=upstream.text, fixed=True, at=at)
         if artifacts.job:
             yield describe_job_result(artifacts.job, at)
-    yield from _list_caches(job, pipeline)
+    if job.cache:
+        yield from _list_caches(job, pipeline)
     yield from list_image_inputs(Run(identity, jobs), [other.actions for other in jobs.values()][:-1], pipeline.scope)
     for download in context.actions.fetched.artifacts:
         repository, ref = download.repository, f"branch {download.branch}" if download.branch else "*"
@@ -60,7 +61,7 @@ def _list_caches(job: Job, pipeline: PipelineContext) -> Iterator[Input]:
     for key in _list_keys(job):
         yield Input(type="cache", name=key, origin="cache", at=at)
         for name, other in pipeline.others.items():
-            if any(key in _list_keys(writer) for writer in other.jobs.values()):
+            if any(key in _list_keys(writer) for writer in other.jobs.values() if writer.cache):
                 refs = dict.fromkeys(_list_refs(name, pipeline.others, set()))
                 yield from (
                     Input(type="cache", name=key, origin="run", ref=ref, source=name, at=at) for ref in refs if ref

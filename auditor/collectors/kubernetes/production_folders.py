@@ -24,7 +24,7 @@ from auditor.analysis.production.names import (
 )
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.discovery.base import MAX_FILE, Tree
-from auditor.readers.folders import is_below, parents_of
+from auditor.readers.folders import is_below, parents_of, shared_path
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError
@@ -55,7 +55,7 @@ class _Delivery(NamedTuple):
 
 def _folder(repository: Path, path: str) -> Path:
     """Return a folder of a repository, or its root if the path leads outside."""
-    folder = Path(normpath(repository / path.lstrip("/")))
+    folder = shared_path(normpath(repository / path.lstrip("/")))
     return folder if folder.is_relative_to(repository) else repository
 
 
@@ -87,6 +87,9 @@ class ProductionFolders:
         self._tree, self._root = tree, tree.root
         self._kustomizations, self._delivering = kustomizations, {*delivering, *tree.rendered}
         self._manifests = {*manifests, *delivering} - kustomizations.keys()
+        self._kustomizations_in: dict[Path, list[Path]] = {}
+        for path in sorted(kustomizations, key=lambda path: KUSTOMIZATIONS.index(path.name)):
+            self._kustomizations_in.setdefault(parents_of(path)[0], []).append(path)
         self._listed: dict[Path, list[Path]] = {}
         self._documents: dict[Path, list[Node]] = {}
         self._deliveries: dict[Path, list[_Delivery]] = {}
@@ -250,9 +253,7 @@ class ProductionFolders:
         """Return whether a kustomization in a folder around a file decides whether and where the file is applied."""
         folders = parents_of(path)[1:] if path in self._kustomizations else parents_of(path)
         return any(
-            (other := folder / name) in self._kustomizations and self._is_production(other)
-            for folder in folders
-            for name in KUSTOMIZATIONS
+            self._is_production(other) for folder in folders for other in self._kustomizations_in.get(folder, ())
         )
 
     def _contents(self, target: Path) -> list[Path]:
@@ -260,7 +261,7 @@ class ProductionFolders:
         folder without one. The root is not searched, because it usually stands for that of another repository."""
         if target in self._manifests:
             return [target]
-        kustomizations = [target / name for name in KUSTOMIZATIONS if target / name in self._kustomizations]
+        kustomizations = self._kustomizations_in.get(target, [])
         if kustomizations or target.suffix in {".yaml", ".yml", ".json"} or target == self._tree.repository_of(target):
             return kustomizations
         inside = self._files_by_folder.get(target, [])

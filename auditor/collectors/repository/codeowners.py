@@ -124,7 +124,7 @@ def _find_error(body: str, pattern: str) -> str:
     """Return why GitHub skips a line with this pattern, or ""."""
     if "\ufffd" in body:
         return "it is not UTF-8 text"
-    if any(ord(character) < 32 and character != "\t" for character in body):
+    if not body.isprintable() and any(ord(character) < 32 and character != "\t" for character in body):
         return "it contains a control character"
     if pattern.startswith("!"):
         return "CODEOWNERS does not support `!`"

@@ -55,8 +55,8 @@ class _RepositoryFiles(Struct):
     files: list[str] = []
     unreadable: dict[str, str] = {}
     """Folders that could not be listed -> reason."""
-    folder_links: list[str] = []
-    """Symbolic links to folders."""
+    folder_links: dict[str, str] = {}
+    """Symbolic links to folders, with the path of each target from the root."""
     submodules: dict[str, list[str]] = {}
     """Submodule -> its files. They have their own history, and the rules for code owners do not apply to them."""
     empty_submodules: dict[str, str] = {}
@@ -163,7 +163,8 @@ def _list_files(repository: RepositoryRoot, nested_roots: Collection[Path]) -> _
             skipped.add(path.removesuffix("/.git"))
         tree.files.append(path)
         if entry.entry.is_symlink() and (entry.folder / entry.entry.name).is_dir():
-            tree.folder_links.append(path)
+            target = os.path.relpath((entry.folder / entry.entry.name).resolve(), repository.root.resolve())
+            tree.folder_links[path] = _decode_name(Path(target).as_posix())
     if skipped:  # other repositories and submodules: not this repository's files
         inside = _files_in(tree.files, skipped)
         tree.files = [path for path in tree.files if path not in inside]
@@ -193,7 +194,7 @@ def _submodule_migrations(
     }
     used_outside = Declaration(path=".", shared=True)  # the code of the repository also uses the database
     resolved = resolve([*inner, used_outside], tree.submodules[path])
-    yield from facts(submodule, tree.submodules[path], {}, [], context, resolved)
+    yield from facts(submodule, tree.submodules[path], {}, {}, context, resolved)
     declared.met.update(inner[declaration] for declaration in resolved.met & inner.keys())
 
 
@@ -327,8 +328,12 @@ def _risk_path_facts(
     except PatternError as error:
         yield Gap(kind="risk_path", path=name, reason=f"A risk path is invalid: {error.reason}.")
         return
-    for link in tree.folder_links:
-        if any(hit.path == link for hit in link_hits):
+    for hit in (hit for hit in link_hits if hit.path in tree.folder_links):
+        link, target = hit.path, tree.folder_links[hit.path]
+        files = sorted(tree.files_below(target))
+        if files and not tree.find_error(target):  # the owners of the link can select another target
+            path_hits = [*path_hits, structs.replace(hit, files=[link, *files])]
+        else:
             at = context.mention(tree.repository.root / link, "a link")
             yield Gap(
                 kind="risk_path",

@@ -249,7 +249,9 @@ class Touch(Record, frozen=True, kw_only=True):
     """What the job waits for until it is healthy. `rollout` is an Argo Rollout or a Flagger Canary. Empty if the job
     does not wait, `unknown` if the command does not show this."""
     workloads: list[str] | UnsetType = UNSET
-    """Names of the workloads in `kubectl set image` or `kubectl rollout status`. Missing if they are not literal."""
+    """Names of the workloads in `kubectl set image`, `patch` or `rollout status`. Missing if they are not literal."""
+    manifests: list[At] | UnsetType = UNSET
+    """Files of the repository that `kubectl` applies. Missing if none are known."""
     without_rollouts: bool | UnsetType = UNSET
     """For `kubectl rollout status`: `true` if the repository contains no Argo Rollout or Flagger Canary, for which this
     command does not wait. Missing otherwise."""
@@ -352,6 +354,8 @@ class Publish(Record, frozen=True, kw_only=True):
     """`true` if a job for another environment publishes the image, and production has its own. Missing otherwise."""
     unresolved: bool | UnsetType = UNSET
     """`true` if the files do not show the value of the tag, so that it can be `latest` or a version. Missing otherwise."""
+    needs_release: bool | UnsetType = UNSET
+    """`true` if an output of release-please provides or enables the tag. Missing otherwise."""
     source: Trace = Trace(kind="none")
     """Origin of the copied image, for a promotion."""
     joined: bool = False

@@ -58,11 +58,19 @@ class EmbeddedEngine:
         return {"name": self.name, "version": self.version(), "module_sha256": digest, **origin}
 
     def load(
-        self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = (), coverage: bool = False
+        self,
+        modules: Mapping[str, str],
+        data: bytes = b"{}",
+        *,
+        built_in: Collection[str] = (),
+        sha256: str = "",
+        coverage: bool = False,
     ) -> EmbeddedPolicies:
         """Load policies, as described in `Engine.load`. `coverage`: record which lines are evaluated, for
         `EmbeddedPolicies.coverage`."""
-        policies = EmbeddedPolicies(self, modules, data, built_in if self.links else (), coverage=coverage)
+        policies = EmbeddedPolicies(
+            self, modules, data, built_in if self.links else (), sha256=sha256, coverage=coverage
+        )
         self.finish_self_test()
         try:
             if not built_in or not self.links or any(path not in built_in for path in modules):
@@ -127,6 +135,7 @@ class EmbeddedPolicies(Policies):
         data: bytes,
         built_in: Collection[str],
         *,
+        sha256: str,
         coverage: bool,
     ) -> None:
         check_loadable(modules, data)
@@ -139,7 +148,7 @@ class EmbeddedPolicies(Policies):
         self._all: set[Connection] = set()
         self._with_modules: weakref.WeakSet[Connection] = weakref.WeakSet()
         self._closed = False
-        self.linker = Linker(modules, built_in)
+        self.linker = Linker(modules, built_in, sha256)
 
     def ask(self, controls: Sequence[str], document: bytes, *, timeout: float) -> Answers:
         """See `Policies.ask`."""

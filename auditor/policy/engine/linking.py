@@ -34,6 +34,8 @@ _TOKEN = compile_lazily(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
 
 Rule = tuple[str, str]
 """Package and name."""
+_Renamed = tuple[str, list[str]]
+"""The text of a rule in linked modules, and the names of the rules to which it refers there."""
 
 
 class NotLinkable(Exception):
@@ -41,9 +43,10 @@ class NotLinkable(Exception):
 
 
 class Linker:
-    """Links the modules whose paths are in `built_in`. `modules` maps all paths to source text."""
+    """Links the modules whose paths are in `built_in`. `modules` maps all paths to source text. `sha256`: their
+    hash, if it is known."""
 
-    def __init__(self, modules: Mapping[str, str], built_in: Collection[str]) -> None:
+    def __init__(self, modules: Mapping[str, str], built_in: Collection[str], sha256: str = "") -> None:
         self._sources: dict[str, list[str]] = {}
         others = set()
         for path, source in modules.items():
@@ -54,9 +57,11 @@ class Linker:
                 others.add(package)
         if any(_overlaps(other, package) for other in others for package in self._sources):
             self._sources.clear()  # another module could add to a built-in rule
+        identity = (sha256, [path for path in modules if path in built_in]) if sha256 else self._sources
+        self._digest = hashlib.sha256(msgspec.msgpack.encode(identity)).digest()
         self._numbers = {package: number for number, package in enumerate(self._sources)}
         self._statements = functools.cache(self._split)
-        self._renamed = functools.cache(self._rename_package)
+        self._renamed = dict[str, _Renamed]()
         self._resolved = functools.cache(self._resolve)
         self._linked = functools.lru_cache(KEPT_MODULES)(self._link)
 
@@ -79,15 +84,19 @@ class Linker:
 
     def module(self, rules: Iterable[Rule]) -> str:
         """Return a module with these rules and all that they use. Raises NotLinkable."""
-        pending = list(rules)
-        texts: dict[Rule, str] = {}
+        pending = [self.name(*rule) for rule in rules]
+        packages = list(self._sources)
+        texts: dict[str, str] = {}
         while pending:
-            rule = pending.pop()
-            if rule not in texts:
-                if (renamed := self._renamed(rule[0]).get(rule[1])) is None:
+            name = pending.pop()
+            if name in texts:
+                continue
+            if name not in self._renamed:
+                self._renamed.update(self._rename_package(packages[int(name.rpartition("__")[2])]))
+                if name not in self._renamed:
                     raise NotLinkable
-                texts[rule] = renamed[0]
-                pending += ((package, name) for package, name in renamed[1])
+            texts[name], used = self._renamed[name]
+            pending += used
         # regorus searches the module from its start for each rule that it evaluates, but not for functions.
         return "\n".join([f"package {PACKAGE}", *sorted(texts.values(), key=_is_function), ""])
 
@@ -114,47 +123,41 @@ class Linker:
                     raise NotLinkable
         return rules
 
-    @functools.cached_property
-    def _digest(self) -> bytes:
-        return hashlib.sha256(msgspec.msgpack.encode(self._sources)).digest()
+    def _rename_package(self, package: str) -> dict[str, _Renamed]:
+        """Return the result of `_rename` for each rule of a package that can be linked, by its new name."""
 
-    def _rename_package(self, package: str) -> dict[str, tuple[str, list[Rule]]]:
-        """Return the result of `_rename` for each rule of a package that can be linked."""
-
-        def rename() -> dict[str, tuple[str, list[Rule]]]:
+        def rename() -> dict[str, _Renamed]:
             renamed = {}
             for name in self._statements(package):
                 with contextlib.suppress(NotLinkable):
-                    renamed[name] = self._rename(package, name)
+                    renamed[self.name(package, name)] = self._rename(package, name)
             return renamed
 
         return prepare(__file__, (self._digest, package), rename)
 
-    def _rename(self, package: str, name: str) -> tuple[str, list[Rule]]:
+    def _rename(self, package: str, name: str) -> _Renamed:
         """Return the text of a rule without comments and with new names, and the rules to which it refers. A variable
         with the name of a rule is also renamed, so that it still hides this rule."""
         rules = self._statements(package)
         parts = _TOKEN.split(rules[name])
-        used: list[Rule] = []
         replacements = {}
         for token in dict.fromkeys(parts[1::2]):
             if token in rules:
-                used.append((package, token))
                 replacements[token] = self.name(package, token)
             elif token[0] == "#":
                 replacements[token] = ""
             elif token[:5] in {"data", "data."} and not f"{token}.".startswith("data.parameters."):
-                rule, replacements[token] = self._resolved(token)
-                used.append(rule)
+                replacements[token] = self._resolved(token)
+        used = [reference.partition(".")[0] for reference in replacements.values() if reference]
         return "".join(map(replacements.get, parts, parts)), used
 
-    def _resolve(self, reference: str) -> tuple[Rule, str]:
-        """Return the rule in a reference that starts with `data`, and the same reference in linked modules."""
+    def _resolve(self, reference: str) -> str:
+        """Return a reference that starts with `data` as it is written in linked modules."""
         path = reference.split(".")[1:]
         for end in range(1, len(path)):
             package = ".".join(path[:end])
             if package in self._sources and path[end] in self._statements(package):
-                return (package, path[end]), ".".join([self.name(package, path[end]), *path[end + 1 :]])
+                return ".".join([self.name(package, path[end]), *path[end + 1 :]])
         raise NotLinkable
 
 

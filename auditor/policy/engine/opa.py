@@ -59,7 +59,9 @@ class Opa:
             raise EngineError(f"{self.path}: cannot read the file: {error.strerror}", hint=_HINT) from None
         return {"name": self.name, "version": self.version(), "executable_sha256": digest}
 
-    def load(self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = ()) -> OpaPolicies:
+    def load(
+        self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = (), sha256: str = ""
+    ) -> OpaPolicies:
         """See `Engine.load`. OPA always loads all modules."""
         policies = OpaPolicies(self, modules, data)
         try:

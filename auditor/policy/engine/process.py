@@ -15,7 +15,8 @@ from auditor.errors import EngineError
 
 MAX_ANSWER = programs.MAX_OUTPUT
 _HINT = "Look for a rule that combines large collections or does not terminate."
-_SCRIPT = Path(__file__).with_name("worker.py")
+_START = f"import sys; sys.path.append({str(Path(__file__).parent)!a}); import worker; worker.main()"
+"""Python keeps the byte code of an imported module, but compiles a script at each start."""
 _ALLOCATOR = {
     "MIMALLOC_ARENA_RESERVE": "65536",  # in KiB; by default, the engine reserves a gigabyte
     "MIMALLOC_PURGE_DELAY": "500",  # in milliseconds; the next document needs the freed memory again
@@ -48,9 +49,10 @@ class Process:
         lifeline, own_end = os.pipe()
         self._lifeline = os.fdopen(own_end, "wb")
         is_posix = os.name == "posix"
+        options = ["-I", "-S", "-B"] if sys.dont_write_bytecode or sys.pycache_prefix else ["-I", "-S"]
         try:
             self.server = programs.Server(
-                [sys.executable, "-I", "-S", str(_SCRIPT), library, str(lifeline if is_posix else -1)],
+                [sys.executable, *options, "-c", _START, library, str(lifeline if is_posix else -1)],
                 environment=programs.bare_environment() | _ALLOCATOR,
                 folder=programs.ROOT,
                 descriptors=[lifeline] if is_posix else [],

@@ -1,4 +1,4 @@
-"""Run the embedded engine in a separate process: `python -I -S worker.py FOLDER_OF_REGORUS LIFELINE`.
+"""Run the embedded engine in a separate process, whose arguments are `FOLDER_OF_REGORUS LIFELINE`.
 
 This module imports nothing from `auditor`, so that it starts in milliseconds and has no access to secrets. Each request
 and response is a header and a body. Both start with their length in eight bytes. The header of a request is written with
@@ -197,7 +197,3 @@ def main() -> None:
             replies.write(len(part).to_bytes(8, "big"))
             replies.write(part)
         replies.flush()
-
-
-if __name__ == "__main__":
-    main()

@@ -111,8 +111,8 @@ def _expand_words(
             selected = list_arguments(state)[int(match[1] or 1) - 1 :]
             arguments += [create_field(text, word.line, text, certain_values(text)) for text in selected]
         else:
-            texts, options = split_word(word, chosen, state, substitute), constants.evaluate_word(word, state)
-            dynamic = _dynamic(word, chosen, state, substitute)
+            texts, dynamic = _split_word(word, chosen, state, substitute)
+            options = constants.evaluate_word(word, state)
             for text in texts:
                 is_certain = text in options or (len(texts) > 1 and constants.single(options) is not None)
                 certain = (text,) if is_certain and constants.ANY not in "".join(options) else options
@@ -121,8 +121,8 @@ def _expand_words(
             last = word.pieces[-1] if texts and word.pieces and texts[-1].endswith(("}", ")")) else None
             if last is not None and last.operator in {"%", "%%"} and last.argument is not None:
                 arguments[-1].removed_suffix = last.argument.raw_text()
-            is_list = any(piece.text == "*" or piece.is_list for piece in word.pieces)
-            if arguments and (is_list or len(texts) != 1) and constants.single(options) is None:
+            is_list = len(texts) != 1 or any(piece.text == "*" or piece.is_list for piece in word.pieces)
+            if arguments and is_list and constants.single(options) is None:
                 arguments[-1].has_certain_count = False
     return list(arguments)
 
@@ -146,17 +146,11 @@ def expand_array(
             elements[match[1]] = (elements.get(match[1], "") if match[2] else "") + match[3]
             continue
         is_one_word = all(piece.quoted and not piece.is_list for piece in element.pieces)
-        for text in split_word(element, chosen, state, substitute):
+        for text in _split_word(element, chosen, state, substitute)[0]:
             is_exact &= is_one_word or not set(text) & set("$*?{")
             elements[next(key for key in map(str, itertools.count(len(elements))) if key not in elements)] = str(text)
     array = create_array(elements, is_exact=is_exact)
     return array, (array,) if is_certain and is_exact and "$" not in array else constants.UNKNOWN
-
-
-def _dynamic(word: Word, chosen: Mapping[str, str], state: State, substitute: Substitute) -> str:
-    """Return the text that variables and substitutions add to a word."""
-    parts = [_expand_piece(piece, chosen, state, substitute, 0) for piece in word.pieces if piece.kind != "text"]
-    return " ".join(parts)[: MAX_VALUE * 2]
 
 
 def expand_word(word: Word, state: State, substitute: Substitute) -> tuple[str, ...]:
@@ -167,7 +161,7 @@ def expand_word(word: Word, state: State, substitute: Substitute) -> tuple[str, 
 def choose_values(words: tuple[Word, ...], state: State) -> list[dict[str, str]]:
     """Return all combinations of values for the variables with several values. If there are too many, the variables
     with the most values stay references."""
-    values = dict[str, tuple[str, ...]]()
+    values: dict[str, tuple[str, ...]] = {}
     for piece in _find_variables(words, 0):
         name = piece.text
         if "IFS" in state.variables and not piece.quoted:
@@ -221,17 +215,22 @@ def join_word(word: Word, chosen: Mapping[str, str], state: State, substitute: S
     return "".join(_expand_piece(piece, chosen, state, substitute, depth) for piece in word.pieces)[: MAX_VALUE * 2]
 
 
-def split_word(word: Word, chosen: Mapping[str, str], state: State, substitute: Substitute) -> list[str]:
-    """Return the arguments that a word becomes. Known values outside of quotes are split at whitespace."""
-    arguments = [""]
-    quoted = False
+def _split_word(word: Word, chosen: Mapping[str, str], state: State, substitute: Substitute) -> tuple[list[str], str]:
+    """Return the arguments that a word becomes, and the text that its variables and substitutions add. Known values
+    outside of quotes are split at whitespace."""
+    arguments, dynamic, quoted = [""], [], False
     for piece in word.pieces:
+        if piece.kind == "text":
+            arguments[-1] += piece.text
+            quoted = True
+            continue
         value = _expand_piece(piece, chosen, state, substitute, 0)
+        dynamic.append(value)
         if piece.is_list:
             parts = list(value.elements.values()) if isinstance(value, Array) and piece.quoted else split_words(value)
             arguments[-1:] = [arguments[-1] + part for part in parts[:1]] + parts[1:] if parts else arguments[-1:]
             continue
-        quoted = quoted or piece.quoted or piece.kind == "text"
+        quoted = quoted or piece.quoted
         is_split = not piece.quoted and (piece.kind == "variable" or (piece.kind == "command" and "$(" not in value))
         if is_split and "$" not in value and len(separators := _list_separators(chosen, state)) == 1:
             value = value.replace(separators[0], " ") if len(separators[0]) == 1 else value
@@ -245,7 +244,7 @@ def split_word(word: Word, chosen: Mapping[str, str], state: State, substitute: 
             if index:
                 arguments.append("")
             arguments[-1] += part
-    return arguments if arguments != [""] or quoted or not word.pieces else []
+    return arguments if arguments != [""] or quoted or not word.pieces else [], " ".join(dynamic)[: MAX_VALUE * 2]
 
 
 def _list_separators(chosen: Mapping[str, str], state: State) -> tuple[str, ...]:
@@ -286,6 +285,8 @@ def _expand_variable(piece: Piece, chosen: Mapping[str, str], state: State, subs
 
     name, operator = piece.text, piece.operator
     value, reference = _find_value(name, chosen, state), f"${{{name}}}"
+    if not (operator or piece.index or piece.argument) and not isinstance(value, Array):
+        return reference if value is None else value
     if operator == "%" and state.started_script and name in {"0", "BASH_SOURCE"}:  # `${0%/*}` is the folder
         value = state.started_script if name == "0" else state.current_script
     index = expand(piece.index) or "0"

@@ -102,12 +102,16 @@ def run_once(
             return (start, error.with_traceback(None)), len(text) + start.estimate_bytes()
         return (start, None), len(text) + start.estimate_bytes()
 
+    def read_variable(name: str) -> tuple[Options | None, ...]:
+        return variables.get(name), given.environment.get(name), given.variables[name] if name in of_run else None
+
+    of_run = set(given.variables)
     sources: Readers = {
         "script": start.find_script,
         "expression": start.resolve_expression,
         "file": repository.read_file,
         "folders": repository.list_folders,
-        "variable": lambda name: (variables.get(name), given.environment.get(name), given.variables.get(name)),
+        "variable": read_variable,
     }
     values = (start.files, given.expressions, variables if needs_all_variables else {})
     settings = (start.folder, start.errexit, start.pipefail, given.guesses, needs_all_variables)
@@ -154,7 +158,7 @@ def _run_items(items: tuple[Item, ...], context: Context, state: State) -> str:
     for choice, first in guards:  # after `|| exit 0`, the remaining commands belong to the other branches
         for arm in choice.arms if not all(arm.continues for arm in choice.arms) else ():
             arm.commands += state.commands[first:] if arm.continues else []
-    return "\n".join(text for text in printed if text)[: MAX_VALUE * 2]
+    return "\n".join(filter(None, printed))[: MAX_VALUE * 2]
 
 
 def _run_item(item: Item, context: Context, state: State) -> str:
@@ -334,7 +338,7 @@ def _run_part(part: Part, context: Context, state: State, stdin: str) -> str:
                     stdin = create_field(stdin, node.line, None, constants.evaluate_word(redirect.target, state))
         printed = _run_simple(node, part.redirects, context, state, stdin)
         state.certain_outputs = {}
-        return "" if any(redirect.operator == ">&" for redirect in part.redirects) else printed
+        return "" if part.redirects and any(redirect.operator == ">&" for redirect in part.redirects) else printed
     for redirect in part.redirects:
         _read_input(redirect, state)
     first = len(state.commands)
@@ -689,7 +693,7 @@ def _run_simple(
             state.set(piece.text, expand_word(Word((piece,), "", node.line), state, substitute))
         state.certain[piece.text] = certain
     before, ends, lines = state.copy_values() if len(vectors) > 1 else None, [], []
-    endings = set[str]()
+    endings: set[str] = set()
     for words in vectors:
         state.written_words = node.words
         if words:

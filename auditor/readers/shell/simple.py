@@ -104,7 +104,8 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     _record_started_program(words, stdin, at, state)
     call = replace(call, has_environment=False) if words[:1] == ["sudo"] and "-E" not in words[:4] else call
     written, (words, prefix) = words, unwrap(words, dict(call.prefix))
-    prefix = _list_removed_variables(written, words, call, state) | prefix
+    if len(words) != len(written):
+        prefix = _list_removed_variables(written, words, call, state) | prefix
     if words and words[0] in state.aliases:
         words, prefix = unwrap([*state.aliases[words[0]].split(), *words[1:]], prefix)
     if not words:
@@ -186,7 +187,7 @@ def _run_builtin(name: str, words: list[str], call: Invocation, context: Context
 def _list_removed_variables(written: list[str], words: list[str], call: Invocation, state: State) -> dict[str, str]:
     """Return the variables of the CI product that `sudo` or `env` can remove, each as a reference. `words`: the
     command in `written` that they start."""
-    if len(words) == len(written) or not words or not (words[0] in SHELLS or words[0] in RUNNERS or "/" in words[0]):
+    if not words or not (words[0] in SHELLS or words[0] in RUNNERS or "/" in words[0]):
         return {}
     wrapper = written[: -len(words)]
     removes = not call.has_environment or ("env" in wrapper and any(word.startswith("-") for word in wrapper))

@@ -7,7 +7,7 @@ if a branch may have set it.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from functools import cached_property
+from itertools import pairwise, takewhile
 from typing import Literal
 
 from msgspec import Struct, field
@@ -17,6 +17,7 @@ from auditor.model.place import At
 from auditor.readers.inputs import identify
 from auditor.readers.shell.memo import Memo
 from auditor.readers.shell.tree import Item, Word
+from auditor.readers.text.references import split_words
 
 MAX_VALUE = 4096
 MAX_VALUES = 8
@@ -49,7 +50,7 @@ class TaskShell(Struct, eq=False):
     """The environment variables whose values the runner inserts into the argument of the shell."""
 
 
-class Command(Struct, eq=False, dict=True):
+class Command(Struct, eq=False):
     """A command with its arguments after expansion."""
 
     words: list[str]
@@ -134,16 +135,16 @@ class Command(Struct, eq=False, dict=True):
     """For Docker and Podman, the variables in their environment."""
     jq_commands: tuple[Command, ...] = ()
     """The latest calls of `jq`, whose output can be in its arguments or files."""
+    name: str = ""
+    """The program without its folder. To change it, create a command with other `words` with `replace`."""
+
+    def __post_init__(self) -> None:
+        self.name = str(self.words[0].rpartition("/")[2]) if self.words else ""
 
     def locate_argument(self, word: str) -> At:
         """Return the location of an argument, or that of the command if it is unknown."""
         line = getattr(word, "line", None)
         return self.at if line is None or self.locate is None else self.locate(line)
-
-    @cached_property
-    def name(self) -> str:
-        """The program without its folder. To change it, create a new command with `replace`."""
-        return str(self.words[0].rpartition("/")[2]) if self.words else ""
 
     @property
     def weakness(self) -> str:
@@ -378,6 +379,9 @@ class State(Struct):
         """Set the possible texts of a variable."""
         self._copy_if_shared()
         self.certain.pop(name, None)
+        if len(values) == 1 and len(values[0]) <= MAX_VALUE:
+            self.variables[name] = values
+            return
         limited = tuple(dict.fromkeys(value if len(value) <= MAX_VALUE else f"${{{name}}}" for value in values))
         self.variables[name] = limited if len(limited) <= MAX_VALUES else _keep_starts(limited, f"${{{name}}}")
 
@@ -454,12 +458,35 @@ class State(Struct):
 
 
 def _keep_starts(values: tuple[str, ...], reference: str) -> tuple[str, ...]:
-    """Replace the arguments that many optional `NAME+=(...)` have added with a reference. Return only the reference if
-    the values do not extend a few first ones."""
+    """Replace the arguments that many optional `NAME+=(...)` have added with a reference. Other texts that do not extend
+    a few first ones become only the reference."""
     starts: tuple[str, ...] = ()
     for value in values:
         if not value.startswith(starts):
             starts += (value.removesuffix(f" {reference}") + " ",)
         if len(starts) > MAX_VALUES // 2:
-            return (reference,)
+            return (
+                _join_arrays(values, reference) if any(hasattr(each, "elements") for each in values) else (reference,)
+            )
     return tuple(start + reference for start in starts)
+
+
+def _join_arrays(values: tuple[str, ...], reference: str) -> tuple[str, ...]:
+    """Replace the most similar arrays with their common start and a reference, until few enough remain."""
+
+    def join(first: list[str], second: list[str]) -> list[str]:
+        return [
+            word
+            for word, _ in takewhile(lambda pair: pair[0] == pair[1] != reference, zip(first, second, strict=False))
+        ]
+
+    if len(values) > MAX_VALUES**2:
+        return (reference,)
+    arrays = sorted(map(split_words, values))
+    while len(arrays) > MAX_VALUES:
+        losses = [len(first) + len(second) - 2 * len(join(first, second)) for first, second in pairwise(arrays)]
+        index = losses.index(min(losses))
+        if not (start := join(*arrays[index : index + 2])):
+            return (reference,)
+        arrays[index : index + 2] = [[*start, reference]]
+    return tuple(dict.fromkeys(map(" ".join, arrays)))

@@ -26,7 +26,9 @@ _PRINTERS = frozenset({"cat", "column", "cut", "echo", "head", "jq", "printf", "
 
 def list_sources(words: Iterable[Word], first: int, state: State) -> list[Command]:
     """Return the commands whose output is in expanded words. `first`: the position of their first substitution."""
-    names = sorted(find_variables(word.raw for word in words)) if state.sources else ()
+    if not state.sources:
+        return state.commands[first:]
+    names = sorted(find_variables(word.raw for word in words))
     return [*state.commands[first:], *(source for name in names for source in state.sources.get(name, ()))]
 
 

@@ -9,8 +9,6 @@ from pathlib import Path
 
 import msgspec
 
-from auditor.model.notification import Notification
-from auditor.model.run import PrunedRuns, Run, StoredReading, StoreFile
 from auditor.readers.text.regex import compile_lazily
 
 FILE = "auditor-store.json"
@@ -22,13 +20,6 @@ TEMPORARY_PREFIX = ".new-"
 _CONTENT_PATH = compile_lazily(
     rf"(?:contents/\d{{4}}-\d\d|register/contents)/[0-9a-f]{{2}}/[0-9a-f]{{62}}|(?:.*/)?{re.escape(TEMPORARY_PREFIX)}\w+"
     rf"|{NOTIFICATIONS}/[0-9a-f-]+\.sent|timestamps/\d{{8}}\.tsr|{CACHE}/[a-z0-9-]+\.bin"
-)
-_RECORD_TYPES = (
-    (compile_lazily(re.escape(FILE)), StoreFile),
-    (compile_lazily(r"runs/\d{8}\.json"), Run),
-    (compile_lazily(r"register/readings/\d{8}\.json"), StoredReading),
-    (compile_lazily(r"pruned/\d{4}-\d\d\.json"), PrunedRuns),
-    (compile_lazily(rf"{NOTIFICATIONS}/[0-9a-f-]+\.json"), Notification),
 )
 
 
@@ -45,7 +36,7 @@ def _belongs_to(path: Path, store: Path) -> bool:
     name = path.relative_to(store).as_posix()
     if _CONTENT_PATH.fullmatch(name):
         return True
-    kind = next((kind for pattern, kind in _RECORD_TYPES if pattern.fullmatch(name)), None)
+    kind = _find_record_type(name)
     if kind is None:
         return False
     try:
@@ -56,3 +47,18 @@ def _belongs_to(path: Path, store: Path) -> bool:
     except (OSError, msgspec.MsgspecError, UnicodeDecodeError):
         return False
     return True
+
+
+def _find_record_type(name: str) -> type[msgspec.Struct] | None:
+    from auditor.model.notification import Notification
+    from auditor.model.readings import StoredReading
+    from auditor.model.run import PrunedRuns, Run, StoreFile
+
+    types: dict[str, type[msgspec.Struct]] = {
+        re.escape(FILE): StoreFile,
+        r"runs/\d{8}\.json": Run,
+        r"register/readings/\d{8}\.json": StoredReading,
+        r"pruned/\d{4}-\d\d\.json": PrunedRuns,
+        rf"{NOTIFICATIONS}/[0-9a-f-]+\.json": Notification,
+    }
+    return next((kind for pattern, kind in types.items() if re.fullmatch(pattern, name)), None)

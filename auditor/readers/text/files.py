@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.unchanged_folder import get_unchanged_folder
 
 MAX_BYTES = 8 * 1024 * 1024
 MAX_ENTRIES = 200_000
@@ -104,6 +105,32 @@ def read(path: Path | str, *, root: Path | None = None, limit: int = MAX_BYTES, 
 
     Raises Unreadable if the file is larger than `limit` bytes, or outside `root` after links are followed.
     """
+    folder, name = get_unchanged_folder(), str(path)
+    if folder is None or not folder.has_file(name, root):
+        data, _ = _read_from_disk(path, root, limit, is_tracked=is_tracked)
+    elif (content := folder.contents[name]) is None:
+        data, inode = _read_from_disk(name, None, limit, is_tracked=is_tracked)
+        if len(data) <= limit:  # otherwise, it can be incomplete
+            folder.keep(name, data, inode)
+    else:
+        data, inode = content
+        if is_tracked:
+            add_opened({inode})
+    if len(data) > limit:
+        raise Unreadable(f"larger than {limit // 1024} KiB")
+    for watcher in _watchers:
+        watcher(Path(path) if isinstance(path, str) else path, data)
+    if data.startswith(PLACEHOLDER):
+        raise MissingObject(placeholder_id(data))
+    if data.startswith(_LFS_POINTER) and len(data) < _MAX_LFS_POINTER:
+        raise Unreadable(
+            "a Git LFS pointer, because the file was not downloaded. Run `git lfs pull`", "Run `git lfs pull`."
+        )
+    return data
+
+
+def _read_from_disk(path: Path | str, root: Path | None, limit: int, *, is_tracked: bool) -> tuple[bytes, int]:
+    """Return the content and the inode of a file. Raises Unreadable."""
     try:
         if root is not None and not is_inside(Path(path) if isinstance(path, str) else path, root):
             if Path(os.path.relpath(path, root)).parts[:1] != ("..",):
@@ -136,23 +163,14 @@ def read(path: Path | str, *, root: Path | None = None, limit: int = MAX_BYTES, 
         raise Unreadable(describe_error(error)) from None
     finally:
         os.close(descriptor)
-    if len(data) > limit:
-        raise Unreadable(f"larger than {limit // 1024} KiB")
-    for watcher in _watchers:
-        watcher(Path(path) if isinstance(path, str) else path, data)
-    if data.startswith(PLACEHOLDER):
-        raise MissingObject(placeholder_id(data))
-    if data.startswith(_LFS_POINTER) and len(data) < _MAX_LFS_POINTER:
-        raise Unreadable(
-            "a Git LFS pointer, because the file was not downloaded. Run `git lfs pull`", "Run `git lfs pull`."
-        )
-    return data
+    return data, state.st_ino
 
 
 def read_listed(path: Path | str, *, root: Path, limit: int = MAX_BYTES, is_tracked: bool = True) -> bytes:
     """Like `read`, for a file from a walk of `root`. A walk follows no links, so only the file itself can be one. The
     target of a link is always tracked, because it is read under another path."""
-    is_link = os.path.islink(path)  # noqa: PTH114 - faster
+    folder = get_unchanged_folder()
+    is_link = not (folder and str(path) in folder.contents) and os.path.islink(path)  # noqa: PTH114 - faster
     return read(path, root=root if is_link else None, limit=limit, is_tracked=is_tracked or is_link)
 
 

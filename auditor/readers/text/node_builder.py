@@ -41,7 +41,13 @@ def parse_embedded(value: Node, document: Document) -> list[Node]:
 
 def with_source(node: Node, source: str) -> Node:
     """Return the tree with the ID of its source in every node that has none."""
-    return _relocate(node, lambda line, column: (line, column), source)
+    copy = msgspec.structs.replace(node, source=node.source or source)
+    if node.entries is not None:
+        copy.entries = {key: with_source(value, source) for key, value in node.entries.items()}
+        copy.keys, copy.duplicates = dict(node.keys), list(node.duplicates)
+    if node.items is not None:
+        copy.items = [with_source(value, source) for value in node.items]
+    return copy
 
 
 def with_lines(node: Node, lines: Sequence[int]) -> Node:

@@ -1,6 +1,6 @@
 """Values that depend only on this package and the policies: compiled patterns, tables and linked rules.
 
-`cli/startup_cache.py` keeps them between runs. Without it, each value is computed when it is needed.
+`auditor/startup_cache.py` keeps them between runs. Without it, each value is computed when it is needed.
 """
 
 from __future__ import annotations

@@ -89,6 +89,6 @@ def _find_span(finding: Finding) -> tuple[int, int, int]:
         for name in names:
             is_distinct = not offset or (len(text) - len(text.lstrip()) >= indent and not name.isalpha())
             word = rf"(?<![\w.-]){re.escape(name)}(?![\w-])"
-            if is_distinct and (match := re.search(f"{word}(?==)", text) or re.search(word, text)):
+            if is_distinct and name in text and (match := re.search(f"{word}(?==)", text) or re.search(word, text)):
                 return number + offset, match.start(), match.end()
     return number, start, start + len(_COMMENT.sub("", line[start:]))

@@ -12,9 +12,8 @@ from auditor import __version__, package_data
 from auditor.errors import StoreError
 from auditor.model.assessment import Sample
 from auditor.model.bundle import Check, ExportInputs, Manifest, RegisterInputs
-from auditor.model.readings import Reading
+from auditor.model.readings import Reading, StoredReading
 from auditor.model.register import Register, RegisterSettings, Row
-from auditor.model.run import StoredReading
 from auditor.reports.common import register as formats
 from auditor.reports.json import encode_value
 from auditor.runs.assessment.period import Period

@@ -29,8 +29,9 @@ from auditor.model.readings import (
     DeploymentRecord,
     Reading,
     ReleaseRecord,
+    StoredReading,
 )
-from auditor.model.run import STORE_VERSION, StoredReading
+from auditor.model.run import STORE_VERSION
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.times import now
 from auditor.runs.store import UPGRADE_HINT, VERIFY_HINT, Store

@@ -67,7 +67,7 @@ failures contains {"subject": id, "message": message, "at": publish.at, "absent"
 	name := data.lib.releases.copied(publication)
 	earlier := data.lib.releases.earlier(publication)
 	some what, field in _kinds
-	not _is_done(what, earlier, origin, name)
+	not data.lib.releases.is_proven_before(publication, earlier, object.get(_proofs, what, "scan"), origin, name)
 	message := sprintf("Job `%v` publishes %v before the image %v.", [
 		publication.job.name,
 		data.lib.releases.describe(publish),
@@ -80,8 +80,7 @@ failures contains {"subject": id, "message": message, "at": publish.at, "absent"
 
 # The promotion cannot wait for a job that does not exist.
 _first(what, publication, origin, name) := "" if {
-	jobs := data.lib.releases.provers(publication.pipeline, trim_prefix(_kinds[what], "job."), origin)
-	_is_done(what, jobs, origin, name)
+	count(data.lib.releases.proving(publication.pipeline, object.get(_proofs, what, "scan"), origin, name)) > 0
 } else := sprintf("Publish the release tag last. First, fix the finding of `%v`. %v", [
 	_controls[what], data.lib.fixes.guide("build"),
 ]) if {
@@ -102,20 +101,4 @@ _kinds := {
 	"is signed": "job.signs",
 	"has a signed SBOM": "job.attests",
 	"has signed provenance": "job.attests",
-}
-
-_is_done("is scanned", jobs, origin, name) if data.lib.releases.is_scanned(jobs, origin, name)
-
-_is_done("is signed", jobs, origin, name) if data.lib.releases.is_signed(jobs, origin, name)
-
-_is_done("has a signed SBOM", jobs, origin, name) if {
-	some job in jobs
-	job.attests != []
-	data.lib.releases.attests(job, origin, name, "sbom")
-}
-
-_is_done("has signed provenance", jobs, origin, name) if {
-	some job in jobs
-	job.attests != []
-	data.lib.releases.attests(job, origin, name, "provenance")
 }

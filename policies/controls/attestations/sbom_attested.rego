@@ -121,7 +121,7 @@ failures contains {
 
 failures contains {"subject": image.resource, "message": message, "at": attest.at, "absent": _absent} if {
 	some image in _missing
-	some job in data.lib.releases.provers(image.pipeline, "attests", image.origin)
+	some job in data.lib.releases.attesters(image.pipeline, image.origin)
 	is_array(job.attests)
 	some attest in job.attests
 	attest.body in {"cyclonedx", "spdx"}

@@ -4,6 +4,7 @@
 #   - Options such as `--set`, `-p`, `--password`, `curl -H` and `curl -u` are arguments. The values in
 #     `env NAME=...`, in `sh -c` and in a plugin's `command` are arguments too.
 #   - Make inserts `$(NAME)` into process arguments, even for `echo`. It leaves `$$NAME` to the shell.
+#   - A shell script that `envsubst` fills with a secret is assumed to run.
 #   - The control still finds a secret after a script has copied it to a variable or file, or has encoded it.
 #   - The control fails for a secret in a build argument, even if the command contains only its name.
 #     `--secret` is allowed, and so are values for the browser, such as `VITE_MAP_KEY=...`.

@@ -12,7 +12,7 @@
 #     except to sign. For any job, the result is unknown if only an unread command may need the secret.
 #   - A job that deploys to one platform, such as Vercel, must not inherit the production key of another.
 #   - Jobs of other pipelines must not get a key with which production logs in, unless they publish a
-#     release or use the production environment.
+#     release or use the production environment. Pipelines that push nothing must not get its GitOps token.
 #   - A secret or cloud role is a production credential if a step that changes production receives it. Host
 #     names and user names do not count. Secrets for coverage, scanning, chat and error tracking services do
 #     not count either.
@@ -35,7 +35,8 @@
 #   - An unread workflow with `id-token: write` can use the roles in its inputs.
 #   - A job must not have a production credential if it runs for pull requests or only runs tests. It also
 #     must not log in with this credential for another environment. Environments may share other secrets,
-#     such as the key of a map service. A secret with the same name in another GitHub environment is a
+#     such as the key of a map service, unless the name shows production.
+#   - A secret with the same name in another GitHub environment is a
 #     different secret. For a key, this is unknown if the production job has no environment, or if the name
 #     of the key shows production. A token counts as the same if both jobs push to the same branch with it.
 #   - A job without an environment gets the secret of the repository. The result is unknown if production and
@@ -400,8 +401,8 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	text := "is in a pipeline whose name indicates another environment, but can use"
 	_replaces_image(held)
 	held.credential.through == "job"
-	_is_in_stage_pipeline(held.job)
 	[held.job.publishes, held.job.uploads, held.job.signs, held.job.attests] == [[], [], [], []]
+	_is_in_stage_pipeline(held.job)
 	not _creates_release(held)
 } else := {"text": "is not known to change production, but can use", "absent": ["job.touches"]} if {
 	# The job needs the key only if an unread job of its pipeline changes production.
@@ -409,6 +410,15 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	_only_holds_key(held)
 	not _uploads_to_registry(held)
 	not held.job.pipeline in _changing_production
+} else := {"text": "may only publish a package, but can use", "absent": ["job.touches.production"]} if {
+	# Only the answer to the open question shows whether the release of a package needs the key.
+	held.job.possible_changes
+	[held.job.touches, held.job.publishes] == [[], []]
+	not held.job.uploads in [null, []]
+	held.credential.authenticates == true
+	not held.job.pipeline in _changing_production
+	not data.lib.scope.production_environment(held.job.environment)
+	not _creates_release(held)
 } else := {"text": "changes production with another credential, but also inherits", "absent": []} if {
 	data.lib.jobs.production[held.job_id]
 	is_array(held.job.unread)
@@ -546,6 +556,16 @@ _does_not_need(held) if {
 	data.lib.stages.is_other(held.job.name)
 }
 
+# Environments do not share a secret of the application whose name shows production.
+_does_not_need(held) if {
+	held.credential.authenticates == false
+	not held.credential.indirect
+	not held.credential.name in _production_secrets
+	data.lib.stages.is_other(held.job.environment)
+	regex.match(`(^|_)(LIVE|MAINNET|PRD|PROD|PRODUCTION)(_|$)`, upper(held.credential.name))
+	not data.lib.stages.is_other(held.credential.name)
+}
+
 # Tests after a deployment, and those in its environment, can be smoke tests.
 _does_not_need(held) if {
 	_only_checks(held.job)
@@ -666,18 +686,18 @@ _does_not_need(held) if {
 	data.lib.stages.is_mentioned(lower(touch.environment))
 }
 
-# A job for a side branch pushes nothing, but has the token that pushes the manifests of production.
+# A job of another pipeline pushes nothing, but has the token that pushes the manifests of production.
 _does_not_need(held) if {
 	[held.job.touches, held.job.unread, held.job.tag_creations] == [[], [], []]
 	not held.job.pipeline in _reaching_production
 	not data.lib.scope.production_environment(held.job.environment)
-	some secret in held.job.secrets
-	secret.name == held.credential.name
-	branch := secret.side_branch
-	every pattern in input.scope.production.branches { not glob.match(pattern, null, branch) }
-	some touch in data.lib.jobs.production[held.credential.used_by].touches
+	_prepares_no_release(held)
+	user := input.job[held.credential.used_by]
+	some id, job in data.lib.pipelines.jobs(user.pipeline)
+	job.environment == user.environment
+	some touch in data.lib.jobs.production[id].touches
 	data.lib.jobs.is_commit(touch)
-	touch.credential == secret.name
+	touch.credential == held.credential.name
 }
 
 # A plan needs only read access, and other changes need their own key. In the pipeline or environment of
@@ -688,6 +708,21 @@ _does_not_need(held) if {
 	_plans_or_changes(touch)
 	not data.lib.scope.production_environment(held.job.environment)
 	not _shares_pipeline(held.job, input.job[held.credential.used_by])
+}
+
+_prepares_no_release(held) if {
+	some secret in held.job.secrets
+	secret.name == held.credential.name
+	branch := secret.side_branch
+	every pattern in input.scope.production.branches { not glob.match(pattern, null, branch) }
+}
+
+_prepares_no_release(held) if {
+	every job in data.lib.pipelines.jobs(held.job.pipeline) {
+		every key in ["accounts", "dispatches", "publishes", "tag_creations", "uploads"] {
+			object.get(job, key, []) == []
+		}
+	}
 }
 
 # A workflow can have one pipeline for each event, and the production job can run in several of them.

@@ -555,3 +555,30 @@ test_an_attestation_does_not_justify_the_key_that_pushes_for_another_stage if {
 	}
 	apart == {["GIT", true], ["REGISTRY", true]}
 }
+
+test_a_pipeline_without_writes_prepares_no_release if {
+	idle := {key |
+		some key in ["accounts", "checks", "dispatches", "publishes"]
+		job := {"pipeline": "o/r#issues", key: [{}]}
+		doc := {"job": {"o/r#issues/label": job}}
+		data.controls.credentials.scoped._prepares_no_release({"job": job}) with input as doc
+	}
+	idle == {"checks"}
+}
+
+test_fail_application_secret_of_production_in_another_environment if {
+	staging := object.union(data.lib.sample_test.deploy("stage", data.lib.sample_test.built), {"credential": ""})
+	job := {"touches": [staging], "environment": "staging"}
+	count(_other("staging", [], job, {"authenticates": false, "name": "KEY_PROD"})) == 1
+	count(_other("staging", [], job, {"authenticates": false, "name": "KEY_NON_PROD"})) == 0
+	count(_other("staging", [], job, {"authenticates": false, "name": "PRODUCT_KEY"})) == 0
+}
+
+test_unknown_key_in_a_package_release_that_may_deploy if {
+	release := {"uploads": [{"what": "package"}], "unread": [{"text": "zork"}], "pipeline": "o/r#npm.yml"}
+	count(_failures(_with_key(release, {}))) == 0
+	doubted := object.union(release, {"possible_changes": ["deploy"]})
+	count(_failures(_with_key(doubted, {"authenticates": false}))) == 0
+	some failure in _failures(_with_key(doubted, {}))
+	failure.absent == ["job.touches.production"]
+}

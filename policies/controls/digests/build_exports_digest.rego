@@ -75,9 +75,12 @@ _building[publication.id] := publication.job if {
 	is_array(publication.job.builds)
 	some build in publication.job.builds
 	build.pushes == true
-	some id, job in data.lib.pipelines.jobs(publication.pipeline)
-	data.lib.jobs.deploys_production[id]
-	publication.id in job.after
+	publication.id in _before_production[publication.pipeline]
+}
+
+_before_production[job.pipeline] contains id if {
+	some job in data.lib.jobs.deploys_production
+	some id in job.after
 }
 
 failures contains {

@@ -237,8 +237,7 @@ _unclear contains {"job": id, "touch": touch} if {
 	some touch in data.lib.jobs.deployments(job)
 	data.lib.platforms.may_run_images(touch)
 	_is_hidden(touch)
-	some pair in data.lib.deployed_images.unconnected
-	[pair.job, pair.touch, pair.absent] == [id, touch, []]
+	data.lib.deployed_images.has_assumed_image(id, touch)
 }
 
 _is_hidden(touch) if {

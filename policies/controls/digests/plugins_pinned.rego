@@ -65,9 +65,9 @@ subjects contains id if some id, _ in _references
 failures contains {"subject": id, "message": message, "at": image.at} if {
 	some id, job in _jobs
 	some image in job.images
+	not image.role in _reference_roles
 	is_string(image.digest)
 	not _form(image.digest) in {["sha256:", 71], ["sha512:", 135]}
-	not image.role in _reference_roles
 	message := sprintf("Job `%v` uses the %v `%v`, which is not pinned by digest.", [
 		job.name,
 		image.role,
@@ -110,11 +110,12 @@ failures contains {"subject": id, "message": message, "at": image.at, "fix": fix
 }
 
 # The first reference in the file.  Actions of GitHub come last, because they are the smallest risk.
-_first_shown(images) := [image | some image in images; _position(image) == lowest][0] if {
-	lowest := min({_position(image) | some image in images})
+_first_shown(images) := images[lowest[2]] if {
+	lowest := min({[is_of_github, image.at.line, number] |
+		some number, image in images
+		is_of_github := strings.any_prefix_match(image.reference, ["actions/", "github/"])
+	})
 }
-
-_position(image) := [regex.match(`^(actions|github)/`, image.reference), image.at.line]
 
 # An action of the same repository.  It is listed only if an input chooses its commit.
 _is_local(image) if startswith(image.reference, "./")

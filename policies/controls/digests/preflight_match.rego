@@ -149,14 +149,19 @@ _fix(id, job) := data.lib.digest_fixes.kamal if {
 	{touch.tool | some touch in _deployments(job)} == {"kamal"}
 	not _skips_staging(id, job)
 } else := sprintf("Deploy the digest that job `%v` pushes. %v", [
-	input.job[first.job].name, "The result of `digests.deploy_by_digest` explains how.",
+	input.job[first].name, "The result of `digests.deploy_by_digest` explains how.",
 ]) if {
 	data.lib.ci.is_github(job)
-	images := {[image.job, image] | some image in data.lib.deployed_images.pushed_before(id)}
-	builds := [{"job": other, "build": image} | some [other, image] in images]
-	first := data.lib.digest_fixes.bases_last(builds)[0]
+	jobs := data.lib.deployed_images.pushers_before(id)
+	first := array.concat(sort(jobs & _pushing_applications), sort(jobs))[0]
 	not _skips_staging(id, job)
 } else := ""
+
+_pushing_applications contains id if {
+	some id, images in data.lib.deployed_images.pushed_by
+	some image in images
+	not data.lib.digest_fixes.is_base(image.image)
+}
 
 # Jobs that can deploy another image than the one that their run built: id -> job.
 _by_release[id] := job if {

@@ -3,7 +3,7 @@
 # description: |
 #   - If a kustomization sets an image, this image replaces the image in the manifests. A tag in the
 #     kustomization removes the digest. Argo CD, Flux and a pipeline job that sets a digest also override the
-#     manifests.
+#     manifests. If the job may set the digest only for other containers, the result is unknown.
 #   - The control fails for a tag even if a controller updates the tag automatically.
 #   - An image is first-party if it matches `scope.production.images`, or if its name contains your
 #     organization's name. Images in the private registry of a cloud account are first-party too.

@@ -74,6 +74,7 @@
 #         - "!**/*.html"
 #         - "!**/*.*eex"
 #         - "!**/*.wsdl"
+#         - "!**/*.rbs"
 #       schema: {type: array, items: {type: string, minLength: 1, maxLength: 4096}, minItems: 1}
 #       description: >-
 #         Patterns of the paths that need code owners, relative to the root of the repository. `**/` matches

@@ -100,13 +100,10 @@ failures contains {
 	"fix": advice.fix, "example": advice.example,
 } if {
 	some id, job in data.lib.migrations.production
-	some other, deploy in data.lib.pipelines.production_jobs(job.pipeline)
-	other != id
-	data.lib.jobs.deploys_production[other]
-	not _only_prepares(deploy)
 	_advances(job)
-	is_array(deploy.after)
-	not _waits(deploy, id)
+	some other, earlier in _before_deployments[job.pipeline]
+	not id in earlier
+	deploy := input.job[other]
 	message := sprintf("Job `%v` deploys without waiting for the migration job `%v`.", [deploy.name, job.name])
 	advice := data.lib.ci.dependency(other, deploy, id, job)
 }
@@ -139,6 +136,7 @@ failures contains {"subject": id, "message": message, "at": touch.at, "fix": fix
 	some touch in job.touches
 	touch.verb == "migrate"
 	touch.fails == false
+	not touch.command in {"baseline", "migration repair", "repair"} # they change only the history
 	message := data.lib.reasons.added(
 		sprintf("Job `%v` can succeed although the migration has failed", [job.name]),
 		touch.why,
@@ -149,7 +147,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	absent := ["job.touches", "job.pipeline", "pipeline.starts"]
 	some id, job in data.lib.migrations.production
 	is_string(job.pipeline)
-	not _deploys(job.pipeline)
+	not job.pipeline in _deploying
 	some deploy in data.lib.jobs.deploys_production
 	pipeline := input.pipeline[deploy.pipeline]
 	is_array(pipeline.starts)
@@ -168,7 +166,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 failures contains {"subject": id, "message": message, "at": job.at, "absent": ["unread deployments"]} if {
 	some id, job in data.lib.migrations.production
 	is_string(job.pipeline)
-	not _deploys(job.pipeline)
+	not job.pipeline in _deploying
 	some other_id, other in data.lib.jobs.with_unread_touches
 	message := sprintf(
 		"Job `%v` may deploy to production without waiting for the migration job `%v`.",
@@ -216,9 +214,11 @@ _advances(job) if {
 	not data.lib.migrations.reverts(touch)
 }
 
-_waits(deploy, id) if id in deploy.after
-
-_deploys(pipeline) if {
-	some deploy in data.lib.jobs.deploys_production
-	deploy.pipeline == pipeline
+# Pipeline -> job that deploys -> the IDs of this job and of those that it waits for.
+_before_deployments[job.pipeline][id] := data.lib.jobs.up_to(id) if {
+	some id, job in data.lib.jobs.deploys_production
+	not _only_prepares(job)
+	is_array(job.after)
 }
+
+_deploying := {job.pipeline | some job in data.lib.jobs.deploys_production}

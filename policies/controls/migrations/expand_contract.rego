@@ -33,6 +33,7 @@
 #     Without such tags, a change counts as released if it reached the default branch before the audit period.
 #     The same applies if the branch was then two years ahead of the last version, and no tag is deployed.
 #     Three months are enough if a manual or scheduled run deploys its own commit.
+#     If such a deployment was not read, the changes after that version give one unknown result.
 #   - The control skips changes that were released before the audit period, and the report shows their number.
 #     To evaluate them, set the parameter `older` to true.
 #   - The result is unknown in a shallow clone, and for SQL that is dynamic or cannot be parsed. It is also

@@ -65,6 +65,7 @@ failures contains {
 	"risk": _risk(file), "fix": _fix(file, field, remark),
 } if {
 	some id, file in _files
+	not [file.refused, file.ignored] == [[], []]
 	some field, effect in _effects(file)
 	is_array(file[field])
 	some remark in file[field]

@@ -9,8 +9,8 @@
 #     `when`.
 #   - In GitHub Actions, the control accepts a job that waits for an environment with required reviewers. It
 #     also accepts release-please, because a person decides to release by merging that tool's pull request.
-#     This does not cover a deployment, dispatch or tag `latest` that also occurs without a release. If the
-#     `if` of a deployment or dispatch does not show this, the result is unknown.
+#     This does not cover a deployment, dispatch or tag that also occurs without a release. If the
+#     conditions do not show this, the result is unknown.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -100,10 +100,12 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": creation.at,
 	"absent": absent, "fix": fix,
 } if {
-	some id, job in _jobs
+	some pipeline in subjects
+	some id, job in data.lib.pipelines.jobs(pipeline)
 	is_array(job.tag_creations)
 	some creation in job.tag_creations
-	absent := _undecided(job)
+	not _approved_at(id, job, creation)
+	absent := _doubts(id, job, creation)
 	message := sprintf("%v and creates a %v.", [_runs(job), creation.what])
 	fix := _move(id, job, "release")
 }
@@ -116,8 +118,9 @@ failures contains {
 	some id, job in data.lib.pipelines.jobs(pipeline)
 	is_array(job.publishes)
 	some publish in job.publishes
-	_is_unapproved(id, job, publish)
-	absent := array.concat(_undecided(job), array.concat(_release_doubts(publish), _sent_tag(job, publish)))
+	not _approved_at(id, job, publish)
+	tag_doubts := array.concat(_release_doubts(publish), _sent_tag(job, publish))
+	absent := array.concat(_doubts(id, job, publish), tag_doubts)
 	message := sprintf("%v and publishes %v.", [
 		_runs(job), data.lib.releases.describe(publish),
 	])
@@ -126,10 +129,11 @@ failures contains {
 }
 
 failures contains {
-	"subject": job.pipeline, "message": message, "at": publish.at, "absent": _undecided(job),
+	"subject": job.pipeline, "message": message, "at": publish.at, "absent": _doubts(id, job, publish),
 	"fix": "Deploy the image to production by its digest, or by a tag that only a release sets.",
 } if {
-	some job in _jobs
+	some pipeline in subjects
+	some id, job in data.lib.pipelines.jobs(pipeline)
 	is_array(job.publishes)
 	some publish in job.publishes
 	publish.tag_kind == "moving"
@@ -137,6 +141,7 @@ failures contains {
 	not publish.tag in {"", "latest"}
 	not contains(publish.tag, "$")
 	data.lib.releases.is_deployed(publish)
+	not _approved_at(id, job, publish)
 	message := sprintf("%v and publishes %v, which production runs.", [
 		_runs(job), data.lib.releases.describe(publish),
 	])
@@ -158,11 +163,9 @@ failures contains {
 	]
 	changes != []
 	not _reviewed(job)
-	cause := data.lib.fixes.by_credential(id, job)
-	fixes := [cause, _release_condition(id), _move(id, job, "production")]
-	fix := [text | some text in fixes; text != ""][0]
+	fix := _production_fixes[id]
 	some touch in changes
-	absent := array.concat(_undecided(job), _condition_doubts(id, touch))
+	absent := _doubts(id, job, touch)
 	program := data.lib.platforms.program(touch)
 	message := sprintf("%v and changes production with %v.", [_runs(job), program])
 }
@@ -171,10 +174,12 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": publish.at, "absent": ["unread origins"],
 	"fix": "Write the tag into the pipeline file, or begin it with a literal prefix such as `main-`.",
 } if {
-	some job in _jobs
+	some pipeline in subjects
+	some id, job in data.lib.pipelines.jobs(pipeline)
 	is_array(job.publishes)
 	some publish in job.publishes
 	publish.unresolved
+	not _approved_at(id, job, publish)
 	not _is_of_stage(publish)
 	message := sprintf("%v and publishes %v. This tag may be `latest` or a version.", [
 		_runs(job), data.lib.releases.describe(publish),
@@ -230,6 +235,13 @@ _events(job) := sprintf("after job `%v`, which a push starts,", [data.lib.fixes.
 	every start in starts { start.event in {"pull_request", "pull_request_target"} }
 } else := "on pushes"
 
+_production_fixes[id] := fix if {
+	some id, job in data.lib.jobs.with_touches
+	job.pipeline in subjects
+	fixes := [data.lib.fixes.by_credential(id, job), _move(id, job, "production")]
+	fix := [text | some text in fixes; text != ""][0]
+}
+
 # The name of one workflow can also contain a comma.
 _titles := {pipeline.title | some pipeline in input.pipeline}
 
@@ -239,13 +251,7 @@ _jobs[id] := job if {
 	not _approved(id, job)
 }
 
-_is_unapproved(id, _, _) if _jobs[id]
-
-_is_unapproved(_, job, publish) if {
-	publish.tag == "latest"
-	publish.at in job.without_release
-	not data.lib.gates.approved(job)
-}
+_doubts(id, job, action) := array.concat(_undecided(job), _condition_doubts(id, action))
 
 _approved_at(id, job, action) if {
 	_approved(id, job)
@@ -255,6 +261,8 @@ _approved_at(id, job, action) if {
 _may_skip_release(job, action) if {
 	some field in ["without_release", "possibly_without_release"]
 	action.at in job[field]
+	not action.needs_release
+	not startswith(object.get(action, "tool", ""), "release-please")
 	not data.lib.gates.approved(job)
 }
 
@@ -302,11 +310,9 @@ _for_users(publish) if publish.tag_kind == "release"
 
 _for_users(publish) if publish.tag == "latest"
 
-_release_condition(id) := "Require the output `release_created` of release-please in the step's `if`." if {
+_move(id, job, role) := "Require the output `release_created` of release-please in the step's `if`." if {
 	not _jobs[id]
-} else := ""
-
-_move(id, job, role) := sprintf(
+} else := sprintf(
 	"Move job `%v` to the %v pipeline, which starts only manually (%v).",
 	[data.lib.fixes.name(id), role, data.lib.ci.manual_setting(job)],
 ) if {

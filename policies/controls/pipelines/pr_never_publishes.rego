@@ -474,8 +474,10 @@ _cache_readers contains id if {
 }
 
 _production_builds contains item.source if {
-	some id, job in data.lib.jobs.production
-	some user in array.concat([id], array.concat(job.after, object.get(job, "ignored_failures", [])))
+	some user in {other |
+		some id, job in data.lib.jobs.production
+		some other in array.concat([id], array.concat(job.after, object.get(job, "ignored_failures", [])))
+	}
 	some item in input.job[user].inputs
 	item.origin == "job"
 }

@@ -289,8 +289,8 @@ _lacks_scan(repository, kind) if {
 
 _unread(kind) := ["unread checks"] if {
 	some command in _unread_commands
-	not regex.match(`(?i)commit-?lint|pr-title`, command)
 	_may_check(lower(command), kind)
+	not regex.match(`(?i)commit-?lint|pr-title`, command)
 } else := _unread_scan(kind)
 
 _may_check(command, kind) if _names(command, kind)

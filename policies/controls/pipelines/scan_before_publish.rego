@@ -104,18 +104,14 @@ failures contains {"subject": pipeline, "message": message, "at": publish.at, "a
 	origin := data.lib.releases.origin(publication)
 	name := data.lib.releases.copied(publication)
 	earlier := data.lib.releases.earlier(publication)
-	some field, what in {"job.scans": "scanned", "job.signs": "signed"}
-	not _is_done(field, earlier, origin, name)
+	some [field, proof, what] in [["job.scans", "scan", "scanned"], ["job.signs", "signature", "signed"]]
+	not data.lib.releases.is_proven_before(publication, earlier, proof, origin, name)
 	doubts := ["unread origins" | what == "signed"; data.lib.releases.may_inherit(publication, "signature")]
 	absent := array.concat([field], doubts)
 	message := sprintf("%v is published before the image has been %v.", [
 		data.lib.words.capital(_name(publication)), what,
 	])
 }
-
-_is_done("job.scans", jobs, origin, name) if data.lib.releases.is_scanned(jobs, origin, name)
-
-_is_done("job.signs", jobs, origin, name) if data.lib.releases.is_signed(jobs, origin, name)
 
 _missing(publication) := "signed" if {
 	some scan in data.lib.releases.image_scans(publication.job)

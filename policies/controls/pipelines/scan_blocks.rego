@@ -6,6 +6,7 @@
 #   - The control also fails if an option or output format makes the scanner always succeed. Examples are
 #     `--soft-fail`, `gosec -no-fail` and `govulncheck -format sarif`. Such a scan is allowed if another run
 #     of the scanner in the job can fail.
+#   - A command may ignore its findings if the job repeats the same scan, and that run can fail.
 #   - An image scan that only writes a report is allowed if another scan of the same image can fail the job.
 #     For Trivy, the next step can instead fail if `grep` finds the severities in the report.
 #   - Separate scans of one image can cover different severities.
@@ -159,8 +160,10 @@ _is_blocked_by_another(job, scan, severity) if {
 # What could show that a pipeline releases nothing.  Undefined if this is certain.
 _releases_unless(pipeline) := [] if {
 	data.lib.pipelines.release[pipeline]
-} else := ["job.publishes", "job.tag_creations"] if {
-	some job in data.lib.pipelines.jobs(pipeline)
+} else := ["job.publishes", "job.tag_creations"] if pipeline in _possible_releases
+
+_possible_releases contains job.pipeline if {
+	some job in input.job
 	_may_release(job)
 }
 

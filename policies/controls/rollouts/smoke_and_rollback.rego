@@ -382,10 +382,16 @@ _fix(deployment) := sprintf("Add a job with `needs: %v` that tests the service, 
 } else := ""
 
 _same_target(job) := " The job also deploys to other environments, so do not use a fixed target." if {
+	_deploying_elsewhere != set()
 	some id in data.lib.github_actions.runs(job)
-	some touch in data.lib.jobs.deployments(input.job[id])
-	not data.lib.jobs.on_production(touch)
+	id in _deploying_elsewhere
 } else := ""
+
+_deploying_elsewhere contains id if {
+	some id, job in data.lib.jobs.with_touches
+	some touch in data.lib.jobs.deployments(job)
+	not data.lib.jobs.on_production(touch)
+}
 
 default _job(_) := ""
 

@@ -153,7 +153,7 @@ failures contains {
 	name := data.lib.releases.copied(publication)
 	build := data.lib.releases.origin(publication)
 	earlier := data.lib.releases.earlier(publication)
-	not data.lib.releases.is_signed(earlier, build, name)
+	not data.lib.releases.is_proven_before(publication, earlier, "signature", build, name)
 	count(_signers(pipeline, build, name)) > 0
 	some resource in data.lib.releases.resources(pipeline, _image_of(build), name)
 	message := sprintf("Job `%v` publishes %v before the image is signed.", [
@@ -199,18 +199,12 @@ _promote(job) := sprintf("Push a temporary tag, and copy its digest to the relea
 	data.lib.ci.is_github(job)
 } else := ""
 
-_signers(pipeline, build, name) := {id |
-	some id, job in data.lib.releases.provers(pipeline, "signs", build)
-	data.lib.releases.signs(job, build, name)
-}
+_signers(pipeline, build, name) := data.lib.releases.proving(pipeline, "signature", build, name)
 
 # The image that a job builds, as a trace.  Without a job, it can be any image.
 _image_of(build) := {"kind": {true: "other", false: "build"}[build == ""], "job": build}
 
-_scanners(pipeline, build) := {id |
-	some id, job in data.lib.releases.provers(pipeline, "scans", build)
-	data.lib.releases.scans(job, build, "")
-}
+_scanners(pipeline, build) := data.lib.releases.proving(pipeline, "scan", build, "")
 
 # The job that built the signed image, "" if it is unknown.
 _build(sign) := sign.target.job if sign.target.kind == "build"

@@ -49,6 +49,13 @@ def deploys_over_ssh(count):
     return PUSH + "  deploy:\n    runs-on: x\n    steps:\n" + step * count
 
 
+def scans(count, condition="vars.SCAN", push="success()"):
+    steps = ["run: docker build -t my-org/app:1 ."]
+    steps += [f"if: '{condition}', run: trivy image --exit-code 1 my-org/app:1"] * count
+    steps.append(f"if: '{push}', run: docker push my-org/app:1")
+    return PUSH + "  build:\n    runs-on: x\n    steps:\n" + "".join(f"      - {{{step}}}\n" for step in steps)
+
+
 @pytest.fixture
 def count_calls(collect_jobs, tmp_path):
     """Return how often a function, or any function, is called for a workflow."""
@@ -73,11 +80,35 @@ def count_calls(collect_jobs, tmp_path):
 
 
 @pytest.mark.parametrize(
-    "shape", [chain, accepts_skipped, fails_for_outsiders, reads_all_results, reads_inputs, deploys_over_ssh]
+    "shape",
+    [
+        chain,
+        accepts_skipped,
+        fails_for_outsiders,
+        reads_all_results,
+        reads_inputs,
+        deploys_over_ssh,
+        scans,
+    ],
 )
 def test_ten_times_the_jobs_take_at_most_twelve_times_the_calls(count_calls, shape):
     count_calls(shape(2))  # imports modules and compiles patterns
     assert count_calls(shape(80)) <= 12 * count_calls(shape(8))
+
+
+@pytest.mark.parametrize(
+    ("condition", "push", "fails"),
+    [
+        ("always()", "success()", True),
+        ("success()", "always()", False),
+        ("vars.SCAN", "vars.SCAN", True),
+        ("vars.SCAN", "success()", False),
+    ],
+)
+def test_pairs_of_scans_do_not_count_toward_the_limit(collect_jobs, monkeypatch, condition, push, fails):
+    monkeypatch.setattr(budget, "MAX_OPERATIONS", 10_000)
+    (build,) = collect_jobs(scans(100, condition, push))
+    assert [scan.fails for scan in build.scans] == [fails] * 100
 
 
 def test_a_script_and_a_makefile_are_evaluated_once_for_all_matrix_values(count_calls, tmp_path):
@@ -134,6 +165,22 @@ def test_too_many_tested_deployments_are_a_gap(collect_jobs, monkeypatch, text, 
     monkeypatch.setattr(collecting, "MAX_TEST_PAIRS", 4)
     assert (collect_jobs(text) == []) == is_refused
     assert any("more than 4 pairs of a deployment" in gap.reason for gap in collect_jobs.gaps) == is_refused
+
+
+@pytest.mark.parametrize(
+    ("text", "is_refused"),
+    [
+        (chain(3, script=f"docker push my-org/a:1 && {DEPLOY}"), True),
+        (chain(2, script=f"docker push my-org/a:1 && {DEPLOY}"), False),
+        (chain(5, script="docker push my-org/a:1"), False),
+        (chain(1, "strategy: {matrix: {n: [a, b, c]}},", script="docker push o/${{ matrix.n }} && " + DEPLOY), False),
+    ],
+    ids=["many", "few", "undeployed", "matrix"],
+)
+def test_too_many_pushes_before_deployments_are_a_gap(collect_jobs, monkeypatch, text, is_refused):
+    monkeypatch.setattr(budget, "MAX_IMAGE_PAIRS", 4)
+    assert (collect_jobs(text) == []) == is_refused
+    assert any("4 pairs of a deployment and a pushed image" in gap.reason for gap in collect_jobs.gaps) == is_refused
 
 
 def test_a_script_is_evaluated_again_if_the_variable_with_its_folder_differs():

@@ -1,8 +1,11 @@
 """A job that follows a failure can send the notification of a workflow."""
 
+import json
+
 import pytest
 
 from tests import auditing
+from tests.test_production_jobs import job, write
 
 WORKFLOW = """\
 on: workflow_dispatch
@@ -37,3 +40,81 @@ def test_the_condition_of_the_job_applies_to_its_steps(tmp_path, needs, conditio
     path.write_text(WORKFLOW.format(needs=needs, condition=condition))
     [pipeline] = auditing.collect(tmp_path).pipeline.values()
     assert [notification.on for notification in pipeline.notifications] == expected
+
+
+MESSAGE = {"run": "gh issue create --title Failed"}
+DEPLOY = {"run": "helm upgrade shop chart --namespace prod"}
+
+
+def write_actions(root, **actions):
+    for name, own in actions.items():
+        runs = {"using": "composite", "steps": [each | {"shell": "bash"} if "run" in each else each for each in own]}
+        (root / name).mkdir()
+        (root / name / "action.yml").write_text(json.dumps({"runs": runs}, indent=1))
+
+
+@pytest.mark.parametrize("has_own_job", [False, True])
+@pytest.mark.parametrize(
+    ("condition", "steps", "expected"),
+    [
+        ("failure()", [MESSAGE], ["failure"]),
+        ("failure()", [{"uses": "./inner"}], ["failure"]),
+        ("failure()", [{"run": "helm rollback shop"}, MESSAGE], ["failure"]),
+        ("always()", [MESSAGE], ["always"]),
+        ("always()", [{"run": "kubectl get pods --namespace prod"}, MESSAGE], ["always"]),
+        ("always()", [MESSAGE | {"if": "always()"}], ["always"]),
+        ("success()", [MESSAGE], []),
+        ("failure()", [{"run": "echo Failed"}], []),
+        ("failure()", [MESSAGE | {"if": "false"}], []),
+        ("always()", [{"uses": "./inner", "if": "job.status == 'success'"}], []),
+        ("always()", [DEPLOY, MESSAGE], []),
+    ],
+)
+def test_the_condition_of_a_composite_action_applies_to_its_steps(tmp_path, has_own_job, condition, steps, expected):
+    write_actions(tmp_path, outer=steps, inner=[MESSAGE])
+    checkout, call = {"uses": "actions/checkout@v4"}, {"uses": "./outer"}
+    if has_own_job:
+        write(tmp_path, {"deploy": job(DEPLOY), "notify": job(checkout, call, needs="deploy") | {"if": condition}})
+    else:
+        write(tmp_path, {"deploy": job(checkout, DEPLOY, {"uses": "./inner"}, call | {"if": condition})})
+    [pipeline] = auditing.collect(tmp_path).pipeline.values()
+    assert [notification.on for notification in pipeline.notifications] == expected
+
+
+@pytest.mark.parametrize("condition", ["always", "failure"])
+@pytest.mark.parametrize(
+    ("steps", "outer", "inner", "is_sent"),
+    [
+        ([DEPLOY, {"uses": "./inner"}], [], [], False),
+        ([DEPLOY, {"uses": "./inner"}], [], [{"run": "kubectl get pods --namespace prod"}], False),
+        ([DEPLOY, {"uses": "./inner"}], [], [{"run": "kubectl rollout status deploy/shop --namespace prod"}], True),
+        ([DEPLOY, {"uses": "./inner"}], [], [{"run": "format-message"}], False),
+        ([{"uses": "./inner"}, DEPLOY], [], [], False),
+        ([{"uses": "./outer"}], [DEPLOY], [], False),
+        ([{"uses": "./inner"}], [], [DEPLOY], True),
+        ([{"uses": "./outer"}], [], [DEPLOY], True),
+        ([{"uses": "./inner"}], [], [{"run": "shipit deploy"}], True),
+    ],
+)
+def test_a_skipped_composite_action_sends_nothing(tmp_path, condition, steps, outer, inner, is_sent):
+    write_actions(tmp_path, outer=[*outer, {"uses": "./inner"}], inner=[*inner, MESSAGE | {"if": f"{condition}()"}])
+    write(tmp_path, {"deploy": job({"uses": "actions/checkout@v4"}, *steps)})
+    [pipeline] = auditing.collect(tmp_path).pipeline.values()
+    assert [notification.on for notification in pipeline.notifications] == [condition] * is_sent
+
+
+def test_a_nested_action_runs_if_the_outer_action_follows_a_failure(tmp_path):
+    write_actions(tmp_path, outer=[{"uses": "./inner"}], inner=[MESSAGE | {"if": "always()"}])
+    write(tmp_path, {"deploy": job({"uses": "actions/checkout@v4"}, DEPLOY, {"uses": "./outer", "if": "always()"})})
+    [pipeline] = auditing.collect(tmp_path).pipeline.values()
+    assert [notification.on for notification in pipeline.notifications] == ["always"]
+
+
+@pytest.mark.parametrize("follows_deployment", [False, True])
+def test_a_skipped_message_does_not_count_for_an_earlier_message(tmp_path, follows_deployment):
+    message = MESSAGE | {"if": "failure()"}
+    steps = [DEPLOY, message] if follows_deployment else [message, DEPLOY]
+    write_actions(tmp_path, outer=[*steps, {"uses": "./inner"}], inner=[message])
+    write(tmp_path, {"deploy": job({"uses": "actions/checkout@v4"}, {"uses": "./outer"})})
+    [pipeline] = auditing.collect(tmp_path).pipeline.values()
+    assert len(pipeline.notifications) == follows_deployment

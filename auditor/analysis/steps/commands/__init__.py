@@ -79,7 +79,7 @@ TOOLS: dict[str, Handler] = {
     "helmfile": _load_lazily("cluster", "helmfile"),
     **dict.fromkeys(("ssh", "scp", "rsync", "sftp"), _load_lazily("remote", "ssh")),
     **dict.fromkeys(("ansible-playbook", "ansible"), _load_lazily("ansible", "ansible")),
-    **dict.fromkeys(("terraform", "tofu", "terragrunt", "pulumi"), _load_lazily("remote", "terraform")),
+    **dict.fromkeys(("terraform", "tofu", "terragrunt", "pulumi"), _load_lazily("terraform", "terraform")),
     **dict.fromkeys(
         _LISTS.words("cloud_clients"),
         run_cloud_client,
@@ -184,7 +184,9 @@ def interpret(command: Command, context: JobContext) -> None:
     started = _started_tool(command)
     if started is not None:
         before = _count_effects(context)
+        context.actions.launchers.append(" ".join(command.words[: -len(started.words)]))
         interpret(started, context)
+        context.actions.launchers.pop()
         if _is_known(name) or launchers.started_program(command) is not None or _count_effects(context) != before:
             return  # otherwise, an unknown launcher may run a harmless command on a server
     uploading.record_package_upload(command, context, launchers.own_arguments(command))

@@ -85,6 +85,7 @@ def record_deployment(
         name=name,
         waits=waits,
         platform="task" if is_task else UNSET,
+        manifests=manifests.list_files(arguments, command, context) if (tool, verb) == ("kubectl", "deploy") else None,
         workloads=waiting.list_workloads(arguments) if tool == "kubectl" else None,
         without_rollouts=without_rollouts,
         program="oc" if command.name == "oc" else "",
@@ -239,8 +240,7 @@ def _effect_and_images(
 ) -> tuple[str, list[ImageSetting]]:
     """Return whether a command deploys or only changes something, and the images that it sets."""
     if verb == "set" and operands[:1] == ["image"]:
-        assignments = operands[2:] if "/" in "".join(operands[1:2]) else operands[3:]  # CONTAINER=IMAGE
-        return "deploy", assigned_images(command, assignments, context, any_key=True)
+        return "deploy", assigned_images(command, operands[1:], context, any_key=True)
     if verb == "create" and arguments.has("--from"):  # a Job runs the image that its CronJob already has
         return "change", []
     if verb == "run" or (verb == "create" and {"deployment", "deploy", "job", "cronjob"} & set(operands[:1])):

@@ -24,6 +24,7 @@ kubectl_options:
   - --replicas
   - --request-timeout
   - --restart
+  - --revision
   - --selector
   - --since
   - --tail

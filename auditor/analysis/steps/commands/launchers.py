@@ -13,7 +13,12 @@ _LAUNCHERS = sorted(launcher.split() for launcher in _LISTS.words("launchers"))
 _OPTIONS = _LISTS.words("launcher_options")
 _PACKAGE_PROGRAMS = _LISTS.words("package_programs")
 _PROGRAM_OF_PACKAGE = _LISTS.mapping("program_of_package")
-_OWN_OPTIONS = frozenset({("npm", "-w"), ("pixi", "--environment"), ("pixi", "-e"), ("yarn", "workspace")})
+_OWN_OPTIONS = {
+    "dotenv": ("--export", "--file", "--quote", "-e", "-f", "-q"),
+    "npm": ("-w",),
+    "pixi": ("--environment", "-e"),
+    "yarn": ("workspace",),
+}
 """Options that have a value only for one program."""
 _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
 _INTERPRETERS = frozenset({"php", "python", "python3", "ruby"})
@@ -36,7 +41,7 @@ def list_started_words(words: list[str]) -> list[str]:
     if name not in _PROGRAMS:
         return []
     if name in _WRAPPERS:
-        return _wrapped_words(words, _WRAPPERS[name])
+        return _launched_words(name, words[1:]) or _wrapped_words(words, _WRAPPERS[name])
     end = next((index for index, word in enumerate(words) if word in {"nx", "tox"}), len(words))  # they need their `--`
     arguments = [word for word in words[1:end] if word != "--"] + words[end:]
     return _interpreted_words(arguments) if name in _INTERPRETERS else _launched_words(name, arguments)
@@ -105,7 +110,7 @@ def _skip_options(name: str, words: list[str]) -> list[str]:
     index = 0
     while index < len(words):
         word = words[index]
-        if word in _OPTIONS or (name, word) in _OWN_OPTIONS:
+        if word in _OPTIONS or word in _OWN_OPTIONS.get(name, ()):
             index += 2
         elif word.startswith("-"):
             index += 1

@@ -9,6 +9,7 @@ launchers:
   - composer exec
   - corepack
   - coverage run
+  - dotenv run
   - go run
   - go tool
   - hatch run

@@ -327,7 +327,7 @@ def builds_image(program: str, words: list[str], at: At, context: JobContext) ->
 
 def _has_build(program: str, words: list[str], at: At, context: JobContext) -> bool:
     """Return whether the arguments or the configuration of a deployment show a build. Raises Unreadable."""
-    from auditor.analysis.steps import cdk_images, serverless_images
+    from auditor.analysis.steps import serverless_images
 
     arguments = options.parse(words, _BUILDER_OPTIONS)
     verb = next((word for name, word in pairwise(arguments.positional) if name.rpartition("/")[2] == program), "")
@@ -342,6 +342,8 @@ def _has_build(program: str, words: list[str], at: At, context: JobContext) -> b
     if (program, verb) == ("eb", "deploy") or ("/" in program and "beanstalk" in program):
         return _builds_on_beanstalk(context)
     if program == "cdk" or ("/" in program and find_action_tool(program) == "cdk"):
+        from auditor.analysis.steps import cdk_images
+
         return cdk_images.read_application(at, context)
     if (program, verb) == ("sam", "deploy"):
         names = options.parse(words, _SAM_TEMPLATE).all(*sorted(_SAM_TEMPLATE)) or ["template.yaml", "template.yml"]

@@ -1,4 +1,4 @@
-"""Record changes of machines and clouds: ssh, rsync, Terraform and command lines of cloud providers."""
+"""Record changes of machines and clouds: ssh, rsync and command lines of cloud providers."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.steps import messages, options, terraform_images, terraform_variables
+from auditor.analysis.steps import messages, options
 from auditor.analysis.steps.commands import (
     cloud_registries,
     dokku,
@@ -24,9 +24,6 @@ from auditor.analysis.steps.commands.nested import SSH_OPTIONS, ssh_commands
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.deployments import record_touch, referenced_images
-from auditor.analysis.steps.digest_origin import locate_file
-from auditor.analysis.steps.inputs import remote_manifests
-from auditor.analysis.steps.terraform_modules import Module, note_package, read_module
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import is_reference, mask_references
@@ -47,7 +44,7 @@ _BUILDS = frozenset({"cdk synth", "netlify build", "sam build", "serverless pack
 _VERCEL_LOCAL = frozenset({"build", "dev", "link", "pull", "whoami"})
 
 SSH_KEY = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
-_CLOUD = compile_lazily(r"GCP|GCLOUD|GOOGLE|AWS|AZURE|ARM_|CLOUD|TF_|TERRAFORM|PULUMI|DEPLOY", re.IGNORECASE)
+CLOUD_KEY = compile_lazily(r"GCP|GCLOUD|GOOGLE|AWS|AZURE|ARM_|CLOUD|TF_|TERRAFORM|PULUMI|DEPLOY", re.IGNORECASE)
 _HOST = compile_lazily(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)|(?:scp|rsync)://")
 _OUTSIDE_JOB = compile_lazily(r"(?i)\$(?![{ ]*(?:github.workspace|runner.temp))|~|/(?!(?:tmp|workspace)\b)")
 """On a self-hosted runner, such a folder can be served."""
@@ -79,7 +76,6 @@ _WITHOUT_VERB = compile_lazily(
 _READS_DEPLOYMENT = compile_lazily(r"describe|list|list-.*|show|status|tail|validate|view|wait|what-if")
 _MAY_PROMOTE = compile_lazily(r" (?:-p|--prod\S*|--target\S*|promote|alias|redeploy)(?: |$)| \$")
 _OPTION_VALUE = compile_lazily(r"(?:--(?:alias|auth|dir|message|scope|site|token)|-[adst])[ =](?:\$\{\{.*?\}\}|\S)+")
-_TERRAFORM = _LISTS.mapping("terraform_effects")
 _SEVERAL_COMMANDS = compile_lazily(r"[\n;&]")
 _RUN_COMMAND = "az vm run-command"
 _IGNORED_RESULT = f"`{_RUN_COMMAND}` succeeds even if its script fails"
@@ -130,56 +126,6 @@ def _copies_to_host(paths: list[str], command: Command, context: JobContext) -> 
     return is_unknown and (command.name == "scp" or bool(context.secrets_like(SSH_KEY)))
 
 
-def terraform(command: Command, context: JobContext) -> None:
-    command = terraform_variables.with_default_arguments(command)
-    arguments = options.parse(
-        command.words[1:], frozenset({"-chdir", "-var-file", "-var", "--stack", "-s"}), single_dash=True
-    )
-    words = [word for word in arguments.positional if word not in {"run-all", "run", "--all"}]
-    verb = _TERRAFORM.get(words[0] if words else "", "")
-    if verb == "change" and words[0] == "state" and words[1:2] in (["list"], ["show"], ["pull"]):
-        verb = "observe"
-    folder = locate_file(arguments.last("-chdir") or ".", context) or "."
-    module = read_module(folder, context.workspace) if verb == "change" else Module([], is_complete=False)
-    if "$" not in folder and module.has_only_outputs():
-        verb = "observe"
-    verb = verb or _record_variable_command(command, words, context)
-    if verb == "change" or words[:1] == ["plan"]:
-        remote_manifests.record_modules(context.resolve_path(arguments.last("-chdir") or "."), command, context)
-    images = terraform_variables.find_images(command, context)
-    if (
-        not images
-        and verb == "change"
-        and words[0] == "apply"
-        and not arguments.has("-destroy", "-refresh-only", "-target")
-        and "-target" not in command.variable("TF_CLI_ARGS_apply")
-    ):
-        images = terraform_images.find_module_images(module, folder, command, context)
-        note_package(module, command.at, context)
-    if command.name == "pulumi" and {"up", "update"} & set(words[:1]):
-        from auditor.analysis.steps.pulumi_images import note_program_images
-
-        given = options.parse(command.words[1:], frozenset({"-C", "--cwd", "--config", "-c", "--target", "-t"}))
-        program = locate_file(given.last("-C", "--cwd") or ".", context) or "."
-        config = dict(each.partition("=")[::2] for each in given.all("--config", "-c"))
-        note_program_images(program, given.all("--target", "-t"), config, command.at, context)
-    deploys = bool(images) and verb == "change"
-    folder = f"{folder.removesuffix('.')}*" if command.name == "terragrunt" else folder
-    if verb:
-        record_touch(
-            context,
-            command.at,
-            "deploy" if deploys else verb,
-            "terraform" if command.name in {"tofu", "terragrunt"} else command.name,
-            credentials=context.login_credentials() or context.secrets_like(_CLOUD),
-            images=images,
-            folder=folder if verb == "change" and words[:1] == ["apply"] else "",
-            platform="task" if deploys and module.runs_only_tasks() else UNSET,
-            waits=module.find_waiting() if deploys else "",
-            why=command.why if deploys and not command.fails else "",
-        )
-
-
 def _normalize(command: Command) -> Command:
     """Remove the version from the name of `cf`. A command fails the job if its failure only leads to a retry that does."""
     if command.name in {"cf6", "cf7", "cf8"}:
@@ -223,7 +169,7 @@ def cloud(command: Command, context: JobContext) -> None:
     if is_poll := polls.awaits_cloud_deployment(command, context):  # its output decides, and not its exit code
         command, is_waiter = replace(command, fails=True, conditional=False), True
     verb = "observe" if is_waiter else "deploy" if known.deploys else cloud_effect(command, words)
-    verb = verb or _record_variable_command(command, words, context)
+    verb = verb or record_variable_command(command, words, context)
     if not verb:
         record_unknown_verb(command, words, context)
     if verb == "observe" and command.is_polled and not is_waiter:
@@ -343,7 +289,7 @@ def _is_download(words: list[str]) -> bool:
     return is_copy and "://" not in words[-1] and not _OUTSIDE_JOB.match(words[-1])
 
 
-def _record_variable_command(command: Command, words: list[str], context: JobContext) -> str:
+def record_variable_command(command: Command, words: list[str], context: JobContext) -> str:
     """Return `change` if the person who starts the job types the subcommand. Record other variables as unknown."""
     if not words or "$" not in words[0]:
         return ""
@@ -365,7 +311,7 @@ def cloud_credentials(command: Command, context: JobContext) -> list[str]:
         _used_secrets(command, context)
         or context.secrets_in(context.actions.current.get("credential", ""))
         or context.login_credentials()
-        or context.secrets_like(_CLOUD)
+        or context.secrets_like(CLOUD_KEY)
     )
 
 

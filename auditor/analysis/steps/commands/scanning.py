@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from auditor.analysis.steps import exit_codes, options, scan_exclusions
 from auditor.analysis.steps.context import JobContext, UnknownValue, hint_for
@@ -14,6 +15,7 @@ from auditor.analysis.steps.scanning import parse_severities, record_scan
 from auditor.model.facts.actions import Check, ScanCause, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
@@ -21,6 +23,10 @@ _LISTS = WordLists(__file__, "scanning.yaml")
 _OTHERS = _LISTS.words("other_scanner_options")
 _SECRETS = _LISTS.words("secret_scanner_options")
 _GRYPE = _LISTS.words("grype_options")
+_REPORT_OPTION = compile_lazily(
+    r" (?:--json|--sarif|(?:--audit-level|--exit-code|--format|--output|-o)[ =]\S+|-f (?:json|sarif|table))(?!\S)"
+)
+"""An option that does not change what a scanner reads."""
 
 _TRIVY = _LISTS.words("trivy_options")
 _TRIVY_SUBJECTS = {
@@ -139,6 +145,18 @@ def _record_scan(
     record_scan(
         context, tool, subject, finds, severities, trace, why, command.at, ignores_unfixed=ignores_unfixed, cause=cause
     )
+    _mark_reports(command, context)
+
+
+def _mark_reports(command: Command, context: JobContext) -> None:
+    """Mark the earlier runs of the last scan as reports, if only this one can fail the job."""
+    scans, arguments = context.actions.scans, _REPORT_OPTION.sub("", " ".join(command.words))
+    scope = (scans[-1].tool, locate_file(".", context), *context.actions.launchers, arguments, *command.prefix.values())
+    runs = context.actions.scan_scopes.setdefault(scope, [])
+    for index in runs if scans[-1].fails else ():
+        if not scans[index].fails:
+            scans[index] = replace(scans[index], cause="report_only")
+    runs[:] = [len(scans) - 1] if scans[-1].fails else [*runs, len(scans) - 1]
 
 
 def grype(command: Command, context: JobContext) -> None:

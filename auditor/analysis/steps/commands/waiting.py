@@ -62,11 +62,13 @@ def parse_kubectl_wait(operands: list[str], arguments: Options) -> Waits:
 
 
 def list_workloads(arguments: Options) -> list[str]:
-    """Return the names in `kubectl set image` or `kubectl rollout status`, [] if they are not literal."""
-    operands = [word for word in arguments.positional[2:] if "=" not in word]
-    if arguments.positional[:2] not in (["set", "image"], ["rollout", "status"]) or "$" in "".join(operands):
+    """Return the workloads in `kubectl set image`, `patch` or `rollout status`, [] if their names are not literal."""
+    words = arguments.positional
+    is_patch = words[:1] == ["patch"] and "".join(words[1:2]).startswith(("daemonset", "deploy", "statefulset", "sts"))
+    operands = [word for word in words[1 if is_patch else 2 :] if "=" not in word]
+    if not (is_patch or words[:2] in (["set", "image"], ["rollout", "status"])) or "$" in "".join(operands):
         return []
-    return [word.rpartition("/")[2] for word in operands if "/" in word] or list(map(str, operands[1:2]))
+    return [word.rpartition("/")[2] for word in operands if "/" in word] or list(map(str, operands[1:]))
 
 
 def shares_condition(command: Command, deployments: set[object]) -> bool:

@@ -125,7 +125,7 @@ def _trace_setting(image: ImageSetting, run: Run, depth: int = 0) -> Iterator[In
             )
         elif image.form == "tag":
             pushed = ((each.image, each.tag) for job in run.contexts.values() for each in job.actions.publishes)
-            name = image.key if (image.key, trace.text) in pushed and "/" in image.key else ""
+            name = image.key if "/" in image.key and (image.key, trace.text) in pushed else ""
             yield from _trace_tag("image", name, text, run, at, depth)
         elif image.form == "digest" and "@" not in text:
             yield from _trace_digest("image", text, trace.kind, run, at, depth)
@@ -229,6 +229,7 @@ def _list_builders(name: str, run: Run) -> Iterator[tuple[str, Publish | None]]:
     known = [
         (job, publish)
         for job, context in run.contexts.items()
+        if context.actions.publishes
         for publish in context.actions.publishes
         if not name or matches(name, publish.image)
     ]
@@ -237,16 +238,11 @@ def _list_builders(name: str, run: Run) -> Iterator[tuple[str, Publish | None]]:
         if publish.tag_kind == "commit" or _is_unique(tag, run.contexts[job]):
             yield job, publish
     for job, context in () if known else run.contexts.items():
-        if _may_build(context):
+        actions = context.actions
+        has_program = actions.unknown_effects or (actions.checks and any(each.of == "build" for each in actions.checks))
+        if has_program and not actions.publishes:
             yield job, None
 
 
 def _is_built(run: Run) -> bool:
     return any(context.actions.publishes or context.actions.builds for context in run.contexts.values())
-
-
-def _may_build(context: JobContext) -> bool:
-    """Return whether a job has a command that may push an image."""
-    actions = context.actions
-    has_program = actions.unknown_effects or any(check.of == "build" for check in actions.checks)
-    return bool(has_program) and not actions.publishes

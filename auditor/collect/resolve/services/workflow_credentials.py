@@ -82,6 +82,12 @@ class Credentials:
             return own, ""  # the rules of the branch also apply to `GITHUB_TOKEN`
         reason = f"It is unknown whether a workflow on any branch can use the credentials of job `{item.name}`."
         hint = "Use the secrets of an environment, or an OIDC role."
+        text = (
+            f"Run job `{item.name}` only for production branches, in an environment with required reviewers and a branch "
+            "rule. Give production access only to this environment, and remove any such access from the runner."
+        )
+        fix = Fix(control="pipelines.pr_never_publishes", text=text, at=job.at)
+        own = [Entrance(ref, fix=fix if ref == ANY_REF else None) for ref in own_refs]
         return [*own, Entrance(ANY_REF, unread=item.unread or doubt(reason, hint, job.at))], ""
 
     def _withhold(self, secret: Secret, item: SelectedJob) -> Fix:

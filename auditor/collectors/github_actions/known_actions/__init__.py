@@ -71,7 +71,7 @@ def _find_handler(name: str) -> Callable[[ActionStep], None] | None:
 def find_key(name: str) -> str:
     """Return the most specific key of the tables that matches an action, "" if there is none."""
     parts = name.split("/")
-    return next((key for key in (name, "/".join([*parts[:2], "*"]), f"{parts[0]}/*") if key in _ACTIONS), "")
+    return next(filter(_ACTIONS.__contains__, (name, "/".join([*parts[:2], "*"]), f"{parts[0]}/*")), "")
 
 
 def is_known(name: str) -> bool:
@@ -88,9 +88,10 @@ def is_known(name: str) -> bool:
 def run_action(step: ActionStep) -> bool:
     """Record the effects of an action in `step.context.actions`, and its outputs in `step`. Return False if the action
     is unknown."""
-    step.context.actions.storage.has_unknown_artifacts |= not is_known(step.name)
+    is_unknown = not is_known(step.name)
+    step.context.actions.storage.has_unknown_artifacts |= is_unknown
     runs_commands = _INSTALLS.fullmatch(step.name) and any(map(step.value, ("command", "commands", "run", "script")))
-    if not is_known(step.name) or (runs_commands and not has_handler(step.name)):
+    if is_unknown or (runs_commands and not has_handler(step.name)):
         if any(rule(step) for rule in _RULES_FOR_NAMES):
             return True
         running.run_possible_commands(step)

@@ -103,6 +103,11 @@ def name_images(step: ActionStep) -> None:
         step.outputs[output] = Trace(kind="tag", text=(references or [""])[0][:300])
 
 
+def list_branch_tags(rules: str, flavor: str) -> set[str]:
+    """Return the tags that these inputs of `docker/metadata-action` can give for a push to a branch."""
+    return set(_create_tags(list(map(_parse_rule, _lines(rules))), _parse_flavor(_lines(flavor)), _ALL_STARTS[0]))
+
+
 def expand_tag_options(script: str, tags: str) -> str:
     """Replace the command in Docker's documentation that turns the tags into options of `docker buildx imagetools`:
     `$(jq -cr '.tags | map("-t " + .) | join(" ")' <<< "$DOCKER_METADATA_OUTPUT_JSON")`. Also replace a command that

@@ -68,6 +68,8 @@ def _explain_output(path: tuple[str, ...], job: Job) -> str:
     """Return why a reference to an output of a job is always empty, or ""."""
     if len(path) < 4 or path[2].lower() != "outputs" or path[3] == "*" or job.uses is not None:
         return ""
+    if path[3] in job.outputs:
+        return ""
     outputs = {output.lower() for output in job.outputs}
     return "" if path[3].lower() in outputs or ALL in outputs else f"`{path[1]}` has no such output"
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from auditor.analysis.steps.commands import cluster, interpret, migrations, timeouts
 from auditor.analysis.steps.commands import helm as helms
 from auditor.analysis.steps.commands.wrangler import pages_environment
@@ -59,8 +61,7 @@ def _run_chained_commands(step: Step) -> None:
     while "&&" in words:
         words = words[words.index("&&") + 1 :]
         end = words.index("&&") if "&&" in words else len(words)
-        command = step.split_command("", [])
-        command.words = words[:end]
+        command = replace(step.split_command("", []), words=words[:end])
         if command.words:
             interpret(command, step.context)
 

@@ -43,6 +43,7 @@ from auditor.collectors.kubernetes.manifests.unapplied_folders import (
 from auditor.collectors.kubernetes.manifests.unread_folders import unread_policies
 from auditor.collectors.kubernetes.manifests.variables import VariableSources
 from auditor.collectors.kubernetes.read_objects import read_objects
+from auditor.readers.folders import parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import TextError
@@ -62,6 +63,7 @@ class AppliedFolders:
         self._edits: dict[Delivery, list[Step]] = {}
         self._variables = VariableSources(build.pending, build.context)
         self._substitutions: dict[Delivery, list[Step]] = {}
+        self._other_names: dict[Delivery, bool | None] = {}
         self._aside: dict[Delivery, bool] = {}
         self._clusters: dict[Delivery, frozenset[Cluster]] = {}
         self._lost: list[tuple[Step, list[Path]]] = []
@@ -291,7 +293,7 @@ class AppliedFolders:
         if root not in self._applying:
             above = [
                 delivery
-                for folder in root.parents
+                for folder in parents_of(root)
                 if folder in self._of and kustomization_of(folder) is None
                 for delivery in self._of[folder]
                 if delivery.below
@@ -387,10 +389,12 @@ class AppliedFolders:
 
     def _has_other_names(self, delivery: Delivery) -> bool | None:
         """Return whether a delivery itself shows another environment than production, None if it shows none."""
-        names = [name for name in delivery.names if not may_be_product_name(name)]
-        return deploys_previews(delivery.by) or is_other_environment(
-            names, self._build.context.scope, self._build.cluster
-        )
+        if delivery not in self._other_names:
+            names = [name for name in delivery.names if not may_be_product_name(name)]
+            self._other_names[delivery] = deploys_previews(delivery.by) or is_other_environment(
+                names, self._build.context.scope, self._build.cluster
+            )
+        return self._other_names[delivery]
 
     def _is_deployed_like_original(self, delivery: Delivery, folder: Path) -> bool:
         """Return whether a folder such as `dev-portal` beside `portal` is another application instead of a copy: an

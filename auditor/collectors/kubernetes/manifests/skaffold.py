@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from os.path import relpath
@@ -56,7 +57,7 @@ class Skaffold:
         names = {split(image)[0] for image in written if "@" not in image}
         for configuration in self._configurations(path) if names else ():
             for name in names & configuration.images.keys() if configuration.deploys(path, root) else ():
-                entry = build_node({"name": name, "digest": _BUILT}, configuration.images[name])
+                entry = build_node({"name": re.escape(name), "digest": _BUILT}, configuration.images[name])
                 obj = replace(obj, node=ImageReplacement(entry).apply(obj.node))
         return obj
 

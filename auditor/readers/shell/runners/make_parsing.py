@@ -126,13 +126,15 @@ class Makefile(Struct):
     def _add_lines(self, lines: Iterator[Line]) -> None:
         for line in lines:
             self.variables.spend(_LINE_WORK + len(self._blocks) + len(self._current))
-            is_skipped = any(block.is_skipped for block in self._blocks)
+            is_skipped = bool(self._blocks) and any(block.is_skipped for block in self._blocks)
             prefix = self.variables.values.get(".RECIPEPREFIX")
             if self._current and line.text.startswith((prefix and prefix.texts[0][:1]) or "\t"):
                 if not is_skipped:
                     self._add_command(Line(line.text[1:], line.file, line.number))
                 continue
-            written = " ".join(part.strip() for part in line.text.split("\\\n"))
+            if line.text[:1] in {"", "#"}:
+                continue
+            written = " ".join(map(str.strip, line.text.split("\\\n")))
             text = written[: _find(written, "#")].replace("\\#", "#").strip()
             if (define := _DEFINE.fullmatch(text)) is not None:
                 body = _read_definition(lines)
@@ -147,8 +149,10 @@ class Makefile(Struct):
 
     def _add_branch(self, line: Line) -> Line:
         """Return a line with the innermost condition whose result is unknown."""
-        block = next((each for each in reversed(self._blocks) if each.before is not None), None)
-        return line if block is None else Line(line.text, line.file, line.number, block, len(block.results))
+        for block in reversed(self._blocks):
+            if block.before is not None:
+                return Line(line.text, line.file, line.number, block, len(block.results))
+        return line
 
     def _add_command(self, line: Line) -> None:
         line = self._add_branch(line)
@@ -286,6 +290,8 @@ def _read_definition(lines: Iterator[Line]) -> str:
 
 def _find(text: str, characters: str) -> int:
     """Return the position of the first of these characters outside of references, or the length of the text."""
+    if len(characters) == 1 and characters not in text:
+        return len(text)
     position = 0
     while (match := _SPECIAL.search(text, position)) is not None:
         if len(match[0]) == 1 and match[0] in characters:

@@ -12,6 +12,7 @@ from auditor.readers.shell.runners.make_variables import UNKNOWN, Variables, mak
 from auditor.readers.shell.state import Script
 from auditor.readers.text.regex import compile_lazily
 
+_FOLDER_CHANGE = compile_lazily(r"(?<![\w./-])(?:cd|pushd)\s")
 _LINE_END = compile_lazily(r"(?<!\\)\n")
 
 
@@ -72,8 +73,14 @@ def _write_branches(choices: list[list[RecipeCommand]]) -> list[RecipeCommand]:
         parts.append(Script(head if choice else f"{head} :", first.locate))
         for number, (script, ignores_failure) in enumerate(choice, 1):
             wrapped = Script(f"( {script.text}\n) || {'true' if ignores_failure else 'exit 1'}", script.locate)
-            parts.append(script if number == len(choice) and not ignores_failure else wrapped)
+            is_plain = number == len(choice) and not ignores_failure
+            parts.append(_isolate_folder(script) if is_plain else wrapped)
     return [RecipeCommand(concatenate([*parts, Script("fi", first.locate)]))]
+
+
+def _isolate_folder(script: Script) -> Script:
+    """Return a script whose change of the folder does not apply to the next branch."""
+    return Script(f"( {script.text}\n)", script.locate) if _FOLDER_CHANGE.search(script.text) else script
 
 
 def _split_commands(text: str, line: Line) -> list[RecipeCommand]:

@@ -22,6 +22,7 @@ ASSIGNMENT = compile_lazily(r"(?s)((?:(?:export|override|private)\s+){0,3})([\w.
 _UNKNOWN_FUNCTIONS = frozenset({"and", "file", "flavor", "join", "let", "origin", "suffix", "value", "wildcard"})
 _FUNCTION = compile_lazily(r"([a-z-]+)[ \t]+")
 _BRACKETS = compile_lazily(r"[(){},]")
+_WITHOUT_INNER = compile_lazily(r"\([^()]*+\)|\{[^{}]*+\}")
 _REFERENCE = compile_lazily(r"\$\{(\w+)\}")
 _OWN_FOLDER = compile_lazily(r"(?:\$\{(?:CURDIR|PWD)\}|\$\(pwd\))/")
 
@@ -135,7 +136,8 @@ class Variables(Struct):
         """Return the results of a text. Each possible value of each variable is in at least one."""
         if self._depth:
             return [self._expand(text)]
-        results, self._choice_count = list[str](), 1
+        results: list[str] = []
+        self._choice_count = 1
         while self._choice < self._choice_count:
             results.append(self._expand(text))
             self._choice += 1
@@ -144,12 +146,15 @@ class Variables(Struct):
 
     def list_words(self, text: str) -> list[str]:
         """Return the words that a text can contain, such as the names of targets."""
+        if "$" not in text:
+            return self._expand(text).split()
         return [word for each in self.expand_all(text) for word in split_words(make_relative(self.resolve(each)))]
 
     def _expand(self, text: str) -> str:
         self._depth += 1
         self.spend(20 + len(text))
-        parts, position, length = list[str](), 0, len(text)
+        parts: list[str] = []
+        position, length = 0, len(text)
         while 0 <= (start := text.find("$", position)) < len(text) - 1:
             mark, end = text[start + 1], start + 2
             if mark in "({":
@@ -270,6 +275,8 @@ def _limit(texts: Sequence[str]) -> tuple[str, ...]:
 
 def find_end(text: str, start: int) -> int:
     """Return the position after the bracket that closes the one at `start`."""
+    if plain := _WITHOUT_INNER.match(text, start):
+        return plain.end()
     steps, depth = {text[start]: 1, ")" if text[start] == "(" else "}": -1}, 0
     for match in _BRACKETS.finditer(text, start):
         depth += steps.get(match[0], 0)

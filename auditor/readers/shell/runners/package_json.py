@@ -126,7 +126,8 @@ def _parse_request(program: str, words: list[str]) -> _Request | None:
 
 
 def _parse_short_form(program: str, words: list[str]) -> _Request | None:
-    """Parse a command of pnpm, Yarn or Bun, in which `run` is optional."""
+    """Parse a command of pnpm, Yarn or Bun, in which `run` is optional. The built-in `pnpm deploy` requires a folder.
+    Without a folder, pnpm runs the script `deploy`, or fails before version 11."""
     options, words = split_options(words, _OPTIONS)
     if program == "yarn" and words[:1] == ["workspace"]:
         options["--workspace"], words = words[1:2], words[2:]
@@ -136,7 +137,7 @@ def _parse_short_form(program: str, words: list[str]) -> _Request | None:
     if words and words[0] in _RUN:
         more, words = split_options(words[1:], _OPTIONS)
         options |= more
-    elif not words or words[0] in _BUILTINS[program]:
+    elif not words or (words[0] in _BUILTINS[program] and words != ["deploy"]):
         return None
     return _Request(words[:1], words[2:] if words[1:2] == ["--"] else words[1:], options)
 

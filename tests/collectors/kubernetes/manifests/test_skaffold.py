@@ -28,6 +28,14 @@ def test_skaffold_sets_the_digest_of_images_that_it_builds(tmp_path, image, mani
     assert [obj.node.get("spec", "containers", 0, "image").text for obj in objects] == [expected]
 
 
+@pytest.mark.parametrize("name", ["acme.io/shop", "${REGISTRY}/shop", "{{.REGISTRY}}/shop", "acme/shop("])
+def test_the_name_of_an_artifact_is_no_pattern(tmp_path, name):
+    pod = POD.replace("'IMAGE'", f"'{name}'}}, {{name: b, image: acme-io/shop")
+    files = {"skaffold.yaml": SKAFFOLD.replace("acme/shop", f"'{name}'"), "k8s/pod.yaml": pod}
+    [containers] = [obj.node.get("spec", "containers") for obj in read(tmp_path, files).objects if obj.name == "shop"]
+    assert [each.text_at("image") for each in containers.children()] == [name + "@${SKAFFOLD_DIGEST}", "acme-io/shop"]
+
+
 KSOPS = "apiVersion: viaduct.ai/v1\nkind: ksops\nmetadata: {name: a}\nfiles: [s.yaml]\n"
 
 

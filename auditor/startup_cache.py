@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import hashlib
 import sys
+import zlib
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 
@@ -16,7 +16,7 @@ from auditor.readers.text.regex import prepare_imported_patterns
 NAME = "startup.bin"
 MAX_BYTES = 2 * 1024 * 1024
 """Above this size, the file keeps only the values of the last run."""
-_CHECKSUM_BYTES = 32
+_CHECKSUM_BYTES = 4
 
 
 @contextmanager
@@ -55,7 +55,5 @@ def _save(entries: dict[bytes, msgspec.Raw]) -> None:
 
 
 def _checksum(data: bytes | memoryview) -> bytes:
-    """Return a hash that differs for a damaged file, and for another build of Python."""
-    digest = hashlib.sha256(sys.version.encode())
-    digest.update(data)
-    return digest.digest()
+    """Return a checksum that differs for a damaged file, and for another build of Python."""
+    return zlib.crc32(data, zlib.crc32(sys.version.encode())).to_bytes(_CHECKSUM_BYTES)

@@ -1,0 +1,36 @@
+package lib.releases_test
+
+import future.keywords.not
+
+_images := [[build, name] |
+	some build in ["", "a", "b"]
+	some name in ["", "$X", "o/a", "docker.io/O/a", "o/b"]
+]
+
+_job(build, name) := {
+	"pipeline": "p",
+	"scans": [{"subject": "image", "finds": "vulnerabilities", "target": target}],
+	"signs": [{"image": name, "target": target}],
+	"attests": [{"image": name, "target": target, "predicate_type": "https://cyclonedx.org/bom"}],
+} if {
+	kind := {true: "other", false: "build"}[build == ""]
+	target := {"kind": kind, "job": build, "text": concat("@", [name, "$DIGEST"])}
+}
+
+_jobs := {concat(" ", image): _job(image[0], image[1]) | some image in _images}
+
+_agrees(build, name) if {
+	scanning := {id | some id, job in _jobs; data.lib.releases.is_scanned([job], build, name)}
+	signing := {id | some id, job in _jobs; data.lib.releases.is_signed([job], build, name)}
+	attesting := {id | some id, job in _jobs; data.lib.releases.attests(job, build, name, "sbom")}
+	data.lib.releases.proving("p", "scan", build, name) == scanning
+	data.lib.releases.proving("p", "signature", build, name) == signing
+	data.lib.releases.proving("p", "sbom", build, name) == attesting
+}
+
+_agreeing := [image | some image in _images; _agrees(image[0], image[1])]
+
+test_the_index_of_proofs_agrees_with_a_comparison_of_each_job if {
+	doc := {"job": _jobs}
+	_agreeing == _images with input as doc
+}
