@@ -64,6 +64,8 @@ def action_fields(
             job_gap(identity, name, actions.unreadable_reason, actions.unreadable_hint, location) for name in ACTIONS
         ]
     missing = dict(actions.unknown_lists)
+    if "disclosures" in missing and any(each.where != "webhook" for each in actions.disclosures):
+        del missing["disclosures"]  # unread code cannot undo a disclosure
     if publication != "stage" and (command := find_unknown_publication(actions, secrets)) is not None:
         hint = "Specify the images in the pipeline."
         missing.setdefault(

@@ -65,9 +65,8 @@ def complete_powershell(commands: list[state.Command], context: JobContext) -> N
 
 
 def _doubt_arguments(at: At, context: JobContext) -> None:
-    if all(each.where == "webhook" for each in context.actions.disclosures):
-        reason = "a PowerShell script uses a secret in code that is not evaluated"
-        context.mark_unknown(("disclosures",), reason, at, "Run the commands with `shell: bash`.")
+    reason = "a PowerShell script uses a secret in code that is not evaluated"
+    context.mark_unknown(("disclosures",), reason, at, "Run the commands with `shell: bash`.")
 
 
 def _record_unknown_script(script: Script, program: str, lookup: Lookup, context: JobContext) -> None:
