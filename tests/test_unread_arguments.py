@@ -2,6 +2,7 @@
 
 import pytest
 
+from auditor.analysis.steps.workspace import MAX_SCRIPT
 from tests.test_production_credentials import FLY, PUSH, audit, job, results, run, workflow
 
 LEAK = 'tool --password "$TOKEN"'
@@ -20,3 +21,19 @@ def status(root, *steps):
 def test_unread_code_does_not_hide_a_later_finding(tmp_path, script, shell, later, expected):
     first = run(script, TOKEN="FEED_TOKEN") | {"shell": shell}
     assert status(tmp_path, first, run(later, TOKEN="FEED_TOKEN", HOOK="SLACK_WEBHOOK")) == expected
+
+
+@pytest.mark.parametrize("script", ["bash invalid.sh", ". ./invalid.sh", "make go", "./large.sh"])
+@pytest.mark.parametrize(
+    ("name", "expected"), [("FEED_TOKEN", "unknown"), ("SLACK_WEBHOOK", "pass"), ("GITHUB_TOKEN", "pass")]
+)
+def test_a_called_script_can_use_each_variable_of_its_step(tmp_path, script, name, expected):
+    (tmp_path / "Makefile").write_text("go:\n\t./invalid.sh\n")
+    (tmp_path / "large.sh").write_text("#" * MAX_SCRIPT + f"\n{LEAK}")
+    assert status(tmp_path, run(script, TOKEN=name)) == expected
+
+
+@pytest.mark.parametrize(("value", "expected"), [("${{ secrets.FEED_TOKEN }}", "unknown"), ("none", "pass")])
+def test_the_script_of_an_action_can_be_invalid(tmp_path, value, expected):
+    step = {"uses": "azure/cli@v2", "with": {"inlineScript": f"if tool --password {value}"}}
+    assert status(tmp_path, step) == expected

@@ -4,7 +4,7 @@ logged."""
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import partial
 from itertools import pairwise
 
@@ -168,6 +168,11 @@ def is_chat_webhook(name: str) -> bool:
 def may_be_identifier(name: str) -> bool:
     """Return whether the name of a secret leaves it to its use to show that it is an identifier."""
     return _KEY.search(_ENVIRONMENT.sub("", name.upper())) is None
+
+
+def mentions_secret(texts: Iterable[str], context: JobContext) -> bool:
+    """Return whether a text refers to a secret that must not be an argument."""
+    return any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets_in(" ".join(texts)))
 
 
 def record_disclosures(state: State, context: JobContext) -> None:

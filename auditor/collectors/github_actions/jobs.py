@@ -233,7 +233,6 @@ def _analyze(
         variants.append(finish_variant(variant, context))
         effects.append(take_effects(context.actions))
     restore_effects(context.actions, effects)
-    reader.note_unread_arguments()
     context.actions.has_own_cluster = all(own_clusters)
     context.actions.run_checks += list_run_checks(node, pipeline.graph)
     remove_duplicates(context.actions)

@@ -28,7 +28,6 @@ from auditor.analysis.steps.implied_images import (
 )
 from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
-from auditor.analysis.steps.leaked_secrets import is_chat_webhook, is_confidential
 from auditor.analysis.steps.scripts import read_outputs, run_script
 from auditor.analysis.steps.tag_values import list_tag_values
 from auditor.analysis.steps.tags import list_tag_kinds
@@ -133,8 +132,6 @@ class StepReader(Struct, kw_only=True):
     """Whether the job checks out another repository, to which its tests can belong."""
     _other_folders: set[str] = set()
     """The subfolders with other repositories. Only the steps that use these folders can belong to them."""
-    _unread_arguments: tuple[str, At] | None = None
-    """Why the first script with a secret could not be evaluated, and its location."""
     _in_optional_action: bool = False
     """Whether the current step belongs to a composite action that can be skipped."""
 
@@ -162,11 +159,6 @@ class StepReader(Struct, kw_only=True):
         self.outsiders.finish_job(lookup, self.value_inputs.code)
         self.value_inputs.finish_job(lookup)
         finish_downloads(self.context)
-
-    def note_unread_arguments(self) -> None:
-        """Record a gap for an unreadable script with a secret, unless any variant of the job discloses a secret."""
-        if self._unread_arguments and all(each.where == "webhook" for each in self.context.actions.disclosures):
-            self.context.mark_unknown(("disclosures",), *self._unread_arguments, "Correct the script, or set `shell`.")
 
     def _run_steps(self, steps: Iterable[Step], lookup: Lookup, level: int) -> None:
         """Evaluate steps. `level`: the number of composite actions that contain them."""
@@ -394,7 +386,7 @@ class StepReader(Struct, kw_only=True):
         unknown -= {command.at for command in state.commands if command.name in HARMLESS}
         record_script_checks(step.name, state, unknown, self.context, since=check_count)
         if actions.unreadable_reason:  # the effects of other steps are still known
-            self._note_unreadable_script(text, script.at)
+            self._note_unreadable_script(script.at)
         if step.id:
             origins = self._set_script_outputs(step, state, lookup)
             if len(actions.unknown_effects) == unknown_count:
@@ -402,19 +394,11 @@ class StepReader(Struct, kw_only=True):
         self.values.certain.record_variables(state, is_optional=is_optional)
         self.values.record_variables(script.text, state, is_optional=is_optional)
 
-    def _note_unreadable_script(self, text: str, start: At) -> None:
+    def _note_unreadable_script(self, start: At) -> None:
         actions = self.context.actions
         at, command = actions.unreadable_at or start, actions.unreadable_script or "run"
         self.context.add_unknown_effect(actions.unreadable_reason, at, command)
-        if not actions.unreadable_script and self._mentions_secret(text):
-            self._unread_arguments = self._unread_arguments or (actions.unreadable_reason, at)
         actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
-
-    def _mentions_secret(self, script: str) -> bool:
-        """Return whether a script refers to a confidential secret, directly or by the name of a variable."""
-        values = (value for name, values in self.context.variables.items() if name in script for value in values)
-        secrets = self.context.secrets_in(" ".join([script, *values]))
-        return any(is_confidential(name) and not is_chat_webhook(name) for name in secrets)
 
     def _set_script_outputs(self, step: Step, state: State, lookup: Lookup) -> dict[str, Trace]:
         """Keep the outputs of the last script with their tags. Return their origins."""
