@@ -37,3 +37,21 @@ def test_a_called_script_can_use_each_variable_of_its_step(tmp_path, script, nam
 def test_the_script_of_an_action_can_be_invalid(tmp_path, value, expected):
     step = {"uses": "azure/cli@v2", "with": {"inlineScript": f"if tool --password {value}"}}
     assert status(tmp_path, step) == expected
+
+
+@pytest.mark.parametrize(
+    ("script", "name", "expected"),
+    [
+        ("envsubst < start.tpl | bash", "FEED_TOKEN", "unknown"),
+        ("envsubst < start.tpl > start.sh; bash start.sh", "FEED_TOKEN", "unknown"),
+        ("envsubst < start.tpl > start; bash start", "FEED_TOKEN", "unknown"),
+        ("envsubst '$TOKEN' < start.tpl | bash", "FEED_TOKEN", "unknown"),
+        ("KEY=${{ secrets.FEED_TOKEN }} envsubst < start.tpl | bash", "HOST", "unknown"),
+        ("envsubst '$TAG' < start.tpl > start.sh", "FEED_TOKEN", "pass"),
+        ("envsubst < start.tpl | bash", "HOST", "pass"),
+        ("envsubst < app.tpl > app.yaml", "FEED_TOKEN", "pass"),
+        ("envsubst < app.tpl > .env; source .env", "FEED_TOKEN", "pass"),
+    ],
+)
+def test_a_missing_script_template_can_contain_a_secret(tmp_path, script, name, expected):
+    assert status(tmp_path, run(script, TOKEN=name)) == expected

@@ -6,6 +6,7 @@ import re
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.file_text import resolve_output
+from auditor.analysis.steps.leaked_secrets import mentions_secret
 from auditor.model.place import At
 from auditor.readers.shell.run import run
 from auditor.readers.shell.state import Command, State
@@ -20,9 +21,12 @@ _MARK = "\ue005"
 _INSERTED = compile_lazily(f"{_MARK}(\\w+){_MARK}")
 
 
-def list_template_programs(command: Command, context: JobContext) -> list[tuple[list[str], At]]:
+def list_template_programs(command: Command, script: State, context: JobContext) -> list[tuple[list[str], At]]:
     """Return the commands in whose arguments `envsubst` inserts a secret, if its template is a shell script."""
     is_script = command.is_output_installed or any(map(_SCRIPT_NAME.search, [command.stdin, *command.writes]))
+    is_script |= any(
+        path in texts for path in command.writes if path not in script.sourced_files for _, texts in script.unread_code
+    )
     selected = {braced or plain for braced, plain in _VARIABLE.findall(" ".join(command.words[1:]))}
     secrets = dict[str, str]()
 
@@ -37,7 +41,13 @@ def list_template_programs(command: Command, context: JobContext) -> list[tuple[
     state = State(lambda _: command.at, lambda _: None, str, errexit=False)
     state.steps = context.actions.evaluated_commands
     try:
-        text = resolve_output(command.stdin, command, context) or ""
+        text = resolve_output(command.stdin, command, context)
+        if text is None:
+            names = selected or {*context.variables, *command.variables, *command.prefix}
+            if is_script and mentions_secret((command.variable(name) or f"${{{name}}}" for name in names), context):
+                reason = "`envsubst` can insert a secret into a script whose template was not read"
+                context.mark_unknown(("disclosures",), reason, command.at, "Use a template from the repository.")
+            return []
         is_script = is_script or _SHEBANG.match(text) is not None
         text = _VARIABLE.sub(mark, text) if is_script else ""
         run(text if secrets else "", state)
