@@ -345,7 +345,11 @@ def _convert_rollback_job(job: AnalyzedJob, pipeline: Pipeline) -> None:
 
 def _connect_rollbacks(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:
     """Mark the smoke tests whose failure starts a later job that restores the previous version."""
-    rollbacks = [job for job in jobs if any(touch.verb == "rollback" for touch in job.actions.touches)]
+    rollbacks = [
+        job
+        for job in jobs
+        if any(touch.verb == "rollback" and touch.at not in job.reader.inner_rollbacks for touch in job.actions.touches)
+    ]
     handled = _find_handled_tests(jobs, rollbacks, pipeline)
     for job in jobs:
         if job.node.id in handled:

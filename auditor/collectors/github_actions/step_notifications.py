@@ -34,9 +34,12 @@ class StepNotifications(Struct):
         condition = step.condition
         reacts = condition is not None and reacts_to_failure(step, lookup)
         needs_success = condition is not None and not reacts and "success" in condition.text.lower()
-        if level and not needs_success:
+        # In a composite action, `failure()` is true only after a failure of its own steps.
+        if level and not needs_success and (condition is None or is_possible(condition, lookup, SUCCEEDED)):
             self._inner_steps.setdefault(level, []).extend([step, *inner_steps])
-        if sent and (reacts or _reports_own_change(touches, before, sent[-1][1])):
+        if sent and not _reports_own_change(touches, before, sent[-1][1]):
+            sent = [each for each in sent if reacts and each[0].on == "always"]
+        if sent:
             self._sent.setdefault(level, []).extend(sent)
             return
         if not reacts:  # an earlier failure skips the step, unless it occurs in another job
@@ -63,7 +66,8 @@ def _reports_own_change(touches: list[Touch], before_action: Counts, before_mess
     """Return whether a composite action may deploy before it sends a message."""
     (start, earlier_unknown), (end, unknown) = before_action, before_message
     has_deployed = any(touch.verb == "deploy" for touch in touches[:start])
-    return _has_change(touches[start:end]) or (unknown > earlier_unknown and not has_deployed)
+    own = [touch for touch in touches[start:end] if touch.verb != "rollback"]
+    return _has_change(own) or (unknown > earlier_unknown and not has_deployed)
 
 
 def _has_change(touches: list[Touch]) -> bool:

@@ -120,6 +120,10 @@ class StepReader(Struct, kw_only=True):
     chosen_ref: str = ""
     """The ref that the last checkout uses, if the person who starts the run can enter any ref. Empty for other refs."""
     windows: bool = False
+    inner_rollbacks: set[At] = set()
+    """The locations of the changes that run only after a failure in their own composite action."""
+    _first_probe: int = 0
+    """The number of requests before the current composite action, in which `failure()` is false for them."""
     _action_steps: int = 0
     """The number of steps of composite actions that were evaluated in this variant."""
     _continued: list[Step] = []
@@ -196,7 +200,7 @@ class StepReader(Struct, kw_only=True):
         self, step: Step, lookup: Lookup, level: int, later_steps: list[Step], counts: dict[str, int]
     ) -> None:
         actions = self.context.actions
-        dispatch_count = len(actions.dispatches)
+        dispatch_count, action_steps = len(actions.dispatches), self._action_steps
         unknown_count, local_count = len(actions.unknown_effects), len(actions.local_changes)
         handles_failure = step.condition is not None and not is_possible(step.condition, lookup, SUCCEEDED)
         why = self._weakness(step, lookup)
@@ -228,13 +232,19 @@ class StepReader(Struct, kw_only=True):
             mark_tested_outputs(actions, counts["touches"], lambda _: True)
         self._note_tests(step, lookup, counts, later_steps, has_inner_tests=has_inner_tests)
         self.notifications.add(step, lookup, level, actions.touches, (counts["touches"], unknown_count))
+        if self.inner_rollbacks and self._action_steps == action_steps:  # a location can run several times
+            self.inner_rollbacks -= {touch.at for touch in actions.touches[counts["touches"] :]}
         if handles_failure:
             # The job has not failed yet if a later step raises the failure of a request.
             pending = [earlier for earlier in self._continued if is_failure_raised(earlier, later_steps, lookup)]
             unnoticed = {index for earlier in pending for index in self._probes[earlier.id]}
-            _convert_to_rollback(actions, counts, local_count, set(range(len(actions.probes))) - unnoticed)
+            # upstream: actions/runner src/Runner.Worker/Expressions/FailureFunction.cs
+            noticed = set(range(self._first_probe, len(actions.probes))) - unnoticed
+            _convert_to_rollback(actions, counts, local_count, noticed, self.inner_rollbacks)
+            if level:
+                self.inner_rollbacks.update(touch.at for touch in actions.touches[counts["touches"] :])
         elif probes := [index for name in list_handled_steps(step, lookup) for index in self._probes.get(name, ())]:
-            _convert_to_rollback(actions, counts, local_count, probes)
+            _convert_to_rollback(actions, counts, local_count, probes, self.inner_rollbacks)
             handles_failure = True
         if step.continue_on_error is not None:
             self._continued.append(step)
@@ -588,8 +598,9 @@ class StepReader(Struct, kw_only=True):
         inner = replace(lookup, call=call, step_prefix=f"{lookup.step_prefix}{step.id or f'line {step.at.line}'}/")
         was_optional = self._in_optional_action
         self._in_optional_action |= can_be_skipped(step, lookup)
+        first_probe, self._first_probe = self._first_probe, len(self.context.actions.probes)
         self._run_steps(action.steps, inner, level + 1)
-        self._in_optional_action = was_optional
+        self._in_optional_action, self._first_probe = was_optional, first_probe
         keep_outputs(step_outputs_key(step, lookup), action.outputs, inner)
         values = {name: inner.fill(value.text) for name, value in action.outputs.items()}
         outputs = {name: output_origin(text, self.context) for name, text in values.items()}
@@ -624,9 +635,12 @@ def _order(steps: tuple[Step, ...]) -> list[Step]:
     return [steps[index] for index in sorted(positions, key=positions.__getitem__)]
 
 
-def _convert_to_rollback(actions: Actions, counts: Mapping[str, int], local_count: int, probes: Iterable[int]) -> None:
+def _convert_to_rollback(
+    actions: Actions, counts: Mapping[str, int], local_count: int, probes: Iterable[int], skipped: set[At]
+) -> None:
     """A step that only runs after a failure restores the previous version: it does not deploy a new one. `probes`: the
-    positions of the requests whose failure starts the step. `local_count`: the number of earlier changes of the runner."""
+    positions of the requests whose failure starts the step. `local_count`: the number of earlier changes of the runner.
+    `skipped`: the locations of the changes that this failure does not start."""
     restores = False
     if 0 < counts["touches"] < len(actions.touches):
         from auditor.analysis.steps.server_rollbacks import convert_restored_backup
@@ -634,7 +648,7 @@ def _convert_to_rollback(actions: Actions, counts: Mapping[str, int], local_coun
         convert_restored_backup(actions, counts["touches"])
     for index in range(counts["touches"], len(actions.touches)):
         if actions.touches[index].verb in {"deploy", "rollback"}:
-            restores = True
+            restores |= actions.touches[index].at not in skipped
             actions.touches[index] = msgspec.structs.replace(actions.touches[index], verb="rollback", images=[])
     for index in probes if restores else ():
         actions.probes[index] = msgspec.structs.replace(actions.probes[index], rolls_back=True)

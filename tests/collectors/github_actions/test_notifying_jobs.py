@@ -118,3 +118,50 @@ def test_a_skipped_message_does_not_count_for_an_earlier_message(tmp_path, follo
     write(tmp_path, {"deploy": job({"uses": "actions/checkout@v4"}, {"uses": "./outer"})})
     [pipeline] = auditing.collect(tmp_path).pipeline.values()
     assert len(pipeline.notifications) == follows_deployment
+
+
+@pytest.mark.parametrize("outer", ["always()", "failure()"])
+@pytest.mark.parametrize(
+    ("inner", "is_sent"),
+    [("failure()", False), ("job.status == 'failure'", True), ("failure() || job.status == 'failure'", True)],
+)
+def test_an_action_reports_only_the_failure_of_its_own_steps(tmp_path, outer, inner, is_sent):
+    write_actions(tmp_path, inner=[MESSAGE | {"if": inner}])
+    checkout, call = {"uses": "actions/checkout@v4"}, {"uses": "./inner"}
+    write(tmp_path, {"deploy": job(checkout, DEPLOY, call | {"if": outer})})
+    [pipeline] = auditing.collect(tmp_path).pipeline.values()
+    assert bool(pipeline.notifications) == is_sent
+
+
+SMOKE = {"run": "curl -fsS https://shop.example.com/healthz"}
+ROLLBACK = {"run": "helm rollback shop --namespace prod"}
+ON_FAILURE = {"if": "failure()"}
+
+
+@pytest.mark.parametrize(
+    ("condition", "steps", "expected"),
+    [
+        ("success()", [ROLLBACK | ON_FAILURE], [False]),
+        ("always()", [ROLLBACK | ON_FAILURE], [False]),
+        ("failure()", [ROLLBACK | ON_FAILURE], [False]),
+        ("failure()", [ROLLBACK], [True]),
+        ("success()", [SMOKE, ROLLBACK | ON_FAILURE], [False, True]),
+    ],
+)
+def test_an_action_rolls_back_only_after_the_failure_of_its_own_steps(tmp_path, condition, steps, expected):
+    write_actions(tmp_path, inner=steps)
+    write(
+        tmp_path, {"deploy": job({"uses": "actions/checkout@v4"}, DEPLOY, SMOKE, {"uses": "./inner", "if": condition})}
+    )
+    [deploy] = auditing.collect(tmp_path).job.values()
+    assert [smoke.rolls_back for smoke in deploy.smokes] == expected
+
+
+@pytest.mark.parametrize("condition", [{}, ON_FAILURE])
+def test_an_action_in_a_later_job_has_the_status_of_its_own_steps(tmp_path, condition):
+    write_actions(tmp_path, inner=[ROLLBACK | condition, MESSAGE | condition])
+    later = job({"uses": "actions/checkout@v4"}, {"uses": "./inner"}, needs="deploy") | ON_FAILURE
+    write(tmp_path, {"deploy": job(DEPLOY, SMOKE), "later": later})
+    evidence = auditing.collect(tmp_path)
+    assert [smoke.rolls_back for each in evidence.job.values() for smoke in each.smokes] == [not condition]
+    assert [bool(each.notifications) for each in evidence.pipeline.values()] == [not condition]
