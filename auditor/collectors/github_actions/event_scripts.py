@@ -107,7 +107,7 @@ class EventScripts(Struct):
             writes_outputs = any(step.id and step.run and "OUTPUT" in step.run.text for step in steps)
             if self.has_several_events or readers or writes_outputs:
                 self.files.clear()
-                job = _Job(self, outputs, set() if node.id in summarized else None)
+                job = _Job(self, outputs, set() if node.id in summarized else None, runs_on_windows(lookup))
                 count = len(steps) if job.summary is not None else max(readers, _count_writing_steps(steps))
                 job.run_steps(steps[:count], lookup, 0)
                 job.add_variables(lookup)
@@ -160,6 +160,7 @@ class _Job(Struct):
     outputs: dict[str, Values]
     summary: set[tuple[str, ...]] | None
     """None if only the outputs are needed."""
+    windows: bool
     values: CertainValues | None = None
     """None until the first script."""
     variables: WrittenVariables = field(default_factory=WrittenVariables)
@@ -228,7 +229,7 @@ class _Job(Struct):
     def _run_script(self, step: Step, script: Script, lookup: Lookup) -> None:
         job, self.values = lookup.node.job, self.values or CertainValues()
         shell = step.shell or (job.shell if lookup.call is None else None)
-        is_posix = not runs_on_windows(lookup) if shell is None else shell.text.startswith(("bash", "sh"))
+        is_posix = not self.windows if shell is None else shell.text.startswith(("bash", "sh"))
         folder, state = lookup.folder_of(step), None
         if is_posix:
             state = self.scripts.run_script(script, lookup.fill(folder.text) if folder else "", lookup, self.values)

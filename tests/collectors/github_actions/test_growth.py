@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from auditor.collectors.github_actions import budget, collecting, pipelines
+from auditor.collectors.github_actions import budget, collecting, event_scripts, pipelines
 from auditor.model.place import At
 from auditor.readers.shell import memo, run
 from auditor.readers.shell.runners import makefile
@@ -225,3 +225,13 @@ def test_repeated_scripts_are_refused_from_an_estimate(collect_jobs, tmp_path, m
     jobs = collect_jobs(PUSH + "".join(job(f"j{index}", script=f"bash test.sh {index}") for index in range(count)))
     assert len(texts) == evaluated
     assert bool(jobs) == (count == evaluated) != any("6,000 operations" in gap.reason for gap in collect_jobs.gaps)
+
+
+def test_the_system_of_a_runner_is_not_determined_for_each_step(collect_jobs, monkeypatch):
+    calls = []
+    monkeypatch.setattr(event_scripts, "runs_on_windows", calls.append)
+    steps = ", ".join(f"{{id: s{index}, run: 'echo a=b >> $GITHUB_OUTPUT'}}" for index in range(40))
+    outputs = "{a: '${{ steps.s39.outputs.a }}'}"
+    later = job("b", ["a"], "if: needs.a.outputs.a == 'b',", DEPLOY)
+    collect_jobs(f"{PUSH}  a: {{runs-on: x, outputs: {outputs}, steps: [{steps}]}}\n{later}")
+    assert 0 < len(calls) < 5
