@@ -336,3 +336,25 @@ def test_the_deployment_key_also_publishes_the_image(tmp_path, keys, status):
     deploy = job(login, step("aws ecs update-service --cluster prod --service shop", ""), **keys)
     write(tmp_path, {"build": build, "deploy": deploy})
     assert results(tmp_path, IDENTITY).get("build") == status
+
+
+PRIVATE = "111122223333.dkr.ecr.eu-west-1.amazonaws.com"
+
+
+@pytest.mark.parametrize("is_earlier", [False, True])
+@pytest.mark.parametrize(
+    ("registry", "command", "counts"),
+    [
+        (PRIVATE, "docker build -t IMAGE .", False),
+        ("${{ steps.ecr.outputs.registry }}", "docker build -t IMAGE .", False),
+        ("${{ vars.REGISTRY }}", "docker build -t IMAGE .", True),
+        (PRIVATE, "docker pull acme/shop:latest; docker tag acme/shop:latest IMAGE", True),
+        (f"{PRIVATE}/cache/acme", "", True),
+    ],
+)
+def test_the_key_for_a_copy_of_the_image_is_not_for_production(tmp_path, is_earlier, registry, command, counts):
+    script = (command and f"{command}; docker push IMAGE; ") + "kubectl -n prod set image deploy/shop shop=IMAGE"
+    login = action("aws-actions/amazon-ecr-login") | {"id": "ecr"}
+    deploy = job(ROLE, login, step(script.replace("IMAGE", f"{registry}/shop:1"), ""), **OIDC)
+    write(tmp_path, {"hub": job(push()), "deploy": deploy | ({"needs": "hub"} if is_earlier else {})})
+    assert ("hub#DOCKER_PASSWORD" in results(tmp_path, SCOPED)) == counts
