@@ -13,7 +13,7 @@ import msgspec
 from auditor.analysis.steps import origins, possible_effects, sboms, tasks, written_files
 from auditor.analysis.steps.clues import note_arguments
 from auditor.analysis.steps.commands import list_launched_words, waiting
-from auditor.analysis.steps.context import READABLE, UNRESOLVED, JobContext
+from auditor.analysis.steps.context import UNRESOLVED, JobContext
 from auditor.analysis.steps.digest_origin import ANY_OUTPUT, NOTHING, UNKNOWN, file_origin, locate_file, output_origin
 from auditor.analysis.steps.inputs.downloads import record_downloads
 from auditor.analysis.steps.leaked_secrets import mentions_secret, record_disclosures
@@ -78,7 +78,7 @@ def run_script(
         _mark_unreadable(context, f"the script cannot be parsed: {error.reason}", locate(error.line))
     elif error is not None:
         _mark_unreadable(context, error.reason, locate(0))
-    if error is not None:
+    if error is not None or state.unparsed_task:
         _doubt_arguments(text, state, context)
     context.actions.evaluated_commands = state.steps
     _record_script(state, context)
@@ -148,11 +148,16 @@ def _mark_unreadable(context: JobContext, reason: str, at: At) -> None:
 def _doubt_arguments(text: str, state: State, context: JobContext) -> None:
     """Record a gap if a script that was not evaluated to its end has a secret. A called file can use all variables."""
     actions = context.actions
-    is_in_file = state.in_files or actions.unreadable_script
+    is_in_file = state.in_files or state.unparsed_task or actions.unreadable_script
     values = (value for name, values in context.variables.items() if is_in_file or name in text for value in values)
-    if actions.unreadable_at and mentions_secret([text, *values], context):
-        hint = READABLE if is_in_file else "Correct the script, or set `shell`."
-        context.mark_unknown(("disclosures",), actions.unreadable_reason, actions.unreadable_at, hint)
+    reason, at = state.unparsed_task or (actions.unreadable_reason, actions.unreadable_at)
+    if at and mentions_secret([text, *values], context):
+        hint = (
+            "Correct the called script, or do not pass secrets to it."
+            if is_in_file
+            else "Correct the script, or set `shell`."
+        )
+        context.mark_unknown(("disclosures",), reason, at, hint)
 
 
 def _record_script(state: State, context: JobContext) -> None:

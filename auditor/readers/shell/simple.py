@@ -283,7 +283,8 @@ def _run_tasks(tasks: list[Task], words: list[str], call: Invocation, context: C
                 )
             except ShellError as error:
                 message = f"the commands that `{clip(' '.join(words))}` runs cannot be parsed: {error.reason}"
-                state.add_unread(message, task.script.locate(error.line), clip(" ".join(words)), is_hidden=False)
+                state.unparsed_task = message, task.script.locate(error.line)
+                state.add_unread(*state.unparsed_task, clip(" ".join(words)), is_hidden=False)
     state.in_files.pop()
     state.shell, state.folder = outer
     runner.is_expanded, runner.started_count = True, len(state.commands) - first

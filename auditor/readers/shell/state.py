@@ -283,6 +283,8 @@ class State(Struct):
     """The arguments of programs that start others, such as `env`, `sh -c` and `xargs`."""
     unread: list[tuple[str, At, str, bool]] = []
     """Commands that cannot be evaluated: a message for users, and the other arguments of `add_unread`."""
+    unparsed_task: tuple[str, At] | None = None
+    """Why the commands of a task cannot be parsed, and their location."""
     unread_code: list[tuple[int, list[str]]] = []
     """The arguments and input of each shell, `eval` and `source` whose code is unknown, after the number of commands."""
     sourced_files: list[str] = []
