@@ -235,12 +235,9 @@ class StepReader(Struct, kw_only=True):
         if self.inner_rollbacks and self._action_steps == action_steps:  # a location can run several times
             self.inner_rollbacks -= {touch.at for touch in actions.touches[counts["touches"] :]}
         if handles_failure:
-            # The job has not failed yet if a later step raises the failure of a request.
-            pending = [earlier for earlier in self._continued if is_failure_raised(earlier, later_steps, lookup)]
-            unnoticed = {index for earlier in pending for index in self._probes[earlier.id]}
-            # upstream: actions/runner src/Runner.Worker/Expressions/FailureFunction.cs
-            noticed = set(range(self._first_probe, len(actions.probes))) - unnoticed
-            _convert_to_rollback(actions, counts, local_count, noticed, self.inner_rollbacks)
+            _convert_to_rollback(
+                actions, counts, local_count, self._list_noticed_probes(later_steps, lookup), self.inner_rollbacks
+            )
             if level:
                 self.inner_rollbacks.update(touch.at for touch in actions.touches[counts["touches"] :])
         elif probes := [index for name in list_handled_steps(step, lookup) for index in self._probes.get(name, ())]:
@@ -260,6 +257,14 @@ class StepReader(Struct, kw_only=True):
             [*places, *(each.at for each in actions.dispatches[dispatch_count:])],
             handles_failure=handles_failure,
         )
+
+    def _list_noticed_probes(self, later_steps: list[Step], lookup: Lookup) -> set[int]:
+        """Return the positions of the requests whose failure makes `failure()` true for the current step."""
+        # The job has not failed yet if a later step raises the failure of a request.
+        pending = [earlier for earlier in self._continued if is_failure_raised(earlier, later_steps, lookup)]
+        unnoticed = {index for earlier in pending for index in self._probes[earlier.id]}
+        # upstream: actions/runner src/Runner.Worker/Expressions/FailureFunction.cs
+        return set(range(self._first_probe, len(self.context.actions.probes))) - unnoticed
 
     def _note_effects(self, step: Step, counts: dict[str, int], unknown_count: int, dispatch_count: int) -> None:
         actions = self.context.actions
