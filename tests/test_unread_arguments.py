@@ -3,6 +3,7 @@
 import pytest
 
 from auditor.analysis.steps.workspace import MAX_SCRIPT
+from tests import auditing
 from tests.test_production_credentials import FLY, PUSH, audit, job, results, run, workflow
 
 LEAK = 'tool --password "$TOKEN"'
@@ -55,3 +56,10 @@ def test_the_script_of_an_action_can_be_invalid(tmp_path, value, expected):
 )
 def test_a_missing_script_template_can_contain_a_secret(tmp_path, script, name, expected):
     assert status(tmp_path, run(script, TOKEN=name)) == expected
+
+
+def test_each_secret_of_a_gocdnext_job_can_reach_a_template(tmp_path):
+    (tmp_path / ".gocdnext").mkdir()
+    start = "{stage: a, image: alpine, secrets: [FEED_TOKEN], script: ['envsubst < start.tpl | sh']}"
+    (tmp_path / ".gocdnext/ship.yaml").write_text(f"name: ship\nstages: [a]\njobs:\n  start: {start}\n")
+    assert [each.disclosures for each in auditing.collect(tmp_path).job.values()] == [None]

@@ -463,6 +463,8 @@ class JobContext(Struct, kw_only=True):
     secrets: frozenset[str] = frozenset()
     production_secrets: frozenset[str] = frozenset()
     """The secrets that the configuration declares as production secrets."""
+    exports_secrets: bool = True
+    """Whether each secret is also an environment variable of all steps."""
     uses_production_secrets: bool = False
     """Whether the effect of a step depends on `production_secrets`."""
     identity_tokens: tuple[str, ...] = ()

@@ -193,7 +193,7 @@ def record_disclosures(state: State, context: JobContext) -> None:
         if command.name == "envsubst":
             from auditor.analysis.steps.script_templates import list_template_programs
 
-            for words, at in list_template_programs(command, state, context):
+            for words, at in list_template_programs(command, state, context, mentions_secret):
                 if words and words[0] not in BUILTINS:
                     record_arguments(words, at, context)
         if command.words and not ("/" not in command.words[0] and command.words[0] in BUILTINS):

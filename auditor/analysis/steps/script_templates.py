@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterable
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.file_text import resolve_output
-from auditor.analysis.steps.leaked_secrets import mentions_secret
 from auditor.model.place import At
 from auditor.readers.shell.run import run
 from auditor.readers.shell.state import Command, State
@@ -21,7 +21,9 @@ _MARK = "\ue005"
 _INSERTED = compile_lazily(f"{_MARK}(\\w+){_MARK}")
 
 
-def list_template_programs(command: Command, script: State, context: JobContext) -> list[tuple[list[str], At]]:
+def list_template_programs(
+    command: Command, script: State, context: JobContext, mentions_secret: Callable[[Iterable[str], JobContext], bool]
+) -> list[tuple[list[str], At]]:
     """Return the commands in whose arguments `envsubst` inserts a secret, if its template is a shell script."""
     is_script = command.is_output_installed or any(map(_SCRIPT_NAME.search, [command.stdin, *command.writes]))
     is_script |= any(
@@ -43,7 +45,8 @@ def list_template_programs(command: Command, script: State, context: JobContext)
     try:
         text = resolve_output(command.stdin, command, context)
         if text is None:
-            names = selected or {*context.variables, *command.variables, *command.prefix}
+            exported = context.secrets if context.exports_secrets else ()
+            names = selected or {*exported, *context.variables, *command.variables, *command.prefix}
             if is_script and mentions_secret((command.variable(name) or f"${{{name}}}" for name in names), context):
                 reason = "`envsubst` can insert a secret into a script whose template was not read"
                 context.mark_unknown(("disclosures",), reason, command.at, "Use a template from the repository.")

@@ -192,6 +192,7 @@ def _analyze(
         secrets=names,
         production_secrets=frozenset(name for name in names if matches_any(scope.production.secrets, name)),
         environment=legs.environment or "",
+        exports_secrets=False,
         earlier_jobs=done,
         tag_variables=_tag_variables(pipeline),
         read_values=repository.read_values,
