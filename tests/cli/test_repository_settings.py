@@ -120,6 +120,17 @@ def test_missing_environment_fails(audit, github):
     assert (status(got), got.code) == ("fail", 1)
 
 
+@pytest.mark.parametrize("name", ["text", "markdown"])
+def test_job_with_two_triggers_counts_once(audit, auditor, name):
+    """Each trigger has its own result."""
+    workflow = WORKFLOW.replace("workflow_dispatch", "[release, workflow_dispatch]")
+    check = "  test: {if: github.event_name == 'release', runs-on: ubuntu-latest, steps: [{run: pytest}]}\n"
+    (audit.folder / ".github/workflows/deploy.yml").write_text(workflow + check)
+    (report := audit.folder.parent / "report.json").write_text((got := audit()).out)
+    assert sum(result["control"] == "duties.production_gated" for result in got.report["results"]) == 2
+    assert "1 job may run without an approval" in auditor("report", report, "--format", name).out
+
+
 def test_environment_alone_does_not_fix_the_finding(audit, auditor, github):
     """The audit and the comparison keep their exit codes, and warn."""
     file = audit.folder / ".github/workflows/deploy.yml"

@@ -20,6 +20,18 @@ def jobs(report: Report) -> list[Result]:
     ]
 
 
+def count_jobs(report: Report) -> int:
+    """Return the number of `jobs`. A job with results for several triggers counts once."""
+    return len({remove_events(result.subject) for result in jobs(report)})
+
+
+def remove_events(job: str) -> str:
+    """Return the ID of a job without the events after the name of its workflow."""
+    repository, _, path = job.partition("#")
+    workflow, _, name = path.partition("/")
+    return f"{repository}#{workflow.partition(' (')[0]}/{name}"
+
+
 def deployments(report: Report) -> list[Result]:
     """Return one result for each production job, which states whether it needs an approval."""
     results = (result for result in report.results if result.control == _CONTROL and result.status != "not_applicable")

@@ -82,7 +82,7 @@ def _others(rows: list[services.Row]) -> list[str]:
 def _limits(report: Report, rows: list[services.Row]) -> list[str]:
     """Return what the numbers do not cover."""
     texts = [services.describe_not_evaluated(rows)]
-    if count := len(unverified.jobs(report)):
+    if count := unverified.count_jobs(report):
         texts += [f"Not verified: {plural(count, 'job')} may run without an approval.", unverified.next_step(report)]
     texts += [f"Not supported: {view.describe_unsupported(report)}."] if report.unsupported else []
     return [" ".join(prose(text) for text in texts if text)] if any(texts) else []

@@ -150,7 +150,7 @@ def _deployments(report: Report, width: int) -> Part:
             "prod" not in job.subject.lower().partition("#")[2],
         ),
     )
-    count = len(unverified.jobs(report))
+    count = unverified.count_jobs(report)
     missing = f"{plural(count, 'job')} may run without an approval" if count else "branch rules"
     limit = Text.assemble(("Not verified: ", "yellow"), f"{missing}.")
     hint = one_line(unverified.next_step(report))

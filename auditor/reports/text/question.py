@@ -9,6 +9,7 @@ from rich.text import Text
 from auditor.config.answers import nest_line
 from auditor.model.evidence import declare_job
 from auditor.model.report import Report
+from auditor.reports.common.unverified import remove_events
 from auditor.reports.common.words import one_line
 from auditor.reports.text.fitting import Need, Part, height
 from auditor.reports.text.lines import Line
@@ -17,19 +18,12 @@ _MOST_ROWS = 7
 _SWAP = "If not, replace `jobs` with `excluded_jobs`."
 
 
-def _remove_events(job: str) -> str:
-    """Return the ID of a job without the events after the name of its workflow."""
-    repository, _, path = job.partition("#")
-    workflow, _, name = path.partition("/")
-    return f"{repository}#{workflow.partition(' (')[0]}/{name}"
-
-
 def part(report: Report, jobs: list[str], width: int) -> Part:
     """Return the first job that may change production, with the setting that answers the question. The setting
     lists each of its triggers that is in doubt, and leaves the results for the others unchanged."""
-    count = len(set(map(_remove_events, jobs)))
-    variants = [job for job in jobs if _remove_events(job) == _remove_events(jobs[0])]
-    name = _remove_events(jobs[0]) if variants[1:] else jobs[0]
+    count = len(set(map(remove_events, jobs)))
+    variants = [job for job in jobs if remove_events(job) == remove_events(jobs[0])]
+    name = remove_events(jobs[0]) if variants[1:] else jobs[0]
     label = "Open question: " if count == 1 else f"Open question (1 of {count:,}): "
     question = f"does `{name.partition('#')[2]}` change production?"
     most_rows = _MOST_ROWS + 2 * len(variants[1:3])
