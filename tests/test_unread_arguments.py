@@ -58,6 +58,20 @@ def test_a_missing_script_template_can_contain_a_secret(tmp_path, script, name, 
     assert status(tmp_path, run(script, TOKEN=name)) == expected
 
 
+@pytest.mark.parametrize(
+    ("reader", "expected"),
+    [
+        ("ssh host bash -s", "fail"),
+        ("ssh host 'sudo sh'", "fail"),
+        ("docker exec -i app sh", "fail"),
+        ("ssh host 'cat > notes'", "pass"),
+    ],
+)
+def test_a_shell_on_another_machine_runs_the_template(tmp_path, reader, expected):
+    (tmp_path / "start.tpl").write_text(LEAK)
+    assert status(tmp_path, run(f"envsubst < start.tpl | {reader}", TOKEN="FEED_TOKEN")) == expected
+
+
 def test_each_secret_of_a_gocdnext_job_can_reach_a_template(tmp_path):
     (tmp_path / ".gocdnext").mkdir()
     start = "{stage: a, image: alpine, secrets: [FEED_TOKEN], script: ['envsubst < start.tpl | sh']}"

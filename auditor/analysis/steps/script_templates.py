@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable
 
+from auditor.analysis.steps.commands.nested import READS_INPUT
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.file_text import resolve_output
 from auditor.model.place import At
@@ -25,10 +26,7 @@ def list_template_programs(
     command: Command, script: State, context: JobContext, mentions_secret: Callable[[Iterable[str], JobContext], bool]
 ) -> list[tuple[list[str], At]]:
     """Return the commands in whose arguments `envsubst` inserts a secret, if its template is a shell script."""
-    is_script = command.is_output_installed or any(map(_SCRIPT_NAME.search, [command.stdin, *command.writes]))
-    is_script |= any(
-        path in texts for path in command.writes if path not in script.sourced_files for _, texts in script.unread_code
-    )
+    is_script = _creates_script(command, script)
     selected = {braced or plain for braced, plain in _VARIABLE.findall(" ".join(command.words[1:]))}
     secrets = dict[str, str]()
 
@@ -64,3 +62,15 @@ def list_template_programs(
         for words, at in (*((each.words, each.at) for each in state.commands), *state.started_programs)
         if any(_MARK in word for word in words)
     ]
+
+
+def _creates_script(command: Command, script: State) -> bool:
+    """Return whether a file of `envsubst` is named like a script, or a shell runs its output, also on a server."""
+    written = {path for path in command.writes if path not in script.sourced_files}
+    readers = (other for other in script.commands if command.output and other.stdin == command.output)
+    return (
+        command.is_output_installed
+        or any(map(_SCRIPT_NAME.search, [command.stdin, *command.writes]))
+        or any(written.intersection(texts) for _, texts in script.unread_code)
+        or any(READS_INPUT.search(" ".join(other.words)) for other in readers)
+    )
