@@ -191,7 +191,8 @@ class Progress(logging.Handler):
     def __init__(self) -> None:
         super().__init__(logging.ERROR if setting("quiet") else logging.NOTSET)
         self._resources = contextlib.ExitStack()
-        self._display = None if setting("quiet") or setting("no_progress") else open_display(_escape)
+        is_hidden = setting("quiet") or setting("no_progress")
+        self._display = None if is_hidden else open_display(_escape, prints_data=_may_print_data())
 
     def __call__(self, step: str) -> None:
         """Show a step. "" means that the task has ended."""
@@ -221,6 +222,14 @@ class Progress(logging.Handler):
         self._resources.close()
         _NOTES.removeHandler(self)
         _NOTES.propagate = not _NOTES.handlers
+
+
+def _may_print_data() -> bool:
+    """Return False if the command prints at most a text report on stdout."""
+    formats = click.get_current_context().params.get("formats")
+    return formats is None or any(
+        name != "text" and file in {"", "-", "/dev/stdout"} for name, _, file in (one.partition("=") for one in formats)
+    )
 
 
 def _remove_progress() -> None:

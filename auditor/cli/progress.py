@@ -1,4 +1,4 @@
-"""Show what a command is reading: in one line on a terminal, and in a few lines in the log of a CI job.
+"""Show what a command is reading: in one line on a terminal, and in a few lines in a pipe or file.
 
 There is no timer, because an audit copies its process only while no other thread runs. The display is updated when a
 step begins or a file is read.
@@ -56,11 +56,20 @@ class Display:
         _write(f"\r\x1b[2K{text[: _terminal_width() - 3]} …" if self._is_terminal else f"{text} ...\n")
 
 
-def open_display(escape: Callable[[str], str]) -> Display | None:
-    """Return the display for stderr. Return None without a terminal outside of CI, because cron mails any output."""
+def open_display(escape: Callable[[str], str], *, prints_data: bool) -> Display | None:
+    """Return the display for stderr. Outside of CI, return None if its lines would mix with data, as in `2>&1 | jq`.
+    `prints_data`: whether stdout may get a format for programs."""
     if sys.stderr.isatty() and os.environ.get("TERM") != "dumb":
         return Display(escape, is_terminal=True)
-    return Display(escape, is_terminal=False) if os.environ.get("CI", "").lower() in {"true", "1"} else None
+    if prints_data and _shares_stdout() and os.environ.get("CI", "").lower() not in {"true", "1"}:
+        return None
+    return Display(escape, is_terminal=False)
+
+
+def _shares_stdout() -> bool:
+    with contextlib.suppress(OSError, ValueError):
+        return sys.stdout is not None and os.path.sameopenfile(sys.stdout.fileno(), sys.stderr.fileno())
+    return False
 
 
 def _write(text: str) -> None:

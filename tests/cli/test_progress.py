@@ -3,6 +3,7 @@
 import itertools
 import shutil
 import sys
+from contextlib import redirect_stderr, redirect_stdout
 
 import pytest
 
@@ -18,6 +19,7 @@ def audit(tmp_path, monkeypatch, capsys):
     shutil.rmtree(folder / "charts")  # without Helm, a hint would follow the progress
     monkeypatch.chdir(folder)
     monkeypatch.setenv("TERM", "xterm")
+    monkeypatch.delenv("AUDITOR_NO_PROGRESS")
 
     def run_audit(*options, seconds):
         monkeypatch.setattr(progress, "monotonic", itertools.count(0, seconds).__next__)
@@ -49,16 +51,29 @@ def test_terminal_shows_each_workflow_again_during_its_analysis(audit, monkeypat
     assert "a.yml a.sh b.yml b.sh" in " ".join(name for name, _ in itertools.groupby(names))
 
 
-def test_log_of_a_slow_audit_has_plain_lines(audit, monkeypatch):
-    monkeypatch.setenv("CI", "true")
+@pytest.mark.parametrize("ci", ["true", ""])
+def test_log_of_a_slow_audit_has_plain_lines(audit, monkeypatch, ci):
+    monkeypatch.setenv("CI", ci)
     lines = audit(seconds=1.5).splitlines()
     assert lines[0].startswith("Looking for sources: ")
     assert all(line.isprintable() and line.endswith(" ...") for line in lines)
 
 
 @pytest.mark.parametrize(
-    ("ci", "seconds", "options"), [("true", 0, []), ("", 60, []), ("true", 60, ["-q"]), ("true", 60, ["--no-progress"])]
+    ("ci", "seconds", "options"), [("true", 0, []), ("", 0, []), ("true", 60, ["-q"]), ("true", 60, ["--no-progress"])]
 )
 def test_log_has_no_progress(audit, monkeypatch, ci, seconds, options):
     monkeypatch.setenv("CI", ci)
     assert audit(*options, seconds=seconds) == ""
+
+
+@pytest.mark.parametrize(
+    ("ci", "name", "is_shown"), [("", "json", False), ("", "text", True), ("", "json=a", True), ("true", "json", True)]
+)
+@pytest.mark.usefixtures("audit")
+def test_progress_does_not_mix_with_data_outside_of_ci(monkeypatch, tmp_path, ci, name, is_shown):
+    monkeypatch.setenv("CI", ci)
+    monkeypatch.setattr(progress, "monotonic", itertools.count(0, 60).__next__)
+    with (tmp_path / "log").open("w") as log, redirect_stdout(log), redirect_stderr(log):
+        run(["audit", "--offline", "--format", name])
+    assert ("Looking for sources" in (tmp_path / "log").read_text()) == is_shown
