@@ -17,6 +17,8 @@ from auditor.collect.initial import format_hosted
 from auditor.collect.runner import create_tasks
 from auditor.config import NAME, OTHER_NAME, find, load, schedules
 from auditor.errors import UsageError
+from auditor.readers.git.missing import NOT_IN_SPARSE_CHECKOUT, missing_parts
+from auditor.words import and_more
 
 
 @click.command("init")
@@ -95,6 +97,15 @@ def _is_given(option: str) -> bool:
     return click.get_current_context().get_parameter_source(option) is click.core.ParameterSource.COMMANDLINE
 
 
+def _note_sparse_checkout(folder: Path) -> None:
+    """Print a note if the search for sources lacked files. Complete clones use the same configuration later."""
+    if paths := sorted(path for path, reason in missing_parts(folder) if reason == NOT_IN_SPARSE_CHECKOUT):
+        common.print_note(
+            f"Sources can be missing, because this sparse checkout lacks `{paths[0].relative_to(folder)}`"
+            f"{and_more(len(paths) - 1, ' ')}. Run `git sparse-checkout disable`, then `auditor init --force`."
+        )
+
+
 def _write(path: Path, repositories: str | None, store: str | None, *, force: bool, stdout: bool) -> None:
     """Write or print an auditor.yaml."""
     line = store_line(store) if store else ""
@@ -102,7 +113,9 @@ def _write(path: Path, repositories: str | None, store: str | None, *, force: bo
         text = format_hosted(repositories, line) if repositories else ""
     except ValueError as error:
         raise UsageError(f"--github: {error}") from None
-    text = text or initial_text(current_folder(), line)
+    if not text:
+        text = initial_text(current_folder(), line)
+        _note_sparse_checkout(current_folder())
     if stdout:
         click.echo(text, nl=False)
         return

@@ -23,8 +23,10 @@ from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
+from auditor.readers.text.flow_style import flow_style
 from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.yaml import TextError
+from auditor.words import and_more
 
 
 def _is_helmfile(file: File) -> bool:
@@ -179,6 +181,12 @@ class Charts(Discovery):
         for root in sorted({self._root(chart) for chart in self.found}):
             self._remove_unused(root)
         self.tree.mentions.add_deliveries(delivery.namespace for delivery in self._deliveries if delivery.production)
+        if unread := sorted({path for chart in self.found for path in self.unreadable_files(chart)}):
+            names = flow_style(self.tree.relative_path(unread[0])) + and_more(len(unread) - 1, " ")
+            self.comments = (
+                f"Could not read {names}, which may deploy a chart.",
+                "For each entry with `production: unknown`, set `production` and `values`, or remove the entry.",
+            )
 
     def _remove_unused(self, root: Path) -> None:
         """Find the charts of a repository that production does not get, and remove their deployments."""
@@ -236,8 +244,15 @@ class Charts(Discovery):
         return {"charts": charts} if charts else None
 
     def initial_sources(self) -> object:
-        """Return `sources` with variables in place of the examples for values that a pipeline sets."""
-        text = json.dumps(self.sources())
+        """Return `sources` with variables in place of the examples for values that a pipeline sets. An unread
+        file gets a comment instead of an entry in `values`, which would stay unknown when the file can be read."""
+        if not self.found:
+            return None
+        charts = [entry for path in sorted(self.found) for entry in self._entries(path, self.tree.base)]
+        for entry in charts:
+            if entry.get("production") == "unknown" and UNREAD_VALUES in str(entry.get("values")):
+                del entry["values"]
+        text = json.dumps({"charts": charts})
         for variable, example in VARIABLES.items():
             text = re.sub(rf'(?<=[":@]){re.escape(example)}(?=")', variable, text)
         return json.loads(text)
