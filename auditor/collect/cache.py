@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable
+from contextlib import nullcontext
 from functools import partial
 from typing import Any, TypeVar
 
@@ -17,6 +18,7 @@ from auditor.discovery import unsupported_deployments
 from auditor.evidence import other_side
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
+from auditor.readers.git.placeholders import mark_searches
 from auditor.readers.text import files
 
 T = TypeVar("T")
@@ -112,7 +114,8 @@ class CollectorCache:
 def _gather(task: Task, context: CollectContext) -> EvidenceBuilder:
     gathered = EvidenceBuilder()
     gathered.compress_late()
-    gathered.run(task, context)
+    with mark_searches("manifests") if task.collector.name == "kubernetes" else nullcontext():
+        gathered.run(task, context)
     return gathered
 
 

@@ -10,6 +10,7 @@ from auditor import collectors
 from auditor.discovery.base import Discovery, File, Presence, Tree
 from auditor.model.evidence import KINDS, Assumed
 from auditor.readers.folders import BeyondLimit, walk_names
+from auditor.readers.git.placeholders import mark_searches
 from auditor.readers.text.flow_style import flow_style
 from auditor.readers.text.unchanged_folder import ListedFile
 from auditor.words import and_more
@@ -31,6 +32,13 @@ class DiscoveryResult:
             for collector in sorted(collectors.load_all().values(), key=_evidence_order)
             if collector.discover is not None
         }
+        with mark_searches("sources"):
+            self._search()
+        self.tree.require_used_files()
+        if repository:
+            self.tree.repositories.add(root)
+
+    def _search(self) -> None:
         files, unlisted = _list_files(self.tree, self.by_collector.values())
         skipped = _skip_unused_folders(self.tree, files)
         discoveries = self.by_collector.values()
@@ -42,12 +50,9 @@ class DiscoveryResult:
                 for discovery in discoveries:
                     discovery.see_entered()
                 self._load_present(files, unlisted)
-        self.tree.require_used_files()
         for discovery in discoveries:
             discovery.settle()
         self.tree.repositories.update(path for discovery in discoveries for path in discovery.repositories())
-        if repository:
-            self.tree.repositories.add(root)
 
     def _load_present(self, files: list[File], unlisted: dict[File, bool]) -> None:
         """Replace each `Presence` that has found a file with its discovery."""

@@ -4,10 +4,12 @@ import json
 
 import pytest
 
+from auditor.cli import run
 from auditor.readers.git import placeholders
 from auditor.readers.text import files
 from tests.checking.test_check import check, commit, git
 from tests.checking.test_input import missing_objects, run_hint
+from tests.test_deliveries import APPLICATION
 from tests.test_discover import POLICY, tree
 
 CI = ".github/workflows/ci.yml"
@@ -21,6 +23,8 @@ MIGRATION = {"db/migrations/1_a.up.sql": "CREATE TABLE a (id int);\n"}
 CONTRACT = {"docs/a.md": "Migrations are forward-only. Drops follow the expand/contract pattern.\n"}
 UNOWNED = {OWNERS: "/.github/ @my-org/web\n"}
 DEPLOYING = {CI: WORKFLOW.replace("echo a", "flyctl deploy") + "    environment: production\n"}
+DATA = {"data/a.yaml": "a: 1\n", "data/b.json": "[1]\n"}
+MANIFEST = {"k/live/a.yaml": "replicas: 2\n"}
 ARGUMENTS = ("--base", "HEAD^", "--format", "json")
 
 
@@ -55,6 +59,9 @@ def clone(tmp_path, monkeypatch):
         (SOURCES | {OWNERS: "/.github/ @my-org/web\n", "a/a.yaml": "a: 1\n"}, {"db/p.yaml": POLICY}, 1),
         (SOURCES | UNOWNED | {"k/x/b.yaml": "b: 1\n"}, {"k/a.yaml": "a: 1\n"}, 0),
         (UNREAD | DEPLOYING, {"docs/a.md": "# B\n"}, 0),
+        (DATA, HARMLESS, 0),
+        (DATA, HARMFUL, 1),
+        (DATA | DEPLOYING, {"main.py": "a = 1\n", CI: "# a\n" + DEPLOYING[CI]}, 0),
     ],
 )
 def test_files_that_cannot_change_the_comparison_may_be_missing(clone, capfd, before, change, expected):
@@ -67,6 +74,32 @@ def test_files_that_cannot_change_the_comparison_may_be_missing(clone, capfd, be
     assert _list_findings(partial.out) == _list_findings(complete.out)
 
 
+@pytest.mark.parametrize("before", [{}, {"kustomization.yaml": "resources: [data/a.yaml]\n"}])
+def test_missing_manifest_is_a_gap_with_a_command_that_downloads_it(clone, capfd, before):
+    clone(before | {"data/a.yaml": POLICY}, HARMLESS)
+    code, output = check(capfd, *ARGUMENTS)
+    assert code == 0
+    assert any("data/a.yaml" in gap["reason"] for gap in json.loads(output.out)["gaps"])
+    assert "This partial clone lacks `data/a.yaml`" in output.err
+    run_hint(output.err)
+    assert "lacks" not in check(capfd, *ARGUMENTS)[1].err
+
+
+def test_init_names_missing_files_and_writes_no_placeholder(clone, capfd):
+    application = APPLICATION % ("shop-prod", "source: {path: k/live/c}")
+    folder = clone(DATA | {"k/live/c/Chart.yaml": "name: c\n", "k/app.yaml": application}, HARMLESS)
+    assert run(["init"]) == 0
+    text, note = (folder / "auditor.yaml").read_text(), capfd.readouterr().err
+    assert "$values" not in text
+    assert "{path: k/live/c, production: unknown}" in text
+    assert "# Could not read data," in text
+    assert "`git sparse-checkout disable`, then `auditor init --force`" in note
+    git(folder, "sparse-checkout", "disable")
+    assert run(["init", "--force"]) == 0
+    assert "production: unknown" not in (folder / "auditor.yaml").read_text()
+    assert "sparse" not in capfd.readouterr().err
+
+
 def _list_findings(report):
     return [(item["control"], item["subject"]) for item in json.loads(report)["results"] if item["status"] == "fail"]
 
@@ -74,16 +107,20 @@ def _list_findings(report):
 @pytest.mark.parametrize(
     ("before", "change", "name"),
     [
-        ({"data/a.yaml": POLICY}, HARMLESS, "data/a.yaml"),
+        ({"data/a.yaml": POLICY}, MANIFEST, "data/a.yaml"),
+        (DATA, {"data/a.yaml": POLICY}, "data/a.yaml"),
+        (DATA, {"auditor.yaml": "fail_on: low\n"}, "data/a.yaml"),
+        (DATA, {CI: HARMFUL[CI].replace("production", "shop")}, "data/a.yaml"),
+        ({CI: WORKFLOW + "      - uses: ./a\n", "a/action.yml": "name: a\n"}, {"main.py": "a\n"}, "a/action.yml"),
         ({}, {"web/package.json": POLICY}, "web/package.json"),
-        ({"kustomization.yaml": "resources: [tests/p.yaml]\n", "tests/p.yaml": POLICY}, HARMLESS, "tests/p.yaml"),
+        ({"kustomization.yaml": "resources: [tests/p.yaml]\n", "tests/p.yaml": POLICY}, MANIFEST, "tests/p.yaml"),
         ({"kustomization.yaml": "resources: [m/package.json]\n", "m/package.json": POLICY}, HARMLESS, "m/package.json"),
         (MIGRATION | CONTRACT, {"docs/a.md": "# A\n"}, "docs/a.md"),
         (SOURCES, {"data/a.yaml": POLICY}, "data/a.yaml"),
         (SOURCES | {"data/a.yaml": POLICY}, {OWNERS: "/.github/ @my-org/web\n"}, "data/a.yaml"),
         (SOURCES | {"data/a.yaml": POLICY}, {"auditor.yaml": SOURCES["auditor.yaml"] + "# a\n"}, "data/a.yaml"),
         (SOURCES | {"old/a.yaml": POLICY}, {"db/a.yaml": "path: old/\n"}, "old/a.yaml"),
-        ({"k/p.yaml": POLICY, "tests/a.json": "[]\n"}, HARMLESS, "tests/a.json"),
+        ({"k/p.yaml": POLICY, "tests/a.json": "[]\n"}, MANIFEST, "tests/a.json"),
     ],
 )
 def test_files_that_could_change_the_comparison_are_required(clone, capfd, before, change, name):

@@ -359,6 +359,7 @@ def _compare_evaluations(
             edits_unsupported=any(entry.product in unsupported for entry in unread),
         )
     )
+    missing_files.require_for_deployments(changes, moves, subfolder, comparison.exit_code)
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
     comparison = replace(comparison, unread=unread, of_change=True)
     return add_locations(comparison, after.report, edits.in_source, changes)

@@ -2,13 +2,22 @@
 
 from __future__ import annotations
 
+import posixpath
+from pathlib import Path
+
 from auditor.compare.check.renames import Moves
+from auditor.compare.facts import Changes
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.readers.git import placeholders
+from auditor.readers.text.regex import compile_lazily
 
 _OWNERS_CONTROL = "duties.code_owners_cover_risk"
 """Its result for an unchanged file changes only with CODEOWNERS, the rules, or other files of its risk path."""
+_MANIFEST_INPUT = compile_lazily(r"(?:\.(?:ya?ml|json|tpl|gotmpl|env|properties|tf|tofu|tfvars|hcl)|Kustomization)\Z")
+"""Matches the paths of files that a manifest can apply, patch or take values from."""
+_INDEPENDENT_KINDS = ("repository", "risk_path", "code_owners", "migration", "schema_change")
+"""Beginnings of the fact types whose results do not depend on manifests."""
 
 
 def require_for_results(evidence: Evidence, report: Report) -> None:
@@ -43,15 +52,54 @@ def require_for_risk_paths(before: Evidence, after: Evidence) -> None:
         reading.is_required = reading.search == "risk_path" and reading.path in endings
 
 
+def require_for_deployments(changes: Changes, moves: Moves, subfolder: Path, exit_code: int) -> None:
+    """Require the possible sources if they could hide a regression, or cause a new unknown result. A check that has
+    found a regression fails without them. `subfolder`: folder of the configuration."""
+    readings = [reading for reading in placeholders.list_searches() if reading.may_be_source]
+    if not readings or exit_code == 1:
+        return
+    if exit_code or _edits_manifest_input(changes, moves, subfolder) or _changes_deployments(changes):
+        for reading in readings:
+            reading.is_required = True
+
+
+def _edits_manifest_input(changes: Changes, moves: Moves, subfolder: Path) -> bool:
+    """Return whether a missing manifest can refer to a changed file. The facts then need not differ."""
+    pipelines = {
+        posixpath.normpath((subfolder / side.sources[pipeline.at.source].uri).as_posix())
+        for side in (changes.old, changes.new)
+        for pipeline in side.pipeline.values()
+    }
+    return any(
+        _MANIFEST_INPUT.search(path) and path not in pipelines and not placeholders.has_other_format(path)
+        for path in _list_changed(moves)
+    )
+
+
+def _changes_deployments(changes: Changes) -> bool:
+    """Return whether facts differ whose results can depend on manifests, or on the scope that is inferred from them.
+    Pipelines count if any job may deploy or publish."""
+    jobs = (job for side in (changes.old, changes.new) for job in side.job.values())
+    may_deploy = any(job.touches != [] or job.publishes != [] for job in jobs)
+    independent = _INDEPENDENT_KINDS if may_deploy else (*_INDEPENDENT_KINDS, "job", "pipeline")
+    return any(not change.kind.startswith(independent) for change in changes.all_changes)
+
+
 def require_for_change(moves: Moves, *, edits_rules: bool) -> None:
-    """Require the changed files except documents, and the files whose owners may change."""
+    """Require the changed files except documents, the files whose owners may change, and the sources for new rules."""
     if not (readings := placeholders.list_searches()):
         return
     old, new = moves.old.files, moves.new.files
-    changed = {path for path in old.keys() | new.keys() if old.get(path) != new.get(path)}
+    changed = _list_changed(moves)
     before, after = ({side[path].id for path in changed if path in side} for side in (old, new))
     for reading in readings:
         is_changed = reading.object_id in after or (reading.object_id in before and not reading.has_other_format)
         reading.is_required = is_changed and reading.search not in {"migration_contract", "reuse"}
+        reading.is_required |= edits_rules and reading.may_be_source
     if edits_rules or any(path.endswith("CODEOWNERS") for path in changed):
         placeholders.require("risk_path")
+
+
+def _list_changed(moves: Moves) -> set[str]:
+    old, new = moves.old.files, moves.new.files
+    return {path for path in old.keys() | new.keys() if old.get(path) != new.get(path)}

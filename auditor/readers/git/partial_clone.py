@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -11,8 +12,9 @@ from auditor.errors import AuditorError
 from auditor.readers.git.commits import Commits
 from auditor.readers.git.placeholders import Reading, record_readings
 from auditor.readers.text.files import Unreadable
-from auditor.words import and_more
+from auditor.words import and_more, capitalize
 
+_NOTES = logging.getLogger("auditor.notes")
 EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
 MOST_NAMED = 10
 """With more missing files, the command selects them by their extension."""
@@ -21,7 +23,8 @@ MOST_NAMED = 10
 @contextmanager
 def require_read_files(commits: Commits, revisions: Sequence[str]) -> Iterator[None]:
     """Raise Unreadable at the end of the context if a required file is missing, with the command that downloads the missing
-    files. `revisions`: the commits whose files are written within the context."""
+    files. Possible sources that are not required get a note. `revisions`: the commits whose files are written
+    within the context."""
     with record_readings(commits.missing) as readings:
         try:
             yield
@@ -29,26 +32,37 @@ def require_read_files(commits: Commits, revisions: Sequence[str]) -> Iterator[N
             _require(commits, revisions, readings)
             raise
     _require(commits, revisions, readings)
+    if missing := _describe(commits, revisions, [reading for reading in readings if reading.may_be_source]):
+        _NOTES.warning("%s, so some results can be unknown. %s", capitalize(missing.reason), missing.hint)
 
 
 def _require(commits: Commits, revisions: Sequence[str], readings: list[Reading]) -> None:
-    missing = {reading.object_id for reading in readings if reading.is_required}
+    """Raise Unreadable if a file is required. Name the possible sources too, which its content can make necessary."""
+    needed = [reading for reading in readings if reading.is_required or reading.may_be_source]
+    if any(reading.is_required for reading in needed) and (error := _describe(commits, revisions, needed)):
+        raise error from None
+
+
+def _describe(commits: Commits, revisions: Sequence[str], readings: list[Reading]) -> Unreadable | None:
+    """Return an error that names the files of these attempts and how to download them. None if there are none."""
+    missing = {reading.object_id for reading in readings}
     paths: dict[str, list[str]] = {}
     for commit in revisions if missing else ():
         for path, entry in commits.files(commit).items():
             if entry.id in missing:
                 missing.remove(entry.id)
                 paths.setdefault(commit, []).append(path)
-    if paths:
-        first, *others = sorted({path for names in paths.values() for path in names})
-        if not commits.partial:  # Git cannot download single objects
-            reason = f"this clone lacks the content of `{first}`{and_more(len(others), ' ')}"
-            raise Unreadable(reason, "Run `git fetch --refetch origin`, or clone the repository again.") from None
-        command = " && ".join(_download_command(commit, names) for commit, names in paths.items())
-        hint = f"To download the files that the check reads, run `{command}`."
-        if any(reading.is_required and reading.search == "sources" for reading in readings):
-            hint += " Any YAML or JSON file can be a manifest. To need fewer files, list `sources` in auditor.yaml."
-        raise Unreadable(f"this partial clone lacks `{first}`{and_more(len(others), ' ')}", hint) from None
+    if not paths:
+        return None
+    first, *others = sorted({path for names in paths.values() for path in names})
+    if not commits.partial:  # Git cannot download single objects
+        reason = f"this clone lacks the content of `{first}`{and_more(len(others), ' ')}"
+        return Unreadable(reason, "Run `git fetch --refetch origin`, or clone the repository again.")
+    command = " && ".join(_download_command(commit, names) for commit, names in paths.items())
+    hint = f"To download the files that the check reads, run `{command}`."
+    if any(reading.search == "sources" for reading in readings):
+        hint += " Any YAML or JSON file can be a manifest. To need fewer files, list `sources` in auditor.yaml."
+    return Unreadable(f"this partial clone lacks `{first}`{and_more(len(others), ' ')}", hint)
 
 
 def _download_command(commit: str, paths: list[str]) -> str:

@@ -1,6 +1,7 @@
 """Record why a comparison opens the placeholders of files that a partial clone lacks.
 
-Each such file is required, unless its reader calls `mark_search`. `compare/check/missing_files.py` decides about those.
+Each such file is required, unless its reader uses `mark_search` or `mark_searches`. `compare/check/missing_files.py`
+decides about those.
 """
 
 from __future__ import annotations
@@ -16,8 +17,9 @@ from msgspec import Struct
 from auditor.readers.text.files import PLACEHOLDER, MissingObject, Unreadable, placeholder_id, watch_reading
 from auditor.readers.text.regex import compile_lazily
 
-Search = Literal["sources", "unsupported", "reuse", "risk_path", "migration_contract"]
-"""What a file is searched for: sources, products that are not supported, a reason not to reuse evidence, or a fact type."""
+Search = Literal["sources", "manifests", "unsupported", "reuse", "risk_path", "migration_contract"]
+"""What a file is searched for: sources, Kubernetes objects, products that are not supported, a reason not to reuse
+evidence, or a fact type."""
 _OTHER_TOOLS = compile_lazily(
     r"(?:^|/)(?:(?:package(?:-lock)?|npm-shrinkwrap|composer|[jt]sconfig(?:\.[\w.-]+)?|\.?devcontainer)\.json"
     r"|(?:pnpm-(?:lock|workspace)|\.pre-commit-config|\.golangci|\.readthedocs|\.rubocop|\.yarnrc)\.ya?ml"
@@ -37,6 +39,11 @@ class Reading(Struct):
     path: str = ""
     """The relative path under which the file was searched."""
     has_other_format: bool = False
+
+    @property
+    def may_be_source(self) -> bool:
+        """Whether the file may be a manifest, or may define what counts as production."""
+        return self.search in {"sources", "manifests"} and not self.has_other_format
 
 
 _readings: ContextVar[list[Reading] | None] = ContextVar("placeholders", default=None)
@@ -59,6 +66,11 @@ def record_readings(missing: Container[str]) -> Iterator[list[Reading]]:
         _readings.reset(token)
 
 
+def has_other_format(path: str) -> bool:
+    """Return whether the relative path of a file shows that it belongs to another tool and is not a manifest."""
+    return _OTHER_TOOLS.search(path) is not None
+
+
 def mark_search(error: Unreadable, path: str, search: Search) -> bool:
     """Record that the file which raised an error was only searched. Return True if it is a placeholder whose
     relative path shows that the search would find nothing."""
@@ -67,10 +79,20 @@ def mark_search(error: Unreadable, path: str, search: Search) -> bool:
     for reading in reversed(_readings.get() or []):
         if reading.object_id == error.object_id and reading.search is None:
             reading.search, reading.path = search, path
-            reading.has_other_format = _OTHER_TOOLS.search(path) is not None
-            reading.is_required = search == "sources" and not reading.has_other_format
+            reading.has_other_format = has_other_format(path)
+            reading.is_required = False
             return reading.has_other_format
     return False
+
+
+@contextmanager
+def mark_searches(search: Search) -> Iterator[None]:
+    """Record that the files which are opened within the context were only searched."""
+    start = len(_readings.get() or ())
+    yield
+    for reading in (_readings.get() or [])[start:]:
+        if reading.search is None:
+            reading.search, reading.is_required = search, False
 
 
 def list_searches() -> list[Reading]:
