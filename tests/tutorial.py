@@ -174,6 +174,7 @@ def _refresh(shown: str, output: str) -> str:
 def follow(folder: Path) -> str:
     """Follow the tutorial in an empty folder, and return the page with the current outputs."""
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("AUDITOR_", "GITHUB_", "GH_"))}
+    kept["AUDITOR_NO_PROGRESS"] = "1"
     with GitHub(World(), checked=False) as github, contextlib.chdir(folder):
         variables = {
             **{f"GIT_{role}_{key}": "ada@example.com" for role in ("AUTHOR", "COMMITTER") for key in ("NAME", "EMAIL")},

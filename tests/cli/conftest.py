@@ -21,6 +21,7 @@ def auditor(capfdbinary, monkeypatch, tmp_path):
 
     for name in [name for name in os.environ if name.startswith(("AUDITOR_", "_AUDITOR"))]:
         monkeypatch.delenv(name)
+    monkeypatch.setenv("AUDITOR_NO_PROGRESS", "1")
     monkeypatch.chdir(tmp_path)
 
     def run(*arguments):

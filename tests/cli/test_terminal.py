@@ -22,7 +22,7 @@ def environment(**variables):
     """Return the environment without variables that affect output, such as PYTHONUNBUFFERED."""
     ours = ("AUDITOR_", "PYTHON", "LC_", "LANG", "NO_COLOR", "FORCE_COLOR", "COLUMNS", "LINES")
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(ours)}
-    return inherited | {"TERM": "xterm-256color", "LANG": "C.UTF-8"} | variables
+    return inherited | {"TERM": "xterm-256color", "LANG": "C.UTF-8", "AUDITOR_NO_PROGRESS": "1"} | variables
 
 
 def on_terminal(columns, **variables):
