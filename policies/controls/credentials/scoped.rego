@@ -26,6 +26,8 @@
 #     other environments wait for. Such pipelines must not use it for a dry run, login or cleanup either.
 #   - A job without an environment must not use its production key or role for pushes to a branch such as
 #     `qa`, or for previews or images of all branches. A step that fails for them counts like an `if`.
+#     The same applies to a secret whose name shows production. Jobs that only build or publish must not get
+#     the deployment key for pushes to all branches.
 #   - If an unread workflow gets a secret and `id-token: write`, it may log in with either. Results for this
 #     secret are unknown, unless its name shows production, a deployment or a platform. If jobs for pull
 #     requests receive it, only the first of them has such a result. A token for GitHub always counts if the
@@ -340,10 +342,21 @@ _branches_with(job, credential) := {branch |
 	branch := login.side_branch
 	login.role == credential.name
 } | {branch |
-	true in {credential.authenticates, object.get(credential, "indirect", "") == "image"}
 	some secret in job.secrets
 	branch := secret.side_branch
 	secret.name == credential.name
+	_is_only_for_production(credential)
+}
+
+_is_only_for_production(credential) if {
+	credential.authenticates == true
+} else if {
+	credential.indirect == "image"
+} else if _names_production(credential.name)
+
+_names_production(name) if {
+	regex.match(`(^|_)(LIVE|MAINNET|PRD|PROD|PRODUCTION)(_|$)`, upper(name))
+	not data.lib.stages.is_other(name)
 }
 
 _serves_other_stage(_, branch) if not branch in {"*", "**"}
@@ -426,6 +439,12 @@ _without_need(held) := {"text": text, "absent": ["job.touches.production"]} if {
 	held.credential.through == "workflow"
 	held.credential.authenticates == true
 	held.credential.used_by != held.job_id
+} else := {"text": "runs for pushes to any branch, so unreviewed code can use", "absent": []} if {
+	held.job.touches == []
+	held.credential.authenticates == true
+	held.credential.used_by != held.job_id
+	"**" in _branches_with(held.job, held.credential)
+	not "**" in input.scope.production.branches
 }
 
 # A signature on the image of another environment does not justify the key that pushes it or its manifest.
@@ -561,9 +580,8 @@ _does_not_need(held) if {
 	held.credential.authenticates == false
 	not held.credential.indirect
 	not held.credential.name in _production_secrets
-	data.lib.stages.is_other(held.job.environment)
-	regex.match(`(^|_)(LIVE|MAINNET|PRD|PROD|PRODUCTION)(_|$)`, upper(held.credential.name))
-	not data.lib.stages.is_other(held.credential.name)
+	_names_production(held.credential.name)
+	_is_given_to_other_stage(held)
 }
 
 # Tests after a deployment, and those in its environment, can be smoke tests.
@@ -731,6 +749,13 @@ _shares_pipeline(job, user) if {
 } else if {
 	split(job.pipeline, " (")[0] == split(user.pipeline, " (")[0]
 	data.lib.jobs.production[concat("/", [job.pipeline, user.name])]
+}
+
+_is_given_to_other_stage(held) if {
+	data.lib.stages.is_other(held.job.environment)
+} else if {
+	_is_deployed_value(held)
+	not data.lib.scope.production_environment(held.job.environment)
 }
 
 # The job passes the secret to its own deployment, and neither this nor production logs in with it.
