@@ -3,6 +3,7 @@
 # description: |
 #   - An image counts as a release if it has a release tag, `latest`, or a mutable tag that production runs.
 #     The result is unknown if the files do not show the tag, or if an unread build can reach a registry.
+#   - `latest` is allowed for an image such as `shop-staging`, if production has a separate image.
 #   - A workflow with `workflow_run` counts if a push to a branch starts the other workflow. So does a
 #     workflow that a job of the same repository dispatches after a push, without an approval.
 #   - A gocdnext pipeline without `when` runs on pushes. Release and production pipelines therefore need
@@ -308,7 +309,26 @@ _undecided(job) := array.concat(data.lib.gates.undecided(job), _dispatch_doubts(
 
 _for_users(publish) if publish.tag_kind == "release"
 
-_for_users(publish) if publish.tag == "latest"
+_for_users(publish) if {
+	publish.tag == "latest"
+	not _has_stage_repository(publish)
+}
+
+# The image is named after another stage, and only such stages publish it.
+_has_stage_repository(publish) if {
+	publish.for_stage
+	data.lib.stages.is_other(_path(publish.image))
+	not _path(publish.image) in _paths_without_stage
+}
+
+_paths_without_stage contains _path(publish.image) if {
+	some job in data.lib.jobs.with_publishes
+	some publish in job.publishes
+	not publish.for_stage
+}
+
+# The name of an image without its registry, owner and variables.
+_path(image) := regex.replace(image, `^([^/]*[.$][^/]*/)?[^/]*/|\$\{[^}]*\}+`, "")
 
 _move(id, job, role) := "Require the output `release_created` of release-please in the step's `if`." if {
 	not _jobs[id]
