@@ -91,6 +91,8 @@ class Storage(Struct):
     """Location of an image that `kustomize edit` sets -> folder of the kustomization."""
     evaluated_values: int = 0
     """How many values in files and documents were evaluated. Files can refer to each other."""
+    build_results: frozenset[str] = frozenset()
+    """The paths of the links to what Nix has built in this job."""
     has_loaded_images: bool = False
     """Whether the job loaded images from files. Their tags are not those of a registry."""
     saved_builds: dict[str, Trace] = {}

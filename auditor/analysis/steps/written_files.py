@@ -36,6 +36,8 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
         files.outside_folder = locate_file(operands[0], context)
     if command.name in {"docker", "podman"}:
         _note_archives(command, operands, context)
+    elif command.name == "nix-build" or (command.name == "nix" and "build" in command.words):
+        _note_build_result(command, context)
     actions.digest_files = {}  # to see the files of this command, which can have the names of earlier ones
     interpret(command, context)
     written: dict[str, JobFile] = {}
@@ -60,13 +62,24 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
         files.by_path |= {locate_file(name, context): file for name, file in written.items()}
 
 
+def _note_build_result(command: Command, context: JobContext) -> None:
+    """Record the link to the result of a Nix build, which can be the archive of an image."""
+    if {"--dry-run", "--no-link", "--no-out-link"}.isdisjoint(command.words):
+        link = options.parse(command.words[1:], frozenset({"-o", "--out-link"})).last("-o", "--out-link")
+        context.actions.storage.build_results |= {locate_file(link or "result", context)}
+
+
 def _note_archives(command: Command, operands: list[str], context: JobContext) -> None:
     """Record which builds of the run a command saves or loads."""
     actions, files = context.actions, context.actions.storage
     if "load" in operands[:2]:
-        files.has_loaded_images = True
         path = options.parse(command.words[1:], frozenset({"-i", "--input"})).last("-i", "--input")
-        loaded = files.archives.get(locate_file(path or _find_piped_file(command, context), context), {})
+        path = locate_file(path or _find_piped_file(command, context), context)
+        if path in files.build_results:
+            actions.current[UNNAMED_BUILD] = "nix"
+        else:
+            files.has_loaded_images = True
+        loaded = files.archives.get(path, {})
         files.loaded_builds = files.loaded_builds | loaded if loaded else {}  # an unknown archive can replace them
     elif "save" in operands[:2]:
         words = command.words[command.words.index("save") + 1 :]
