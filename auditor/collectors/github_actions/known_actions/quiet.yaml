@@ -22,6 +22,7 @@ quiet_actions:
   - anchore/sbom-action/*
   - apple-actions/import-codesign-certs
   - asdf-vm/actions/*
+  - autofix-ci/action
   - aws-actions/aws-secretsmanager-get-secrets
   - azure/k8s-bake
   - azure/use-kubelogin
