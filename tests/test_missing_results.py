@@ -361,3 +361,49 @@ def test_an_invalid_kamal_file_is_a_gap(tmp_path, line, is_invalid):
 
     assert any("config/deploy.yml:3" in gap.reason for gap in report.gaps) == is_invalid
     assert status(report, GATED, "cd.yml/deploy") == "fail"
+
+
+@pytest.mark.parametrize("is_one_job", [True, False])
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        ("nix build .#image && docker load < result", "fail"),
+        ("nix-build -o shop image.nix\ndocker load -i ./shop", "fail"),
+        ("nix build .#tools\ndocker load < vendor.tar", None),
+        ("nix build --no-link .#tools\ndocker load < result", None),
+    ],
+)
+def test_a_deployed_image_that_nix_builds_needs_a_signature(tmp_path, script, expected, is_one_job):
+    image = f"{IMAGE}:${{{{ github.sha }}}}"
+    steps, jobs = [run(script)], {}
+    if not is_one_job:
+        upload = action("actions/upload-artifact", name="image", path="shop.tgz")
+        jobs["build"] = job(*steps, run("docker save shop:latest | gzip > shop.tgz"), upload)
+        steps = [action("actions/download-artifact", name="image"), run("docker load < shop.tgz")]
+    publish = job(*steps, run(f"docker tag shop:latest {image}\ndocker push {image}"), needs=list(jobs))
+    deploy = job(run(f"kubectl -n prod set image deploy/a a={image}", KUBECONFIG="SHIP"), needs="publish")
+    report = audit(tmp_path, cd=flow(PUSH, **jobs, publish=publish, deploy=deploy))
+
+    assert status(report, SIGNED, "cd.yml") == expected
+
+
+def test_an_action_that_commits_corrections_does_not_hide_missing_tests(tmp_path):
+    report = audit(tmp_path, ci=flow("pull_request", lint=job(run("npx eslint ."), action("autofix-ci/action"))))
+
+    (result,) = (each for each in report.results if each.control == "pipelines.pr_validates")
+    assert any("No recognized test" in finding.message for finding in result.findings)
+
+
+def test_an_unread_workflow_does_not_hide_the_tag_of_a_manifest_that_a_job_applies(tmp_path):
+    (tmp_path / "k8s").mkdir()
+    for name in ("applied", "other"):
+        (tmp_path / "k8s" / f"{name}.yaml").write_text(
+            f"apiVersion: batch/v1\nkind: Job\nmetadata: {{name: {name}, namespace: prod}}\n"
+            "spec: {template: {spec: {containers: [{name: a, image: 111122223333.dkr.ecr.eu-west-1.amazonaws.com/a}]}}}"
+        )
+    call = {"uses": "acme/ci/.github/workflows/deploy.yml@main", "secrets": "inherit"}
+    apply = job(action("actions/checkout"), run("kubectl -n prod create -f k8s/applied.yaml", KUBECONFIG="SHIP"))
+    report = audit(tmp_path, cd=flow(PUSH, production=call), task=flow("workflow_dispatch", go=apply))
+
+    found = (each for each in report.results if each.control == "digests.workloads_by_digest")
+    assert {each.subject.rpartition("/")[2]: each.status for each in found} == {"applied": "fail", "other": "unknown"}

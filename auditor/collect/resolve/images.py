@@ -151,11 +151,13 @@ class _ImageSettings:
         containers = [each for workload in workloads for each in workload.containers]
         self._written = Counter(map(_full_reference, containers))
         self._namesakes = Counter((name, split(each.image)[0]) for each in containers for name in (each.name, "*"))
-        self._applied_tags = set[str]()
+        self._applied_tags: dict[str, set[str]] = {}
+        """Reference by tag -> the files that the commands with this reference apply."""
         self._by_name: dict[str, list[tuple[_Deployment, ImageSetting]]] = {}
         has_tags = any(each.own and each.digest == "" for each in containers)
         for deployment in _list_deployments(jobs, scope) if has_tags else ():
-            self._applied_tags.update(deployment.tags)
+            for reference in deployment.tags:
+                self._applied_tags.setdefault(reference, set()).update(deployment.sources)
             for setting in deployment.touch.images or ():
                 if not setting.why and "tag" not in {setting.form, setting.trace.kind}:
                     for name in {setting.key, split(setting.trace.text)[0]}:
@@ -196,6 +198,11 @@ class _ImageSettings:
         has_new_tag = any(tag not in self._written and split(tag)[0] == name for tag in deployment.tags)
         return None if has_new_tag or reference in deployment.tags else True
 
+    def _is_deployed_by_tag(self, container: WorkloadContainer, workload: Workload) -> bool:
+        """Return whether a job deploys the tag of a container, regardless of what unread pipelines set."""
+        sources = self._applied_tags.get(_full_reference(container), ())
+        return container.image in self._tagged or workload.at.source in sources
+
     def resolve(self, container: WorkloadContainer, workload: Workload) -> tuple[WorkloadContainer, Gap | None]:
         """Return a container with the image that runs, and a gap if this image is unknown."""
         if container.digest is None:
@@ -221,7 +228,7 @@ class _ImageSettings:
             return _with_unknown_image(
                 container, f"{self._unread[0]}, which may set it, could not be read", self._unread[1], hint=HINT_UNREAD
             )
-        if not container.digest and self._lost is not None and container.image not in self._tagged:
+        if not container.digest and self._lost is not None and not self._is_deployed_by_tag(container, workload):
             reason = f"a pipeline that may set it could not be read: {self._lost.reason}"
             return _with_unknown_image(container, reason, self._lost.source, self._lost.line, HINT_UNREAD)
         return container, None
