@@ -94,6 +94,7 @@ def read(framework, code, dialect="postgres"):
         ("ecto", "rename table(:users), to: table(:a)", "rename"),
         ("ecto", 'execute "SELECT 1", &undo/0', ""),
         ("ecto", 'execute "SELECT 1", "DROP TABLE users"', ""),
+        ("ecto", f'unless Mix.env() == :test do execute "{DROP}" end', "drop column"),
     ],
 )
 def test_only_destructive_calls_of_the_forward_function_are_losses(framework, code, expected):
@@ -132,6 +133,8 @@ def test_only_destructive_calls_of_the_forward_function_are_losses(framework, co
         ("laravel", "Schema::table('users', fn ($t) => $t->$verb('a'));"),
         ("laravel", "include 'tidy.php';"),
         ("ecto", "tidy"),
+        ("ecto", "execute(Mix.env())"),
+        ("ecto", "Mix.Task.run(:tidy)"),
         ("ecto", "execute(&tidy/0)"),
         ("ecto", "execute(fn -> tidy() end)"),
     ],

@@ -504,6 +504,9 @@ receivers:
     none > value: flush drop_index drop_unique_index rename_index drop_constraint
     describe constraint=true > value: create_constraint
     none > ecto repository: repo
+    none > mix: .Mix
+  mix:
+    none > value: env target
   ecto repository:
     sql text > value: query query!
   ecto table:
