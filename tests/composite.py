@@ -128,5 +128,5 @@ class Action:
 
 def environment(**given: str) -> dict[str, str]:
     """What a step sees of this machine, and what is given."""
-    kept = ("PATH", "HOME", "LANG", "XDG_CACHE_HOME", "PIP_", "UV_", "SSL_", "REQUESTS_")
+    kept = ("PATH", "HOME", "LANG", "XDG_CACHE_HOME", "PIP_", "UV_", "SSL_", "REQUESTS_", "AUDITOR_NO_PROGRESS")
     return {name: value for name, value in os.environ.items() if name.startswith(kept)} | given

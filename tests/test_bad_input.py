@@ -369,15 +369,9 @@ def test_names_do_nothing_in_any_format(auditor, here, form):  # noqa: F811
 
 
 def start(folder: Path, *arguments: str, **settings: Any) -> subprocess.Popen[bytes]:
-    environment = (
-        {
-            name: value
-            for name, value in os.environ.items()
-            if not name.startswith(("AUDITOR_", "_AUDITOR", "COVERAGE_"))
-        }
-        | {"TMPDIR": str(folder.parent / "tmp")}
-        | {"AUDITOR_NO_PROGRESS": "1"}
-    )
+    environment = {
+        name: value for name, value in os.environ.items() if not name.startswith(("AUDITOR_", "_AUDITOR", "COVERAGE_"))
+    } | {"TMPDIR": str(folder.parent / "tmp"), "AUDITOR_NO_PROGRESS": "1"}
     (folder.parent / "tmp").mkdir(exist_ok=True)
     command = [sys.executable, "-m", "auditor", *arguments]
     return subprocess.Popen(

@@ -25,6 +25,12 @@ UNOWNED = {OWNERS: "/.github/ @my-org/web\n"}
 DEPLOYING = {CI: WORKFLOW.replace("echo a", "flyctl deploy") + "    environment: production\n"}
 DATA = {"data/a.yaml": "a: 1\n", "data/b.json": "[1]\n"}
 MANIFEST = {"k/live/a.yaml": "replicas: 2\n"}
+WORKLOAD = (
+    "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: production}\n"
+    "spec: {template: {spec: {containers: [{name: web, image: 'ghcr.io/my-org/web:latest'}]}}}\n"
+)
+PINNED_WORKLOAD = WORKLOAD.replace(":latest", "@sha256:" + "a" * 64)
+OTHER_WORKLOAD = PINNED_WORKLOAD.replace("web", "api")
 ARGUMENTS = ("--base", "HEAD^", "--format", "json")
 
 
@@ -61,6 +67,7 @@ def clone(tmp_path, monkeypatch):
         (UNREAD | DEPLOYING, {"docs/a.md": "# B\n"}, 0),
         (DATA, HARMLESS, 0),
         (DATA, HARMFUL, 1),
+        (DATA, {"README.md": "# A\n", "web/a.tsx": "a\n", "go.sum": "b\n"}, 0),
         (DATA | DEPLOYING, {"main.py": "a = 1\n", CI: "# a\n" + DEPLOYING[CI]}, 0),
     ],
 )
@@ -83,6 +90,42 @@ def test_missing_manifest_is_a_gap_with_a_command_that_downloads_it(clone, capfd
     assert "This partial clone lacks `data/a.yaml`" in output.err
     run_hint(output.err)
     assert "lacks" not in check(capfd, *ARGUMENTS)[1].err
+
+
+def _overlay(resource):
+    return {"prod/kustomization.yaml": f"resources: [a.yaml, ../{resource}]\n", "prod/a.yaml": OTHER_WORKLOAD}
+
+
+def _check_before_and_after_download(folder, capfd):
+    git(folder, "diff", "--shortstat", "HEAD^")
+    partial = check(capfd, *ARGUMENTS, "--fail-on", "low")[0]
+    git(folder, "sparse-checkout", "disable")
+    return partial, check(capfd, *ARGUMENTS, "--fail-on", "low")[0]
+
+
+@pytest.mark.parametrize("path", ["k/live/web", "k/live/web.patch", "k/live/package.json"])
+def test_missing_manifest_can_use_a_changed_file_of_another_type(clone, capfd, path):
+    folder = clone(_overlay(path) | {path: PINNED_WORKLOAD}, {path: WORKLOAD})
+    assert _check_before_and_after_download(folder, capfd) == (2, 1)
+
+
+def test_missing_manifest_can_use_a_changed_link(clone, capfd):
+    folder = clone(_overlay("k/live/web.js") | {"k/live/web.js": PINNED_WORKLOAD, "k/live/other": WORKLOAD}, {})
+    (folder / "k/live/web.js").unlink()
+    (folder / "k/live/web.js").symlink_to("other")
+    commit(folder, "link")
+    assert _check_before_and_after_download(folder, capfd) == (2, 1)
+
+
+def test_missing_manifest_can_enable_a_template_that_reads_source_code(clone, capfd):
+    template = '{{ if .Values.a }}# {{ required "a" (.Files.Get "files/a.py") }}{{ end }}\n'
+    before = {
+        "prod/app.yaml": APPLICATION % ("shop-prod", "source: {path: k/live, helm: {valuesObject: {a: true}}}"),
+        "k/live/Chart.yaml": "apiVersion: v2\nname: c\nversion: 1.0.0\n",
+        "k/live/templates/a.yaml": PINNED_WORKLOAD + template,
+        "k/live/files/a.py": "a",
+    }
+    assert _check_before_and_after_download(clone(before, {"k/live/files/a.py": ""}), capfd) == (2, 3)
 
 
 def test_init_names_missing_files_and_writes_no_placeholder(clone, capfd):

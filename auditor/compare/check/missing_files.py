@@ -10,13 +10,17 @@ from auditor.compare.facts import Changes
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.readers.git import placeholders
+from auditor.readers.git.commits import FILE
 from auditor.readers.text.regex import compile_lazily
 
 _OWNERS_CONTROL = "duties.code_owners_cover_risk"
 """Its result for an unchanged file changes only with CODEOWNERS, the rules, or other files of its risk path."""
-_MANIFEST_INPUT = compile_lazily(r"(?:\.(?:ya?ml|json|tpl|gotmpl|env|properties|tf|tofu|tfvars|hcl)|Kustomization)\Z")
-"""Matches the paths of files that a manifest can apply, patch or take values from."""
-_INDEPENDENT_KINDS = ("repository", "risk_path", "code_owners", "migration", "schema_change")
+_CODE_OR_DOCUMENT = compile_lazily(
+    r"(?:\.(?:c|cc|cpp|cs|dart|exs?|go|h|hpp|java|[cm]?[jt]sx?|kts?|php|pyi?|rb|rs|scala|s?css|svelte|swift|vue"
+    r"|adoc|gif|html|jpe?g|mdx?|png|rst|svg|webp|lock)|\bgo\.(?:mod|sum))\Z"
+)
+"""Matches the paths of files that manifests are assumed not to apply. Kustomize accepts any file name."""
+_INDEPENDENT_KINDS = ("repository", "risk_path", "code_owners")
 """Beginnings of the fact types whose results do not depend on manifests."""
 
 
@@ -70,10 +74,13 @@ def _edits_manifest_input(changes: Changes, moves: Moves, subfolder: Path) -> bo
         for side in (changes.old, changes.new)
         for pipeline in side.pipeline.values()
     }
-    return any(
-        _MANIFEST_INPUT.search(path) and path not in pipelines and not placeholders.has_other_format(path)
-        for path in _list_changed(moves)
-    )
+    changed = _list_changed(moves) - pipelines
+    for files in (moves.old.files, moves.new.files):
+        charts = tuple(path.removesuffix("Chart.yaml") for path in files if posixpath.basename(path) == "Chart.yaml")
+        for path in changed & files.keys():  # a link can lead to manifests, and a chart can read each of its files
+            if files[path].kind != FILE or path.startswith(charts) or not _CODE_OR_DOCUMENT.search(path):
+                return True
+    return False
 
 
 def _changes_deployments(changes: Changes) -> bool:

@@ -66,11 +66,6 @@ def record_readings(missing: Container[str]) -> Iterator[list[Reading]]:
         _readings.reset(token)
 
 
-def has_other_format(path: str) -> bool:
-    """Return whether the relative path of a file shows that it belongs to another tool and is not a manifest."""
-    return _OTHER_TOOLS.search(path) is not None
-
-
 def mark_search(error: Unreadable, path: str, search: Search) -> bool:
     """Record that the file which raised an error was only searched. Return True if it is a placeholder whose
     relative path shows that the search would find nothing."""
@@ -79,7 +74,7 @@ def mark_search(error: Unreadable, path: str, search: Search) -> bool:
     for reading in reversed(_readings.get() or []):
         if reading.object_id == error.object_id and reading.search is None:
             reading.search, reading.path = search, path
-            reading.has_other_format = has_other_format(path)
+            reading.has_other_format = _OTHER_TOOLS.search(path) is not None
             reading.is_required = False
             return reading.has_other_format
     return False
