@@ -338,23 +338,13 @@ def test_the_deployment_key_also_publishes_the_image(tmp_path, keys, status):
     assert results(tmp_path, IDENTITY).get("build") == status
 
 
-PRIVATE = "111122223333.dkr.ecr.eu-west-1.amazonaws.com"
-
-
-@pytest.mark.parametrize("is_earlier", [False, True])
 @pytest.mark.parametrize(
-    ("registry", "command", "counts"),
-    [
-        (PRIVATE, "docker build -t IMAGE .", False),
-        ("${{ steps.ecr.outputs.registry }}", "docker build -t IMAGE .", False),
-        ("${{ vars.REGISTRY }}", "docker build -t IMAGE .", True),
-        (PRIVATE, "docker pull acme/shop:latest; docker tag acme/shop:latest IMAGE", True),
-        (f"{PRIVATE}/cache/acme", "", True),
-    ],
+    ("base", "command"), [("acme/shop:latest", ""), ("scratch", "kubectl -n prod rollout restart deploy/worker")]
 )
-def test_the_key_for_a_copy_of_the_image_is_not_for_production(tmp_path, is_earlier, registry, command, counts):
-    script = (command and f"{command}; docker push IMAGE; ") + "kubectl -n prod set image deploy/shop shop=IMAGE"
-    login = action("aws-actions/amazon-ecr-login") | {"id": "ecr"}
-    deploy = job(ROLE, login, step(script.replace("IMAGE", f"{registry}/shop:1"), ""), **OIDC)
-    write(tmp_path, {"hub": job(push()), "deploy": deploy | ({"needs": "hub"} if is_earlier else {})})
-    assert ("hub#DOCKER_PASSWORD" in results(tmp_path, SCOPED)) == counts
+def test_production_can_use_a_public_image_with_the_name_of_its_private_image(tmp_path, base, command):
+    (tmp_path / "Dockerfile.prod").write_text(f"FROM {base}")
+    image = "111122223333.dkr.ecr.eu-west-1.amazonaws.com/shop:1"
+    build = step(f"docker build --push -f Dockerfile.prod -t {image} .", "")
+    start = step(f"kubectl -n prod set image deploy/shop shop={image}\n{command}", "")
+    write(tmp_path, {"hub": job(push()), "deploy": job(CHECKOUT, ROLE, build, start, needs="hub", **OIDC)})
+    assert "hub#DOCKER_PASSWORD" in results(tmp_path, SCOPED)

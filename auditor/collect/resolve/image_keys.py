@@ -13,9 +13,7 @@ from auditor.collect.resolve.production_roles import list_push_roles
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import HOSTS, Publish, Touch
 from auditor.model.facts.pipelines import Job
-from auditor.readers.text.images import CLOUD_REGISTRIES, split
-
-_CLOUD_HOSTS = (*(end for ends in CLOUD_REGISTRIES.values() for end in ends), "ecr.outputs.registry }}")
+from auditor.readers.text.images import split
 
 
 def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, Literal["secret", "role"], str]]:
@@ -27,11 +25,8 @@ def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str
         if any(_may_run_image(touch) and on_production(touch, scope) for touch in job.touches or ())
         for earlier in (identity, *(job.after or ()))
     }
-    running = _list_deployed_images(jobs, scope)
-    is_known = all("/" in name and "$" not in name for name in running)
-    deployed = {name.rpartition("/")[2] for name in running} if is_known else None
+    deployed = _list_deployed_names(jobs, scope)
     publishers = [name for name in before_production & jobs.keys() if jobs[name].publishes]
-    built = _list_cloud_builds(running, [image for name in publishers for image in jobs[name].publishes or ()])
     own = {image.credential for name in publishers for image in jobs[name].publishes or () if image.by == "build"}
     tools = {touch.tool for job in jobs.values() for touch in job.touches or () if on_production(touch, scope)}
     builders = {
@@ -50,7 +45,7 @@ def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str
         images = [
             image
             for image in job.publishes or ()
-            if not (image.for_stage or (image.credential and _is_mirror(image.image, built)))
+            if not image.for_stage
             if identity in before_production or _may_be_deployed(image, deployed, is_promoted=is_promoted)
         ]
         names = dict.fromkeys(image.credential for image in images)
@@ -80,25 +75,13 @@ def _may_run_image(touch: Touch) -> bool:
     return touch.verb == "deploy" and not touch.builds_image and (bool(touch.images) or not is_source)
 
 
-def _list_deployed_images(jobs: Mapping[str, Job], scope: Scope) -> set[str]:
-    """Return the name of each image that production runs, and "" if a deployment names no image."""
+def _list_deployed_names(jobs: Mapping[str, Job], scope: Scope) -> set[str] | None:
+    """Return the last part of the name of each image that production runs, None if one is unknown."""
     touches = [touch for job in jobs.values() for touch in job.touches or () if _may_run_image(touch)]
     images = [touch.images for touch in touches if on_production(touch, scope)]
     names = {split(image.trace.text)[0] for each in images for image in each}
-    return names if all(images) else {*names, ""}
-
-
-def _list_cloud_builds(running: set[str], images: list[Publish]) -> set[str]:
-    """Return the last part of the name of each running image, if all of them are built for registries of clouds."""
-    built = {each.image for each in images if each.image.partition("/")[0].endswith(_CLOUD_HOSTS)}
-    built -= {each.image for each in images if each.by != "build"}
-    return {name.rpartition("/")[2] for name in running} if running <= built else set()
-
-
-def _is_mirror(image: str, built: set[str]) -> bool:
-    """Return whether an image is a copy of a cloud build in another registry. Other names can be base images."""
-    host = image.partition("/")[0]
-    return image.rpartition("/")[2] in built and "$" not in host and not host.endswith(_CLOUD_HOSTS)
+    is_known = all(images) and all("/" in name and "$" not in name for name in names)
+    return {name.rpartition("/")[2] for name in names} if is_known else None
 
 
 def _may_be_deployed(image: Publish, deployed: set[str] | None, *, is_promoted: bool) -> bool:
