@@ -370,6 +370,9 @@ def test_an_invalid_kamal_file_is_a_gap(tmp_path, line, is_invalid):
         ("nix build .#image && docker load < result", "fail"),
         ("nix-build -o shop image.nix\ndocker load -i ./shop", "fail"),
         ("nix build .#tools\ndocker load < vendor.tar", None),
+        ("nix build .#tools\nrm result\ncurl -o result https://example.com/a.tar\ndocker load < result", None),
+        ("nix build .#tools\nmv vendor.tar result\ndocker load < result", None),
+        ("nix build .#image\ncp result copy.tar\ndocker load < result", "fail"),
         ("nix build --no-link .#tools\ndocker load < result", None),
     ],
 )

@@ -19,7 +19,7 @@ from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 500
-_WITH_FILES = frozenset({"cd", "cp", "docker", "mv", "podman", "touch"})
+_WITH_FILES = frozenset({"cd", "cp", "docker", "mv", "podman", "rm", "touch"})
 """Programs whose operands are evaluated here."""
 _UNPACK = r"(?:(?:bz|xz|z|zstd)?cat|[bg](?:un)?zip2?|(?:un)?(?:pigz|xz|zstd))(?: -[\w-]+)*"
 _PIPED_FILE = compile_lazily(rf"\$\({_UNPACK} ([^|]+)\)")
@@ -38,6 +38,8 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
         _note_archives(command, operands, context)
     elif command.name == "nix-build" or (command.name == "nix" and "build" in command.words):
         _note_build_result(command, context)
+    elif files.build_results and command.name in {"mv", "rm"}:  # the target of the link is read-only
+        files.build_results -= {locate_file(name, context) for name in operands}
     actions.digest_files = {}  # to see the files of this command, which can have the names of earlier ones
     interpret(command, context)
     written: dict[str, JobFile] = {}
