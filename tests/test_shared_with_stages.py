@@ -14,7 +14,17 @@ def deploy(stage, name):
 
 
 @pytest.mark.parametrize(
-    ("name", "fails"), [("STRIPE_PROD_KEY", True), ("STRIPE_KEY", False), ("STRIPE_NON_PROD_KEY", False)]
+    ("name", "fails"),
+    [
+        ("STRIPE_PROD_KEY", True),
+        ("STRIPE_KEY", False),
+        ("STRIPE_NON_PROD_KEY", False),
+        ("STRIPE_LIVE_KEY", True),
+        ("MAINNET_PRIVATE_KEY", True),
+        ("PROD_LIVE_CHAT_KEY", True),
+        ("LIVE_CHAT_API_KEY", False),
+        ("MAINNET_RPC_URL", False),
+    ],
 )
 def test_a_deployment_to_another_stage_must_not_get_a_secret_named_after_production(tmp_path, name, fails):
     report = audit(tmp_path, a=flow(PUSH, go=job(deploy("prod", name))), b=flow(PUSH, go=job(deploy("dev", name))))
@@ -50,6 +60,9 @@ def test_an_image_does_not_justify_the_deployment_key_on_every_branch(tmp_path, 
         ("acme/shop-stg", "acme/shop", "acme/shop", "pass"),
         ("acme/shop-stg", "acme/shop", "acme/shop-stg", "fail"),
         ("acme/dev-portal", "acme/dev-portal", "acme/dev-portal", "fail"),
+        ("acme/staging/shop", "acme/prod/shop", "acme/prod/shop", "pass"),
+        ("acme/dev-portal", "acme/shop", "acme/shop", "fail"),
+        ("acme/code-sandbox", "acme/shop", "acme/shop", "fail"),
         ("acme-dev/tool", "acme-dev/shop", "acme-dev/shop", "fail"),
     ],
 )

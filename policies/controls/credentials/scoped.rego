@@ -354,8 +354,10 @@ _is_only_for_production(credential) if {
 	credential.indirect == "image"
 } else if _names_production(credential.name)
 
+# A live chat is a product, and every stage can read a public blockchain.
 _names_production(name) if {
-	regex.match(`(^|_)(LIVE|MAINNET|PRD|PROD|PRODUCTION)(_|$)`, upper(name))
+	rest := regex.replace(upper(name), `LIVE_(CHAT|STREAM)|MAINNET_RPC|RPC_(URL_)?MAINNET`, "")
+	regex.match(`(^|_)(LIVE|MAINNET|PRD|PROD|PRODUCTION)(_|$)`, rest)
 	not data.lib.stages.is_other(name)
 }
 

@@ -3,7 +3,7 @@
 # description: |
 #   - An image counts as a release if it has a release tag, `latest`, or a mutable tag that production runs.
 #     The result is unknown if the files do not show the tag, or if an unread build can reach a registry.
-#   - `latest` is allowed for an image such as `shop-staging`, if production has a separate image.
+#   - `latest` is allowed for an image such as `shop-staging`, if production has `shop` or `shop-prod`.
 #   - A workflow with `workflow_run` counts if a push to a branch starts the other workflow. So does a
 #     workflow that a job of the same repository dispatches after a push, without an approval.
 #   - A gocdnext pipeline without `when` runs on pushes. Release and production pipelines therefore need
@@ -314,12 +314,19 @@ _for_users(publish) if {
 	not _has_stage_repository(publish)
 }
 
-# The image is named after another stage, and only such stages publish it.
+# Only other stages publish the image, and only the stage distinguishes its name from that of another image.
 _has_stage_repository(publish) if {
 	publish.for_stage
 	data.lib.stages.is_other(_path(publish.image))
 	not _path(publish.image) in _paths_without_stage
+	_product(_path(publish.image)) in {_product(path) | some path in _paths_without_stage}
 }
+
+_product(path) := [word |
+	some word in regex.split(`[^a-z0-9]+`, path)
+	not data.lib.stages.is_name(word)
+	not word in {"", "prd", "prod", "production"}
+]
 
 _paths_without_stage contains _path(publish.image) if {
 	some job in data.lib.jobs.with_publishes
