@@ -682,3 +682,17 @@ def test_dependencies_are_opened_only_if_a_reference_leads_there(
 def test_deployment_files_of_dependencies_are_not_listed(tmp_path: Path) -> None:
     root = tree(tmp_path, **dict.fromkeys(["Gemfile", "vendor/a/Procfile", "apps/vendor/Procfile"], ""))
     assert unsupported_deployments.find(root) == {"Procfile": ["apps/vendor/Procfile"]}
+
+
+@pytest.mark.parametrize(
+    ("version", "kind", "is_found"),
+    [
+        ("v1", "Pod", True),
+        ("v1", "ReplicationController", True),
+        ("apps/v1", "ReplicaSet", True),
+        ("example.com/v1", "Pod", False),
+    ],
+)
+def test_each_evaluated_workload_is_a_source(tmp_path, version, kind, is_found):
+    tree(tmp_path, **{"k/a.yaml": f"apiVersion: {version}\nkind: {kind}\nmetadata: {{name: a, namespace: prod}}\n"})
+    assert ("kubernetes" in discover.sources(discover.DiscoveryResult(tmp_path))) == is_found

@@ -45,6 +45,7 @@ from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
 from auditor.collectors.kubernetes.production_folders import ProductionFolders
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.collectors.kubernetes.used_namespaces import ARGO_CD, namespaces_in_file, runs_in_own_namespace
+from auditor.collectors.kubernetes.workloads import TEMPLATES, is_workload
 from auditor.discovery.base import MANIFEST_SUFFIXES, MAX_FILE, Discovery, File, Tree
 from auditor.discovery.manifest_names import is_named_like_manifest
 from auditor.model.evidence import Assumed
@@ -64,10 +65,10 @@ _ENGINE_MARKS = (
     b"webhooks.knative.dev/exclude",
 )
 """Texts in ConfigMaps, Namespaces and chart values that configure an admission controller."""
-_WORKLOADS = {"apps": {"Deployment", "StatefulSet", "DaemonSet"}, "batch": {"Job", "CronJob"}}
-_RUNS = compile_lazily(
-    rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:Deployment|StatefulSet|DaemonSet|Job|CronJob)\b"""
-)
+_KIND = rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:%b)\b"""
+_RUNS = compile_lazily(_KIND % "|".join(kind for _, kind in TEMPLATES).encode())
+_CHART_RUNS = compile_lazily(_KIND % b"Deployment|StatefulSet|DaemonSet|Job|CronJob")
+"""Matches the workloads of a chart. Its Pods are usually tests."""
 _OBJECT = compile_lazily(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with Kubernetes objects."""
 _TARGETS = (b"kind: Application", b"targetNamespace:")
@@ -216,7 +217,7 @@ class Manifests(Discovery):
         if b"rbac.authorization.k8s.io/v1" in data and _OBJECT.match(data) and not is_template(data):
             self._roles[file.path] = binds_users(data)
         is_manifest = _is_manifest(data, file.suffix) or file.path in self._values
-        if _is_workload(data, file.suffix) if not is_manifest else _has_only_applications(data):
+        if _has_workloads(data, file.suffix) if not is_manifest else _has_only_applications(data):
             self._plain.add(file.path)
         if is_manifest or file.path in self._plain:
             return True
@@ -433,7 +434,7 @@ def _created_objects(template: bytes) -> Iterator[str]:
         yield "policies"
     if any(mark in template for mark in DELIVERY_MARKS):
         yield "deliveries"
-    if _RUNS.search(template):
+    if _CHART_RUNS.search(template):
         yield "workloads"
 
 
@@ -475,7 +476,7 @@ def _has_only_applications(data: bytes) -> bool:
     return all(obj.is_a("argoproj.io", *ARGO_CD) for obj in objects if obj.group == "argoproj.io")
 
 
-def _is_workload(data: bytes, suffix: str) -> bool:
+def _has_workloads(data: bytes, suffix: str) -> bool:
     """Return whether a file contains workloads that are not rolled out progressively. Also true if the file seems to
     contain some but is invalid."""
     if b"apiVersion" not in data or not _RUNS.search(data):
@@ -484,7 +485,7 @@ def _is_workload(data: bytes, suffix: str) -> bool:
         objects = [obj for document in parse_manifest(data) for obj in read_objects(document, Document("", "", b""))]
     except TextError:
         return not (is_template(data) or suffix == ".json")
-    return any(obj.kind in _WORKLOADS.get(obj.group, ()) for obj in objects)
+    return any(map(is_workload, objects))
 
 
 def _configures(document: Node) -> bool:
