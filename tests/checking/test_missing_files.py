@@ -103,7 +103,7 @@ def _check_before_and_after_download(folder, capfd):
     return partial, check(capfd, *ARGUMENTS, "--fail-on", "low")[0]
 
 
-@pytest.mark.parametrize("path", ["k/live/web", "k/live/web.patch", "k/live/package.json"])
+@pytest.mark.parametrize("path", ["k/live/web", "k/live/web.patch", "k/live/package.json", "k/live/a.md"])
 def test_missing_manifest_can_use_a_changed_file_of_another_type(clone, capfd, path):
     folder = clone(_overlay(path) | {path: PINNED_WORKLOAD}, {path: WORKLOAD})
     assert _check_before_and_after_download(folder, capfd) == (2, 1)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import posixpath
 from pathlib import Path
 
+from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.compare.check.renames import Moves
 from auditor.compare.facts import Changes
 from auditor.model.evidence import Evidence
@@ -19,7 +20,7 @@ _CODE_OR_DOCUMENT = compile_lazily(
     r"(?:\.(?:c|cc|cpp|cs|dart|exs?|go|h|hpp|java|[cm]?[jt]sx?|kts?|php|pyi?|rb|rs|scala|s?css|svelte|swift|vue"
     r"|adoc|gif|html|jpe?g|mdx?|png|rst|svg|webp|lock)|\bgo\.(?:mod|sum))\Z"
 )
-"""Matches the paths of files that manifests are assumed not to apply. Kustomize accepts any file name."""
+"""Matches the paths of files that only a kustomization or a chart can apply."""
 _INDEPENDENT_KINDS = ("repository", "risk_path", "code_owners")
 """Beginnings of the fact types whose results do not depend on manifests."""
 
@@ -62,9 +63,10 @@ def require_for_deployments(changes: Changes, moves: Moves, subfolder: Path, exi
     readings = [reading for reading in placeholders.list_searches() if reading.may_be_source]
     if not readings or exit_code == 1:
         return
-    if exit_code or _edits_manifest_input(changes, moves, subfolder) or _changes_deployments(changes):
-        for reading in readings:
-            reading.is_required = True
+    needs_all = bool(exit_code) or _edits_manifest_input(changes, moves, subfolder) or _changes_deployments(changes)
+    kustomizations = {entry.id for path, entry in moves.new.files.items() if posixpath.basename(path) in KUSTOMIZATIONS}
+    for reading in readings:  # a kustomization can apply a file with any name
+        reading.is_required = needs_all or reading.object_id in kustomizations
 
 
 def _edits_manifest_input(changes: Changes, moves: Moves, subfolder: Path) -> bool:
