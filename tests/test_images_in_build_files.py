@@ -165,3 +165,10 @@ def test_a_new_build_may_replace_a_release_from_staging(tmp_path, build, deploy,
     write(tmp_path, {"build": build, "next": deploy | {"needs": "build"}}, {"push": {"tags": ["v*"]}})
     write_production(tmp_path, "BUILD", SET_IMAGE + "IMG@<digest>")
     assert evaluate(tmp_path, PREFLIGHT, {}) == expected
+
+
+def test_aligned_settings_of_jib_are_read(tmp_path):
+    write(tmp_path, {"build": make_job(["./gradlew jib"])})
+    write_production(tmp_path, SET_IMAGE + "IMG:main")
+    files = {"build.gradle.kts": 'jib {\n to {\n  image =  "IMG"\n  tags  = setOf("main")\n }\n}\n'}
+    assert evaluate(tmp_path, RELEASES, files) == "fail"

@@ -18,8 +18,10 @@ _OTHER_PROJECTS = ("--exclude", "--file", "--non-recursive", "--project", "-N", 
 _TASK = compile_lazily(r"(?:([\w:-]*):)?jib(?:DockerBuild)?")
 _COMMENT = compile_lazily(r"(?m)(?:^|[ \t])//.*|<!--[\s\S]{0,2000}?-->")
 _TARGET = compile_lazily(r"\bto\s{0,9}\{((?:\{[^{}]{0,500}\}|[^{}]){1,2000})\}|<to>([\s\S]{1,2000}?)</to>")
-_IMAGE = compile_lazily(r"\bimage ?= ?(.+)|<image>([^<\s]+)</image>")
-_TAGS = compile_lazily(r"(?m)\btags ?= ?(?:\[|setOf\()([^\]]+?)[\])][ \t\r]*$|<tags>([\s\S]*?)</tags>")
+_IMAGE = compile_lazily(r"\bimage[ \t]{0,40}=[ \t]{0,40}(.+)|<image>([^<\s]+)</image>")
+_TAGS = compile_lazily(
+    r"(?m)\btags[ \t]{0,40}=[ \t]{0,40}(?:\[|setOf\()([^\]]+?)[\])][ \t\r]*$|<tags>([\s\S]*?)</tags>"
+)
 _TAG = compile_lazily(r"<tag>([^<]+)</tag>")
 _TEXT = compile_lazily(r"""["']([^"'\s]*)["']""")
 _VARIABLE = compile_lazily(r"\$\{([^{}]+)\}|\$([\w.]+)")
