@@ -14,7 +14,7 @@ images contains object.union(image, {"absent": _doubt(image)}) if {
 images contains object.union(image, {"absent": ["job.touches"]}) if {
 	some id, _ in data.lib.jobs.with_unread_touches
 	data.lib.scope.production_repository(id)
-	some image in pushed_before(id)
+	some image in _available_to(id)
 	not image in (_deployed | _of_others)
 }
 
@@ -23,7 +23,7 @@ images contains object.union(image, {"absent": ["job.touches"]}) if {
 	count(_pushing) > 0
 	some id in data.lib.jobs.undecided.images
 	not data.lib.scope.repository_of(id) in _releasing_repositories
-	some image in pushed_before(id)
+	some image in _available_to(id)
 	not image in (_deployed | _of_others)
 	_may_be_for_production(image)
 }
@@ -197,11 +197,21 @@ _is_digest(setting) if {
 pushed_before(id) := {image | some job in pushers_before(id); some image in pushed_by[job]}
 
 # The IDs of the jobs that push these images.
-pushers_before(id) := jobs - _other_variants(jobs & _variants, environment) if {
+pushers_before(id) := _pushers_among(data.lib.jobs.up_to(id), id) if {
 	count(_pushing) > 0
-	jobs := data.lib.jobs.up_to(id) & _pushing
-	environment := object.get(input.job[id], "environment", "")
 } else := set()
+
+# A job with a condition such as `always()` also gets the images of earlier jobs that need not succeed.
+_available_to(id) := {image |
+	count(_pushing) > 0
+	some job in _pushers_among(data.lib.jobs.ordered_up_to(id), id)
+	some image in pushed_by[job]
+}
+
+_pushers_among(candidates, id) := jobs - _other_variants(jobs & _variants, environment) if {
+	jobs := candidates & _pushing
+	environment := object.get(input.job[id], "environment", "")
+}
 
 _other_variants(jobs, environment) := {job |
 	own := {input.job[one].at | some one in jobs; environment != ""; input.job[one].environment == environment}
@@ -235,7 +245,7 @@ _deployed contains image if {
 	})
 }
 
-_pushed_for := {id: pushed_before(id) | some id in _deploying}
+_pushed_for := {id: _available_to(id) | some id in _deploying}
 
 # Any other change of production can also start an image of the run, unless that image has another purpose.
 # The commands of kubectl show whether they do so.
@@ -245,7 +255,7 @@ _deployed contains image if {
 		some id, job in data.lib.jobs.production
 		not id in _deploying
 		{touch.tool | some touch in job.touches} != {"kubectl"}
-		some pushed in pushed_before(id)
+		some pushed in _available_to(id)
 	}
 	not _is_for_staging(image, {"touch": {"images": []}})
 	not [pipeline, image.image] in _job_images
@@ -326,7 +336,7 @@ _is_for_staging(image, deployment) if {
 # Another pipeline builds the image.  If a repository releases images, these are the ones in production.
 _of_others contains image if {
 	some deployment in _deployments
-	count(_pushed_for[deployment.job]) == 0
+	count(pushers_before(deployment.job)) == 0
 	repository := data.lib.scope.repository_of(deployment.job)
 	not repository in _releasing_repositories
 	candidates := _pushed_in[repository]

@@ -202,6 +202,13 @@ before(job) := object.filter(input.job, job.after) if is_array(job.after)
 # The IDs of a job and of the jobs that are known to have succeeded before it.
 up_to(id) := {id} | {earlier | is_array(input.job[id].after); some earlier in input.job[id].after}
 
+# The same, and the earlier jobs that need not succeed.
+ordered_up_to(id) := (required | ignored) | union({up_to(other) | some other in (needed - required)}) if {
+	required := up_to(id)
+	ignored := {other | some other in input.job[id].ignored_failures}
+	needed := {other | is_array(input.job[id].needs); some other in input.job[id].needs}
+}
+
 # Jobs that sign or attest: id -> job.
 signing[id] := job if {
 	some id, job in with_signs

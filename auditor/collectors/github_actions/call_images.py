@@ -17,6 +17,7 @@ from auditor.readers.text.regex import compile_lazily
 MAX_TEMPLATES = 100
 _IMAGE = compile_lazily(r"""(?m)^[ -]{1,40}image: {1,10}["']?([^\s"']{1,300})""")
 _NEW_TAG = compile_lazily(r"""\b(?:name|newName): ["']?([^\s"']{1,300})["']?\s{1,40}newTag: ["']?([^\s"']{1,300})""")
+_SELECTED_IMAGE = compile_lazily(r"(?i)[\w.-]+:\$\{\{[^}]*image[_-]?tag")
 _PLACEHOLDER = compile_lazily(r"[$<{%]|__")
 
 
@@ -26,10 +27,16 @@ def find_tagged_images(call: ActionStep, *, follows_build: bool) -> list[ImageSe
     if names_digest(texts) or has_build_inputs(call.inputs) or any("@sha256:" in text for text in texts):
         return []
     images = find_input_images(call.command([]), call.inputs, context)
-    images = [each for each in images if each.form == "tag" or not is_well_known(split(each.trace.text)[0])]
+    images = [each for each in images if each.form == "tag" or not _is_third_party(each.trace.text)]
     if images and (follows_build or not context.workspace.has_dockerfile()):  # otherwise, the call may build the tag
         return images if all(image.trace.kind == "tag" for image in images) else []
     return [] if any("outputs." in text for text in texts) else _find_template_image(context.workspace)
+
+
+def _is_third_party(reference: str) -> bool:
+    """Return whether an image has a well-known publisher. A name without a registry does not show this if the run selects
+    its image tag, because the called workflow can add the registry."""
+    return not _SELECTED_IMAGE.match(reference) and is_well_known(split(reference)[0])
 
 
 def _find_template_image(workspace: Workspace) -> list[ImageSetting]:
