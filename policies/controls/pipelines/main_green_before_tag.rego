@@ -17,6 +17,7 @@
 #     a tool such as release-please or semantic-release.
 #   - In GitHub Actions, a release passes if earlier jobs or steps of the same workflow test the commit.
 #     A test step with `if` counts if the release step requires the same condition.
+#     An unread workflow may run tests, unless it is named after a linter.
 #   - In GitHub Actions, `gh run list` with `--commit` and `--status success` counts as a check. The job must
 #     fail if the command finds no run.
 #   - If no pipeline creates tags, the check belongs in the release pipeline. Otherwise, anyone who can push a
@@ -355,7 +356,16 @@ _absent := [
 _absent_before(cut) := array.concat(_absent, ["job.checks" |
 	some job in data.lib.jobs.before(cut.job)
 	job.checks == null
+	not _only_lints(job)
 ])
+
+_only_lints(job) if {
+	is_array(job.unread)
+	count(job.unread) == 1
+	file := regex.replace(lower(job.unread[0].command), `^[^@]*/|@.*`, "")
+	regex.match(`^([a-z]+[_-])?lint(er|ing)?\.ya?ml$`, file)
+	not regex.match(`build|check|spec|test|unit|verif`, concat(" ", [file, lower(job.name)]))
+}
 
 # The fix and its example.  When a push starts the release, no run for its commit has finished yet, so a check
 # of other runs would always fail.

@@ -5,7 +5,8 @@
 #   - A secret is a production secret if a step uses it to change production, or if it matches
 #     `scope.production.secrets`. The cloud role of such a step is treated the same way. A pull request must
 #     not use this role, even for `terraform plan`. `secrets: inherit` passes a production secret too.
-#   - The result is unknown if a job with an open question has the same key or role.
+#   - The result is unknown if a job with an open question has the same key or role, or if both the job and
+#     an unread production workflow inherit all secrets.
 #   - Every role of a chain counts, as with `role-chaining` at AWS.
 #   - A token that opens pull requests for production counts unless their branch requires a review. The
 #     result is unknown if the branch rules were not read.
@@ -250,6 +251,28 @@ failures contains {
 		_title(id, job), _receives[credential.through == "inherit"], data.lib.credentials.title(credential),
 		data.lib.credentials.origin(id, credential),
 	])
+}
+
+# No file names the secrets of an unread production workflow that inherits all of them.
+failures contains {
+	"subject": id, "message": message, "at": job.all_secrets.at, "absent": ["unread commands"],
+	"fix": "Pass only the secrets that this job needs, each by its name.",
+} if {
+	some repository, users in _inheriting_deployments
+	some id, job in data.lib.pipelines.unreviewed
+	is_object(job.all_secrets)
+	data.lib.scope.repository_of(id) == repository
+	not id in users # its change of production is a failure already
+	message := sprintf("%v receives all secrets, which may include those of production job `%v`.", [
+		_title(id, job), regex.replace(min(users), `^[^#]*#`, ""),
+	])
+}
+
+_inheriting_deployments[repository] contains id if {
+	some id, job in data.lib.jobs.production
+	job.all_secrets.name == "secrets: inherit"
+	job.unknown_environment == true
+	repository := data.lib.scope.repository_of(id)
 }
 
 _doubts_about_key(credential) := ["unread commands"] if {

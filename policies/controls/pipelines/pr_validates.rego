@@ -240,9 +240,15 @@ _limited(repository) := workflows if {
 
 _unfiltered := "Remove `paths`, or add a pull request pipeline for all other changes."
 
-# The pull request starts of a pipeline, if all of them are limited to certain paths.
-_filtered(pipeline) := limited if {
+# A workflow without a trigger for pull requests checks them through the pushes to their branches.
+_request_starts(pipeline) := starts if {
 	starts := [start | some start in pipeline.starts; start.cause == "pull_request"]
+	starts != []
+} else := [start | some start in pipeline.starts; start.cause == "push"]
+
+# The starts with which a pipeline checks pull requests, if all of them are limited to certain paths.
+_filtered(pipeline) := limited if {
+	starts := _request_starts(pipeline)
 	limited := [start | some start in starts; is_array(start.paths); _selects(start.paths)]
 	count(limited) == count(starts)
 } else := []
