@@ -189,3 +189,16 @@ def test_a_tool_or_an_own_script_is_no_known_check(tmp_path, command):
 
 def test_a_variable_with_options_is_not_the_helm_release():
     assert parse_options(["upgrade", "$EXTRA_ARGS", "shop", "./chart"]).positional[:3] == ["upgrade", "shop", "./chart"]
+
+
+@pytest.mark.parametrize(
+    ("name", "title", "expected"),
+    [
+        ("go", "Promote the article", "unknown"),
+        ("go", "Promote the release", "assumed"),
+        ("deploy", "Promote", "assumed"),
+    ],
+)
+def test_a_script_can_promote_other_things_than_releases(tmp_path, name, title, expected):
+    write(tmp_path, {name: job(step("node promote.js", "CF_API_TOKEN", name=title))}, "workflow_dispatch")
+    assert statuses(tmp_path) == {name: expected}

@@ -46,6 +46,8 @@ _OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
 _OUTPUT_FILE = compile_lazily(r" --out(?:put)?(?:-?file)?[ =][\w/-]*\.[\w./-]+(?!\S)")
 _FOLDER = compile_lazily(r"(?i)(?<![\w-])deploy\w{0,5}/")
+_PROMOTE = compile_lazily(r"(?i)promote")
+_SOFTWARE = compile_lazily(r"(?i)artifact|build|canary|image|release|revision|slot|traffic|version|\b(?:app|tag)\b")
 _WORKFLOWS = "/.github/workflows/"
 """What precedes this in a call is the name of a repository, such as `ci-cd`, which shows no purpose."""
 
@@ -90,6 +92,18 @@ def is_task(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bo
     is_script = _SCRIPT.search(effect.command) is not None or "schedule" in job.causes
     has_access = job.has_own_runner or reaches_infrastructure(credentials)
     return is_script and not has_access and not any(names_deployment(name) or names_publication(name) for name in names)
+
+
+def may_promote_data(effect: UnknownCommand, job: JobSigns) -> bool:
+    """Return whether only the word `promote` suggests that a script of the application deploys. Without a name for a
+    stage or for software, it can also promote content or a user."""
+    if effect.runs == "deployment" or job.named_stages or not _SCRIPT.search(effect.command):
+        return False
+    names = [*list_names(effect, job), *job.pipeline_names]
+    others = (_PROMOTE.sub("", name) for name in names)
+    return any(map(_PROMOTE.search, names)) and not any(
+        names_deployment(name) or stages_of_title(name) or _SOFTWARE.search(name) for name in others
+    )
 
 
 def find_purpose(effect: UnknownCommand, job: JobSigns) -> str:
