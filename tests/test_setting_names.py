@@ -12,7 +12,9 @@ from tests.test_ordinary_deployments import messages
 from tests.test_production_jobs import job, step, write
 
 
-@pytest.mark.parametrize("name", ["TABLE_NAME_ORDERS", "SHOP_PROJECT_NUMBER", "GA_PROPERTY_BLOG", "DnsZone"])
+@pytest.mark.parametrize(
+    "name", ["TABLE_NAME_ORDERS", "SHOP_PROJECT_NUMBER", "GA_PROPERTY_BLOG", "DnsZone", "AZURE_VNET"]
+)
 def test_setting(name):
     assert gives_no_access(name)
     assert not is_confidential(name)
