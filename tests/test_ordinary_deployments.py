@@ -549,3 +549,12 @@ def test_an_unknown_action_deploys_a_pushed_image_with_a_token_for_github(tmp_pa
 def test_a_script_can_continue_after_exec_with_an_empty_variable(tmp_path, command, expected):
     write(tmp_path, {"go": job(step(f"exec {command}\nflyctl deploy"))})
     assert statuses(tmp_path) == {"go": expected}
+
+
+@pytest.mark.parametrize(("target", "is_shared"), [("terraform.tfvars.json", True), ("/dev/null", False)])
+def test_a_redirection_after_a_quoted_program_stores_a_secret(tmp_path, target, is_shared):
+    script = f"jq -n \\\n --arg key \"$RAILS_MASTER_KEY\" \\\n '{{\n key: $key\n }}' > {target}"
+    steps = [step(script, "RAILS_MASTER_KEY"), step("terraform apply -auto-approve", "ARM_CLIENT_SECRET")]
+    write(tmp_path, {"deploy-production": job(*steps)})
+    write(tmp_path, {"test": job(step("rspec", "RAILS_MASTER_KEY"))}, "pull_request", "test")
+    assert ("RAILS_MASTER_KEY" in messages(tmp_path, "credentials.scoped")) == is_shared

@@ -37,6 +37,8 @@ _STORES = compile_lazily(r">\s*(?!&|/dev/null)\S|\b(?:tee|ssh-add|log-?in|auth|c
 _STORING_ACTION = compile_lazily(
     r"log-?in|auth|credential|ssh|kube|k8s|context|secret|vault|setup|config|file|env|doctl|crypt|sops", re.IGNORECASE
 )
+# A redirection after a quoted text with several lines, such as a program of `jq`.
+_STORES_AFTER_QUOTE = compile_lazily(r"(?m)^[^'\n]*' *>>? *(?![&>]|/dev/null)\S")
 _LOGIN_ACTION = compile_lazily(
     r"(?i)/.*(?:log-?in|auth|assume|cred|oidc|kubeconfig|(?:configure|setup)-(?:aws|az|gc)|(?:aws|azure|gcp)-setup)"
 )
@@ -314,4 +316,5 @@ def _is_stored(secret: Received, step: Step) -> bool:
         not script
         or "<<" in script
         or any(each.search(secret.usage or script) for each in (_STORES, key_uses.DECRYPTS))
+        or (secret.usage.count("'") % 2 == 1 and _STORES_AFTER_QUOTE.search(script) is not None)
     )
