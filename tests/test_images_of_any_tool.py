@@ -409,3 +409,28 @@ def test_an_unread_build_can_replace_the_image_of_staging(tmp_path, name, tag, o
     write(tmp_path, {"other": call(other)}, file="second")
     deploy(tmp_path, step(sets.format("prod", tag), "KUBECONFIG"))
     assert (results(tmp_path, SIGNED).get(name) == "fail") == fails
+
+
+@pytest.mark.parametrize(
+    ("image", "ignored", "expected"),
+    [
+        ("var.image", "tags", "unknown"),
+        ("var.image", "site_config[0].ip_restriction", "unknown"),
+        ("var.image", "tags, site_config", None),
+        ("var.image", "site_config.0.application_stack", None),
+        ("var.image", "site_config[0].application_stack[0].docker_image_name", None),
+        ('"grafana/grafana:11.0.0"', "tags", None),
+    ],
+)
+def test_the_image_of_an_azure_web_app(tmp_path, image, ignored, expected):
+    stack = f"  site_config {{\n    application_stack {{\n      docker_image_name = {image}\n    }}\n  }}\n"
+    lifecycle = f"  lifecycle {{ ignore_changes = [{ignored}] }}\n"
+    write_files(tmp_path, {"main.tf": f'resource "azurerm_linux_web_app" "shop" {{\n{stack}{lifecycle}}}\n'})
+    assert deploy(tmp_path, step("terraform apply", "ARM_CLIENT_SECRET")) == expected
+
+
+def test_waiting_for_another_service_does_not_cover_a_web_app(tmp_path):
+    app = 'resource "azurerm_linux_web_app" "shop" {\n  docker_image_name = var.image\n}\n'
+    write_files(tmp_path, {"main.tf": app + 'resource "helm_release" "proxy" {}\n'})
+    deploy(tmp_path, step("terraform apply", "ARM_CLIENT_SECRET"))
+    assert results(tmp_path, "rollouts.watched") == {"deploy": "unknown"}

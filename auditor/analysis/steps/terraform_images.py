@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from auditor.analysis.steps.context import JobContext, Services
 from auditor.analysis.steps.digest_access import names_digest
 from auditor.analysis.steps.digest_origin import exports_digest
-from auditor.analysis.steps.terraform_modules import Module
+from auditor.analysis.steps.terraform_modules import Module, list_web_app_images
 from auditor.analysis.steps.terraform_variables import find_values
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
@@ -52,13 +52,15 @@ def find_module_images(module: Module, folder: str, command: Command, context: J
     if any(_IGNORED.search(text) and _SERVICE.search(text) for text in texts):  # another tool deploys the image
         return []
     settings = list(dict.fromkeys(pair for text in texts if _SERVICE.search(text) for pair in _IMAGE.findall(text)))
+    web_app_images = list_web_app_images(texts)
+    settings += web_app_images
     has_digest = bool(settings) and (names_digest(texts) or any(map(_RESOLVES.search, texts)))
     values = find_values(folder, command, context) if settings else {}
     context.actions.services[command.at] = Services(
         images=_fill_variables(settings, texts, values),
         waits=module.find_waiting(),
         has_digest=has_digest or any("@sha256:" in value for value in values.values()),
-        needs_image=any(map(_CONTAINERS.search, texts)),
+        needs_image=bool(web_app_images) or any(map(_CONTAINERS.search, texts)),
     )
     if not has_pushed and not any(map(_BUILDS.search, texts)):
         return []

@@ -40,6 +40,11 @@ BLOCK_START = compile_lazily(r"(?m)^(?=(?:data|locals|module|output|resource|var
 _REMOTE_SOURCE = compile_lazily(r'(?m)^[ \t]*source[ \t]*=[ \t]*"(?!\.)(?:app\.terraform\.io)?([^"\n]{0,300})')
 _SERVICE_NAME = compile_lazily(r"\b(?:app|application|ecs|fargate|service)(?![a-z]|-account|_(?!app|fargate|service))")
 _IMAGE_INPUT = compile_lazily(r"(?m)^[ \t]*(?:container_|docker_)?image(?:_tag|_uri)?[ \t]*=")
+_WEB_APP = compile_lazily(r'resource "azurerm_(?:linux|windows)_web_app(?:_slot)?"')
+_WEB_APP_IMAGE = compile_lazily(r'(?m)^[ \t]{0,80}(docker_image_name)[ \t]{0,80}=[ \t]{0,80}"?([^"\n]{1,300})')
+_IGNORED_STACK = compile_lazily(
+    r"ignore_changes\s{0,40}=[^=}]{0,500}(?:application_stack|site_config)(?:\[0\]|\.0)?[\s,\]]"
+)
 _BUILD_OUTPUT = compile_lazily(r"(?:^|[/.])(?:build|dist|generated|out|target)(?:/|$)")
 _PACKAGE = compile_lazily(
     r"(?m)^[ \t]*(?:(?:local|s3)_existing_package|source_archive_object|source_code_hash|storage_source|zip_deploy_file)"
@@ -89,9 +94,16 @@ class Module(NamedTuple):
         switches = [_SKIPS_WAITING.findall(block) for block in waiting]
         if waiting and not services and all("false" in values for values in switches):
             return ""
-        if any(switches) or any(map(_may_run_service, blocks)):
+        if any(switches) or any(map(_may_run_service, blocks)) or list_web_app_images(self.texts):
             return "unknown"
         return "deployment" if services or waiting else "unknown"
+
+
+def list_web_app_images(texts: list[str]) -> list[tuple[str, str]]:
+    """Return the key and the value of each image that Terraform updates in an Azure web app."""
+    blocks = (block for text in texts if _WEB_APP.search(text) for block in BLOCK_START.split(text))
+    apps = (block for block in blocks if _WEB_APP.match(block) and not _IGNORED_STACK.search(block))
+    return list(dict.fromkeys(pair for app in apps for pair in _WEB_APP_IMAGE.findall(app)))
 
 
 def _may_run_service(block: str) -> bool:
