@@ -159,3 +159,27 @@ def test_trivy_scans_files_for_secrets_by_default(tmp_path, arguments, expected)
 def test_a_script_in_another_language_can_check_pull_requests(tmp_path, shell, title, script, status):
     write(tmp_path, {"all": job(step(script, "", shell=shell, name=title))}, on="pull_request")
     assert list(results(tmp_path, "pipelines.roles").values()) == [status]
+
+
+R_CHECK = 'rcmdcheck::rcmdcheck(args = c("--no-manual"), error_on = "error")'
+
+
+@pytest.mark.parametrize(
+    ("check", "expected"),
+    [
+        ({"run": f"# Check\noptions(warn = 1)\n{R_CHECK}\n"}, {"build", "tests"}),
+        ({"run": R_CHECK.replace("manual", "tests")}, {"build"}),
+        ({"run": R_CHECK, "continue-on-error": True}, set()),
+        ({"run": R_CHECK.replace('"error"', '"never"')}, set()),
+        ({"run": R_CHECK.replace('"--no-manual"', "flags")}, set()),
+        ({"run": f"try(\n{R_CHECK}\n)"}, set()),
+        ({"run": f"if (FALSE)\n{R_CHECK}"}, set()),
+        ({"run": f"options(error = traceback)\n{R_CHECK}"}, set()),
+        ({"run": f"Rscript -e '{R_CHECK}'", "shell": "bash"}, {"build", "tests"}),
+        ({"run": f"Rscript -e '{R_CHECK}' || true", "shell": "bash"}, set()),
+    ],
+)
+def test_the_check_of_an_r_package(tmp_path, check, expected):
+    write(tmp_path, {"deploy": job({"shell": "Rscript {0}"} | check)}, "pull_request")
+    (fact,) = auditing.collect(tmp_path).job.values()
+    assert {each.of for each in fact.checks if each.blocks} == expected

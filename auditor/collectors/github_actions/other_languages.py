@@ -8,6 +8,7 @@ from collections import Counter
 
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.commands.checks import TESTERS
+from auditor.analysis.steps.commands.r_checks import find_r_checks
 from auditor.analysis.steps.commands.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.inputs.downloads import record_powershell_downloads
@@ -43,6 +44,8 @@ def translate_or_record(script: Script, shell: str, lookup: Lookup, context: Job
         return Script(translated.text, script.at, translated.locate)
     if shell == "cmd" and (call := _PLAIN_CALL.fullmatch(script.text.strip())) and call[1] in TESTERS:
         return Script(shlex.join([call[1], *(call[2] or "").split()]), script.at, script.locate)
+    if shell == "Rscript {0}" and find_r_checks(script.text):
+        return Script(shlex.join([program, "-e", script.text]), script.at, script.locate)
     _record_unknown_script(script, program, lookup, context)
     return None
 

@@ -222,6 +222,11 @@ def record_check_command(command: Command, context: JobContext) -> None:
         from auditor.analysis.steps.commands.configured_checks import note_configured_checks
 
         note_configured_checks(command, context)
+    if name == "Rscript" and command.words[1:-1] == ["-e"]:
+        from auditor.analysis.steps.commands.r_checks import find_r_checks
+
+        for each in find_r_checks(command.words[-1]):
+            _add_check(each, command, context)
     for kind, words in _PHRASES if name in _PHRASE_PROGRAMS else ():
         if words[0] == name and given.issuperset(words[1:]) and given.isdisjoint({"--version", "version"}):
             _add_check(kind, command, context)
