@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable
 
-from auditor.analysis.steps.commands.nested import READS_INPUT
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.file_text import resolve_output
+from auditor.analysis.steps.options import READS_INPUT
 from auditor.model.place import At
 from auditor.readers.shell.run import run
 from auditor.readers.shell.state import Command, State

@@ -32,7 +32,6 @@ SSH_OPTIONS = frozenset(
 )
 _FLAGS = WordLists(__file__, "images.yaml").words("run_flags")
 _DETACHES = compile_lazily(r"-[itT]*d[itT]*")
-READS_INPUT = compile_lazily(r"(?:^| )(?:[\w/]{0,20}/)?(?:ba|z)?sh(?: -([a-bd-z]{1,6}))?(?:$|(?<=s) (?!-c))")
 _ENCODED_FILE = compile_lazily(
     r"\$\((?:base64(?: -w ?0)? ([\w./-]+)|cat ([\w./-]+) \| base64(?: -w ?0)?) \| base64 (?:-d|--decode)\)"
 )
@@ -137,7 +136,7 @@ def ssh_commands(command: Command, context: JobContext, find_script: FindScript 
     if options.parse(command.words[1 : index - 1], SSH_OPTIONS).has("-f"):
         command = replace(command, fails=False, why=DETACHED, is_output_tested=False)
     text = " ".join(command.words[index - 1 :])
-    shell = READS_INPUT.search(text) if command.stdin else None
+    shell = options.READS_INPUT.search(text) if command.stdin else None
     if text and (shell is None or not _OPERATORS.isdisjoint(mask_references(text))):
         return evaluate_script(command, text, context, find_script)
     script = f"source {file[1]}" if (file := _FILE.fullmatch(command.stdin)) else command.stdin
