@@ -61,6 +61,19 @@ def test_the_printed_line_answers_a_question_in_an_existing_scope(tmp_path, scop
     assert any(each.subject.endswith("/go") for each in unverified.deployments(report)) == is_production
 
 
+@pytest.mark.parametrize("choice", [0, 1])
+def test_the_second_answer_replaces_the_line_of_the_first(tmp_path, choice):
+    write(tmp_path, {"go": UNREAD, "run": UNREAD})
+    for index in (0, choice):
+        lines = re.findall(r"(?s)scope: \{.*?\}\}", screen(auditing.audit(tmp_path)))
+        (tmp_path / "auditor.yaml").write_text(lines[index])
+
+    report = auditing.audit(tmp_path)
+
+    assert not unverified.questions(report)
+    assert len(unverified.deployments(report)) == 2 - choice
+
+
 def test_a_long_list_gets_only_the_new_entry(tmp_path):
     write(tmp_path, {"go": UNREAD})
     names = [f"a-long-name-of-a-workflow.yml/job-{number}" for number in range(12)]

@@ -15,6 +15,7 @@ from auditor.reports.text.fitting import Need, Part, height
 from auditor.reports.text.lines import Line
 
 _MOST_ROWS = 7
+_ANSWER_KEYS = frozenset({"production", "production.jobs", "production.excluded_jobs"})
 _SWAP = "If not, replace `jobs` with `excluded_jobs`."
 
 
@@ -41,10 +42,19 @@ def part(report: Report, jobs: list[str], width: int) -> Part:
     else:
         entry = nest_line(line, keys)[0].removeprefix("jobs: [").removesuffix("]")
         lists = {"jobs": production.jobs or [], "excluded_jobs": production.excluded_jobs or []}
-        settings = [f"{key}: [{', '.join([*map(json.dumps, names), entry])}]" for key, names in lists.items()]
-        lines = show(
-            "If so, set the first line under `scope.production` in auditor.yaml, otherwise the second.", *settings
-        )
+        quoted = {key: list(map(json.dumps, names)) for key, names in lists.items()}
+        answers = [{key: [*names, entry]} for key, names in quoted.items()]
+        if keys.keys() <= _ANSWER_KEYS and len({at.line for at in keys.values()}) == 1:  # no line can be added below it
+            action = "replace `scope` in auditor.yaml with the first setting"
+            settings = [f"scope: {{production: {{{_format_lists(quoted | answer)}}}}}" for answer in answers]
+        else:
+            action = "set the first line under `scope.production` in auditor.yaml"
+            settings = list(map(_format_lists, answers))
+        lines = show(f"If so, {action}, otherwise the second.", *settings)
         if height(lines, width) > most_rows:
             lines = show(f"If so, add this entry to `scope.production.jobs` in auditor.yaml. {_SWAP}", entry)
     return [(Need.LIMITS if height(lines, width) <= most_rows else Need.DETAIL, lines)]
+
+
+def _format_lists(lists: dict[str, list[str]]) -> str:
+    return ", ".join(f"{key}: [{', '.join(names)}]" for key, names in lists.items() if names)
