@@ -582,3 +582,33 @@ test_unknown_key_in_a_package_release_that_may_deploy if {
 	some failure in _failures(_with_key(doubted, {}))
 	failure.absent == ["job.touches.production"]
 }
+
+test_image_keys_and_secrets_with_production_names_are_only_for_production if {
+	credentials := [{"name": "REGISTRY", "indirect": "image"}, {"name": "MAP_PROD"}, {"name": "MAP"}]
+	names := {credential.name |
+		some credential in credentials
+		data.controls.credentials.scoped._is_only_for_production(credential)
+	}
+	names == {"MAP_PROD", "REGISTRY"}
+}
+
+test_fail_key_on_any_branch_unless_all_branches_are_production if {
+	secret := object.union(_named, {"name": "SHIP", "side_branch": "**"})
+	doc := _with_key({"secrets": [secret], "unread": [{"text": "zork"}]}, {})
+	some message in _said(object.union(doc, {"scope": {"production": {"branches": ["main"]}}}))
+	contains(message, "runs for pushes to any branch")
+	_said(object.union(doc, {"scope": {"production": {"branches": ["**"]}}})) == set()
+}
+
+test_a_deployment_outside_production_passes_its_secret_to_another_environment if {
+	touch := {"verb": "deploy", "access": [{"kind": "secret", "name": "MAP_PROD"}]}
+	doc := {"scope": {"production": {"environments": ["production"]}}}
+	matches := {[environment, name] |
+		some environment in ["", "production"]
+		some name in ["MAIL_PROD", "MAP_PROD"]
+		job := {"environment": environment, "touches": [touch]}
+		held := {"job": job, "credential": {"name": name, "authenticates": false}}
+		data.controls.credentials.scoped._is_given_to_other_stage(held) with input as doc
+	}
+	matches == {["", "MAP_PROD"]}
+}

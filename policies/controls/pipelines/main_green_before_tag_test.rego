@@ -458,3 +458,15 @@ test_a_source_can_name_an_earlier_stage if {
 	data.controls.pipelines.main_green_before_tag._stage_words("ghcr.io/o/uat/app:v1") == {"uat"}
 	data.controls.pipelines.main_green_before_tag._stage_words("eu-docker.pkg.dev/o/devices:latest") == set()
 }
+
+_absent_after_call(name, file) := _absent(_with_job("release/verify-main-green", {
+	"name": name, "run_checks": [], "checks": null,
+	"unread": [{"command": sprintf("o/ci/.github/workflows/%v@v1", [file]), "at": _at}],
+}))
+
+test_an_unread_workflow_may_run_tests_unless_it_only_lints if {
+	linting := _absent_after_call("style", "go-lint.yml")
+	_absent_after_call("style", "ci.yml") - linting == {"job.checks"}
+	"job.checks" in _absent_after_call("style", "test-lint.yml")
+	"job.checks" in _absent_after_call("Tests", "go-lint.yml")
+}

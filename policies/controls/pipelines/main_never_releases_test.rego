@@ -231,3 +231,19 @@ test_unknown_dispatch_may_require_a_release if {
 	doc := object.union(started, {"job": {start.sender: object.union(job, fields)}})
 	"unread conditions" in data.controls.pipelines.main_never_releases._undecided(job) with input as doc
 }
+
+_with_staging_image(image, released_image) := doc if {
+	latest := object.union(_publish("latest", "moving", "build"), {"image": image, "for_stage": true})
+	release := object.union(_publish("v1", "release", "build"), {"image": released_image})
+	doc := object.union(_sound, {"job": {
+		"o/r#main/build": {"publishes": [latest]},
+		"o/r#release/promote": {"publishes": [release]},
+	}})
+}
+
+test_pass_latest_only_in_a_separate_repository_for_staging if {
+	_said(_with_staging_image("ghcr.io/o/shop-staging", "quay.io/p/shop-prod")) == set()
+	count(_said(_with_staging_image("ghcr.io/o/shop-staging", "ghcr.io/o/pay"))) == 1
+	count(_said(_with_staging_image("ghcr.io/o/shop-staging", "ghcr.io/o/shop-staging"))) == 1
+	count(_said(_with_staging_image("ghcr.io/o/shop", "ghcr.io/o/shop-prod"))) == 1
+}

@@ -401,3 +401,18 @@ test_unknown_key_that_may_be_for_the_application if {
 		{failure.absent | some failure in failures} == {absent}
 	}
 }
+
+_with_inherited_secrets(is_unread) := doc if {
+	job := {"all_secrets": {"name": "secrets: inherit", "at": _at}}
+	deployment := object.union(job, {"unknown_environment": is_unread})
+	doc := object.union(data.lib.github_sample_test.testing(job), {"job": {"o/r#deploy.yml/deploy": deployment}})
+}
+
+test_unknown_secrets_of_an_unread_production_workflow if {
+	doc := _with_inherited_secrets(true)
+	failures := data.controls.pipelines.pr_never_publishes.failures with input as doc
+	some failure in failures
+	endswith(failure.message, "which may include those of production job `deploy.yml/deploy`.")
+	[failure.subject, failure.absent] == ["o/r#ci.yml/test", ["unread commands"]]
+	_said(_with_inherited_secrets(false)) == set()
+}
