@@ -263,7 +263,7 @@ class StepReader(Struct, kw_only=True):
         # The job has not failed yet if a later step raises the failure of a request.
         pending = [earlier for earlier in self._continued if is_failure_raised(earlier, later_steps, lookup)]
         unnoticed = {index for earlier in pending for index in self._probes[earlier.id]}
-        # upstream: actions/runner src/Runner.Worker/Expressions/FailureFunction.cs
+        # In a composite action, the runner uses the status of the action (FailureFunction.cs in actions/runner).
         return set(range(self._first_probe, len(self.context.actions.probes))) - unnoticed
 
     def _note_effects(self, step: Step, counts: dict[str, int], unknown_count: int, dispatch_count: int) -> None:
