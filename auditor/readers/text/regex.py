@@ -18,11 +18,25 @@ _IS_FUNCTION = 1
 """`inspect.CO_OPTIMIZED`, which the code of modules and classes lacks."""
 
 
-class _LazyPattern(Generic[AnyStr]):
-    """A regular expression that is compiled on first use.
+class _CopiedAttribute:
+    """Copies an attribute from the compiled pattern on first use. `__getattr__` would slow down every later use."""
 
-    Attributes are copied from the compiled pattern, so that later calls are as fast as those of a pattern.
-    """
+    def __set_name__(self, owner: type, name: str) -> None:
+        self._name = name
+
+    def __get__(self, pattern: _LazyPattern[Any] | None, owner: type) -> Any:
+        if pattern is None:
+            return self
+        attribute = getattr(pattern._compiled, self._name)  # noqa: SLF001
+        setattr(pattern, self._name, attribute)
+        return attribute
+
+
+class _LazyPattern(Generic[AnyStr]):
+    """A regular expression that is compiled on first use."""
+
+    match, fullmatch, search, findall, finditer, scanner = (_CopiedAttribute() for _ in range(6))
+    split, sub, subn, flags, groups, groupindex = (_CopiedAttribute() for _ in range(6))
 
     def __init__(self, text: AnyStr, flags: int, *, is_constant: bool) -> None:
         self.pattern: AnyStr = text
@@ -49,13 +63,6 @@ class _LazyPattern(Generic[AnyStr]):
             state.groupdict,
             [*map(names.get, range(state.groups))],
         ]
-
-    def __getattr__(self, name: str) -> Any:
-        if name.startswith("_"):  # `copy` and `pickle` look for special methods before they set the attributes
-            raise AttributeError(name)
-        attribute = getattr(self._compiled, name)
-        setattr(self, name, attribute)
-        return attribute
 
 
 @contextmanager
