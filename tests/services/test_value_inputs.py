@@ -201,6 +201,12 @@ JOBS = {
     "any base": (workflow([check_out(ref="${{ github.event.pull_request.base.sha }}"), *WITH_SECRET], "pull_request_target"), {"code ref *"}),
     "gocdnext title": (pipeline(event="pull_request", **{"with": {"command": "upgrade ${CI_PULL_REQUEST_TITLE}"}}), {"text event CI_PULL_REQUEST_TITLE"}),
     "gocdnext clone": (pipeline(uses=None, image="alpine", script=["git checkout develop", HELM], **{"with": None}), {"code ref develop"}),
+    "gocdnext gh": (pipeline(uses=None, image="alpine", script=["gh repo clone my-org/tools . -- -b develop", HELM], **{"with": None}), {"code ref develop"}),
+    "gocdnext called file": (
+        pipeline(uses=None, image="alpine", script=["./bin/prepare", HELM], **{"with": None})
+        | {"pay/bin/prepare": "#!/bin/sh\ngit checkout develop\n"},
+        {"code ref develop"},
+    ),
     "gocdnext own": (pipeline(uses=None, image="alpine", script=["git checkout $CI_COMMIT_SHA", HELM], **{"with": None}), set()),
 }  # fmt: skip
 

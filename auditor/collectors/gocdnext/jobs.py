@@ -50,12 +50,14 @@ def analyze_jobs(pipeline_context: PipelineContext) -> dict[str, JobSigns]:
     done: dict[str, Actions] = {}  # by job ID
     needs = {name: _referenced_jobs(job, pipeline) for name, job in pipeline.jobs.items()}
     deploying = set(filter(names_deployment, pipeline.jobs))
-    for name in sort_by_needs(needs):
-        signs = analyzed[name] = _analyze_job(pipeline.jobs[name], pipeline_context, done, deploying)
+    contexts = {name: job_context(pipeline.jobs[name], pipeline_context, done) for name in sort_by_needs(needs)}
+    for name, context in contexts.items():
+        signs = analyzed[name] = _analyze_job(pipeline.jobs[name], context, pipeline_context, deploying)
         signs.has_gate = bool(gates) and any(order.precedes(gate, name) for gate in gates)
         done[signs.identity] = signs.context.actions
     for job in notification_jobs(pipeline, pipeline_context.version):
-        analyzed[f"{NOTIFICATION_STAGE}/{job.name}"] = _analyze_job(job, pipeline_context, {}, deploying)
+        context = job_context(job, pipeline_context, {})
+        analyzed[f"{NOTIFICATION_STAGE}/{job.name}"] = _analyze_job(job, context, pipeline_context, deploying)
     return analyzed
 
 
@@ -118,16 +120,13 @@ def notification_jobs(pipeline: Pipeline, version: Version) -> list[Job]:
     return jobs
 
 
-def _analyze_job(
-    job: Job, pipeline_context: PipelineContext, done: Mapping[str, Actions], deploying: set[str]
-) -> JobSigns:
+def _analyze_job(job: Job, context: JobContext, pipeline_context: PipelineContext, deploying: set[str]) -> JobSigns:
     """Return a job with its actions. `deploying`: the jobs of the pipeline that are named like a deployment."""
-    context = job_context(job, pipeline_context, done)
     # If the server deploys by itself (`deploy.target`), it does not run the script or plugin.
     # upstream: klinux/gocdnext docs/src/content/docs/concepts/native-deploy.md, up to 0.93
     if not job.is_gate and (job.deploy is None or job.deploy.target is None):
-        _analyze_steps(job, context, pipeline_context)
-        record_value_inputs(job, context, pipeline_context)
+        programs = _analyze_steps(job, context, pipeline_context)
+        record_value_inputs(job, context, pipeline_context, programs)
     if not job.is_gate:
         record_markers(job, context, pipeline_context.locate)
     signs, actions = _describe_job(job, context, pipeline_context, deploying), context.actions
@@ -161,18 +160,20 @@ def _describe_job(job: Job, context: JobContext, pipeline_context: PipelineConte
     )
 
 
-def _analyze_steps(job: Job, context: JobContext, pipeline_context: PipelineContext) -> None:
-    """Record the actions of the job's plugin or script."""
+def _analyze_steps(job: Job, context: JobContext, pipeline_context: PipelineContext) -> list[str]:
+    """Record the actions of the job's plugin or script. Return the programs of the script and of the files it calls."""
     plugin = job.plugin
     if plugin is not None:
         _analyze_plugin(plugin, context, pipeline_context)
         record_leaked_inputs(plugin, context, pipeline_context.locate)
     elif job.script:
-        run_script(
+        state = run_script(
             *pipeline_context.join_script(job.script), context, constants=script_constants(context), may_repeat=False
         )
         note_missing_outputs(context)
         finish_downloads(context)
+        return [command.name for command in state.commands]
+    return []
 
 
 def _analyze_plugin(plugin: Plugin, context: JobContext, pipeline_context: PipelineContext) -> None:

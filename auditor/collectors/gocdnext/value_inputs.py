@@ -58,8 +58,14 @@ class _Variables:
         return join([*parts, plain(text[end:])])
 
 
-def record_value_inputs(job: Job, context: JobContext, pipeline_context: PipelineContext) -> None:
-    """Add the inputs of the script of a job, or of the command of its plugin."""
+def _may_select_code(job: Job, programs: list[str]) -> bool:
+    """Return whether a script may use Git or GitHub: directly, in another shell or in a called file."""
+    text = "\n".join([*programs, *(entry.text for entry in job.script)])
+    return "git" in text or "sh" in text.replace("push", "") or "gh" in programs or "hub" in programs
+
+
+def record_value_inputs(job: Job, context: JobContext, pipeline_context: PipelineContext, programs: list[str]) -> None:
+    """Add the inputs of the script of a job, or of the command of its plugin. `programs`: those that the script runs."""
     if job.plugin is not None and "command" not in job.plugin.inputs:
         return
     variables = _Variables(job, context, pipeline_context)
@@ -68,7 +74,7 @@ def record_value_inputs(job: Job, context: JobContext, pipeline_context: Pipelin
             at = pipeline_context.locate(command.at)
             origins = variables.trace(command.text, at).free_texts
             context.actions.inputs += [origin.as_input("text", at) for origin in origins]
-    elif any(variables.has_requests or "git" in entry.text or "sh" in entry.text for entry in job.script):
+    elif job.script and (variables.has_requests or _may_select_code(job, programs)):
         text, locate = pipeline_context.join_script(job.script)
         code = CheckedOutCode(context)
         ScriptInputs(
