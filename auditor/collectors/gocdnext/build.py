@@ -1,7 +1,10 @@
 """Build records from a parsed document. Values of a wrong type are interpreted as their author probably meant them, and
-unknown keys are kept in `unknown_nodes`."""
+unknown keys are kept in `own_nodes`."""
 
 from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
 
 from auditor.collectors.gocdnext import Version, scalars
 from auditor.collectors.gocdnext.pipeline import (
@@ -17,7 +20,6 @@ from auditor.collectors.gocdnext.pipeline import (
     Output,
     Service,
 )
-from auditor.collectors.gocdnext.schema import JOB
 from auditor.model.place import At
 from auditor.readers.text.located import Text, key_position, position_of
 from auditor.readers.text.yaml import Node
@@ -64,41 +66,19 @@ def non_null(node: Node | None) -> Node | None:
 def build_job(name: str, at: At, node: Node, version: Version) -> Job:
     """Build a job as it is written, before `extends` is resolved."""
     entries = node.entries or {}
-    settings, artifacts = non_null(entries.get("settings")), non_null(entries.get("artifacts"))
-    docker = entries.get("docker")
-    retry = entries.get("retry")
-    parallel = entries.get("parallel")
-    result = Job(
-        name=name,
-        at=at,
-        stage=read_text(entries.get("stage")),
-        image=read_text(entries.get("image")),
-        uses=read_text(entries.get("uses")),
-        script=read_texts(entries.get("script")),
-        inputs=read_text_map(entries.get("with")),
-        settings=None if settings is None else read_text_map(settings),
-        variables=read_text_map(entries.get("variables")),
-        secrets=_read_secret_names(entries.get("secrets")),
-        needs=read_texts(entries.get("needs")),
-        needs_artifacts=[_build_needs_artifact(item) for item in _non_null_items(entries.get("needs_artifacts"))],
-        artifacts=None if artifacts is None else _build_artifacts(artifacts),
-        cache=_non_null_items(entries.get("cache")),
-        matrix=None if parallel is None else _build_matrix(parallel.get("matrix")),
-        parallel=None if parallel is None or parallel.is_null else position_of(parallel),
-        docker=bool(docker is not None and (scalars.boolean(docker) or scalars.lenient_boolean(docker))),
-        docker_at=position_of(docker) if docker is not None else None,
-        cluster=read_text(entries.get("cluster")),
-        profile=read_text(node.get("agent", "profile")),
-        outputs=_build_outputs(entries.get("outputs")),
-        id_tokens=_build_id_tokens(node, version),
-        timeout=read_text(entries.get("timeout")),
-        retry=(scalars.lenient_integer(retry) or 0) if retry is not None else 0,
-        extends=read_text(entries.get("extends")),
-        environment=_read_environment(entries.get("environment")),
-        unknown_nodes={key: value for key, value in entries.items() if key not in JOB and key != "approval"},
-        merged_nodes={key: value for key, value in entries.items() if key in MERGED_KEYS},
-        own_nodes=dict(entries),
-    )
+    result = Job(name=name, at=at, id_tokens=_build_id_tokens(node, version), own_nodes=entries)
+    for key, value in entries.items():
+        if key in _JOB_FIELDS:
+            field, read = _JOB_FIELDS[key]
+            setattr(result, field, read(value))
+        if key in MERGED_KEYS:
+            result.merged_nodes[key] = value
+    if (parallel := entries.get("parallel")) is not None:
+        result.matrix = _build_matrix(parallel.get("matrix"))
+        result.parallel = None if parallel.is_null else position_of(parallel)
+    if (docker := entries.get("docker")) is not None:
+        result.docker = bool(scalars.boolean(docker) or scalars.lenient_boolean(docker))
+        result.docker_at = position_of(docker)
     gate, marker = non_null(entries.get("approval")), non_null(entries.get("deploy"))
     if gate is not None:
         result.approval = build_approval(gate, key_position(node, "approval"))
@@ -266,3 +246,22 @@ def build_service(node: Node, name: str = "") -> Service:
         basename = image.text.rsplit("/", 1)[-1]
         label = basename.split(":", 1)[0].strip()
     return Service(label, image)
+
+
+_JOB_FIELDS: dict[str, tuple[str, Callable[[Node], Any]]] = {
+    **{key: (key, read_text) for key in ("stage", "image", "uses", "cluster", "timeout", "extends")},
+    "script": ("script", read_texts),
+    "needs": ("needs", read_texts),
+    "with": ("inputs", read_text_map),
+    "variables": ("variables", read_text_map),
+    "settings": ("settings", lambda node: None if node.is_null else read_text_map(node)),
+    "secrets": ("secrets", _read_secret_names),
+    "needs_artifacts": ("needs_artifacts", lambda node: list(map(_build_needs_artifact, _non_null_items(node)))),
+    "artifacts": ("artifacts", lambda node: None if node.is_null else _build_artifacts(node)),
+    "cache": ("cache", _non_null_items),
+    "agent": ("profile", lambda node: read_text(node.get("profile"))),
+    "outputs": ("outputs", _build_outputs),
+    "retry": ("retry", lambda node: scalars.lenient_integer(node) or 0),
+    "environment": ("environment", _read_environment),
+}
+"""Key of a job -> its field, and the function that reads the value."""

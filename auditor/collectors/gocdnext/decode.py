@@ -8,7 +8,7 @@ from auditor.collectors.gocdnext import Version, build, check_job, check_pipelin
 from auditor.collectors.gocdnext.extends import resolve_extends
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, PipelineFile
 from auditor.collectors.gocdnext.plugins import plugin_of
-from auditor.collectors.gocdnext.schema import FILE, file_schema
+from auditor.collectors.gocdnext.schema import file_schema
 from auditor.collectors.gocdnext.starts import add_starts
 from auditor.collectors.gocdnext.validate import validate
 from auditor.readers.text.files import Unreadable
@@ -137,7 +137,6 @@ def _build_pipeline(root: Node, path: str, file: PipelineFile, repositories: Col
     for key, default in (("concurrency", "parallel"), ("supersede", "off")):
         value = build.read_text(root.get(key))
         setattr(pipeline, key, (value.text.strip().lower() if value is not None else "") or default)
-    pipeline.unknown_nodes = {key: node for key, node in root.pairs() if key not in FILE and key != "jobs"}
     file.ignored += add_starts(pipeline, build.non_null(root.get("when")), repositories)
     jobs_as_written: dict[str, Job] = {}
     if (jobs := root.get("jobs")) is not None:

@@ -92,7 +92,6 @@ def merge_jobs(parent: Job, child: Job) -> Job:
         for key, node in child.merged_nodes.items()
         if key in {"environment", "rules", "when"} and (key == "environment" or not node.is_null)
     }
-    merged.unknown_nodes = parent.unknown_nodes | child.unknown_nodes
     return merged
 
 

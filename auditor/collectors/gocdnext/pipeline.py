@@ -1,7 +1,7 @@
 """The content of a pipeline file as records. Each value has its position.
 
 `Text` keeps the raw text of a scalar, because gocdnext decodes scalars into strings: `true`, `012` and `yes` stay as
-written. Files that gocdnext rejects are parsed as far as possible; `unknown_nodes` keeps keys without a field.
+written. Files that gocdnext rejects are parsed as far as possible.
 """
 
 from __future__ import annotations
@@ -166,7 +166,6 @@ class Job(Struct, kw_only=True):
     timeout: Text | None = None
     retry: int = 0
     extends: Text | None = None
-    unknown_nodes: dict[str, Node] = {}
     merged_nodes: dict[str, Node] = {}
     """Keys whose values are not completely in other fields, after `extends` is resolved."""
     own_nodes: dict[str, Node] = {}
@@ -256,7 +255,6 @@ class Pipeline(Struct, kw_only=True):
     """The hidden jobs (`.NAME`), before `extends` is resolved."""
     concurrency: str = "parallel"
     supersede: str = "off"
-    unknown_nodes: dict[str, Node] = {}
 
     def find_starts(self, cause: Cause) -> Iterator[Start]:
         """Return the starts with this cause."""

@@ -114,7 +114,7 @@ def test_a_refused_file_is_still_read(read):
     gate = file.pipeline.jobs["approve"].approval
     assert (gate.required, [group.text for group in gate.groups], gate.author_excluded) == (2, ["release"], True)
     assert [(token.name, token.honoured) for token in file.pipeline.jobs["deploy"].id_tokens] == [("", False)]
-    assert "strategy" in file.pipeline.jobs["deploy"].unknown_nodes
+    assert "strategy" in file.pipeline.jobs["deploy"].own_nodes
 
 
 def test_the_documented_dialect_takes_what_the_documentation_shows(read):
