@@ -36,6 +36,8 @@ def ask_about_conflicts(jobs: Sequence[JobSigns], scope: Scope) -> None:
     credential of a production database. Declared targets do not show which database a secret belongs to."""
     for job in jobs:
         actions = job.context.actions
+        if not (actions.touches or actions.unknown_effects or job.context.environment):
+            continue
         changes = [touch for touch in actions.touches if touch.verb != "observe"]
         is_asked = job.question or not actions.unknown_lists.keys().isdisjoint({"touches", "touches.production"})
         if is_asked or job.declaration(scope) or any(on_production(touch, scope) for touch in changes):

@@ -215,8 +215,9 @@ def remove_shared_namespaces(jobs: Sequence[JobSigns]) -> None:
 
 def _is_main_site(touch: Touch, job: JobSigns) -> bool:
     """Return whether only the tool calls the target of a deployment production."""
-    is_named = job.context.environment or job.choices or _names_production(touch, job)
-    return touch.environment == _MAIN_SITE and not is_named
+    if touch.environment != _MAIN_SITE:
+        return False
+    return not (job.context.environment or job.choices or _names_production(touch, job))
 
 
 def _is_only_job_of_production_pipeline(job: JobSigns, jobs: Sequence[JobSigns]) -> bool:

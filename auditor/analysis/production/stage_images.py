@@ -56,7 +56,7 @@ class _Production:
         self.is_promoted = bool(publishing) and not any(job.context.actions.builds for job in own)
         self.other_pipelines = set() if self.is_promoted else _find_other_pipelines(jobs)
         self.published = {(each.image, each.tag) for job in own for each in job.context.actions.publishes}
-        self.needed = {split(image)[0] for job in own if not _is_named_elsewhere(job) for image in _list_images(job)}
+        self.needed = {split(image)[0] for job in own for image in _list_images(job) if not _is_named_elsewhere(job)}
         self.needed -= {"", *(name for name, _ in self.published)}
         self.unknown_pushes = {push.message for job in own if (push := _find_unknown_push(job))}
         self.steps = [steps for job in jobs if (steps := _list_manual_steps(job, "production"))]
@@ -64,7 +64,7 @@ class _Production:
 
         pulling = (job for job in own if job.pipeline not in publishing)
         pulled = [images for job in pulling if (images := {split(image)[:2] for image in _list_images(job)})]
-        pushes = (each for job in jobs if not self._is_elsewhere(job) for each in job.context.actions.publishes)
+        pushes = (each for job in jobs for each in job.context.actions.publishes if not self._is_elsewhere(job))
         built = {(each.image, each.tag) for each in pushes if each.by == "build"}
         is_literal = all(tag and "$" not in name + tag for images in pulled for name, tag in images)
         self.has_build = bool(publishing or pulled) and is_literal and not any(map(built.isdisjoint, pulled))
