@@ -17,7 +17,7 @@ def find_pairs(text: str, *, spaced: bool = False) -> Iterator[tuple[str, str]]:
     """Yield the key and value of each scalar, at any depth. `spaced`: a key without quotes needs a blank after its colon,
     as in YAML."""
     text = text[:_MAX_TEXT]
-    for match in _PAIR.finditer(mask_references(text)):
+    for match in _PAIR.finditer(mask_references(text)) if ":" in text else ():
         if match[2] or match[3] or not spaced:
             start, end = match.span(5 if match[4] else 6)
             yield match[1], text[start:end]

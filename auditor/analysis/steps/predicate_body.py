@@ -4,10 +4,12 @@ Values of variables are not needed."""
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from functools import partial
 
 from auditor.model.facts.actions import Body
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 MAX_DEPTH = 6
 Read = Callable[[str], str | None]
@@ -121,7 +123,8 @@ def _select_path(text: str | None, path: str) -> str | None:
     return text if text is not None and text.startswith("{") else None
 
 
-def parse_members(text: str) -> dict[str, str]:
+@partial(cache_short_texts, entries=16, length=4096)
+def parse_members(text: str) -> Mapping[str, str]:
     """Return the members of an object, with their values as text. Supports JSON and the syntax of jq. If the text is
     incomplete, returns the members up to its end."""
     result: dict[str, str] = {}

@@ -41,28 +41,25 @@ def find_violations(
     for rule in rules:
         if version is not None and version < rule.since:
             continue
-        if rule.field and rule.field.partition(".")[0].removesuffix("[]") not in (node.entries or ()):
-            continue  # most rules are about fields that are not set
-        for number, value in _find_nodes(node, rule.field.split(".") if rule.field else []):
+        for number, value in _find_nodes(node, rule.field):
             violation = rule.is_violated(value, context)
             if violation:
                 invalid = violation if isinstance(violation, Node) else value
                 yield rule.message.replace("{n}", str(number)).replace("{it}", describe_value(invalid)), invalid
 
 
-def _find_nodes(node: Node, path: list[str]) -> Iterator[tuple[int, Node]]:
-    """Yield the nodes at a path, each with its index in the first list of the path."""
-    if not path:
-        yield 0, node
-        return
-    child = node.get(path[0].removesuffix("[]"))
-    if child is None or child.is_null:
-        return
-    if not path[0].endswith("[]"):
-        yield from _find_nodes(child, path[1:])
-        return
-    for number, entry in enumerate(child.children()):
-        yield from ((number, place) for _, place in _find_nodes(entry, path[1:]))
+def _find_nodes(node: Node, path: str) -> list[tuple[int, Node]]:
+    """Return the nodes at a path, each with its index in the first list of the path."""
+    while path:
+        step, _, path = path.partition(".")
+        child = node.entries.get(step.removesuffix("[]")) if node.entries else None
+        if child is None or child.tag == "null":
+            return []
+        if step.endswith("[]"):
+            entries = enumerate(child.items or ())
+            return [(number, place) for number, entry in entries for _, place in _find_nodes(entry, path)]
+        node = child
+    return [(0, node)]
 
 
 def describe_value(node: Node) -> str:

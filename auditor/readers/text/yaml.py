@@ -201,6 +201,8 @@ def parse(data: bytes | str, *, documents: int | None = None) -> list[Node]:
     JSON can contain the escapes that YAML does not have. Raises TextError for invalid encoding or syntax, more than
     MAX_DEPTH levels, more than MAX_NODES values, aliases that repeat too many values, and recursive aliases.
     """
+    if not data:
+        return []
     text = replace_surrogates(decode(data) if isinstance(data, bytes) else data)
     if isinstance(data, bytes) and text.startswith("\ufeff"):
         raise TextError("unexpected second byte order mark (U+FEFF); remove it", 1, 1)
