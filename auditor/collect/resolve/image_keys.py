@@ -36,7 +36,9 @@ def list_image_keys(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str
         for image in touch.images
         if image.trace.kind == "build" and _may_run_image(touch) and on_production(touch, scope)
     }
-    ordered = sorted(jobs.items(), key=lambda item: item[0] not in before_production)
+    ordered = sorted(
+        (item for item in jobs.items() if item[1].publishes), key=lambda item: item[0] not in before_production
+    )
     for identity, job in ordered if before_production else ():
         is_preview = job.runs_request_code is not False and identity not in before_production
         if is_preview or (names_other_environment(job.environment) and identity not in builders):

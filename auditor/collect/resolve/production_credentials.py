@@ -82,7 +82,8 @@ def _resolve_repository(
     jobs: Mapping[str, Job], pipelines: Mapping[str, Pipeline], scope: Scope, stored: Mapping[str, StoredNames]
 ) -> Iterator[tuple[str, Job] | Gap]:
     uses: dict[tuple[str, str], list[_Use]] = {}
-    for identity, job in jobs.items():
+    users = {identity: job for identity, job in jobs.items() if job.touches != [] or job.possible_changes}
+    for identity, job in users.items():
         for use in _list_uses(identity, job, scope):
             uses.setdefault((use.kind, _normalize(use.name, job)), []).append(use)
     direct = {key for key, found in uses.items() if any(use.is_certain and use.authenticates for use in found)}
@@ -91,23 +92,25 @@ def _resolve_repository(
         key = (kind, _normalize(name, jobs[identity]))
         use = _Use(kind, name, identity, jobs[identity], authenticates=False, indirect="image")
         (also_for_images if key in direct else uses).setdefault(key, []).append(use)
-    for identity, job in jobs.items():
+    for identity, job in users.items():
         for use in (*_list_possible_uses(identity, job, scope), *_list_preview_keys(identity, jobs, scope)):
             uses.setdefault((use.kind, _normalize(use.name, job)), [use])
-    rank = cache(lambda user: _rank(jobs[user], scope))
+    rank, find_pipeline = cache(lambda user: _rank(jobs[user], scope)), cache(pipelines.get)
     for identity, job in jobs.items() if uses else ():
-        is_for_requests = _runs_request_code(job, pipelines.get(job.pipeline))
         found = [
             credential
             for candidates in uses.values()
-            if candidates[0].has_known_target or (is_for_requests and candidates[0].identity != identity)
+            if candidates[0].has_known_target
+            or (candidates[0].identity != identity and _runs_request_code(job, find_pipeline(job.pipeline)))
             if (credential := _find_credential(identity, job, candidates, jobs, scope, stored, rank)) is not None
         ]
+        if not found:
+            continue
         for index, item in enumerate(found):  # the value outside of the environment may publish the production image
             if item.same is None and (pushes := also_for_images.get((item.kind, _normalize(item.name, job)))):
                 other = _find_credential(identity, job, pushes, jobs, scope, stored, rank)
                 found[index] = other if other is not None and other.same and other.used_by != identity else item
-        if any(item.same is None for item in found) and _has_no_caller(pipelines.get(job.pipeline)):
+        if any(item.same is None for item in found) and _has_no_caller(find_pipeline(job.pipeline)):
             # A caller in another repository has its own secrets and environments.
             found = [item for item in found if item.same or jobs[item.used_by].pipeline == job.pipeline]
         if found := _merge_role_secrets(found, job):
@@ -192,7 +195,7 @@ def _explain_doubt(name: str, user: Job, job: Job, uses: list[_Use]) -> tuple[st
 def _list_uses(identity: str, job: Job, scope: Scope) -> Iterator[_Use]:
     """Yield the credentials that reach the steps with which a job changes production. The token of a pull request counts
     only if its branch is known to need no review."""
-    names = [secret.name for secret in job.secrets] if job.touches else []
+    names = [secret.name for secret in job.secrets]
     unused = {secret.name for secret in job.secrets if not secret.named or (secret.setting and job.cloud_logins)}
     ignored = _list_other_stage_twins(names) | _list_database_names(names) | _list_passphrases(job)
     for touch in job.touches or ():

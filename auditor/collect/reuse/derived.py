@@ -46,7 +46,7 @@ def resolve_production_credentials(cache: RunCache, facts: _Facts, scope: Scope)
     stored = facts["stored_names"]
 
     def find(jobs: Mapping[str, Job], pipelines: Mapping[str, Pipeline]) -> _Credentials:
-        items = resolve.resolve_production_credentials(jobs, dict(pipelines), scope, stored)  # decoded once
+        items = resolve.resolve_production_credentials(jobs, pipelines, scope, stored)
         return [item if isinstance(item, Gap) else (item[0], item[1].production_credentials or []) for item in items]
 
     for result in _derive(cache, "credentials", (scope, stored.digest(stored)), facts, find, _Credentials):
