@@ -31,7 +31,7 @@ def find_deployed_merges(
     for identity in pipelines:
         by_repository.setdefault(identity.partition("#")[0], []).append(identity)
     senders: dict[str, list[Job]] = {}
-    for _, job in candidates(jobs, "event", "repository_dispatch", "workflow_dispatch"):
+    for _, job in with_entries(jobs, "dispatches"):
         if job.dispatches:
             senders.setdefault(job.pipeline.partition("#")[0], []).append(job)
     merges = _find_possible_merges(pipelines, jobs, senders, by_repository, read or by_repository)
