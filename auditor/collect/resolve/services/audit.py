@@ -53,6 +53,8 @@ class Audit:
     def hosted_name(self, repository: str) -> str:
         """Return the ID under which the settings of a repository on GitHub are recorded. A folder of a repository has
         the settings of that repository."""
+        if not self._hosted:
+            return repository
         return next((self._hosted[name] for name in prefixes(repository.lower()) if name in self._hosted), repository)
 
     def select(self, kind: str, prefix: str) -> Iterator[tuple[str, Any]]:
@@ -93,6 +95,8 @@ class Audit:
 
     def gaps(self, identity: str, *kinds: str) -> Unread:
         """Return the gaps of these kinds for a resource, for what contains it, and for what it contains."""
+        if self._gaps.keys().isdisjoint(kinds):
+            return ()
         inside = (
             gap
             for kind in kinds
@@ -104,8 +108,10 @@ class Audit:
 
     def gaps_around(self, identity: str, *kinds: str) -> Unread:
         """Return the gaps of these kinds for a resource and for what contains it."""
+        if self._gaps.keys().isdisjoint(kinds):
+            return ()
         by_kind = [self._gaps[kind] for kind in kinds if kind in self._gaps]
-        paths = dict.fromkeys((*prefixes(identity), ORGANIZATION)) if by_kind else ()
+        paths = dict.fromkeys((*prefixes(identity), ORGANIZATION))
         return tuple(gap for by_path in by_kind for path in paths for gap in by_path.get(path, ()))
 
     def all_gaps(self, *kinds: str) -> Unread:

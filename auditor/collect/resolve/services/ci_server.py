@@ -35,6 +35,7 @@ class CiServer:
         own = [server for server in servers if len(servers) == 1 or any(server.split("/")[2] in uri for uri in uris)]
         self.identity = own[0] if len(own) == 1 else ""
         """ID of the `ci_server`. Empty if it is unknown."""
+        self._approvers: dict[object, Group] = {}
         self.enforced = tuple(self._list_enforced_gates(pipelines)) if self.is_configured else ()
         """Gates that the server adds to every pipeline."""
 
@@ -45,6 +46,12 @@ class CiServer:
 
     def find_approvers(self, groups: Sequence[str], users: Sequence[str], at: At) -> Group:
         """Return who can approve a gate. Without lists, every maintainer can."""
+        key = tuple(groups), tuple(users), at
+        if key not in self._approvers:
+            self._approvers[key] = self._read_approvers(groups, users, at)
+        return self._approvers[key]
+
+    def _read_approvers(self, groups: Sequence[str], users: Sequence[str], at: At) -> Group:
         maintainers = self.role("maintainer", at)
         people = frozenset(account for account in maintainers.accounts if not account.endswith(SERVICE_ACCOUNT))
         maintainers = replace(maintainers, accounts=self._accounts.share(people))

@@ -72,7 +72,7 @@ def select_jobs(jobs: Mapping[str, Job], audit: Audit) -> list[SelectedJob]:
     """Return the jobs of one repository that can change production, deployments first."""
     selected = []
     for identity, job in jobs.items():
-        if changes := list_changes(job, audit.scope):
+        if job.touches and (changes := list_changes(job, audit.scope)):
             selected.append(SelectedJob(identity, job, changes, unread=_find_rejection(job, audit)))
     selected.sort(key=lambda item: all(touch.verb != "deploy" for touch in item.changes))
     changing = {item.identity for item in selected}
@@ -95,7 +95,7 @@ def _find_unknown_target(identity: str, job: Job, audit: Audit) -> Unread:
     """Return why it is unknown whether a job changes production."""
     if job.touches is None:
         return audit.gaps_around(identity, "job.touches")
-    is_unknown = any(
+    is_unknown = job.touches and any(
         touch.namespace is None and touch.verb != "observe" and not names_other_environment(touch.environment)
         for touch in job.touches
     )
@@ -115,9 +115,16 @@ def rate_as_deployment(text: str) -> int:
 def _select_holders(others: Mapping[str, Job], jobs: Mapping[str, Job], audit: Audit) -> Iterator[SelectedJob]:
     """Yield the jobs that receive a credential with which another job changes production, or a declared production
     secret."""
+    names = {secret.name for job in others.values() for secret in job.secrets}
     signing = {entry.secret for job in jobs.values() for entry in (*(job.signs or ()), *(job.attests or ()))}
+    declared = {
+        name
+        for name in names - signing
+        if matches_any(audit.scope.production.secrets, name)
+        and not (name.startswith(_SIGNING_PREFIX) or is_public_name(name))
+    }
     for identity, job in others.items():
-        if job.notification or not (job.secrets or job.production_credentials):
+        if job.notification or not (job.production_credentials or any(each.name in declared for each in job.secrets)):
             continue
         # The publishers of an image count only if it is an input of a production job.
         held = (item for item in job.production_credentials or () if item.indirect != "image")
@@ -126,8 +133,7 @@ def _select_holders(others: Mapping[str, Job], jobs: Mapping[str, Job], audit: A
         found += [
             SelectedJob(identity, job, secret=secret, unread=_doubt_secret(identity, job, secret, audit))
             for secret in job.secrets
-            if matches_any(audit.scope.production.secrets, secret.name)
-            and not (secret.name in signing or secret.name.startswith(_SIGNING_PREFIX) or is_public_name(secret.name))
+            if secret.name in declared
             and (job.environment or job.unknown_environment or _is_shared(identity, secret, audit) is not False)
         ]
         for of_kind in ([item for item in found if item.role is None], [item for item in found if item.role]):
