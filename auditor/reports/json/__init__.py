@@ -78,7 +78,7 @@ def encode_value(value: Any) -> str:
     except UnicodeEncodeError:
         data = msgspec.json.encode(_replace_surrogates(msgspec.to_builtins(value, order="sorted")), order="sorted")
     text = msgspec.json.format(data, indent=2).decode()
-    return COMMAND.sub(r"\1\\u005b", text) if "##" in text else text
+    return COMMAND.sub(r"\1\\u005b", text) if data.rfind(b"##") >= 0 else text
 
 
 def _replace_surrogates(value: Any) -> Any:
