@@ -1,5 +1,7 @@
 """A run store in a folder."""
 
+# ruff: noqa: PTH112, PTH118, PTH120 - a run writes thousands of files, and `Path` is slower
+
 from __future__ import annotations
 
 import contextlib
@@ -44,7 +46,7 @@ class Folder:
         """See Objects. The file is complete before a hard link gives it its name, and a link never replaces a file."""
         target = self.root / path
         try:
-            temporary = self._write_temporary(target, data)
+            temporary = self._write_temporary(str(target), data)
             try:
                 _sync(temporary)
                 os.link(temporary, target)
@@ -63,15 +65,16 @@ class Folder:
 
     def create_all(self, objects: Iterable[tuple[str, bytes]]) -> None:
         """See Objects. Replacing a file is safe, because the same name always has the same content."""
-        targets: dict[str, Path] = {}
+        targets: dict[str, str] = {}
         try:
             for path, data in objects:
-                target = self.root / path
+                target = os.path.join(self.root, path)
                 targets[self._write_temporary(target, data)] = target
             for temporary in targets:
                 _sync(temporary)
             for temporary, target in targets.items():
                 os.replace(temporary, target)
+            targets.clear()
         except OSError as error:
             raise self._store_error(error) from None
         finally:
@@ -81,10 +84,12 @@ class Folder:
         """Create or replace an object atomically."""
         self.create_all([(path, data)])
 
-    def _write_temporary(self, target: Path, data: bytes) -> str:
+    def _write_temporary(self, target: str, data: bytes) -> str:
         """Write a file beside the target, under a name that `names` omits. Raises OSError."""
-        target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        descriptor, temporary = tempfile.mkstemp(prefix=TEMPORARY_PREFIX, dir=target.parent)
+        folder = os.path.dirname(target)
+        if not os.path.isdir(folder):
+            Path(folder).mkdir(mode=0o700, parents=True, exist_ok=True)
+        descriptor, temporary = tempfile.mkstemp(prefix=TEMPORARY_PREFIX, dir=folder)
         try:
             with os.fdopen(descriptor, "wb") as file:
                 file.write(data)
