@@ -33,3 +33,13 @@ def decompress(data: bytes) -> bytes:
     except library.error as error:
         raise zlib.error(str(error)) from None
     return original
+
+
+def decompress_start(data: bytes) -> tuple[bytes, bytes]:
+    """Return the original of the compressed data at the start, and the bytes that follow it. Raises zlib.error."""
+    library = _load_library()
+    stream = library.decompressobj()
+    try:
+        return stream.decompress(data), stream.unused_data
+    except library.error as error:
+        raise zlib.error(str(error)) from None

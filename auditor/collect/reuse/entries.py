@@ -93,8 +93,8 @@ def _pack(entry: Entry) -> bytes:
 
 
 def _unpack(data: bytes) -> Entry:
-    stream = zlib.decompressobj()
-    entry, blocks = _decode_entry(stream.decompress(data)), _decode_blocks(stream.unused_data)
+    start, rest = deflate.decompress_start(data)
+    entry, blocks = _decode_entry(start), _decode_blocks(rest)
     entry.facts = {kind: (numbers, blocks[kind]) for kind, (numbers, _) in entry.facts.items()}
     return entry
 
