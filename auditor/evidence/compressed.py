@@ -129,7 +129,9 @@ class PackedRecords(Mapping[str, R]):
             data = encode(self._filling)
             has_room = len(data) <= self._room
             self._room -= len(data) if has_room else 0
-            self._blocks.append(data if has_room or len(data) < SMALL_BLOCK else deflate.compress(data))
+            is_plain = has_room or len(data) < SMALL_BLOCK
+            # A copy lacks the spare capacity of the encoder, which is up to half of the size.
+            self._blocks.append(bytes(memoryview(data)) if is_plain else deflate.compress(data))
             self._filling, self._size = {}, 0
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -196,6 +198,8 @@ class PackedRecords(Mapping[str, R]):
         if size <= self._room:
             self._room -= size
             self._kept[number], self._kept_json[number] = block, data  # the records refer to these bytes
+            if number in self._digests:  # only `digest` needs the compressed block
+                self._blocks[number] = data
         else:
             if len(self._opened) >= OPEN_BLOCKS:
                 del self._opened[next(iter(self._opened))]

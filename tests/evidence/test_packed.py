@@ -7,6 +7,7 @@ import pytest
 
 from auditor.evidence.compressed import BLOCK, PIECE, PackedRecords, candidates, encode, has_same_record
 from auditor.model import Source
+from auditor.readers import deflate
 from auditor.readers.shell.expand import create_field
 
 
@@ -125,3 +126,24 @@ def test_an_argument_of_a_command_is_stored_as_text():
     assert encode([create_field("\udc80", 1)]) == encode(["\udc80"])
     with pytest.raises(TypeError):
         encode(object())
+
+
+def test_an_open_block_replaces_the_compressed_one_and_keeps_its_digest():
+    plain = sources(500)
+    made = packed(plain)
+    digest, copy = made.digest(made), made.copy()
+    made.keep_open(100 * BLOCK)
+
+    assert made == plain
+    assert all(block.startswith(b"{") for block in made.blocks()[1])
+    assert made.digest(made) == digest
+    assert all(has_same_record(made, copy, identity) for identity in plain)
+
+
+@pytest.mark.parametrize("rest", [b"", b"\x80", b"rest" * 9000], ids=len)
+def test_the_bytes_after_compressed_data_are_returned(rest):
+    for size in range(0, 70_000, 997):
+        data = str(list(range(size // 6))).encode()
+        assert deflate.decompress_start(deflate.compress(data) + rest) == (data, rest)
+    with pytest.raises(zlib.error):
+        deflate.decompress_start(b"damaged" + rest)
