@@ -7,6 +7,7 @@ import contextlib
 import gc
 import multiprocessing
 import os
+import pickle
 import signal
 import sys
 import tempfile
@@ -59,10 +60,11 @@ class LocalPool:
         with tempfile.TemporaryDirectory(prefix="auditor-") as folder:
             path = Path(folder, "shared")
             path.write_bytes(data)
-            yield lambda item: self.executor.submit(call, path, item)
+            yield lambda item: self.executor.submit(_call_and_pickle, path, item)
 
     def result(self, future: Future[Any]) -> Any:
-        return future.result()
+        """Unpickle a value in this thread, which could not reuse memory that the executor's thread has allocated."""
+        return pickle.loads(future.result())  # noqa: S301 - from a process of this pool
 
     def check(self) -> None:
         """Do nothing, because the executor detects a lost process."""
@@ -80,6 +82,10 @@ class LocalPool:
         if self._pool is not None and not self._pool._pending_work_items:  # noqa: SLF001
             self._pool.shutdown()
         self.cancel()
+
+
+def _call_and_pickle(shared: Path, item: bytes) -> bytes:
+    return pickle.dumps(call(shared, item))
 
 
 def _prepare_process() -> None:
