@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
@@ -139,7 +138,7 @@ def _split_pattern(pattern: str) -> tuple[str, str]:
 def _list_names(root: Path) -> set[str] | None:
     """Return "" and the names in a folder in lower case, None if it cannot be listed."""
     try:
-        return {"", *map(str.lower, os.listdir(root))}  # noqa: PTH208 - faster
+        return {"", *(entry.name.lower() for entry in files.list_folder(root))}
     except OSError:
         return None
 
@@ -147,8 +146,7 @@ def _list_names(root: Path) -> set[str] | None:
 def _list_files(root: Path, folder: str, unread: dict[str, str]) -> list[str]:
     """Return the files in a folder, or an empty list if it does not exist."""
     try:
-        with os.scandir(root / folder) as entries:
-            return [entry.name for entry in entries if not entry.is_dir()]
+        return [entry.name for entry in files.list_folder(root / folder) if not entry.is_dir()]
     except (FileNotFoundError, NotADirectoryError):
         return []
     except OSError as error:

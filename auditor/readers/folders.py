@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import excluded_store, unchanged_folder
-from auditor.readers.text.files import MAX_ENTRIES, MAX_LEVELS, PRUNED, describe_error
+from auditor.readers.text.files import MAX_ENTRIES, MAX_LEVELS, PRUNED, describe_error, list_folder
 from auditor.readers.text.unchanged_folder import ListedFile
 
 MAX_SHARED = 50_000
@@ -74,8 +74,7 @@ def _walk(root: Path) -> Iterator[ListedFile | tuple[Path, str]]:
     while pending:
         folder, prefix, level, stores = pending.pop()
         try:
-            with os.scandir(folder) as entries:
-                children = sorted(entries, key=_NAME)
+            children = sorted(list_folder(folder), key=_NAME)
         except OSError as error:
             yield folder, describe_error(error)
             continue

@@ -6,6 +6,7 @@ Unless a recorder is active, the functions do nothing.
 
 from __future__ import annotations
 
+import os
 import threading
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
@@ -17,6 +18,8 @@ Query = (
     | Literal["place", "checkout", "field", "deployed", "merges", "tags", "unread deployment", "time", "program"]
 )
 """The types of inputs. `collect/reuse/outcomes.py` describes each."""
+FileResult = os.stat_result | bytes | list[os.DirEntry[str]] | OSError
+"""The status of a path, the content of a regular file, the entries of a folder, or why they are not available."""
 
 
 class Recorder(Protocol):
@@ -26,6 +29,9 @@ class Recorder(Protocol):
 
     def add(self, query: Query, subject: str, detail: str = "") -> None:
         """Record an input."""
+
+    def add_result(self, query: FileQuery, path: str, result: FileResult) -> None:
+        """Record an input with the result that the caller uses."""
 
 
 class _State(threading.local):

@@ -318,6 +318,8 @@ def test_this_version_of_python_reports_each_access(access, query, tmp_path):
             if "link" in subject.removeprefix(str(tmp_path)):
                 seen.add(query)
 
+        add_result = add
+
     with file_access.watch(Recorder()):
         access(tmp_path / "link")
     assert query in seen

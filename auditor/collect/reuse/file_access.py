@@ -53,12 +53,25 @@ def _add_hook() -> None:
 
 def _wrap(function: Callable[..., Any], query: FileQuery) -> Callable[..., Any]:
     def wrapper(path: Any, **options: Any) -> Any:
-        if inputs.state.recorder is not None:
-            if options.get("dir_fd") is not None:
-                inputs.prevent_reuse()
-            path = os.fspath(path) if isinstance(path, PurePath) else path
-            _report(query if options.get("follow_symlinks", True) else "lstat", path)
-        return function(path, **options)
+        if (recorder := inputs.state.recorder) is None:
+            return function(path, **options)
+        if options and options.get("dir_fd") is not None:
+            inputs.prevent_reuse()
+        actual = query if not options or options.get("follow_symlinks", True) else "lstat"
+        path = os.fspath(path) if isinstance(path, PurePath) else path
+        if query == "link" or type(path) is not str or not path:
+            _report(actual, path)
+            return function(path, **options)
+        try:
+            status = function(path, **options)
+        except OSError as error:
+            recorder.add_result(actual, path, error)
+            raise
+        except ValueError:  # an invalid name
+            _report(actual, path)
+            raise
+        recorder.add_result(actual, path, status)
+        return status
 
     return wrapper
 

@@ -18,7 +18,7 @@ from auditor.analysis.production.names import ENVIRONMENT_PARENTS
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.commits import find_objects
 from auditor.readers.git.repository import parse_config
-from auditor.readers.inputs import FileQuery
+from auditor.readers.inputs import FileQuery, FileResult
 from auditor.readers.text.files import Unreadable, git_root
 
 PATH_QUERIES = frozenset({*get_args(FileQuery), "place"})
@@ -101,6 +101,18 @@ class Outcomes:
         except (ValueError, NotImplementedError, RuntimeError) as error:
             raise TypeError(type(error).__name__) from None
 
+    def of_result(self, path: str, result: FileResult) -> object:
+        """Return the value that `of` returns if the file system gives this result."""
+        if isinstance(result, os.stat_result):
+            return _status(result, path)
+        if isinstance(result, OSError):
+            return result.errno
+        if isinstance(result, list):
+            return _describe_entries(result)
+        if path.endswith(_GIT_CONFIG):
+            result = _recent_git_settings(result) if len(result) < _SMALL_CONFIG else _used_git_settings(result)
+        return self._hash(result)
+
     def cached(self) -> Callable[[Input], object]:
         """Return a function like `of` that keeps the latest values. Use it only to check earlier results."""
         recent = functools.lru_cache(maxsize=4096)(self.of)
@@ -119,7 +131,8 @@ class Outcomes:
             case "content":
                 return self._content(path)
             case "list":
-                return _list(path)
+                with os.scandir(path) as entries:
+                    return _describe_entries(entries)
             case "place":
                 return self._encode_place(self._context.place_at(path))
             case "link":
@@ -164,9 +177,7 @@ class Outcomes:
                     data += file.read()
         finally:
             os.close(descriptor)
-        if path.endswith(_GIT_CONFIG):
-            data = _recent_git_settings(data) if len(data) < _SMALL_CONFIG else _used_git_settings(data)
-        return self._hash(data)
+        return self.of_result(path, data)
 
     def _hash(self, data: bytes) -> object:
         return hashlib.sha256(data).digest(), self._folder.base if self._folder.is_named_in(data) else ""
@@ -215,9 +226,8 @@ def _status(status: os.stat_result, path: str) -> object:
     return stat.filemode(status.st_mode)[0]
 
 
-def _list(path: str) -> object:
-    with os.scandir(path) as entries:
-        return sorted([(entry.name, _entry_type(entry)) for entry in entries])
+def _describe_entries(entries: Iterable[os.DirEntry[str]]) -> object:
+    return sorted([(entry.name, _entry_type(entry)) for entry in entries])
 
 
 def _entry_type(entry: os.DirEntry[str]) -> object:

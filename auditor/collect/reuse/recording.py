@@ -18,7 +18,7 @@ from auditor.evidence.context import ChartDeployment, CollectContext, HostedFile
 from auditor.evidence.ledger import SourceLedger
 from auditor.model.place import At, Source
 from auditor.readers import inputs
-from auditor.readers.inputs import Query
+from auditor.readers.inputs import FileQuery, FileResult, Query
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
@@ -31,6 +31,8 @@ _CODE = (
 """Folders with the data files of this build and its libraries."""
 _NOT_INPUTS = {"root", "ledger", "collector", "progress", "render_chart", "deployed"}
 _INPUT_FIELDS = frozenset(name for name in CollectContext.__struct_fields__ if name[0] != "_") - _NOT_INPUTS
+_CONSTANT_QUERIES = frozenset({"field", "place"})
+"""Their values cannot change while a collector runs."""
 _decode_queries = msgspec.msgpack.Decoder(list[Input]).decode
 
 
@@ -77,6 +79,8 @@ class Recording:
         self._outcomes, self._folder, self._server_context, self._ignored = outcomes, folder, server_context, ignored
         self._seen: set[Input] = set()
         self._values: dict[Input, object] = {}
+        self._unconfirmed: list[Input] = []
+        """The inputs that the collector reads separately, so that it can get other values than the recorded ones."""
         self._hosted_files: list[tuple[str, str, str, str, bytes]] = []
         self._ledgers: list[SourceLedger] = []
         self._is_pinned = False
@@ -88,20 +92,46 @@ class Recording:
             return
         self._seen.add(item)
         if query in PATH_QUERIES:
-            if query != "objects" and _GIT_OBJECTS.search(subject):
+            if not (name := self._name_input(query, subject)):
                 return
-            item = (query, self._folder.relative(subject), detail)
-            if item[1].startswith("/"):
-                if subject.startswith(_CODE) or (query in {"stat", "lstat"} and self._folder.is_above(subject)):
-                    return
-                self._is_pinned = True
+            item = (query, name, detail)
+        if query not in _CONSTANT_QUERIES:
+            self._unconfirmed.append(item)
         active, inputs.state.recorder = inputs.state.recorder, None  # like `inputs.unrecorded`, but faster
         try:
-            self._values[item] = self._outcomes.of(item)
-        except TypeError:
-            self.is_repeatable = False
+            self._read_value(item)
         finally:
             inputs.state.recorder = active
+
+    def add_result(self, query: FileQuery, path: str, result: FileResult) -> None:
+        """Record an input with the result that the collector uses. The next audit detects any later change."""
+        if query in self._ignored:
+            return
+        path = path if path.startswith("/") else f"{Path.cwd()}/{path}"
+        if name := self._name_input(query, path):
+            self._set_value((query, name, ""), self._outcomes.of_result(path, result))
+
+    def _name_input(self, query: Query, path: str) -> str:
+        """Return the subject of the input for an absolute path, "" if the path is no input."""
+        if "objects" in path and query != "objects" and _GIT_OBJECTS.search(path):
+            return ""
+        name = self._folder.relative(path)
+        if name[0] == "/":
+            if path.startswith(_CODE) or (query in {"stat", "lstat"} and self._folder.is_above(path)):
+                return ""
+            self._is_pinned = True
+        return name
+
+    def _read_value(self, item: Input) -> None:
+        try:
+            self._set_value(item, self._outcomes.of(item))
+        except TypeError:
+            self.is_repeatable = False
+
+    def _set_value(self, item: Input, value: object) -> None:
+        """Keep the first value of an input. A different second value prevents reuse."""
+        if self._values.setdefault(item, value) != value:
+            self.is_repeatable = False
 
     def observe(self, context: CollectContext) -> CollectContext:
         """Return a context that reports what a collector uses of it."""
@@ -141,8 +171,10 @@ class Recording:
             return None
         if any(ledger.contains_secret(queries.decode(errors="replace")) for ledger in self._ledgers):
             return None  # a script uses a secret as a path, and the cache must not contain it
+        for item in self._unconfirmed if self.is_repeatable else ():
+            self._read_value(item)
         recorded = Inputs(queries, digest(self._values.values()), self._hosted_files, folder)
-        return recorded if self.is_repeatable and recorded.is_current(self._outcomes.of, self._folder) else None
+        return recorded if self.is_repeatable else None
 
 
 class _ObservedContext(CollectContext, frozen=True):

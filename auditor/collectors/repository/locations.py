@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Literal
 
 from auditor.readers.git.missing import NOT_IN_SPARSE_CHECKOUT, omitted_files
-from auditor.readers.text.files import Unreadable
+from auditor.readers.text.files import Unreadable, list_folder
 from auditor.readers.text.regex import compile_lazily
 
 Standing = Literal["in force", "shadowed", "misplaced"]
@@ -34,8 +34,7 @@ def list_candidates(root: Path) -> list[str]:
     """
     paths: list[str] = []
     try:
-        with os.scandir(root) as entries:
-            root_entries = list(entries)
+        root_entries = list_folder(root)
         folders = [
             entry
             for entry in root_entries
@@ -43,8 +42,8 @@ def list_candidates(root: Path) -> list[str]:
         ]
         paths.extend(entry.name for entry in root_entries if _is_candidate(entry))
         for folder in folders:
-            with os.scandir(folder.path) as entries:
-                paths.extend(f"{folder.name}/{entry.name}" for entry in entries if _is_candidate(entry))
+            entries = list_folder(folder.path)
+            paths.extend(f"{folder.name}/{entry.name}" for entry in entries if _is_candidate(entry))
     except OSError as error:
         raise Unreadable((error.strerror or "cannot be listed").lower()) from None
     for omitted in omitted_files(root):
