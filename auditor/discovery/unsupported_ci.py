@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from contextlib import suppress
 from pathlib import Path
 
 from auditor.readers.text import files
@@ -26,6 +27,11 @@ PRODUCTS = {
     "Woodpecker": (".woodpecker.yml", ".woodpecker.yaml", ".woodpecker/*.yml", ".woodpecker/*.yaml"),
 }
 """Product -> paths of its files, relative to the root of a repository."""
+_PATTERNS = {
+    product: [(folder + slash, name.split("*")) for path in paths for folder, slash, name in [path.rpartition("/")]]
+    for product, paths in PRODUCTS.items()
+}
+"""Product -> the folder of each path, and the texts between the wildcards of its name."""
 _WORKFLOWS = ".github/workflows"
 _SUBMIT = compile_lazily(r"(?m)^[ \t]*(?:\w+=\"?\$\()?gcloud [^#\n]{0,200}?builds submit\b(.*)")
 _CONFIG = compile_lazily(r"""--config[= ]+["']?([^\s"');]+)""")
@@ -45,22 +51,18 @@ def find(
     """
     files = {}
     unread = {} if unread is None else unread
-    listed: dict[str, list[str]] = {}
-    present = _list_names(root)
-    for product, patterns in PRODUCTS.items():
+    listed, present = _list_root(root)
+    for product, patterns in _PATTERNS.items():
         if product in read:
             continue
         names: set[str] = set()
-        for folder, pattern in map(_split_pattern, patterns):
+        for folder, pieces in patterns:
             if folder not in listed:
                 may_exist = present is None or folder.partition("/")[0].lower() in present
                 listed[folder] = _list_files(root, folder, unread) if may_exist else []
-            if not listed[folder]:
-                continue
-            pieces = pattern.split("*")
-            names.update(
-                folder + name for name in listed[folder] if pieces[-1] in name and matches_pieces(pieces, name)
-            )
+            for name in listed[folder]:
+                if pieces[-1] in name and matches_pieces(pieces, name):
+                    names.add(folder + name)
         if names and product == "Google Cloud Build" and "GitHub Actions" in read:
             names.difference_update(_list_submitted_builds(root))
         if names:
@@ -130,17 +132,15 @@ def _environments(node: Node) -> Iterator[str]:
             yield from _environments(value)
 
 
-def _split_pattern(pattern: str) -> tuple[str, str]:
-    folder, slash, name = pattern.rpartition("/")
-    return folder + slash, name
-
-
-def _list_names(root: Path) -> set[str] | None:
-    """Return "" and the names in a folder in lower case, None if it cannot be listed."""
-    try:
-        return {"", *(entry.name.lower() for entry in files.list_folder(root))}
-    except OSError:
-        return None
+def _list_root(root: Path) -> tuple[dict[str, list[str]], set[str] | None]:
+    """Return the files in a folder under the key "", and all of its names in lower case, None if they are unknown."""
+    listed: dict[str, list[str]] = {}
+    present = None
+    with suppress(OSError):  # `_list_files` reports the error
+        entries = files.list_folder(root)
+        present = {"", *(entry.name.lower() for entry in entries)}
+        listed[""] = [entry.name for entry in entries if not entry.is_dir()]
+    return listed, present
 
 
 def _list_files(root: Path, folder: str, unread: dict[str, str]) -> list[str]:

@@ -8,8 +8,7 @@ from __future__ import annotations
 
 import os
 import threading
-from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager
 from typing import Literal, Protocol
 
 FileQuery = Literal["stat", "lstat", "link", "list", "content", "glob", "objects"]
@@ -44,19 +43,27 @@ identify = object.__hash__
 """Like `id`, for frequent calls. After the first recording, each call of `id` runs the audit hook of `collect/reuse`."""
 
 
-@contextmanager
-def recorded_by(recorder: Recorder | None) -> Iterator[None]:
-    """Pass the inputs of this thread to a recorder."""
-    previous, state.recorder = state.recorder, recorder
-    try:
-        yield
-    finally:
-        state.recorder = previous
+class _RecordedBy:
+    """A class is several times faster than `contextmanager`."""
+
+    def __init__(self, recorder: Recorder | None) -> None:
+        self._other = recorder
+
+    def __enter__(self) -> None:
+        self._other, state.recorder = state.recorder, self._other
+
+    def __exit__(self, *_: object) -> None:
+        state.recorder = self._other
+
+
+def recorded_by(recorder: Recorder | None) -> AbstractContextManager[None]:
+    """Return a context that passes the inputs of this thread to a recorder."""
+    return _RecordedBy(recorder)
 
 
 def unrecorded() -> AbstractContextManager[None]:
     """Return a context for code whose inputs the caller declares."""
-    return recorded_by(None)
+    return _RecordedBy(None)
 
 
 def depend_on(query: Query, subject: str, detail: str = "") -> None:

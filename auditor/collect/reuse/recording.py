@@ -97,11 +97,8 @@ class Recording:
             item = (query, name, detail)
         if query not in _CONSTANT_QUERIES:
             self._unconfirmed.append(item)
-        active, inputs.state.recorder = inputs.state.recorder, None  # like `inputs.unrecorded`, but faster
-        try:
+        with inputs.unrecorded():
             self._read_value(item)
-        finally:
-            inputs.state.recorder = active
 
     def add_result(self, query: FileQuery, path: str, result: FileResult) -> None:
         """Record an input with the result that the collector uses. The next audit detects any later change."""

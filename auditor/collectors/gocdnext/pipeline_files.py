@@ -15,7 +15,7 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.readers.folders import walk
+from auditor.readers.folders import walk_names
 from auditor.readers.text.located import Diagnostic, position
 
 FOLDER = ".gocdnext"
@@ -135,25 +135,27 @@ def list_entries(root: Path, config_path: str = "") -> tuple[list[Entry], list[t
     for folder in dict.fromkeys(folders):
         start = root / folder
         if start.is_dir() and not start.is_symlink():
-            for item in walk(start):
-                path, reason = item if isinstance(item, tuple) else (item, "")
-                _add_entry(path, reason, root, entries, unreadable)
+            prefix = f"{start.relative_to(root).as_posix()}/".removeprefix("./")
+            for item in walk_names(start):
+                if isinstance(item, tuple):
+                    _add_entry(item[0].relative_to(root).as_posix(), item[1], root, entries, unreadable)
+                else:
+                    _add_entry(prefix + item.name, "", root, entries, unreadable)
         elif os.path.lexists(start):
-            _add_entry(start, "", root, entries, unreadable)
+            _add_entry(start.relative_to(root).as_posix(), "", root, entries, unreadable)
     return list(entries.values()), unreadable
 
 
 def _add_entry(
-    path: Path, reason: str, root: Path, entries: dict[str, Entry], unreadable: list[tuple[str, str]]
+    name: str, reason: str, root: Path, entries: dict[str, Entry], unreadable: list[tuple[str, str]]
 ) -> None:
-    name = path.relative_to(root).as_posix()
     if name in entries:
         return
     if reason:
         unreadable.append((name, reason))
         return
     try:
-        status = path.lstat()
+        status = os.lstat(f"{root}/{name}")
     except OSError as error:
         unreadable.append((name, (error.strerror or str(error)).lower()))
         return

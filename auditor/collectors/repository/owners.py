@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import stat
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
@@ -122,11 +123,12 @@ def _read_file(
     root = repository.codeowners_root
     absolute = root / path
     try:
-        size, is_link = absolute.lstat().st_size, absolute.is_symlink()
+        status = absolute.lstat()
     except OSError as error:
         raise Unreadable((error.strerror or "cannot be read").lower()) from None
-    if is_link:
+    if stat.S_ISLNK(status.st_mode):
         raise Unreadable("it is a symbolic link, and GitHub does not document whether it follows such a link")
+    size = status.st_size
     loaded = size <= codeowners.MAX_BYTES
     if standing != "in force" or not loaded:
         at = context.mention(absolute)
