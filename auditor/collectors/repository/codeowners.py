@@ -12,10 +12,13 @@ import string
 from msgspec import Struct
 
 from auditor.collectors.repository.patterns import MAX_LENGTH, Pattern, PatternError, code_owners_pattern
+from auditor.readers.text.regex import compile_lazily
 
 MAX_BYTES = 3 * 1024 * 1024
 """GitHub does not load a larger file ("must be under 3 MB")."""
 
+_PATTERN = compile_lazily(r"(?>[^\\ \t]++|\\.?)*+")
+_WORD = compile_lazily(r"[^ \t]+")
 _NAME_CHARACTERS = frozenset(string.ascii_letters + string.digits + "-_")
 _TEAM_CHARACTERS = _NAME_CHARACTERS | {"."}
 _LOCAL_PART_CHARACTERS = frozenset(string.ascii_letters + string.digits + "!#$%&'*+-/=?^_`{|}~.")
@@ -183,26 +186,18 @@ def _add_rule(code_owners: CodeOwners, number: int, pattern: str, owners: tuple[
 def _split_line(body: str) -> tuple[str, str, int]:
     """Return the pattern, the rest of the line, and the offset of the rest. A blank after a backslash belongs to the
     pattern."""
-    escaped = False
-    for index, character in enumerate(body):
-        if not escaped and character in " \t":
-            return body[:index], body[index:], index
-        escaped = character == "\\" and not escaped
-    return body, "", len(body)
+    end = match.end() if (match := _PATTERN.match(body)) else 0
+    return body[:end], body[end:], end
 
 
 def _parse_owners(rest: str, column: int) -> tuple[tuple[str, ...], Note | None, str]:
     """Return the owners, the first invalid one, and what is not documented about them. A word that starts with `#`
     starts a comment."""
     owners: list[str] = []
-    offset = 0
-    for word in rest.replace("\t", " ").split(" "):
-        position = column + offset
-        offset += len(word) + 1
+    for match in _WORD.finditer(rest):
+        word, position = match[0], column + match.start()
         if word.startswith("#"):
             break
-        if not word:
-            continue
         if is_owner(word):
             owners.append(word)
             continue

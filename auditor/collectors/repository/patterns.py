@@ -28,7 +28,7 @@ class PatternError(Exception):
 
 
 class Segment(Struct, frozen=True):
-    """The part of a pattern between two slashes. Exactly one field is set."""
+    """The part of a pattern between two slashes. Exactly one of the first three fields is set."""
 
     literal: str | None = None
     """The text, if there is no wildcard."""
@@ -36,18 +36,14 @@ class Segment(Struct, frozen=True):
     """The texts between each `*`, if there is no `?`."""
     tokens: tuple[str | int, ...] = ()
     """Characters and wildcards."""
+    mark: str = ""
+    """A text that each matching name contains. Searching for it first is much faster."""
 
     def matches(self, name: str) -> bool:
         """Return whether the segment matches a complete file or folder name."""
         if self.literal is not None:
             return self.literal == name
         return matches_pieces(self.chunks, name) if self.chunks else _matches_tokens(self.tokens, name)
-
-    @property
-    def mark(self) -> str:
-        """Return a text that each matching name contains. Searching for it first is much faster."""
-        texts = self.chunks or "".join(token if isinstance(token, str) else "/" for token in self.tokens).split("/")
-        return self.literal or max(texts, key=len)
 
     def cost(self, name: str) -> int:
         """Return the maximum number of steps of `matches`, in units of one fast comparison."""
@@ -84,6 +80,8 @@ def _matches_tokens(tokens: tuple[str | int, ...], name: str) -> bool:
 
 def parse_segment(text: str) -> Segment:
     """Parse a segment: `*` matches any characters, `?` one character, and a backslash escapes the next character."""
+    if not ("*" in text or "?" in text or "\\" in text):
+        return Segment(literal=text, mark=text)
     tokens: list[str | int] = []
     escaped = False
     for character in text:
@@ -100,14 +98,16 @@ def parse_segment(text: str) -> Segment:
     if escaped:
         tokens.append("\\")
     if _ONE in tokens:
-        return Segment(tokens=tuple(tokens))
+        texts = "".join(token if isinstance(token, str) else "/" for token in tokens).split("/")
+        return Segment(tokens=tuple(tokens), mark=max(texts, key=len))
     chunks = [""]
     for token in tokens:
         if isinstance(token, str):
             chunks[-1] += token
         else:
             chunks.append("")
-    return Segment(literal=chunks[0]) if len(chunks) == 1 else Segment(chunks=tuple(chunks))
+    mark = max(chunks, key=len)
+    return Segment(literal=mark, mark=mark) if len(chunks) == 1 else Segment(chunks=tuple(chunks), mark=mark)
 
 
 class Pattern(Struct, frozen=True):

@@ -63,7 +63,8 @@ def find_hits(globs: Iterable[str], files: Iterable[str]) -> list[Hit]:
 
     `files` are relative to the root. Raises PatternError for an invalid glob.
     """
-    return _find_hits(_parse_globs(tuple(globs)), files)
+    parsed, files = _parse_globs(tuple(globs)), list(files)
+    return _find_hits(parsed, files) if files or parsed.holding else []
 
 
 def _find_hits(globs: _Globs, files: Iterable[str]) -> list[Hit]:
@@ -170,8 +171,11 @@ def _exclude_folders_with(files: Iterable[str], patterns: list[Pattern]) -> list
 def _exclude_files(files: list[str], patterns: list[Pattern]) -> list[str]:
     """Return the files that no pattern matches."""
     excluded: set[str] = set()
+    joined = "/".join(files)
     for pattern in patterns:
         last = pattern.segments[-1]
+        if last.mark not in joined:
+            continue
         tests_only_name = len(pattern.segments) == 2 and pattern.segments[0] is ANY_DEPTH
         excluded.update(
             path
