@@ -206,7 +206,7 @@ def locations(fact: Fact) -> list[At]:
 
 
 class Values(msgspec.Struct):
-    """The values in a record and in all of its records, without empty fields and flags."""
+    """The values in a record and in all of its records, without empty fields, flags and integer fields."""
 
     places: list[At] = []
     texts: list[str] = []
@@ -227,8 +227,8 @@ def _collect_values(record: msgspec.Struct, texts: list[str], places: list[At], 
             texts.append(field)
         elif kind is At:
             places.append(field)
-        elif kind is not bool:
-            for item in field if isinstance(field, list) else (field,):
+        elif kind is not bool and kind is not int:
+            for item in field if kind is list or isinstance(field, list) else (field,):
                 if type(item) is str:
                     texts.append(item)
                 elif isinstance(item, msgspec.Struct):

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from fnmatch import fnmatchcase
 from functools import lru_cache
-from itertools import compress
+from itertools import compress, filterfalse
+from operator import attrgetter
 from typing import Any, TypeVar
 
 from msgspec import Struct
@@ -19,8 +20,11 @@ from auditor.readers.text import redact
 
 T = TypeVar("T")
 
+_SOURCE = attrgetter("source")
 _MAX_TEXTS = 16_384
 _remove_secrets = lru_cache(maxsize=_MAX_TEXTS)(redact.remove_secrets)
+_clean: set[str] = set()
+"""Recent texts in which `redact` finds no secret."""
 
 
 class Redactor:
@@ -39,8 +43,6 @@ class Redactor:
         """Redacted ID -> the IDs that it stands for, with a number."""
         self._repositories: dict[str, str] = {}
         """The URI of a source -> its repository."""
-        self._clean: set[str] = set()
-        """Texts in which `redact` finds no secret."""
         context.ledger.take_secrets()
 
     def record(self, record: T, sources: Iterable[str] = ()) -> T:
@@ -51,13 +53,11 @@ class Redactor:
     def fact(self, identity: str, fact: Fact) -> tuple[str, Fact, list[At]]:
         """Return the ID and the fact without secrets, and its locations. IDs that differ only in a secret get a number."""
         values = list_values(fact)
-        texts, sources = list({identity, *values.texts} - self._clean), {at.source for at in values.places}
-        is_clean = list(map(_remove_secrets, texts)) == texts
-        is_clean = is_clean and (not values.others or without_secrets(values.others) is values.others)
-        if is_clean and len(self._clean) < _MAX_TEXTS:
-            self._clean.update(texts)
-        if is_clean and not self._known_values(sources):
+        values.texts.append(identity)
+        is_clean = _are_clean(values.texts) and (not values.others or without_secrets(values.others) is values.others)
+        if is_clean and not self._known_values(map(_SOURCE, values.places)):
             return identity, fact, values.places
+        sources = set(map(_SOURCE, values.places))
         redacted, fact = self.record(identity, sources), self.record(fact, sources)
         if redacted != identity:
             numbers = self._identities.setdefault(redacted, {})
@@ -99,6 +99,17 @@ class Redactor:
         if uri not in self._repositories:
             self._repositories[uri] = self._context.place_of(self._context.root / uri).name
         return self._repositories[uri]
+
+
+def _are_clean(texts: list[str]) -> bool:
+    """Return whether `redact` finds no secret in these texts."""
+    for text in filterfalse(_clean.__contains__, texts):
+        if _remove_secrets(text) != text:
+            return False
+        if len(_clean) >= _MAX_TEXTS:
+            _clean.clear()
+        _clean.add(text)
+    return True
 
 
 def without_secrets(record: T) -> T:
