@@ -64,8 +64,11 @@ def _to_lower_ascii(text: str) -> str:
 
 def remove_secrets(text: str) -> str:
     """Replace the secrets in a text, and keep its line breaks."""
-    if "#" in text and _NAME.fullmatch(text):  # many IDs share each part, and no token contains `#`
-        return "#".join(map(_redact_part, text.split("#")))
+    if _NAME.fullmatch(text):  # only a token or base64 can be a secret in it
+        if not (encoded.may_be_encoded(text) or formats.may_contain_token(text)):
+            return text
+        if "#" in text:  # many IDs share each part, and no token contains `#`
+            return "#".join(map(_redact_part, text.split("#")))
     return replace_spans(text, find_secrets(text))
 
 

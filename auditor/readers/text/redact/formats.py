@@ -8,7 +8,7 @@ from functools import partial
 from operator import contains
 
 from auditor.readers.text.redact.values import Span, literal_parts
-from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.regex import compile_lazily, join_alternatives
 
 _TOKENS = {
     "gh": r"gh[pousr]_[A-Za-z0-9]{20,}",
@@ -52,6 +52,7 @@ _TOKENS = {
 }
 """Text that a token contains -> its pattern. Searching for the text first is much faster."""
 _PATTERNS = {text: compile_lazily(pattern) for text, pattern in _TOKENS.items()}
+_ANY_TOKEN = compile_lazily(join_alternatives(_TOKENS))
 _SHORTEST_TOKEN = 14
 _PRIVATE_KEY = compile_lazily(
     r"-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----"
@@ -90,6 +91,11 @@ def find(text: str, lower: str, lines: str, lower_lines: str) -> Iterator[Span]:
     for part, pattern in _IN_LOWER_CASE:
         for match in pattern.finditer(lower) if part in lower_lines and pattern.search(lower_lines) else ():
             yield from literal_parts(text, *match.span("value"), is_certain=False)
+
+
+def may_contain_token(name: str) -> bool:
+    """Return False if a short text cannot contain a well-known token."""
+    return len(name) >= _SHORTEST_TOKEN and _ANY_TOKEN.search(name) is not None
 
 
 def without_public_keys(text: str, spans: list[Span]) -> list[Span]:
