@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from functools import partial
-from operator import contains
 
+from auditor.readers.text.redact.parts import find_parts, group_parts
 from auditor.readers.text.redact.scalars import read_word
 from auditor.readers.text.redact.values import Span, literal_parts
 from auditor.readers.text.regex import compile_lazily, join_alternatives
@@ -16,6 +15,8 @@ _LISTS = WordLists(__file__, "commands.yaml")
 _PASSWORDS = _LISTS.mapping("password_options")
 _LOGINS = _LISTS.mapping("login_options")
 _POSITIONS = {part: compile_lazily(pattern) for part, pattern in _LISTS.mapping("positions").items()}
+_GROUPS = group_parts(_POSITIONS)
+_SEARCHES = list(zip(map(compile_lazily, _GROUPS), _GROUPS.values(), strict=True))
 _ATTACHED = ("mysql", "mariadb", "7z")
 """Programs for which `-p` followed by a space takes no value."""
 _PROGRAMS = sorted({*_PASSWORDS, *_LOGINS}, key=lambda name: (-len(name), name))
@@ -55,7 +56,7 @@ def find(text: str, lines: str) -> Iterator[Span]:
         pipe = text.rfind("|", line, option.start())
         if source := _HERE_STRING.match(text, option.end()) or (pipe > 0 and _PIPED.search(text, line, pipe)):
             yield from literal_parts(text, *read_word(text, source.end()), is_certain=True)
-    for part in filter(partial(contains, lines), _POSITIONS):
+    for part in find_parts(lines, _SEARCHES):
         for match in _POSITIONS[part].finditer(text):
             value = match.span("value") if match.lastgroup else read_word(text, match.end())
             yield from literal_parts(text, *value, is_certain=True)

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from bisect import bisect
 from collections.abc import Iterator
-from functools import partial
-from operator import contains
 
+from auditor.readers.text.redact.parts import find_parts, group_parts
 from auditor.readers.text.redact.values import Span, literal_parts
 from auditor.readers.text.regex import compile_lazily, join_alternatives
 
@@ -52,6 +51,8 @@ _TOKENS = {
 }
 """Text that a token contains -> its pattern. Searching for the text first is much faster."""
 _PATTERNS = {text: compile_lazily(pattern) for text, pattern in _TOKENS.items()}
+_GROUPS = group_parts(_TOKENS)
+_SEARCHES = list(zip(map(compile_lazily, _GROUPS), _GROUPS.values(), strict=True))
 _ANY_TOKEN = compile_lazily(join_alternatives(_TOKENS))
 _SHORTEST_TOKEN = 14
 _PRIVATE_KEY = compile_lazily(
@@ -83,7 +84,7 @@ def find(text: str, lower: str, lines: str, lower_lines: str) -> Iterator[Span]:
             yield from _find_in_login(text, *match.span("login"))
     if len(text) < _SHORTEST_TOKEN:
         return
-    for part in filter(partial(contains, lines), _PATTERNS):
+    for part in find_parts(lines, _SEARCHES):
         if _PATTERNS[part].search(lines):
             yield from (match.span() for match in _PATTERNS[part].finditer(text))
     if "PRIVATE KEY" in lines:
