@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from bisect import bisect
 from collections.abc import Iterator
-from functools import partial
-from operator import contains
 
+from auditor.readers.text.redact.parts import find_parts, group_parts
 from auditor.readers.text.redact.values import Span, literal_parts
-from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.regex import compile_lazily, join_alternatives
 
 _TOKENS = {
     "gh": r"gh[pousr]_[A-Za-z0-9]{20,}",
@@ -52,6 +51,9 @@ _TOKENS = {
 }
 """Text that a token contains -> its pattern. Searching for the text first is much faster."""
 _PATTERNS = {text: compile_lazily(pattern) for text, pattern in _TOKENS.items()}
+_GROUPS = group_parts(_TOKENS)
+_SEARCHES = list(zip(map(compile_lazily, _GROUPS), _GROUPS.values(), strict=True))
+_ANY_TOKEN = compile_lazily(join_alternatives(_TOKENS))
 _SHORTEST_TOKEN = 14
 _PRIVATE_KEY = compile_lazily(
     r"-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----"
@@ -82,7 +84,7 @@ def find(text: str, lower: str, lines: str, lower_lines: str) -> Iterator[Span]:
             yield from _find_in_login(text, *match.span("login"))
     if len(text) < _SHORTEST_TOKEN:
         return
-    for part in filter(partial(contains, lines), _PATTERNS):
+    for part in find_parts(lines, _SEARCHES):
         if _PATTERNS[part].search(lines):
             yield from (match.span() for match in _PATTERNS[part].finditer(text))
     if "PRIVATE KEY" in lines:
@@ -90,6 +92,11 @@ def find(text: str, lower: str, lines: str, lower_lines: str) -> Iterator[Span]:
     for part, pattern in _IN_LOWER_CASE:
         for match in pattern.finditer(lower) if part in lower_lines and pattern.search(lower_lines) else ():
             yield from literal_parts(text, *match.span("value"), is_certain=False)
+
+
+def may_contain_token(name: str) -> bool:
+    """Return False if a short text cannot contain a well-known token."""
+    return len(name) >= _SHORTEST_TOKEN and _ANY_TOKEN.search(name) is not None
 
 
 def without_public_keys(text: str, spans: list[Span]) -> list[Span]:
