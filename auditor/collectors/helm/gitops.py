@@ -24,6 +24,7 @@ from auditor.analysis.production.names import (
     names_other_environment,
     names_production,
 )
+from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files, redact
 from auditor.readers.text.document import Document
 from auditor.readers.text.regex import compile_lazily
@@ -83,11 +84,14 @@ def find_deliveries(data: bytes, path: Path, root: Path) -> Iterator[Delivery]:
         if release.path
     ]:
         relative = normpath(release.path.lstrip("/"))
-        parents = (
-            [] if relative.startswith("..") else [parent for parent in path.parents if parent.is_relative_to(root)]
-        )
-        repository = next((folder for folder in reversed(parents) if (folder / relative / CHART_FILE).is_file()), root)
+        parents = [] if relative.startswith("..") else [root, *_list_folders_between(root, path)]
+        repository = next((folder for folder in parents if (folder / relative / CHART_FILE).is_file()), root)
         yield from _build_deliveries(release, relative, repository, path, root)
+
+
+def _list_folders_between(root: Path, path: Path) -> list[Path]:
+    """Return the parents of a path that are below `root`, the outermost first."""
+    return [folder for folder in reversed(parents_of(path)) if is_below(folder, root)]
 
 
 def _find_flux_kustomization(obj: Object) -> Iterator[Release]:
