@@ -188,3 +188,17 @@ def test_only_the_last_result_above_the_limit_is_kept():
         for name, size in (("first", 2000), ("small", 10), ("last", 2000)):
             memo.keep((name,), name, size)
         assert [memo.take((name,)) for name in ("first", "small", "last", "last")] == [None, "small", "last", None]
+
+
+def test_parsed_yaml_does_not_displace_other_results():
+    with memo.share_caches(100_000):
+        for number in range(1000):
+            memo.keep(("yaml", number), True, 1000)
+            memo.keep(("secrets", number), True, 10)
+        assert all(memo.take(("secrets", number)) for number in range(1000))
+
+
+def test_readers_of_the_first_document_share_the_only_document():
+    with memo.share_caches():
+        assert yaml.parse("---\na: 1\n", documents=1)[0] is yaml.parse("---\na: 1\n")[0]
+        assert len(yaml.parse("a: 1\n---\nb: [\n", documents=1)) == 1

@@ -21,10 +21,11 @@ _ENTRY_BYTES = 300
 
 class _Cache:
     """Results by key. If it is full, the newest quarter is removed: files are read several times in the same order, so
-    the oldest results are needed first."""
+    the oldest results are needed first. Parsed YAML is removed before other results, because it saves the least time
+    for its size."""
 
     def __init__(self, limit: int) -> None:
-        self.entries: dict[Hashable, tuple[Any, int]] = {}
+        self.entries: dict[tuple[Hashable, ...], tuple[Any, int]] = {}
         self.oversized: dict[Hashable, Any] = {}
         """The last result of `keep` that had no room."""
         self._limit, self._size = limit, 0
@@ -32,16 +33,17 @@ class _Cache:
     def has_room(self, size: int) -> bool:
         return size <= self._limit // 2
 
-    def add(self, key: Hashable, result: object, size: int) -> None:
+    def add(self, key: tuple[Hashable, ...], result: object, size: int) -> None:
         if not self.has_room(size):
             return
         if self._size + size > self._limit:
+            keys = sorted(self.entries, key=lambda each: each[0] == "yaml")
             while self._size + size > self._limit * 3 // 4:
-                self._size -= self.entries.popitem()[1][1]
+                self._size -= self.entries.pop(keys.pop())[1]
         self.entries[key] = result, size
         self._size += size
 
-    def remove(self, key: Hashable) -> Any:
+    def remove(self, key: tuple[Hashable, ...]) -> Any:
         result, size = self.entries.pop(key, (self.oversized.pop(key, None), 0))
         self._size -= size
         return result

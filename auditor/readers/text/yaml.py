@@ -206,6 +206,8 @@ def parse(data: bytes | str, *, documents: int | None = None) -> list[Node]:
     text = replace_surrogates(decode(data) if isinstance(data, bytes) else data)
     if isinstance(data, bytes) and text.startswith("\ufeff"):
         raise TextError("unexpected second byte order mark (U+FEFF); remove it", 1, 1)
+    if documents and text.find("---", 1) < 0 and "..." not in text:  # all readers of one document share the result
+        documents = None
     parsed, _ = memo.remember(
         ("yaml", text, documents),
         lambda: _parse_text(text, documents),
