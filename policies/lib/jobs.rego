@@ -2,6 +2,11 @@ package lib.jobs
 
 import future.keywords.not
 
+# The jobs of the repositories in scope: id -> job.
+in_scope := input.job if {
+	input.scope.production.repositories == []
+} else := {id: job | some id, job in input.job; data.lib.scope.production_repository(id)}
+
 # The jobs that are known to have entries in a list: id -> job.  Most jobs have none.
 with_attests := {id: job | some id, job in input.job; job.attests != []; is_array(job.attests)}
 
@@ -30,7 +35,7 @@ with_unread_touches := {id: job | some id, job in input.job; job.touches == null
 # production credentials to do so.
 production[id] := job if {
 	some id, job in with_touches
-	data.lib.scope.production_repository(id)
+	in_scope[id]
 	some touch in job.touches
 	touch.verb != "observe"
 	is_string(touch.verb)
@@ -43,13 +48,13 @@ undecided[effect] contains id if {
 	some id, job in with_touches
 	some touch in job.touches
 	touch.namespace == null
-	data.lib.scope.production_repository(id)
+	in_scope[id]
 	some effect in (_effects(touch) - _excluded_effects(touch))
 }
 
 undecided[effect] contains id if {
 	some id, job in with_unread_touches
-	data.lib.scope.production_repository(id)
+	in_scope[id]
 	some effect in _possible_effects(job)
 }
 
@@ -114,7 +119,7 @@ deploys_directly[id] := job if {
 	not is_commit(touch)
 }
 
-is_commit(touch) if count(object.get(touch, "commits", [])) > 0
+is_commit(touch) if count(touch.commits) > 0
 
 # Jobs that deploy images to production: id -> job.
 deploys_images_to_production[id] := job if {
@@ -129,7 +134,7 @@ deploys[id] := job if some id, job in deploys_images_to_production
 
 deploys[id] := job if {
 	some id, job in with_touches
-	data.lib.scope.production_repository(id)
+	in_scope[id]
 	some touch in deployments(job)
 	deploys_images(touch)
 	on_stage(touch)
@@ -212,12 +217,12 @@ ordered_up_to(id) := (required | ignored) | union({up_to(other) | some other in 
 # Jobs that sign or attest: id -> job.
 signing[id] := job if {
 	some id, job in with_signs
-	data.lib.scope.production_repository(id)
+	in_scope[id]
 }
 
 signing[id] := job if {
 	some id, job in with_attests
-	data.lib.scope.production_repository(id)
+	in_scope[id]
 }
 
 # The `deploy` or `environment` of a gocdnext job itself, which is not a command.

@@ -7,7 +7,7 @@ migrating[id] := job if {
 	some id, job in data.lib.jobs.with_touches
 	some touch in job.touches
 	touch.verb == "migrate"
-	data.lib.scope.production_repository(id)
+	data.lib.jobs.in_scope[id]
 }
 
 # Jobs that migrate production: with a production namespace, environment, cluster or credential, or without
@@ -68,7 +68,7 @@ hidden contains {"subject": id, "message": message, "at": touch.at, "absent": ["
 	count(migrating) == 0
 	count(input.migration) > 0
 	some id, job in data.lib.jobs.with_touches
-	data.lib.scope.production_repository(id)
+	data.lib.jobs.in_scope[id]
 	some touch in job.touches
 	_hides_deployment(job, touch)
 	message := sprintf("Job `%v` may run the migrations of the repository with %v.", [

@@ -85,9 +85,7 @@ _built contains build.image if {
 released(publish) if {
 	publish.tag_kind == "release"
 	not publish.for_stage
-}
-
-released(publish) if {
+} else if {
 	publish.released == true
 	not publish.for_stage
 }

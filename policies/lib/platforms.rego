@@ -6,9 +6,10 @@ import future.keywords.not
 
 # `kubernetes`, or one of the values of `platform`.  Without this field, the tool determines it.
 of(touch) := touch.platform if {
+	touch.platform
 	is_string(touch.platform)
 } else := "other" if {
-	is_unread(touch)
+	touch.unread == true
 } else := "source" if {
 	touch.tool in _hosts
 } else := "kubernetes" if {
@@ -28,7 +29,7 @@ _as_written(name) := name if {
 } else := sprintf("`%v`", [name])
 
 # The step deploys with a program or action that is not understood.
-is_unread(touch) if object.get(touch, "unread", false) == true
+is_unread(touch) if touch.unread == true
 
 # The deployment sets a first-party image, or its platform runs nothing but images.
 runs_images(touch) if {
@@ -67,12 +68,16 @@ may_wait(touch) if {
 }
 
 _on_kubernetes(touch) if {
-	touch.tool in {"argo-rollouts", "argocd", "flux", "gocdnext", "helm", "helmfile", "kubectl", "nais", "oc"}
+	touch.tool in _kubernetes_tools
 } else if {
 	count(object.get(touch, "commits", [])) > 0
 } else if {
 	is_string(touch.namespace)
 	touch.namespace != ""
+}
+
+_kubernetes_tools := {
+	"argo-rollouts", "argocd", "flux", "gocdnext", "helm", "helmfile", "kubectl", "nais", "oc",
 }
 
 # Hosts that build the application from its source code, or only serve files.

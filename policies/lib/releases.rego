@@ -142,9 +142,22 @@ _attesters[key] contains id if {
 
 # The IDs of the jobs of a pipeline that create a proof (`scan`, `signature`, `sbom`, `provenance`) for the
 # image.  The other arguments are those of `scans`.
-proving(pipeline, proof, build, name) := union({_proving[[pipeline, proof, key]] |
-	some key in _search_keys(_known_job(build), _known_name(name))
+proving(pipeline, proof, build, name) := union({index[[pipeline, proof, key]] |
+	index := _proving
+	some key in _image_keys(build, name)
 })
+
+_image_keys(build, name) := keys if {
+	keys := _keys_of_signed[[build, name]]
+} else := _search_keys(_known_job(build), _known_name(name))
+
+# Several controls search for each of these images.
+_keys_of_signed := {[build, name]: _search_keys(_known_job(build), _known_name(name)) |
+	some job in data.lib.jobs.with_signs
+	some sign in job.signs
+	build := sign.target.job
+	name := sign.image
+}
 
 _proving[entry] contains id if {
 	some [id, proof, target, name] in _proofs
@@ -176,17 +189,20 @@ _proofs contains [id, predicate, attest.target, name] if {
 # An unknown value matches every value, in the index and in a search.
 _index_keys(build, name) := {[build, name], [build, "any"], ["any", name], ["any", "any"]}
 
-_search_keys(build, name) := {[one, other] | some one in _matching(build); some other in _matching(name)}
-
-_matching(known) := {"any"} if {
-	known == []
-} else := {known, []}
+_search_keys(build, name) := [["any", "any"]] if {
+	build == []
+	name == []
+} else := [["any", name], ["any", []]] if {
+	build == []
+} else := [[build, "any"], [[], "any"]] if {
+	name == []
+} else := [[build, name], [build, []], [[], name], [[], []]]
 
 _known_build(trace) := [trace.job | trace.kind == "build"; is_string(trace.job)]
 
 _known_job(id) := [id | is_string(id); id != ""]
 
-_known_name(name) := [_short_name(name) | is_string(name); _has_no_variable(name)]
+_known_name(name) := [_short_name(name) | name != ""; is_string(name); not contains(name, "$")]
 
 # A job of the pipeline attests an SBOM or provenance for an image of `images`.
 attested(image, predicate) if {
@@ -380,9 +396,9 @@ shown(name) := replace(name, "${image}", "IMAGE") if {
 } else := name
 
 # The resource of results about an image: its pipeline, or in GitHub Actions the job that builds or copies it.
-resource_of(id, job) := id if data.lib.ci.is_github(job)
-
-resource_of(_, job) := job.pipeline if not data.lib.ci.is_github(job)
+resource_of(id, job) := id if {
+	data.lib.ci.is_github(job)
+} else := job.pipeline
 
 # The resources for the images that a job of the pipeline signs or attests.  Other arguments are those of
 # `signs`.
@@ -468,7 +484,10 @@ other_image(image, other) if {
 }
 
 # Docker Hub is the default registry, and actions convert names to lower case.
-_short_name(name) := regex.replace(lower(name), `^(index\.|registry-1\.)?docker\.io/`, "")
+_short_name(name) := short if {
+	short := lower(name)
+	not contains(short, "docker.io/")
+} else := regex.replace(lower(name), `^(index\.|registry-1\.)?docker\.io/`, "")
 
 _has_no_variable(name) if {
 	name != ""
@@ -477,15 +496,13 @@ _has_no_variable(name) if {
 
 # The job that built a published image: the job itself, or the source of the copied digest.
 # "" if this is not a build.
-origin(publication) := publication.id if publication.publish.by == "build"
-
-origin(publication) := publication.publish.source.job if {
+origin(publication) := publication.id if {
+	publication.publish.by == "build"
+} else := publication.publish.source.job if {
 	publication.publish.by == "promotion"
 	publication.publish.source.kind == "build"
 	is_string(publication.publish.source.job)
-}
-
-origin(publication) := "" if {
+} else := "" if {
 	publication.publish.by == "promotion"
 	is_string(publication.publish.source.kind)
 	publication.publish.source.kind != "build"

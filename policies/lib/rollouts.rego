@@ -125,7 +125,7 @@ possible_smokes(deployment) := known.possible if {
 	known := _tests_of[deployment]
 } else := _divide(_tests(deployment)).possible
 
-_tests_of[deployment] := _divide(_tests(deployment)) if some deployment in deployments
+_tests_of := {deployment: _divide(_tests(deployment)) | some deployment in deployments}
 
 _divide(tests) := {"certain": tests - possible, "possible": possible} if {
 	possible := {found | some found in tests; found.smoke.possible}

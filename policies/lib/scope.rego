@@ -10,9 +10,9 @@ named(patterns, name) if _matches(_divide(patterns), name)
 _matches(patterns, name) if {
 	patterns.names[name]
 } else if {
-	some prefix in patterns.prefixes
+	patterns.prefixes != []
 	is_string(name)
-	startswith(name, prefix)
+	strings.any_prefix_match(name, patterns.prefixes)
 } else if {
 	some pattern in patterns.globs
 	name != ""
@@ -21,8 +21,9 @@ _matches(patterns, name) if {
 }
 
 # Most patterns are names, or prefixes such as `PROD_*`, which need no slow call of `glob.match`.
-_divide(patterns) := {"globs": globs, "names": names, "prefixes": prefixes} if {
+_divide(patterns) := {"globs": globs, "names": names, "prefixes": [each | some each in prefixes]} if {
 	wildcards := {pattern | some pattern in patterns; _is_glob(pattern)}
+	wildcards != set()
 	names := ({name | some name in patterns} - wildcards) - {""}
 	prefixes := {pattern: prefix |
 		some pattern in wildcards
@@ -31,12 +32,12 @@ _divide(patterns) := {"globs": globs, "names": names, "prefixes": prefixes} if {
 		not _is_glob(prefix)
 	}
 	globs := {pattern | some pattern in wildcards; not prefixes[pattern]}
-}
+} else := {"names": {name | some name in patterns; name != ""}}
 
 # An assumed name can contain a variable, such as `prod-${{ inputs.region }}`.  It is not a glob.
 _is_glob(pattern) if {
-	not contains(pattern, "$")
 	trim(pattern, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_- ") != ""
+	not contains(pattern, "$")
 }
 
 # Each list has its own rule, because `auditor` finds the controls that depend on it by these references.
@@ -46,13 +47,17 @@ _production_environments := _divide(input.scope.production.environments)
 
 _production_namespaces := _divide(input.scope.production.namespaces)
 
+_production_repositories := _divide(input.scope.production.repositories)
+
 _production_secrets := _divide(input.scope.production.secrets)
 
 _stage_environments := _divide(input.scope.stage.environments)
 
 _stage_namespaces := _divide(input.scope.stage.namespaces)
 
-production_namespace(name) if _matches(_production_namespaces, name)
+production_namespace(name) if {
+	_production_namespaces.names[name]
+} else if _matches(_production_namespaces, name)
 
 production_environment(name) if _matches(_production_environments, name)
 
@@ -71,18 +76,16 @@ production_repository(id) if {
 	input.scope.production.repositories == []
 	is_string(id)
 	id != ""
-} else if named(input.scope.production.repositories, repository_of(id))
+} else if _matches(_production_repositories, repository_of(id))
 
 # The repository of a pipeline, job or gate.
 repository_of(id) := parts[0] if parts := split(id, "#")
 
 # A file of such a repository, by its id.
 production_file(id) if {
-	count(input.scope.production.repositories) == 0
+	input.scope.production.repositories == []
 	id != ""
-}
-
-production_file(id) if {
+} else if {
 	some pattern in input.scope.production.repositories
 	glob.match(concat("", [pattern, "/*"]), null, id)
 }

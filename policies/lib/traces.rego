@@ -16,13 +16,11 @@ sound(trace) if {
 unsound(trace) := sprintf("the current digest of %v", [_unsound_reasons.tag]) if {
 	trace.kind == "tag"
 	regex.match(`@(sha256:)?\$`, trace.text)
-} else := _unsound_reasons[trace.kind]
-
-unsound(trace) := "a file of a job that does not build, promote or verify the image" if {
+} else := "a file of a job that does not build, promote or verify the image" if {
 	trace.kind == "artifact"
 	is_string(trace.job)
 	not sound(trace)
-}
+} else := _unsound_reasons[trace.kind]
 
 # The kinds of which nothing was found, if this is the reason.
 absent(trace) := ["job.builds", "job.publishes", "job.digest_checks"] if trace.kind == "artifact"

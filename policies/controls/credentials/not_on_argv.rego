@@ -76,7 +76,7 @@ import future.keywords.not
 
 subjects contains id if {
 	some id, _ in data.lib.jobs.with_secrets
-	data.lib.scope.production_repository(id)
+	data.lib.jobs.in_scope[id]
 }
 
 # A workflow that was not read inherits all secrets.
@@ -139,7 +139,7 @@ _where := {
 _disclosing[id] := job if {
 	some id, job in input.job
 	job.disclosures != []
-	data.lib.scope.production_repository(id)
+	data.lib.jobs.in_scope[id]
 }
 
 _allowed(disclosure) if {

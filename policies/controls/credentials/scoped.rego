@@ -164,6 +164,7 @@ failures contains {
 	"fix": _fix(held),
 } if {
 	some id, held in _held
+	held.job.unread != []
 	_depends_on_unread(held)
 	_is_for_other_stage(held.job)
 	absent := array.concat(["job.touches.production"], _doubts_about_need(held))
@@ -197,6 +198,7 @@ _open_need(held) := ["job.touches.production"] if {
 	held.job.possible_changes
 	held.job.touches == []
 } else := ["unread commands"] if {
+	held.job.unread != []
 	_depends_on_unread(held)
 	_apart_from_production(held.job)
 	not _is_for_other_stage(held.job)
@@ -247,12 +249,13 @@ _may_need(held) if {
 }
 
 _held[id] := {"job": job, "job_id": job_id, "secret": secret} if {
+	names := _production_secrets
 	some job_id, job in data.lib.jobs.with_secrets
 	some secret in job.secrets
-	secret.name in _production_secrets
+	secret.name in names
 	not _is_setting(secret)
 	not _is_address(job, secret.name)
-	data.lib.scope.production_repository(job_id)
+	data.lib.jobs.in_scope[job_id]
 	id := concat("#", [job_id, secret.name])
 }
 
@@ -280,7 +283,7 @@ _shared[id] := {"job": job, "job_id": job_id, "credential": credential} if {
 	some job_id, job in input.job
 	job.production_credentials
 	some credential in data.lib.credentials.of(job)
-	data.lib.scope.production_repository(job_id)
+	data.lib.jobs.in_scope[job_id]
 	not _is_own_role(job_id, credential)
 	not _is_address(job, credential.name)
 	not _repeats_doubt(job_id, credential)
@@ -390,7 +393,9 @@ _declared_failure(id) if data.lib.pipelines.unreviewed[_held[id].job_id]
 _declared_failure(id) if _unneeded[id]
 
 # Why a job must not have a credential, and what could disprove this. An approval does not create a need.
-_misuses(held) := [_in_request(held)] if {
+_misuses(held) := [one | one := _without_need(held)] if {
+	not data.lib.pipelines.unreviewed[held.job_id]
+} else := [_in_request(held)] if {
 	_in_request(held).absent == []
 } else := array.concat([one | one := _in_request(held)], [one | one := _without_need(held)])
 
@@ -464,6 +469,7 @@ _is_held_elsewhere(held) if {
 # The pipeline is named after another environment, and at most reads from production, as in a dry run.
 # `preview` can also mean the preview of a change to production.
 _is_in_stage_pipeline(job) if {
+	not job.pipeline in _changing_production
 	data.lib.stages.is_other(regex.replace(job.pipeline, `(?i)^[^#]*#|preview`, ""))
 	not data.lib.scope.production_environment(job.environment)
 	every id, other in data.lib.pipelines.jobs(job.pipeline) {
@@ -879,6 +885,7 @@ _secret_names := {secret.name |
 _unneeded[id] := held if {
 	some id, held in _held
 	held.job.unread == []
+	not data.lib.jobs.production[held.job_id]
 	_apart_from_production(held.job)
 	not _used(held)
 }

@@ -63,11 +63,11 @@ subjects contains id if some id, _ in _jobs
 subjects contains id if some id, _ in _references
 
 failures contains {"subject": id, "message": message, "at": image.at} if {
+	count(_invalid_digests) > 0
 	some id, job in _jobs
 	some image in job.images
+	image.digest in _invalid_digests
 	not image.role in _reference_roles
-	is_string(image.digest)
-	not _form(image.digest) in {["sha256:", 71], ["sha512:", 135]}
 	message := sprintf("Job `%v` uses the %v `%v`, which is not pinned by digest.", [
 		job.name,
 		image.role,
@@ -129,22 +129,31 @@ _more(number) := sprintf(" and %v more", [number]) if number > 0
 _more(number) := "" if number <= 0
 
 _jobs := {id: job |
+	pipelines := data.lib.pipelines.to_production
 	some id, job in input.job
-	data.lib.pipelines.to_production[job.pipeline]
-	is_array(job.images)
+	pipelines[job.pipeline]
+	job.images != null
 	some image in job.images
 	not image.role in _reference_roles
+}
+
+_invalid_digests := {digest |
+	some digest in {image.digest | some job in _jobs; some image in job.images}
+	is_string(digest)
+	not _form(digest) in {["sha256:", 71], ["sha512:", 135]}
 }
 
 _reference_roles := {"action", "workflow"}
 
 # Job -> the actions and workflows that it runs.
 _references[id] := images if {
+	roles := {image.role | some each in input.job; each.images != null; some image in each.images}
+	roles & _reference_roles != set()
 	some id, job in input.job
-	is_array(job.images)
+	job.images != null
 	images := [image | some image in job.images; image.role in _reference_roles; is_string(image.digest)]
 	images != []
-	data.lib.scope.production_repository(id)
+	data.lib.jobs.in_scope[id]
 }
 
 # The text before the hexadecimal digits of a digest or commit, and its total length.

@@ -101,9 +101,8 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": creation.at,
 	"absent": absent, "fix": fix,
 } if {
-	some pipeline in subjects
-	some id, job in data.lib.pipelines.jobs(pipeline)
-	is_array(job.tag_creations)
+	some id, job in data.lib.jobs.with_tag_creations
+	job.pipeline in subjects
 	some creation in job.tag_creations
 	not _approved_at(id, job, creation)
 	absent := _doubts(id, job, creation)
@@ -115,9 +114,8 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": publish.at, "absent": absent,
 	"fix": fix, "example": example,
 } if {
-	some pipeline in subjects
-	some id, job in data.lib.pipelines.jobs(pipeline)
-	is_array(job.publishes)
+	some id, job in data.lib.jobs.with_publishes
+	job.pipeline in subjects
 	some publish in job.publishes
 	not _approved_at(id, job, publish)
 	tag_doubts := array.concat(_release_doubts(publish), _sent_tag(job, publish))
@@ -133,9 +131,8 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": publish.at, "absent": _doubts(id, job, publish),
 	"fix": "Deploy the image to production by its digest, or by a tag that only a release sets.",
 } if {
-	some pipeline in subjects
-	some id, job in data.lib.pipelines.jobs(pipeline)
-	is_array(job.publishes)
+	some id, job in data.lib.jobs.with_publishes
+	job.pipeline in subjects
 	some publish in job.publishes
 	publish.tag_kind == "moving"
 	not publish.for_stage
@@ -152,9 +149,8 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": touch.at,
 	"absent": absent, "fix": fix,
 } if {
-	some pipeline in subjects
-	some id, job in data.lib.pipelines.jobs(pipeline)
-	data.lib.jobs.with_touches[id]
+	some id, job in data.lib.jobs.with_touches
+	job.pipeline in subjects
 	changes := [change |
 		some change in job.touches
 		is_string(change.verb)
@@ -175,9 +171,8 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": publish.at, "absent": ["unread origins"],
 	"fix": "Write the tag into the pipeline file, or begin it with a literal prefix such as `main-`.",
 } if {
-	some pipeline in subjects
-	some id, job in data.lib.pipelines.jobs(pipeline)
-	is_array(job.publishes)
+	some id, job in data.lib.jobs.with_publishes
+	job.pipeline in subjects
 	some publish in job.publishes
 	publish.unresolved
 	not _approved_at(id, job, publish)
@@ -191,8 +186,10 @@ failures contains {
 	"subject": job.pipeline, "message": message, "at": job.possible_release.at, "absent": ["unread origins"],
 	"fix": "Specify the images and their tags in the workflow, or add the called repository to the audit.",
 } if {
-	some job in _jobs
+	some pipeline in subjects
+	some id, job in data.lib.pipelines.jobs(pipeline)
 	job.possible_release
+	_jobs[id]
 	job.publishes == []
 	runs := trim_suffix(_runs(job), ",")
 	message := sprintf("%v. In `%v`, %v.", [runs, job.name, job.possible_release.message])
@@ -284,10 +281,10 @@ _approved(_, job) if {
 
 # The job is part of a release that starts with the merge of a pull request by release-please.
 _approved(id, job) if {
+	data.lib.ci.is_github(job)
 	some other in _release_please
 	is_array(job.after)
 	other in array.concat([id], job.after)
-	data.lib.ci.is_github(job)
 }
 
 _release_please contains id if {

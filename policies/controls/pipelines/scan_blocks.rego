@@ -215,7 +215,7 @@ _is_complemented(job, scan) if {
 
 _jobs[id] := job if {
 	some id, job in data.lib.jobs.with_scans
-	data.lib.scope.production_repository(id)
+	data.lib.jobs.in_scope[id]
 }
 
 _exit_code(id, job, scan) := data.lib.ci.scan_input(id, job, scan, "exit-code", "1") if {

@@ -89,6 +89,7 @@ failures contains {"subject": id, "message": message, "at": rollout.at} if {
 
 failures contains {"subject": id, "message": message, "at": analysis.at, "absent": _absent} if {
 	some id, analysis in _analyses
+	analysis.missing != []
 	some name in _lacking(analysis)
 	message := sprintf("`%v` was not found, so the rollout stops with an error at this analysis.", [name])
 }
@@ -120,6 +121,7 @@ failures contains {"subject": id, "message": reason, "at": analysis.at} if {
 failures contains {"subject": id, "message": message, "at": metric.at} if {
 	some id, analysis in _analyses
 	some metric in _metrics(analysis)
+	metric.harmless != []
 	not _dry(metric, analysis)
 	is_array(metric.harmless)
 	some reason in metric.harmless
@@ -169,9 +171,7 @@ _without[id] := rollout if {
 _metrics(analysis) := analysis.metrics if {
 	is_array(analysis.metrics)
 	analysis.missing == []
-}
-
-_metrics(analysis) := array.concat(analysis.metrics, others) if {
+} else := array.concat(analysis.metrics, others) if {
 	is_array(analysis.metrics)
 	is_array(analysis.missing)
 	count(analysis.missing) > 0
@@ -183,9 +183,10 @@ _metrics(analysis) := array.concat(analysis.metrics, others) if {
 	]
 }
 
-_dry(metric, _) if metric.dry_run == true
-
 _dry(metric, analysis) if {
+	metric.dry_run == true
+} else if {
+	analysis.dry_run != []
 	is_array(analysis.dry_run)
 	some name in analysis.dry_run
 	name in {metric.name, "*"}

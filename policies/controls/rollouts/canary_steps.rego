@@ -105,11 +105,11 @@ failures contains {"subject": id, "message": message, "at": at} if {
 
 failures contains {"subject": id, "message": message, "at": rollout.at} if {
 	some id, rollout in _canaries
-	count(rollout.steps) > 0
+	rollout.steps != []
+	held := [step | some step in rollout.steps; step.holds == true; step.weight > 0; step.weight < 100]
+	held == []
 	weights := [step.weight | some step in rollout.steps; is_number(step.weight); is_boolean(step.holds)]
 	count(weights) == count(rollout.steps)
-	held := [step | some step in rollout.steps; step.holds == true; step.weight > 0; step.weight < 100]
-	count(held) == 0
 	message := sprintf(
 		"%v has no pause or analysis between 0%% and 100%% of the traffic.",
 		[data.lib.rollouts.title(rollout)],

@@ -149,11 +149,13 @@ failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} 
 }
 
 failures contains {"subject": id, "message": message, "at": secret.at, "risk": risk, "fix": fix} if {
+	signers := _signers_by_key
 	some other_id, other in data.lib.jobs.with_secrets
+	some secret in other.secrets
+	signers[secret.name]
 	other.signs == []
 	other.attests == []
-	some secret in other.secrets
-	some id in _signers_by_key[secret.name]
+	some id in signers[secret.name]
 	is_string(secret.name)
 	secret.name != ""
 	message := sprintf("Job `%v` receives the signing key `%v`, but signs nothing.", [other.name, secret.name])
