@@ -1,8 +1,8 @@
 """Link the rules of built-in controls into one module, which the embedded engine loads and evaluates faster.
 
 For each reference such as `data.lib.jobs.production[id]`, regorus compares the path with the package of every module.
-In one module, the same rule has a plain name. Linking only renames rules and omits unused ones, so the same
-interpreter evaluates the same expressions. docs/contributing/engine.md describes the tests that prove it.
+In one module, the same rule has a plain name. Linking renames rules, omits unused ones, and writes conditions as
+comparisons. docs/contributing/engine.md describes the tests that prove that it changes nothing else.
 """
 
 from __future__ import annotations
@@ -31,6 +31,15 @@ _PACKAGE = compile_lazily(r"(?:\s|#.*\n)*package[ \t]+([\w.]+)[ \t]*\r?\n", re.A
 _STATEMENT = compile_lazily(rf"(?:[^\"`#\n]+|{_STRING}|#.*|\n(?![A-Za-z_])|\n(?=else\b))+")
 _HEAD = compile_lazily(r"(?:default\s+)?([A-Za-z_]\w*)", re.ASCII)
 _TOKEN = compile_lazily(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
+_PLAIN = rf'[^()"`\n]++|{_STRING}'
+_CONDITION = compile_lazily(
+    rf"{_STRING}|(?P<before>\n(?<![,(\[]\n)\t+(?:not )?|; (?:not )?| if )"
+    rf"(?P<function>[\w.]++)\((?P<arguments>(?:{_PLAIN}|\((?:{_PLAIN})*+\))*+)\)(?=[\n;\]}}])",
+    re.ASCII,
+)
+_REFERENCE = compile_lazily(r"[\w.]+", re.ASCII)
+_TYPE_RANGES = {"is_string": ('""', "[]"), "is_array": ("[]", "set()")}
+"""The lowest value of a type and that of the next type, in the order of regorus."""
 
 Rule = tuple[str, str]
 """Package and name."""
@@ -149,7 +158,7 @@ class Linker:
             elif token[:5] in {"data", "data."} and not f"{token}.".startswith("data.parameters."):
                 replacements[token] = self._resolved(token)
         used = [reference.partition(".")[0] for reference in replacements.values() if reference]
-        return "".join(map(replacements.get, parts, parts)), used
+        return write_comparisons("".join(map(replacements.get, parts, parts))), used
 
     def _resolve(self, reference: str) -> str:
         """Return a reference that starts with `data` as it is written in linked modules."""
@@ -159,6 +168,24 @@ class Linker:
             if package in self._sources and path[end] in self._statements(package):
                 return ".".join([self.name(package, path[end]), *path[end + 1 :]])
         raise NotLinkable
+
+
+def write_comparisons(rule: str) -> str:
+    """Replace the conditions that consist of a call with comparisons. The rule must not contain comments.
+
+    For such a condition, regorus also looks up whether the last argument receives the result.
+    """
+    return _CONDITION.sub(_comparison, rule)
+
+
+def _comparison(match: re.Match[str]) -> str:
+    before, function, arguments = match.group("before", "function", "arguments")
+    if function in {None, "walk"}:  # a string, or a call with an argument for the result
+        return match[0]
+    if function in _TYPE_RANGES and before.strip() in {"", ";"} and _REFERENCE.fullmatch(arguments):
+        lowest, limit = _TYPE_RANGES[function]
+        return f"{before}{arguments} >= {lowest}; {arguments} < {limit}"
+    return f"{match[0]} != false"
 
 
 def _is_function(text: str) -> bool:

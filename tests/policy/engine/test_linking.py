@@ -12,7 +12,7 @@ import regorus
 from auditor.errors import CompileError
 from auditor.policy import testing
 from auditor.policy.engine import QueryFailure, Value, open_engine, worker
-from auditor.policy.engine.linking import ANSWERS, PACKAGE, Linker
+from auditor.policy.engine.linking import ANSWERS, PACKAGE, Linker, write_comparisons
 from auditor.policy.engine.process import Process
 from auditor.policy.engine.queries import control_query
 from auditor.policy.lint.tree import parse
@@ -49,12 +49,37 @@ def parsed(path, source):
     return parse(path, source, json.loads(engine_with({path: source}).get_ast_as_json())[0]["ast"])
 
 
+def as_calls(statements):
+    """Return the shapes of statements, with calls instead of the comparisons that linking writes for them."""
+    ranges = {"is_string": 'x >= ""; x < []', "is_array": "x >= []; x < set()"}
+    calls = []
+    for statement in statements:
+        (literal,) = statement["literal"].values()
+        comparison = literal.get("expr", {})
+        left = comparison["BoolExpr"]["lhs"] if "BoolExpr" in comparison else {}
+        if "Call" in left and comparison == statements_about(left, "x != false")[0]["literal"]["Expr"]["expr"]:
+            literal["expr"] = left
+        calls.append(statement)
+        for function, text in ranges.items():
+            if left and calls[-2:] == statements_about(left, text):
+                calls[-2:] = statements_about(left, f"{function}(x)")
+    return calls
+
+
+def statements_about(value, text):
+    """Return the shapes of the statements in a text, with this shape instead of the variable `x`."""
+    (rule,) = parsed("a.rego", f"package a\nr if {{ {text} }}").rules
+    return shape(rule.node["Spec"]["bodies"][0]["query"]["stmts"], lambda path: value if path == ["x"] else path)
+
+
 def shape(node, rename):
     """Return a syntax tree without positions. Each reference is a list of names, to which `rename` is applied."""
     if isinstance(node, list):
         return [shape(item, rename) for item in node]
     if not isinstance(node, dict):
         return node
+    if "stmts" in node:
+        return as_calls(shape(node["stmts"], rename))
     fields, start = [], node
     while "RefDot" in start:
         fields.insert(0, start["RefDot"]["field"][1])
@@ -69,7 +94,7 @@ def shape(node, rename):
 
 
 @pytest.mark.slow
-def test_linking_changes_only_the_names_in_the_syntax_tree():
+def test_linking_changes_only_names_and_conditions_in_the_syntax_tree():
     """The parser of the engine finds the same definitions of each rule, with the same references."""
     library = auditing.library()
     linker = Linker(library.modules, library.ours)
@@ -95,6 +120,22 @@ def test_linking_changes_only_the_names_in_the_syntax_tree():
     for rule in parsed("linked.rego", linker.module((".".join(path[:-1]), path[-1]) for path in names)).rules:
         actual[rule.name].append(shape(rule.node, list))
     assert [name for name in expected.keys() | actual.keys() if expected[name] != actual[name]] == []
+
+
+@pytest.mark.parametrize("negation", ["", "not "])
+@pytest.mark.parametrize("function", ["is_array", "is_string", "same", "upper"])
+def test_a_comparison_has_the_result_of_the_call(function, negation):
+    values = ["null", "false", "true", "0", "1e99", '""', '"a"', "[]", "[{}]", "set()", "{1}", "{}", '{"a": 1}']
+    for record in ["{}", *(f'{{"value": {value}}}' for value in values)]:
+        source = f"package a\nsame(x) := x\nr := [1 |\n\tx := {record}\n\t{negation}{function}(x.value)\n]\n"
+        texts = {source, write_comparisons(source)}
+        one, other = (outcome(engine_with({"a.rego": text}), "data.a.r", "{}") for text in texts)
+        assert one == other, record
+
+
+@pytest.mark.parametrize("text", ['"a; f(x); b"', "`\n\tf(x)\n`", "g(\n\tf(x)\n)", "[p |\n\twalk(x, [p, _])\n]"])
+def test_other_calls_do_not_become_comparisons(text):
+    assert write_comparisons(text) == text
 
 
 @pytest.mark.slow
