@@ -27,7 +27,7 @@ from auditor.policy.former_subjects import FormerSubjects
 from auditor.policy.library import aliases
 from auditor.policy.other_namespaces import without_subjects, workloads_elsewhere
 from auditor.policy.run_shards import run_shards
-from auditor.policy.shards import Shards, origin_for
+from auditor.policy.shards import Shards, origin_for, reads_clusters
 from auditor.policy.variant_results import combine_variants
 
 WAIVER_CONTROL = "audit.waivers_sound"
@@ -120,6 +120,8 @@ def _reads_waivers(control: Control) -> bool:
 
 
 _Results = dict[tuple[str, Aspect], tuple[list[SubjectResult], int]]
+_Groups = dict[tuple[str, str, bool], list[tuple[Control, Aspect]]]
+"""Container type, origin, and whether `follows` is missing -> the controls that share their documents."""
 
 
 def _run_controls(
@@ -138,13 +140,14 @@ def _run_controls(
     uniform = all(
         AUDIT_KINDS.issuperset(evidence.assessable.get(aspect, ())) for aspect in ("implementation", "operation")
     )  # then all facts are from files, except those about the audit itself
-    groups: dict[tuple[str, str, bool], list[tuple[Control, Aspect]]] = defaultdict(list)
+    groups: _Groups = defaultdict(list)
     for control, aspect in chosen:
         origin = origin_for(control, aspect)
         shard_origin = "" if uniform and origin in {"", "file"} else origin
         groups[control.per, shard_origin, control.follows is None].append((control, aspect))
     indexes = {origin: _evidence_index(evidence, origin) for origin in {"", *(origin_for(*pair) for pair in chosen)}}
     views = {origin: evidence_for_origin(evidence, origin) for _, origin, _ in groups}
+    _join_groups(groups, views, indexes[""])
     for (per, origin, _), pairs in groups.items():
         group = [control for control, _ in pairs]
 
@@ -178,6 +181,15 @@ def _run_controls(
         index = _evidence_index(evidence, origin, unrelated) if unrelated else indexes[origin]
         rows[control.id, aspect] = fold(control, output, index), len(output.subjects)
     return rows
+
+
+def _join_groups(groups: _Groups, views: Mapping[str, Evidence], index: EvidenceIndex) -> None:
+    """Evaluate the controls for repositories together if `follows` excludes no facts."""
+    for origin, view in views.items():
+        following, others = ("repository", origin, False), ("repository", origin, True)
+        controls = [control for control, _ in groups.get(following, ())]
+        if controls and others in groups and not reads_clusters(view, controls, index):
+            groups[others] += groups.pop(following)
 
 
 def _gaps_of_other_products(evidence: Evidence, control: Control) -> set[int]:

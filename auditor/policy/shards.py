@@ -15,6 +15,7 @@ from auditor.evidence.views import MergedFacts
 from auditor.model.control import Aspect, Control
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.record import ORGANIZATION, SEPARATORS, Fact, prefixes
+from auditor.policy.engine.document import EncodedFacts
 from auditor.policy.fold import EvidenceIndex
 
 ORIGIN_OF: dict[Aspect, str] = {"design": "file", "implementation": "live", "operation": "history"}
@@ -82,7 +83,7 @@ class Shards:
         for kind, identity in self._referenced_in_clusters(ids_by_type):
             own.setdefault(kind, {}).update(self._facts(kind, [identity]))
         fields = {**self._base, **{kind: {**self._common.get(kind, {}), **facts} for kind, facts in own.items()}}
-        return self._time + memoryview(encode(fields))[1:]
+        return EncodedFacts(self._time + memoryview(encode(fields))[1:])
 
     def _referenced_in_clusters(self, ids_by_type: Ids) -> Iterator[tuple[str, str]]:
         """Yield the type and ID of each fact in clusters to which these facts refer, in the fields of `follows`."""
@@ -98,6 +99,19 @@ class Shards:
         facts: Mapping[str, Fact] = getattr(self._evidence, kind)
         get = facts.raw_json if isinstance(facts, PackedRecords | MergedFacts) else facts.__getitem__
         return {identity: get(identity) for identity in ids}
+
+
+def reads_clusters(evidence: Evidence, controls: Iterable[Control], index: EvidenceIndex) -> bool:
+    """Return whether a cluster has facts of a type that these controls read."""
+    return any(
+        index.container_type(index.container(identity)) == "cluster"
+        for kind in _fact_types(controls) & KINDS.keys()
+        for identity in getattr(evidence, kind)
+    )
+
+
+def _fact_types(controls: Iterable[Control]) -> set[str]:
+    return {kind.partition(".")[0] for control in controls for kind in control.kinds()}
 
 
 def _followed_fields(controls: Iterable[Control]) -> set[str] | None:
@@ -128,7 +142,7 @@ def _facts_by_shard(
 ) -> tuple[Ids, Ids, dict[str, Ids]]:
     """Return the IDs of the facts that these controls read: those in all documents, those of clusters, and those that
     only the document of one container has."""
-    fact_types = {kind.partition(".")[0] for control in controls for kind in control.kinds()}
+    fact_types = _fact_types(controls)
     common: Ids = defaultdict(list)
     clusters: Ids = defaultdict(list)
     by_container: dict[str, Ids] = defaultdict(lambda: defaultdict(list))

@@ -4,15 +4,19 @@ from __future__ import annotations
 
 import msgspec
 import pytest
+from msgspec import inspect
 
 from auditor.model import At, Control, Evidence
 from auditor.model.configuration import Resolved, Scope
+from auditor.model.evidence import KINDS
 from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Rollout
-from auditor.policy.engine import Value
+from auditor.policy.engine import QueryFailure, Value, open_engine
+from auditor.policy.engine.document import MAX_DEPTH, EncodedFacts
 from auditor.policy.fold import EvidenceIndex
 from auditor.policy.run_shards import run_shards
-from auditor.policy.shards import Shards
+from auditor.policy.shards import Shards, reads_clusters
 from tests import auditing, bench_cluster
+from tests.policy.engines import NAMED
 
 AT = At(source="s")
 REPOSITORIES = [f"my-org/s{number}" for number in range(4)]
@@ -94,6 +98,40 @@ def test_a_repository_sees_clusters_whole_where_one_control_does_not_say_what_it
 def test_a_cluster_sees_itself_whole():
     """What a control follows leaves nothing out of the shard in which the clusters' own subjects lie."""
     assert len(held(control(["analysis.missing"]), per="cluster")["default"]) == 8
+
+
+def test_controls_read_clusters_only_if_these_have_facts_of_their_types():
+    found = evidence()
+    index = EvidenceIndex(found.containers, [], found.readable)
+    assert reads_clusters(msgspec.structs.replace(found, rollout={}), [control([])], index)
+    assert not reads_clusters(msgspec.structs.replace(found, rollout={}, analysis_template={}), [control([])], index)
+
+
+def levels(kind: inspect.Type) -> int:
+    """Return the most nested levels that a type allows. Fails for floats, and for types without a limit."""
+    match kind:
+        case inspect.Metadata():
+            return levels(kind.type)
+        case inspect.UnionType():
+            return max(map(levels, kind.types))
+        case inspect.StructType():
+            return 1 + max(levels(field.type) for field in kind.fields)
+        case inspect.DictType():
+            return 1 + levels(kind.value_type)
+        case inspect.CollectionType():
+            return 1 + levels(kind.item_type)
+    assert type(kind).__name__ in {"BoolType", "IntType", "LiteralType", "NoneType", "StrType"}
+    return 0
+
+
+def test_encoded_facts_need_no_check():
+    assert 2 + max(map(levels, inspect.multi_type_info([Scope, *KINDS.values()]))) <= MAX_DEPTH
+
+
+@pytest.mark.parametrize("text", [b'{"job": ', b'{"job": "\xff"}', b'{"job": %s}' % (b"[" * 200 + b"]" * 200)])
+def test_damaged_facts_give_an_error(text):
+    with open_engine("embedded").load({"named.rego": NAMED}, built_in=["named.rego"]) as policies:
+        assert isinstance(policies.ask(["t.named"], EncodedFacts(text), timeout=60)["t.named"], QueryFailure)
 
 
 class Counting:

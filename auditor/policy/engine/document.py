@@ -22,6 +22,10 @@ _TEXT = bytes(code for code in range(256) if code not in b'[]{}",0123456789eE- '
 _HUGE = compile_lazily(rb"0e0000*+ *+[,\]]")  # an exponent with three digits or more, in an outline
 
 
+class EncodedFacts(bytes):
+    """A document that was encoded from records. Their types allow neither deep nesting nor infinite numbers."""
+
+
 def check(document: bytes) -> None:
     """Raise EvidenceError unless the document is a JSON object in UTF-8 with finite numbers and at most MAX_DEPTH
     nested levels."""

@@ -16,6 +16,7 @@ from auditor.errors import CompileError, EngineError, EvaluationError
 from auditor.installation import package_hint
 from auditor.policy.engine import Answers, NoValue, Outcome, Policies, QueryFailure, QueryValue
 from auditor.policy.engine.builtins import IMPURE
+from auditor.policy.engine.document import EncodedFacts
 from auditor.policy.engine.linking import ANSWERS, Linker
 from auditor.policy.engine.places import engine_error
 from auditor.policy.engine.process import Connection, Process, ProcessDied
@@ -152,7 +153,7 @@ class EmbeddedPolicies(Policies):
 
     def ask(self, controls: Sequence[str], document: bytes, *, timeout: float) -> Answers:
         """See `Policies.ask`."""
-        if failed := document_error(document):
+        if not isinstance(document, EncodedFacts) and (failed := document_error(document)):
             return dict.fromkeys(controls, failed)
         linked = [control for control in controls if self.linker.contains(control)]
         others = [control for control in controls if not self.linker.contains(control)]
@@ -245,10 +246,14 @@ class _DocumentSession:
     """Queries for one document. If a process crashes, the next query starts a new one."""
 
     def __init__(self, policies: EmbeddedPolicies, document: bytes, timeout: float) -> None:
-        self._policies, self._document, self._timeout = policies, document, timeout
+        self._policies, self._document, self._timeout = policies, bytes(document), timeout
+        self._is_checked = not isinstance(document, EncodedFacts)  # for damaged JSON, `query_linked` has no value
         self._process: Connection | None = None
 
     def query(self, query: str) -> Outcome:
+        if not self._is_checked and (failed := document_error(self._document)):
+            return failed
+        self._is_checked = True
         try:
             reply, body = self._ensure_process().request({"do": "query", "query": query}, timeout=self._timeout)
             if reply:
