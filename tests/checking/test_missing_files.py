@@ -92,6 +92,15 @@ def test_missing_manifest_is_a_gap_with_a_command_that_downloads_it(clone, capfd
     assert "lacks" not in check(capfd, *ARGUMENTS)[1].err
 
 
+def test_one_download_includes_the_scripts_that_a_missing_script_calls(clone, capfd):
+    workflow = WORKFLOW.replace("- run: echo a", "- uses: actions/checkout@v4\n      - run: sh ci/a.sh")
+    clone({CI: workflow, "ci/a.sh": ". lib/b.sh\n", "lib/b.sh": "echo b\n"}, {CI: "# a\n" + workflow})
+    code, output = check(capfd, *ARGUMENTS)
+    assert code == 2
+    run_hint(output.err)
+    assert check(capfd, *ARGUMENTS)[0] == 0
+
+
 def _overlay(resource):
     return {"prod/kustomization.yaml": f"resources: [a.yaml, ../{resource}]\n", "prod/a.yaml": OTHER_WORKLOAD}
 

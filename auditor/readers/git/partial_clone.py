@@ -18,6 +18,8 @@ _NOTES = logging.getLogger("auditor.notes")
 EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
 MOST_NAMED = 10
 """With more missing files, the command selects them by their extension."""
+_SCRIPTS = frozenset({".bash", ".cjs", ".js", ".mjs", ".mk", ".ps1", ".py", ".sh", ".ts"})
+"""These files are always selected by their extension, because only their content shows which others they load."""
 
 
 @contextmanager
@@ -67,6 +69,8 @@ def _describe(commits: Commits, revisions: Sequence[str], readings: list[Reading
 
 def _download_command(commit: str, paths: list[str]) -> str:
     """Return a command that downloads files in one request, because `git diff` needs their content."""
-    if len(paths) > MOST_NAMED:
-        paths = sorted({f"*{file.suffix or file.name}" for file in map(PurePosixPath, paths)})
-    return shlex.join(["git", "diff", "--shortstat", EMPTY_TREE, commit[:12], "--", *(f":/{path}" for path in paths)])
+    patterns = {
+        f":/*{file.suffix or file.name}" if len(paths) > MOST_NAMED or file.suffix in _SCRIPTS else f":/{file}"
+        for file in map(PurePosixPath, paths)
+    }
+    return shlex.join(["git", "diff", "--shortstat", EMPTY_TREE, commit[:12], "--", *sorted(patterns)])
