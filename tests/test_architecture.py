@@ -134,6 +134,7 @@ def test_discovery_imports_nothing_for_sources_that_it_does_not_find(tmp_path):
         "auditor.analysis.steps.commands",
         "auditor.collectors.github.api",
         "auditor.collectors.github_actions.collecting",
+        "auditor.collectors.github_actions.parsing",
         "auditor.collectors.gocdnext.files",
         "auditor.collectors.helm.discovery",
         "auditor.collectors.helm.prepare",
@@ -192,7 +193,11 @@ def test_an_audit_of_workflows_imports_only_what_looks_for_other_sources(tmp_pat
 
 
 def test_an_audit_of_manifests_imports_no_client_and_no_unused_policy_reader(tmp_path):
-    unused = ["auditor.collectors.kubernetes.kyverno.readers", "auditor.readers.http.client"]
+    unused = [
+        "auditor.collectors.kubernetes.kyverno.readers",
+        "auditor.readers.http.client",
+        "auditor.readers.text.hcl.parse",
+    ]
     code = (
         "import sys; from auditor.cli import run; run(['audit', '--offline', '-q', '--format', 'json=report.json'])\n"
         f"print([name for name in {unused} if name in sys.modules])"

@@ -10,9 +10,6 @@ from auditor.analysis.kubernetes.releases import FILE
 from auditor.analysis.kubernetes.values import OPEN
 from auditor.readers.text import scalars
 from auditor.readers.text.document import Document
-from auditor.readers.text.hcl.cursor import HclError
-from auditor.readers.text.hcl.json_form import parse_json
-from auditor.readers.text.hcl.parse import parse
 from auditor.readers.text.hcl.tree import Body, Expr
 from auditor.readers.text.yaml import Node, TextError
 
@@ -24,6 +21,10 @@ _WRAPPING = frozenset(
 
 def objects(document: Document) -> Iterator[Object]:
     """Return the releases in a Terraform file, except those with `count = 0`. Raises TextError."""
+    from auditor.readers.text.hcl.cursor import HclError
+    from auditor.readers.text.hcl.json_form import parse_json
+    from auditor.readers.text.hcl.parse import parse
+
     try:
         body = parse_json(document.data) if document.uri.endswith(".json") else parse(document.data)
     except HclError as error:

@@ -106,7 +106,7 @@ def inherit(configured: Config, discovered: Config) -> Config:
 
 def repositories(config: Config, root: Path) -> list[tuple[Path, bool]]:
     """Return the repository of each configured path, and whether the path is written without a glob."""
-    from auditor.collectors.github_actions.parsing.workflow_files import repository_folder
+    from auditor.collectors.github_actions.locations import repository_folder
     from auditor.readers.text import globs
 
     is_named = not globs.has_pattern(config.path, root)

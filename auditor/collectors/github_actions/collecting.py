@@ -22,10 +22,11 @@ from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.jobs import analyze_jobs, job_facts
 from auditor.collectors.github_actions.kept_analysis import Analysis, AnalyzedWorkflow, analyze_once
+from auditor.collectors.github_actions.locations import repository_folder
 from auditor.collectors.github_actions.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.parsing.actions import read_action
 from auditor.collectors.github_actions.parsing.check_calls import check_other_calls
-from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles, read_workflows, repository_folder
+from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles, read_workflows
 from auditor.collectors.github_actions.pipelines import Pipeline, divide
 from auditor.collectors.github_actions.tag_filters import list_tag_patterns
 from auditor.collectors.github_actions.upstream_runs import follows_push

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from auditor.collectors.github_actions import PIPELINES
-from auditor.collectors.github_actions.parsing.workflow_files import SUFFIXES, repository_folder
+from auditor.collectors.github_actions.locations import SUFFIXES, repository_folder
 from auditor.discovery.base import Discovery, File
 from auditor.readers.text import files
 

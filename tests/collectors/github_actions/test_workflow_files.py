@@ -5,7 +5,8 @@ from pathlib import Path
 import pytest
 
 from auditor.collect.discover import DiscoveryResult, sources
-from auditor.collectors.github_actions.parsing.workflow_files import MAX_BYTES, read_workflows, repository_folder
+from auditor.collectors.github_actions.locations import repository_folder
+from auditor.collectors.github_actions.parsing.workflow_files import MAX_BYTES, read_workflows
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.text.globs import expand_path, may_exist

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from msgspec import Struct
 
+from auditor.collectors.github_actions.locations import SUFFIXES, repository_folder
 from auditor.collectors.github_actions.parsing.check_calls import check_calls
 from auditor.collectors.github_actions.parsing.decode import decode
 from auditor.collectors.github_actions.parsing.lockfile import NAME as LOCKFILE
@@ -17,7 +18,6 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Diagnostic
 
-SUFFIXES = frozenset({".yml", ".yaml"})
 MAX_BYTES = 512_000
 """GitHub starts no run of a larger file."""
 GENERATED = ".lock.yml"
@@ -41,11 +41,6 @@ class WorkflowFiles(Struct):
     def locked_actions(self, path: str) -> Mapping[str, str]:
         """Return the commits to which the lockfile pins the actions of a workflow, by their reference in `uses`."""
         return self.lockfile.locked_actions(path) if self.lockfile is not None else {}
-
-
-def repository_folder(path: Path) -> Path:
-    """Return the folder of the repository to which a folder with workflows belongs."""
-    return path.parent.parent if path.parent.name == ".github" else path.parent
 
 
 def read_workflows(path: Path, context: CollectContext) -> WorkflowFiles:
