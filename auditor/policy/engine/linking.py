@@ -32,8 +32,10 @@ _STATEMENT = compile_lazily(rf"(?:[^\"`#\n]+|{_STRING}|#.*|\n(?![A-Za-z_])|\n(?=
 _HEAD = compile_lazily(r"(?:default\s+)?([A-Za-z_]\w*)", re.ASCII)
 _TOKEN = compile_lazily(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
 _PLAIN = rf'[^()"`\n]++|{_STRING}'
+_CONTINUED = r"(?:[-,(\[:=+*/%&<>]| in)[ \t\r]*+\n\s*+"
+"""A line break inside an expression. A call after it is a value."""
 _CONDITION = compile_lazily(
-    rf"{_STRING}|(?P<before>\n(?<![,(\[]\n)\t+(?:not )?|; (?:not )?| if )"
+    rf"{_STRING}|{_CONTINUED}|(?P<before>\n\t+(?:not )?|; (?:not )?| if )"
     rf"(?P<function>[\w.]++)\((?P<arguments>(?:{_PLAIN}|\((?:{_PLAIN})*+\))*+)\)(?=[\n;\]}}])",
     re.ASCII,
 )
@@ -180,7 +182,7 @@ def write_comparisons(rule: str) -> str:
 
 def _comparison(match: re.Match[str]) -> str:
     before, function, arguments = match.group("before", "function", "arguments")
-    if function in {None, "walk"}:  # a string, or a call with an argument for the result
+    if function in {None, "walk"}:  # a string, a line break, or a call with an argument for the result
         return match[0]
     if function in _TYPE_RANGES and before.strip() in {"", ";"} and _REFERENCE.fullmatch(arguments):
         lowest, limit = _TYPE_RANGES[function]

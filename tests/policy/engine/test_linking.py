@@ -138,6 +138,13 @@ def test_other_calls_do_not_become_comparisons(text):
     assert write_comparisons(text) == text
 
 
+@pytest.mark.parametrize("start", ["[1,", "[1, ", "[\n\t", "[1,\n", '{"a":', "x :=", "x := 1 +", "x := y -", "x in"])
+def test_a_value_on_its_own_line_does_not_become_a_comparison(start):
+    """A removed comment leaves blanks at the end of its line."""
+    text = f"{start}\n\tf(x)\n"
+    assert write_comparisons(text) == text
+
+
 @pytest.mark.slow
 def test_the_policy_tests_pass_in_linked_modules():
     library = auditing.library()
