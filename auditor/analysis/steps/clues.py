@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from functools import partial
 from itertools import takewhile
 
 from auditor.analysis.production.purposes import stages_of_secret
@@ -11,6 +12,7 @@ from auditor.analysis.steps.context import Clues, JobContext, remove_marks
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.short_texts import cache_short_texts
 
 MAX_ARGUMENTS = 200
 _BUILD_TOOLS = frozenset({"gradle", "gradlew", "mvn", "mvnw", "nix", "sbt", "turbo"})
@@ -79,4 +81,9 @@ def _skip_tasks(words: list[str]) -> list[str]:
 
 def list_settings(variables: Mapping[str, tuple[str, ...]]) -> list[str]:
     """Return the values of the variables that select a target, such as `DEPLOY_ENV`."""
-    return [value for name, values in variables.items() if _TARGET_VARIABLE.fullmatch(name) for value in values]
+    return [value for name in filter(_selects_target, variables) for value in variables[name]]
+
+
+@partial(cache_short_texts, entries=4096, length=200)
+def _selects_target(name: str) -> bool:
+    return _TARGET_VARIABLE.fullmatch(name) is not None
