@@ -36,7 +36,7 @@ _CONTINUED = r"(?:[-,(\[:=+*/%&<>]| in)[ \t\r]*+\n\s*+"
 """A line break inside an expression. A call after it is a value."""
 _CONDITION = compile_lazily(
     rf"{_STRING}|{_CONTINUED}|(?P<before>\n\t+(?:not )?|; (?:not )?| if )"
-    rf"(?P<function>[\w.]++)\((?P<arguments>(?:{_PLAIN}|\((?:{_PLAIN})*+\))*+)\)(?=[\n;\]}}])",
+    rf"(?P<function>[\w.]++)\((?P<arguments>(?>{_PLAIN}|\((?>{_PLAIN})*+\))*+)\)(?=[\n;\]}}])",
     re.ASCII,
 )
 _REFERENCE = compile_lazily(r"[\w.]+", re.ASCII)
