@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from fnmatch import fnmatchcase
-from functools import lru_cache
-from itertools import compress, filterfalse
+from itertools import compress
 from operator import attrgetter
 from typing import Any, TypeVar
 
@@ -17,14 +16,12 @@ from auditor.evidence.context import CollectContext
 from auditor.model.place import At
 from auditor.model.record import Fact
 from auditor.readers.text import redact
+from auditor.readers.text.text_cache import cache_by_text
 
 T = TypeVar("T")
 
 _SOURCE = attrgetter("source")
-_MAX_TEXTS = 16_384
-_remove_secrets = lru_cache(maxsize=_MAX_TEXTS)(redact.remove_secrets)
-_clean: set[str] = set()
-"""Recent texts in which `redact` finds no secret."""
+_remove_secrets = cache_by_text(redact.remove_secrets)
 
 
 class Redactor:
@@ -103,13 +100,7 @@ class Redactor:
 
 def _are_clean(texts: list[str]) -> bool:
     """Return whether `redact` finds no secret in these texts."""
-    for text in filterfalse(_clean.__contains__, texts):
-        if _remove_secrets(text) != text:
-            return False
-        if len(_clean) >= _MAX_TEXTS:
-            _clean.clear()
-        _clean.add(text)
-    return True
+    return list(map(_remove_secrets, texts)) == texts
 
 
 def without_secrets(record: T) -> T:

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_arguments
 
 if TYPE_CHECKING:
     from auditor.readers.github_expressions import Prefix, Values
@@ -60,7 +60,7 @@ def selects_tag(patterns: Sequence[str], tag: str) -> bool:
     return False
 
 
-@lru_cache(maxsize=4096)
+@cache_by_arguments
 def _matches(pattern: str, name: str) -> bool:
     """Return whether a pattern matches a complete name. Unlike a regular expression, this never backtracks."""
     if _SPECIAL.isdisjoint(pattern):

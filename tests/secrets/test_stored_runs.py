@@ -5,8 +5,8 @@ import json
 
 import pytest
 
-from auditor.evidence import redaction
 from auditor.readers.text import redact
+from auditor.readers.text.text_cache import clear_caches
 
 SECRET = "Tr0ub4dorX9"
 WORKFLOW = """on: push
@@ -38,7 +38,7 @@ def test_runs_of_a_version_without_the_rule_are_listed(auditor, audit, monkeypat
         earlier.setattr(redact, "find_secrets", lambda _: [])
         audit("DB_PASS")
         audit("DB_PASS")
-    redaction._remove_secrets.cache_clear()
+    clear_caches()
     found = auditor("store", "secrets", "--store", "runs")
     assert (found.code, found.out) == (1, ".github/workflows/deploy.yml:7: 2 runs, 2 to 3\n")
     assert SECRET not in found.err
@@ -66,6 +66,6 @@ def test_lines_are_listed_in_the_order_of_the_file(auditor, tmp_path, monkeypatc
     with monkeypatch.context() as earlier:
         earlier.setattr(redact, "find_secrets", lambda _: [])
         auditor("audit", "app", "--store", "runs")
-    redaction._remove_secrets.cache_clear()
+    clear_caches()
     found = auditor("store", "secrets", "--store", "runs")
     assert found.out == ".github/workflows/deploy.yml:7: run 1\n.github/workflows/deploy.yml:12: run 1\n"

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from functools import partial
 
 from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 _REPORTING = compile_lazily(
     r"(?i)CODECOV|COVERALLS|COVERAGE|CODACY|CODE_?CLIMATE|CC_TEST|QLTY|DEEPSOURCE|CODSPEED|BENCHER|CHROMATIC|PERCY"
@@ -59,7 +58,7 @@ _INFRASTRUCTURE = compile_lazily(
 )
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def is_harmless(secret: str) -> bool:
     """Return whether a secret is a public value, or only for coverage, scanners, chat, error tracking or caches."""
     return is_public_name(secret) or (_REPORTING.search(secret) is not None and _SERVER.search(secret) is None)
@@ -85,7 +84,7 @@ def is_for_git_host(secret: str) -> bool:
     return _GIT_HOST.search(secret) is not None and _INFRASTRUCTURE.search(secret) is None
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def may_deploy_with(secret: str) -> bool:
     """Return whether a secret may give access to a server, cluster or hosting platform."""
     is_for_other_use = bool(_PUBLISHING.search(secret) or _MODELS_AND_MAIL.search(secret)) or is_for_git_host(secret)
@@ -108,7 +107,7 @@ def is_for_hosting(secret: str) -> bool:
     return _HOSTING_KEY.search(secret) is not None
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def is_for_infrastructure(secret: str) -> bool:
     """Return whether a secret is named after a server, cluster or cloud."""
     return _INFRASTRUCTURE.search(secret) is not None and may_deploy_with(secret)

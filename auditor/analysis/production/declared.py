@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
-from functools import lru_cache
 from typing import Literal
 
 from auditor.analysis.production.names import ends_with_other_environment, names_production
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
+from auditor.readers.text.text_cache import cache_by_arguments
 
 
 def matches_any(patterns: Iterable[str], name: str) -> bool:
@@ -17,7 +17,7 @@ def matches_any(patterns: Iterable[str], name: str) -> bool:
     return _matches_any(tuple(patterns), name)
 
 
-@lru_cache(maxsize=1024)
+@cache_by_arguments
 def _matches_any(patterns: tuple[str, ...], name: str) -> bool:
     return any(name == each if set(each).isdisjoint("*?[") else fnmatchcase(name, each) for each in patterns)
 

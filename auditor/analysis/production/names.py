@@ -16,11 +16,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable
-from functools import partial
 
 from auditor.analysis.production.translations import translate
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
@@ -58,7 +57,7 @@ ENVIRONMENT_PARENTS = frozenset(
 """Names of folders that contain one folder for each environment."""
 
 
-@partial(cache_short_texts, entries=4096, length=100)
+@cache_by_text
 def _find_environment_words(name: str) -> list[bool]:
     """Return for each word that indicates an environment whether it indicates production."""
     words = [word.lower() for word in _WORD.findall(translate(name))]

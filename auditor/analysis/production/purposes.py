@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from functools import partial
 from itertools import takewhile, zip_longest
 from typing import Literal
 
@@ -20,7 +19,7 @@ from auditor.analysis.production.names import (
 )
 from auditor.analysis.production.translations import translate
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
 Stage = Literal["production", "other"]
@@ -112,7 +111,7 @@ _PULL_REQUEST = compile_lazily(
 )
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def _words(text: str) -> list[str]:
     """Return the words of a text, without `deployment` where it only describes another noun: "deployment status"."""
     text = _SETUP.sub("setup", _CHANGELOG.sub("changelog", translate(text)))
@@ -125,7 +124,7 @@ def _is_deployment_word(word: str) -> bool:
     return (word.startswith(_DEPLOY) and not word.endswith(("able", "ed"))) or word in _DEPLOYMENT
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def names_deployment(text: str) -> bool:
     """Return whether a command or title names a deployment. "Prune deployments" does not."""
     words = _words(text)
@@ -139,7 +138,7 @@ def names_start_of_deployment(title: str) -> bool:
     return names_deployment(title) and (verb in _STARTING_VERBS or verb in {*_DEPLOY, *_DEPLOYMENT})
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def names_other_work(text: str) -> bool:
     """Return whether a command or title names only other work: "Build", "Verify deployment", but not "Build and
     deploy"."""
@@ -152,7 +151,7 @@ def names_other_work(text: str) -> bool:
     return any(first) and not any(map(_is_deployment_word, first))
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def names_secret_reading(command: str) -> bool:
     """Return whether a command or action only reads from a secret manager, as `doppler secrets` does."""
     words = _words(" ".join(takewhile(lambda word: not word.startswith("-"), command.partition("@")[0].split())))
@@ -193,7 +192,7 @@ def names_documentation(text: str) -> bool:
     return not _DOCUMENTATION.isdisjoint(_words(text))
 
 
-@partial(cache_short_texts, entries=1024, length=200)
+@cache_by_text
 def names_documentation_site(text: str) -> bool:
     """Return whether a name indicates only documentation, even if it is not published on GitHub Pages."""
     text = re.sub(r"(?i)^build[ _-]+(?:and|&)", "", text)
@@ -259,7 +258,7 @@ def stages_of_name(name: str) -> set[Stage]:
     return {"production"} if names_production(name) else {"other"} if names_other_environment(name) else set()
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def stages_of_secret(name: str) -> set[Stage]:
     """Return what the name of a secret indicates. `CI_KEY` is a key of the CI system, for any environment."""
     return stages_of_name(" ".join(word for word in _words(name) if word not in _ACTIVITIES - {"test"}))
@@ -270,7 +269,7 @@ def stages_of_role(role: str) -> set[Stage]:
     return {"production"} if resembles_production(role) else stages_of_secret(_DEV_OPS.sub("", role))
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def stages_of_title(title: str) -> set[Stage]:
     """Return what the name of a step, job or workflow indicates. A word such as `test` counts only after a word for a
     deployment, or as an adjective: "Deploy to test", "Create test environment"."""
@@ -314,7 +313,7 @@ def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
     return stages
 
 
-@partial(cache_short_texts, entries=4096, length=1000)
+@cache_by_text
 def _stages_of_argument(argument: str) -> set[Stage]:
     """Return what an argument or the value of an option indicates. In a script for a server, only the paths count."""
     stages: set[Stage] = set()
@@ -340,7 +339,7 @@ def _remove_uncertain_stages(expression: re.Match[str]) -> str:
     return _RESULT.sub(lambda result: result[0] if names_production(result[1]) else "||", text)
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def _stages_of_path(path: str) -> set[Stage]:
     """Return what a path, host or other name indicates. A word such as `test` counts only at its end."""
     name = re.sub(r"\.(?:toml|ya?ml|jsonc?|tfvars|env|ini)$", "", path)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from functools import partial
 from itertools import takewhile
 
 from auditor.analysis.production.purposes import stages_of_secret
@@ -12,7 +11,7 @@ from auditor.analysis.steps.context import Clues, JobContext, remove_marks
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 MAX_ARGUMENTS = 200
 _BUILD_TOOLS = frozenset({"gradle", "gradlew", "mvn", "mvnw", "nix", "sbt", "turbo"})
@@ -84,6 +83,6 @@ def list_settings(variables: Mapping[str, tuple[str, ...]]) -> list[str]:
     return [value for name in filter(_selects_target, variables) for value in variables[name]]
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def _selects_target(name: str) -> bool:
     return _TARGET_VARIABLE.fullmatch(name) is not None

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from functools import partial
 
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.digest_origin import exports_digest
 from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 SCRIPT = compile_lazily(r"[\w./-]+\.(?:[cm]?[jt]s|go|php|pl|ps1|py|rb)")
 """A script in another language than that of the shell. Its text is searched, but not evaluated."""
@@ -37,7 +36,7 @@ def names_digest(texts: Iterable[str]) -> bool:
     return any(map(_names_digest, texts))
 
 
-@partial(cache_short_texts, entries=2048, length=5000)
+@cache_by_text
 def _names_digest(text: str) -> bool:
     return _DIGEST.search(text) is not None and not _KEEPS_DIGEST.fullmatch(text)
 

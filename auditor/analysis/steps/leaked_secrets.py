@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from functools import partial
 from itertools import pairwise
 
 from auditor.analysis.steps import loaded_secrets
@@ -25,7 +24,7 @@ from auditor.readers.shell import powershell
 from auditor.readers.shell.state import Command, State, TaskShell
 from auditor.readers.text.references import is_reference, mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
@@ -137,7 +136,7 @@ _MEMBER = compile_lazily(r"\$\((?:Get-Value|echo) (\$\{\w+\}) (?:\| grep )?(\.\w
 _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def is_public_name(name: str) -> bool:
     """Return whether the name of a secret suggests a public value, such as a user name, an address or an ID."""
     return bool(
@@ -145,7 +144,7 @@ def is_public_name(name: str) -> bool:
     )
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def is_confidential(name: str) -> bool:
     """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
     name = name if _KEY.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)

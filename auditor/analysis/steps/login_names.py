@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from functools import partial
-
 from auditor.analysis.steps.setting_names import normalize
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 _DATABASE_LOGIN = compile_lazily(
     r"(?:^|_)(?:DB|DATABASE|MARIADB|MONGO(?:DB)?|MSSQL|MYSQL|PG|POSTGRES(?:QL)?|SQL|TURSO)_?(?:[A-Z]+_){0,3}"
@@ -32,7 +30,7 @@ def names_database_login(name: str) -> bool:
     return _DATABASE_LOGIN.search(normalize(name)) is not None
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def names_secret_manager(text: str) -> bool:
     """Return whether the name of a secret, variable or action mentions a secret manager."""
     return _MANAGER.search(normalize(text)) is not None

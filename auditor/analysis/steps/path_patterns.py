@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import fnmatch
 import re
-from functools import partial
 
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 MAX_PARTS = 40
 _SPECIAL = compile_lazily(r"[$*?\[{]")
@@ -30,7 +29,7 @@ def find_references(text: str) -> list[tuple[int, int]]:
     return spans
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def split_path(path: str) -> list[str]:
     """Return the parts of a path. A slash in a reference does not separate them."""
     return [path[match.start() : match.end()] for match in re.finditer(r"[^/]+", mask_references(path))]

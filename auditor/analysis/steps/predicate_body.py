@@ -5,11 +5,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping
-from functools import partial
 
 from auditor.model.facts.actions import Body
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 MAX_DEPTH = 6
 Read = Callable[[str], str | None]
@@ -123,7 +122,7 @@ def _select_path(text: str | None, path: str) -> str | None:
     return text if text is not None and text.startswith("{") else None
 
 
-@partial(cache_short_texts, entries=16, length=4096)
+@cache_by_text
 def parse_members(text: str) -> Mapping[str, str]:
     """Return the members of an object, with their values as text. Supports JSON and the syntax of jq. If the text is
     incomplete, returns the members up to its end."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from functools import lru_cache
 from pathlib import Path
 
 import msgspec
@@ -14,6 +13,7 @@ from auditor.analysis.steps.leaked_secrets import is_public_name, names_switch
 from auditor.analysis.steps.login_names import names_database_login
 from auditor.analysis.steps.setting_names import has_setting_noun, names_public_value, normalize
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 from auditor.readers.text.word_lists import load_table
 
 OTHER = "other"
@@ -28,8 +28,6 @@ POSSIBLY_APPLICATION = "possibly application"
 """In place of a platform, for an API key that an unread command receives beside a role."""
 HOSTS = frozenset({"cloudflare", "fly", "heroku", "netlify", "vercel"})
 """Platforms whose tools log in only with their own token, and not with the role of a cloud."""
-_CACHED_NAMES = 4096
-"""Each change of a job looks up the names of all secrets that reach it."""
 
 
 class _Platform(Struct, frozen=True):
@@ -69,7 +67,7 @@ for _name, _platform in _TABLE.platforms.items():  # the startup cache does not 
     _LOGINS[_name] = compile_lazily(_any_of(_platform.logins))
 
 
-@lru_cache(maxsize=_CACHED_NAMES)
+@cache_by_text
 def names_key(name: str) -> bool:
     """Return whether a name indicates a token, password or key."""
     return _KEY.search(normalize(name)) is not None and not _names_setting(name)
@@ -84,7 +82,7 @@ def _names_setting(name: str) -> bool:
     return is_setting or has_setting_noun(name) or is_public_name(name) or names_switch(name)
 
 
-@lru_cache(maxsize=_CACHED_NAMES)
+@cache_by_arguments
 def gives_no_access(name: str, variable: str = "") -> bool:
     """Return whether a secret is only a setting, or belongs to a service that cannot change production. `variable`: the
     variable or input that receives it, which says more than the name of the secret."""
@@ -109,26 +107,26 @@ def _is_secret_url(name: str) -> bool:
     return normalize(name).endswith(("URL", "URI")) and _SECRET_URL.search(normalize(name)) is not None
 
 
-@lru_cache(maxsize=_CACHED_NAMES)
+@cache_by_text
 def platform_of_tool(tool: str) -> str:
     """Return the only platform that a tool changes, "" for tools such as Terraform."""
     return next((name for name, pattern in _TOOLS.items() if pattern.fullmatch(tool)), "")
 
 
-@lru_cache(maxsize=_CACHED_NAMES)
+@cache_by_text
 def platform_of_variable(variable: str) -> str:
     """Return the platform whose tools read their key from a variable or input, "" if there is none."""
     variable = normalize(variable).removeprefix("TF_VAR_")
     return next((name for name, pattern in _VARIABLES.items() if pattern.fullmatch(variable)), "")
 
 
-@lru_cache(maxsize=_CACHED_NAMES)
+@cache_by_text
 def platform_of_name(text: str) -> str:
     """Return the platform that the name of a secret or variable mentions, "" if there is none."""
     return next((name for name, pattern in _WORDS.items() if pattern.search(normalize(text))), "")
 
 
-@lru_cache(maxsize=64)  # each secret of a step has the same text
+@cache_by_text  # each secret of a step has the same text
 def platform_of_login(text: str) -> str:
     """Return the platform for which a command or action stores a key, "" if it shows none."""
     return next((name for name, pattern in _LOGINS.items() if pattern.search(text.lower())), "")

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from functools import partial
-
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 # Words that indicate a key anywhere in a name. A later noun only says what the key is for.
 _KEY = compile_lazily(
@@ -61,13 +59,13 @@ _KEY_OF_RESOURCE = compile_lazily(
 )
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def normalize(name: str) -> str:
     """Return a name such as `apiToken` or `api-token` as `API_TOKEN`."""
     return _BOUNDARY.sub("_", name).upper()
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def has_setting_noun(name: str) -> bool:
     """Return whether the last known noun of a name is that of a setting, and no word indicates a key."""
     words = [word for word in normalize(name).split("_") if not _STAGE.fullmatch(word)]
@@ -85,7 +83,7 @@ def has_setting_noun(name: str) -> bool:
     return False
 
 
-@partial(cache_short_texts, entries=256, length=20_000)
+@cache_by_text
 def list_login_names(script: str) -> set[str]:
     """Return the names of the secrets and variables that a script passes as a token or password."""
     return set(_WORD.findall(" ".join(_LOGIN_VALUE.findall(script))))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from functools import partial
 from itertools import groupby
 from typing import Literal
 
@@ -40,7 +39,7 @@ from auditor.model.facts.actions import Credential, Touch
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 Authentication = Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"]
 
@@ -361,7 +360,7 @@ def _is_deployed_value(secret: Received, touch: Touch) -> bool:
     return not _list_deployed_values(secret.usage).isdisjoint((secret.name, secret.variable))
 
 
-@partial(cache_short_texts, entries=64, length=20_000)
+@cache_by_text
 def _list_deployed_values(usage: str) -> frozenset[str]:
     """Return the secrets and variables that the lines of a script use only in options such as `--set`."""
     values, rest = " ".join(_DEPLOYED_VALUE.findall(usage)), _DEPLOYED_VALUE.sub(" ", usage)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from functools import partial
 from typing import Literal
 
 from msgspec import Struct
@@ -19,7 +18,7 @@ from auditor.analysis.steps.setting_names import normalize
 from auditor.model.place import At
 from auditor.readers.text.memo import remember
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 DECRYPTS = compile_lazily(
     r"decrypt|\b(?:git[- ]crypt unlock|git secret reveal|transcrypt|op inject|(?:env|dotenv-vault) pull|secrets download)\b"
@@ -85,7 +84,7 @@ class Received(Struct, frozen=True):
         return is_only_identifier(marked.split())
 
 
-@partial(cache_short_texts, entries=256, length=20_000)
+@cache_by_text
 def _split_commands(script: str) -> list[str]:
     """Return the commands of a script, each with its pipe. An expression becomes one word with `$` before each name."""
     text = _REFERENCE.sub(
@@ -94,7 +93,7 @@ def _split_commands(script: str) -> list[str]:
     return [command for command in re.split(r"\n|;|&&|\|\|", text) if not command.lstrip().startswith("#")]
 
 
-@partial(cache_short_texts, entries=1024, length=5000)
+@cache_by_text
 def list_login_commands(script: str) -> list[str]:
     """Return the commands that log in, connect or decrypt, except logins at registries and known platforms."""
     commands = (command for command in _split_commands(script) if not PACKAGE_LOGIN.search(command))

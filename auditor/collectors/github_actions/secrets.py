@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import partial
 
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
@@ -45,7 +44,7 @@ from auditor.readers.github_expressions import (
 from auditor.readers.github_expressions.parse import Access
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 AUTOMATIC = "GITHUB_TOKEN"
 """The token that GitHub creates for each job. It is not a stored secret."""
@@ -159,7 +158,7 @@ def find_secrets(text: str, lookup: Lookup) -> list[str]:
     return [name for name in dict.fromkeys(names) if name.upper() != AUTOMATIC]
 
 
-@partial(cache_short_texts, entries=2048, length=1000)
+@cache_by_text
 def _list_bodies(text: str) -> tuple[str, ...]:
     """Return the distinct expressions of a text that can contain a secret."""
     return tuple(dict.fromkeys(body for _, _, body in find_expressions(text) if _MAY_BE_SECRET.search(body)))

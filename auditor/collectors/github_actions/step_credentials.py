@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from functools import partial
 from typing import Literal
 
 from msgspec import Struct, field
@@ -29,7 +28,7 @@ from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 # Commands that keep a value for later steps: in a file, an agent or the configuration of a tool.
 _STORES = compile_lazily(r">\s*(?!&|/dev/null)\S|\b(?:tee|ssh-add|log-?in|auth|config|configure)\b")
@@ -226,12 +225,12 @@ def count_effects(actions: Actions) -> tuple[int, int, int]:
     return len(actions.touches), len(actions.unknown_effects), len(actions.logins)
 
 
-@partial(cache_short_texts, entries=1024, length=5000)
+@cache_by_text
 def _is_storing_script(script: str) -> bool:
     return bool(_STORES.search(script) or key_uses.DECRYPTS.search(script))
 
 
-@partial(cache_short_texts, entries=1024, length=200)
+@cache_by_text
 def _is_storing_action(name: str) -> bool:
     return bool(_STORING_ACTION.search(name) or key_uses.DECRYPTS.search(name) or names_secret_manager(name))
 

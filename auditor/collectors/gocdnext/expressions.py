@@ -14,7 +14,7 @@ from msgspec import Struct
 from auditor.collectors.gocdnext.pipeline import Job
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 _NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
 _OUTPUT = compile_lazily(r"needs\.([A-Za-z0-9_-]+)\.outputs\.([a-z][a-zA-Z0-9_-]*)")
@@ -43,14 +43,12 @@ class Reference(Struct, frozen=True):
     """The matrix cell as written, or ""."""
 
 
-def _find_references(text: str) -> tuple[Reference, ...]:
+@cache_by_text
+def find_references(text: str) -> tuple[Reference, ...]:
+    """Return all references of a text, in order."""
     if "$" not in text:
         return ()
     return tuple(sorted([*_find_expressions(text), *_find_variables(text)], key=lambda reference: reference.start))
-
-
-find_references = cache_short_texts(_find_references, entries=512, length=256)
-"""Return all references of a text, in order."""
 
 
 def _find_expressions(source: str) -> Iterator[Reference]:

@@ -16,12 +16,13 @@ from auditor.collectors.gocdnext.catalogue import load_manifests
 from auditor.collectors.gocdnext.pipeline import Job, Notification, Pipeline, Plugin, PluginIdentity
 from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
+from auditor.readers.text.text_cache import cache_by_text
 
 _IMAGE_PREFIX = "gocdnext-plugin-"
 _VARIABLE_PREFIX = "PLUGIN_"
 
 
-@functools.lru_cache(1024)
+@cache_by_text
 def parse_identity(reference: str) -> PluginIdentity:
     """Parse a reference: NAME, NAME@VERSION, NAME:TAG or NAME@sha256:..., with or without a registry."""
     name, tag, suffix = split(reference)
@@ -86,7 +87,7 @@ def _inputs_by_variable(plugin: str, version: Version) -> Mapping[str, str]:
     return {variable_name(name): name for name in load_manifests(version)[plugin].inputs}
 
 
-@functools.lru_cache(4096)
+@cache_by_text
 def variable_name(name: str) -> str:
     """Return the variable that contains an input. `exit-code`, `exit_code` and `exitCode` have the same one."""
     # upstream: klinux/gocdnext agent/internal/runner/plugin.go, up to 0.93

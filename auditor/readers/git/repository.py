@@ -14,7 +14,7 @@ from auditor.readers.git.remotes import remote_name
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable, git_root
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 __all__ = ["GitInfo", "find_common_folder", "find_git_folder", "git_info", "git_root", "parse_config", "read_text"]
 
@@ -122,9 +122,10 @@ def parse_config(text: str) -> list[tuple[str, str, str]]:
     Includes are ignored. Raises Unreadable with the line for invalid syntax (git-config, "Syntax"), as git does,
     because all settings are uncertain then.
     """
-    return list(_parse_short_config(text))
+    return list(_parse_config(text))
 
 
+@cache_by_text
 def _parse_config(text: str) -> list[tuple[str, str, str]]:
     settings: list[tuple[str, str, str]] = []
     text = text.removeprefix("\ufeff").replace("\r\n", "\n")
@@ -142,9 +143,6 @@ def _parse_config(text: str) -> list[tuple[str, str, str]]:
         else:
             raise _syntax_error(text, position)
     return settings
-
-
-_parse_short_config = cache_short_texts(_parse_config, entries=16, length=_MAX_SMALL_FILE)
 
 
 def _syntax_error(text: str, position: int) -> Unreadable:

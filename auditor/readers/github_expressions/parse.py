@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterable, Iterator
-from functools import cached_property, lru_cache
+from functools import cached_property
 from typing import Literal as OneOf
 from typing import cast
 
@@ -14,6 +14,7 @@ from msgspec import Struct
 from auditor.readers.github_expressions.conversions import to_number
 from auditor.readers.github_expressions.values import to_text
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_syntax_trees
 
 MAX_LENGTH = 21_000
 MAX_DEPTH = 50
@@ -140,7 +141,7 @@ class _Operator(Struct):
     """For the bracket of a call: the number of operands before it."""
 
 
-@lru_cache(maxsize=1024)  # conditions are evaluated for each event
+@cache_syntax_trees  # conditions are evaluated for each event
 def parse(text: str) -> Expression:
     """Parse the text between `${{` and `}}`. Raises ExpressionError."""
     if len(text) > MAX_LENGTH:

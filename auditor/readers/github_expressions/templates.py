@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from functools import lru_cache, partial
-
 from msgspec import Struct
 
 from auditor.readers.github_expressions.evaluate import ANY_STATUS, ReadContext, Status, evaluate, get_result
@@ -18,7 +16,7 @@ from auditor.readers.github_expressions.parse import (
 )
 from auditor.readers.github_expressions.values import UNKNOWN, Prefix, Values, known, to_text
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text, cache_syntax_trees
 
 OPEN = "${{"
 _BODY = compile_lazily(r"((?>[^'}]++|'[^']*+'|\}(?!\}))*+)\}\}")
@@ -30,7 +28,7 @@ _LINE_END = compile_lazily(r"(?<!\\)\n")
 _SUCCESS = Call("success")
 
 
-@partial(cache_short_texts, entries=2048, length=1000)
+@cache_by_text
 def find_expressions(text: str) -> list[tuple[int, int, str]]:
     """Return the start, end and body of each `${{ }}` in a text. An expression that is not closed is ignored."""
     expressions = []
@@ -52,7 +50,7 @@ class Condition(Struct, frozen=True):
     """Whether there is text outside of `${{ }}`, as in `${{ a }} == 'b'`. The text is true, whatever the expressions are."""
 
 
-@lru_cache(maxsize=256)  # like `parse`
+@cache_syntax_trees  # like `parse`
 def parse_condition(text: str) -> Condition:
     """Parse the text of an `if`, with or without `${{ }}`. Raises ExpressionError."""
     if OPEN not in text:
@@ -78,7 +76,7 @@ def evaluate_condition(condition: Condition, read_context: ReadContext, status: 
     return known(*sorted(get_result(condition.expression, read_context, status).truth, reverse=True))
 
 
-@partial(cache_short_texts, entries=1024, length=1000)
+@cache_syntax_trees
 def _parse_template(text: str) -> Expression:
     """Return an expression for the whole text. Like GitHub, use `format` if there is text outside of `${{ }}`."""
     template: list[str] = []
@@ -136,7 +134,7 @@ def _fill_expression(body: str, read_context: ReadContext) -> str:
     return _format_expression(body)
 
 
-@partial(cache_short_texts, entries=2048, length=1000)
+@cache_by_text
 def _format_expression(body: str) -> str:
     """Return an expression with its braces, and with single spaces outside of strings."""
     return f"${{{{ {_BLANK.sub(lambda match: match[0] if match[0][0] == _QUOTE else ' ', body.strip())} }}}}"

@@ -28,7 +28,7 @@ from auditor.readers.shell.tree import (
 )
 from auditor.readers.shell.words import Cursor, parse_word
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_syntax_trees
 
 _CLOSING = frozenset({"then", "else", "elif", "fi", "do", "done", "esac", "}"})
 _BLOCK_END = compile_lazily(rf"\)|;[;&]|(?:{'|'.join(sorted(_CLOSING))}){KEYWORD_END}")
@@ -38,23 +38,14 @@ _PLAIN_ARGUMENT = compile_lazily(r"""(?>(?:[ \t]|\\\n)+)([^ \t\n;&|<>()\\'"$`#\[
 _NOTHING: frozenset[str] = frozenset()
 
 
-def _parse(text: str) -> tuple[Item, ...]:
+@cache_syntax_trees
+def parse(text: str) -> tuple[Item, ...]:
+    """Return the syntax tree of a script. Do not modify it. Raises ShellError."""
     cursor = Cursor(text.replace("\r\n", "\n"), parse_items)
     try:
         return tuple(parse_items(cursor, _NOTHING))
     except RecursionError:
         raise ShellError("the script is nested too deeply", cursor.line()) from None
-
-
-_SHORT, _LONG = 2048, 32 * 1024
-_parse_short = cache_short_texts(_parse, entries=256, length=_SHORT)
-_parse_long = cache_short_texts(_parse, entries=16, length=_LONG)  # files that several jobs run or source
-_parse_longest = cache_short_texts(_parse, entries=2, length=256 * 1024)
-
-
-def parse(text: str) -> tuple[Item, ...]:
-    """Return the syntax tree of a script. Do not modify it. Raises ShellError."""
-    return (_parse_short if len(text) <= _SHORT else _parse_long if len(text) <= _LONG else _parse_longest)(text)
 
 
 def parse_items(cursor: Cursor, until: frozenset[str]) -> list[Item]:

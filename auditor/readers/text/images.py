@@ -6,13 +6,12 @@ The grammar is that of the distribution project, with the defaults of Docker Hub
 from __future__ import annotations
 
 import string
-from functools import partial
 
 from msgspec import Struct
 
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 _HUB = "docker.io"
 _HUB_NAMES = frozenset({"docker.io", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com"})
@@ -84,7 +83,7 @@ def parse(text: str) -> Image:
     return Image(registry, repository, tag or "", digest or "")
 
 
-@partial(cache_short_texts, entries=256, length=300)
+@cache_by_text
 def split(text: str) -> tuple[str, str, str]:
     """Return (name, tag, digest) as written, without validation. Missing parts are "".
 

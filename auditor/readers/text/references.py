@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 # References are rarely nested. Inner ones become part of the name.
 _REFERENCE = compile_lazily(r"\$\{\{[^}]*+(?>\}[^}$]++)*+\}\}|\$\{[^{}]*\}|\$\([^()]*(?:\([^()]*\)[^()]*)*\)")
@@ -13,9 +13,10 @@ _REFERENCE = compile_lazily(r"\$\{\{[^}]*+(?>\}[^}$]++)*+\}\}|\$\{[^{}]*\}|\$\([
 
 def mask_references(text: str) -> str:
     """Return the text with every reference replaced by the same number of `x`."""
-    return _mask_short(text) if "$" in text else text
+    return _mask(text) if "$" in text else text
 
 
+@cache_by_text
 def _mask(text: str) -> str:
     for _ in range(4):
         masked_text = _REFERENCE.sub(lambda match: "x" * len(match[0]), text)
@@ -23,9 +24,6 @@ def _mask(text: str) -> str:
             return masked_text
         text = masked_text
     return text
-
-
-_mask_short = cache_short_texts(_mask, entries=512, length=256)
 
 
 def list_references(text: str) -> list[str]:

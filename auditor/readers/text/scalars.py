@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import re
-from functools import partial
 from typing import Any
 
 import yaml
 
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 _RESOLVERS = yaml.SafeLoader.yaml_implicit_resolvers
 TYPED_INITIALS = frozenset(_RESOLVERS)
@@ -68,7 +67,7 @@ def _parse_float(text: str) -> float | str:
     return float(value)
 
 
-@partial(cache_short_texts, entries=1024, length=32)
+@cache_by_text
 def resolve_tag(text: str) -> str:
     """Return the YAML 1.1 tag of a plain scalar: `str`, `int`, `bool`, ..."""
     for tag, pattern in _RESOLVERS.get(text[:1], ()):

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from functools import partial
-
 from auditor.analysis.production.purposes import names_deployment
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
 MAX_NAME = 200
@@ -24,7 +22,7 @@ _CONTEXT = compile_lazily(r"(?i)(?<![a-z])(?:after|before|for|post|pre)[ _-](?:t
 _EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+")
 
 
-@partial(cache_short_texts, entries=4096, length=200)
+@cache_by_text
 def _split(name: str) -> set[str]:
     return {word.lower() for word in _WORD.findall(_CONTEXT.sub("", _EXPRESSION.sub("", name[:MAX_NAME])))}
 
@@ -58,7 +56,7 @@ def requests_migration(arguments: list[str]) -> bool:
     return is_named and not any(map(names_deployment, names))
 
 
-@partial(cache_short_texts, entries=1024, length=200)
+@cache_by_text
 def is_migration_title(title: str) -> bool:
     """Return whether a part of the name of a step indicates a migration, as in "Back up and migrate"."""
     return any(map(names_migration, _CONJUNCTION.split(title[:MAX_NAME])))

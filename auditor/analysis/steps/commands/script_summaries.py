@@ -5,7 +5,6 @@ from __future__ import annotations
 import ast
 import posixpath
 import warnings
-from functools import lru_cache
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -15,6 +14,7 @@ from auditor.analysis.steps.context import Clues, JobContext
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
 _MAX_FILES = 100
@@ -150,7 +150,7 @@ def _list_candidates(module: str, importer: str, script: str) -> list[str]:
     return [posixpath.normpath(stem.removesuffix(".js") + suffix) for stem in stems for suffix in suffixes]
 
 
-@lru_cache(maxsize=32)
+@cache_by_text
 def _read_python(text: str) -> Summary:
     file = Summary()
     with warnings.catch_warnings(action="ignore"):
@@ -180,7 +180,7 @@ def _read_python(text: str) -> Summary:
     return file
 
 
-@lru_cache(maxsize=32)
+@cache_by_text
 def _read_javascript(text: str) -> Summary:
     import tree_sitter_typescript
 

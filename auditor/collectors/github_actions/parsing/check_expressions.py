@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
-
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics, describe_path
 from auditor.collectors.github_actions.parsing.misspelled import find_misspelled
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse
 from auditor.readers.github_expressions.parse import FUNCTIONS, STATUS_FUNCTIONS, Access, Call, walk
 from auditor.readers.github_expressions.templates import OPEN
 from auditor.readers.text.located import Diagnostic
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
@@ -68,7 +67,7 @@ def _refuse_name(name: str, node: Node, line: int, diagnostics: Diagnostics) -> 
         diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown context `{clip(name)}` in {path}", at))
 
 
-@lru_cache(maxsize=4096)  # most expressions are repeated in many files
+@cache_by_text  # most expressions are repeated in many files
 def _find_names(body: str) -> frozenset[str]:
     """Return the contexts, and the restricted or unknown functions, that an expression uses. Raises ExpressionError."""
     names = set()

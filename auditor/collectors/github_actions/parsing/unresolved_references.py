@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from functools import lru_cache
 
 from auditor.collectors.github_actions.parsing.build import ALL
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.workflow import Job
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse, references
 from auditor.readers.text.located import Text
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
@@ -86,7 +86,7 @@ def _find_references(node: Node, *, is_condition: bool = False) -> Iterator[tupl
             yield from ((node, line, path) for path in _list_references(body))
 
 
-@lru_cache(maxsize=1024)
+@cache_by_text
 def _list_references(body: str) -> tuple[tuple[str, ...], ...]:
     try:
         paths = references(parse(body))

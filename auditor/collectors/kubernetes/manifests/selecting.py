@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from functools import lru_cache
 
 from msgspec import Struct
 
@@ -13,6 +12,7 @@ from auditor.collectors.kubernetes.manifests.evaluated_fields import Field
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import globs
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_arguments
 from auditor.readers.text.yaml import Node, text_of
 
 _ANY_CHARACTER = compile_lazily(r"(?<!\\)\.(?![*+?{])")
@@ -102,7 +102,7 @@ def named_target(body: Node) -> Target:
     return Target(parts, any_name=True)
 
 
-@lru_cache(maxsize=20_000)
+@cache_by_arguments
 def _matches_completely(expression: str, texts: frozenset[str]) -> bool | None:
     """Return whether an expression matches one of the texts completely, None if unknown."""
     # upstream: kubernetes-sigs/kustomize api/types/selector.go, since 5.5

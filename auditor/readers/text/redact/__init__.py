@@ -20,7 +20,7 @@ from auditor.readers.text.redact import assignments, commands, encoded, formats,
 from auditor.readers.text.redact.known import KnownValues
 from auditor.readers.text.redact.values import MARK, Span, is_distinctive, literal_parts
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 __all__ = [
     "MARK",
@@ -72,7 +72,7 @@ def remove_secrets(text: str) -> str:
     return replace_spans(text, find_secrets(text))
 
 
-_redact_part = cache_short_texts(remove_secrets, entries=1024, length=256)
+_redact_part = cache_by_text(remove_secrets)
 
 
 def is_secret_entry(key: str, value: str) -> bool:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 import string
 from collections.abc import Iterator
-from functools import lru_cache
 
 from msgspec import Struct
 
@@ -13,6 +12,7 @@ from auditor.readers.text.redact import keys, nested
 from auditor.readers.text.redact.scalars import read_scalar, read_word
 from auditor.readers.text.redact.values import Span, literal_parts
 from auditor.readers.text.regex import compile_lazily, join_alternatives
+from auditor.readers.text.text_cache import cache_by_text
 
 _NAME_CHARACTERS = string.ascii_letters + string.digits + "_.-"
 _LONGEST_NAME = 100
@@ -111,7 +111,7 @@ def find(text: str, lower: str, lines: str) -> Iterator[Span]:
             yield from literal_parts(text, *read_word(text, match.end()), is_certain=True)
 
 
-@lru_cache(maxsize=1024)
+@cache_by_text
 def _is_declaration(before: str) -> bool:
     """Return whether the text before a name declares it, as `name: ` does."""
     return _DECLARATION.search(before) is not None

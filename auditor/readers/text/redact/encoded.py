@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 
 from auditor.readers.text.redact.values import Span
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.short_texts import cache_short_texts
+from auditor.readers.text.text_cache import cache_by_text
 
 _STRING = compile_lazily(r'"(?P<content>[^"\\\n]*+(?>\\.[^"\\\n]*+)*+)"?')
 _ESCAPE = compile_lazily(r'\\[nrt"\\]')
@@ -44,16 +44,14 @@ def find_in_base64(text: str, lower: str, find_secrets: FindSecrets) -> Iterator
     shape, end = lower.encode().translate(_BASE64_AS_A), 0  # a search in it is faster than a regular expression
     while (start := shape.find(_SHORTEST_BASE64, end)) >= 0 and (match := _BASE64.match(text, start)):
         end = match.end()
-        if (decoded := _decode_repeated(match[0])) and find_secrets(decoded):
+        if (decoded := _decode(match[0])) and find_secrets(decoded):
             yield start, end
 
 
+@cache_by_text  # such as the digests of images
 def _decode(encoded: str) -> str:
     """Return a text from base64, "" for other data."""
     try:
         return base64.b64decode(encoded).decode()
     except ValueError:
         return ""
-
-
-_decode_repeated = cache_short_texts(_decode, entries=256, length=128)  # such as the digests of images

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
 from typing import Literal
 
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
 Secrecy = Literal["certain", "possible", ""]
@@ -28,7 +28,7 @@ STEMS = sorted(word for word in _ALL if not any(other in word for other in _ALL 
 """Each name of a secret contains one of these texts."""
 
 
-@lru_cache(maxsize=4096)
+@cache_by_text
 def classify(name: str) -> Secrecy:
     """Return how likely the value of this name is a secret."""
     words = [word.lower() for word in _WORD.findall(name)]
@@ -48,7 +48,7 @@ def is_topic(name: str) -> bool:
     return name.lower() in _TOPICS
 
 
-@lru_cache(maxsize=4096)
+@cache_by_text
 def is_descriptive(name: str) -> bool:
     """Return whether a key only describes a secret or names it, such as `passwordFile` or `existingSecret`."""
     words = [word.lower() for word in _WORD.findall(name.rpartition(".")[2])]

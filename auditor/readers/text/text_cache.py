@@ -1,0 +1,86 @@
+"""Cache the results of functions of texts, because jobs and repositories repeat names, expressions and scripts.
+
+Use the decorators at the top level of a module. All functions share one limit in bytes. Reading a known result runs no
+Python code. For results of whole files, which are only needed during one audit, see `memo`.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable
+from typing import Any, TypeVar, cast
+
+T = TypeVar("T")
+Function = TypeVar("Function", bound=Callable[..., object])
+
+MAX_BYTES = 24 * 1024 * 1024
+"""Approximate memory for the arguments and results of all functions."""
+_ENTRY_BYTES = 250
+"""Memory for an entry without its texts."""
+_PLAIN_BYTES, _TREE_BYTES = 3, 30
+"""Memory for each character of an argument, if the result is a plain value or a syntax tree."""
+
+
+class _Memory:
+    """All caches and their bytes. They are emptied together, so that outdated results leave room for current ones."""
+
+    def __init__(self) -> None:
+        self.clearers: list[Callable[[], None]] = []
+        self._size = 0
+
+    def reserve(self, size: int) -> None:
+        """Make room for an entry. An entry above the limit stays until the next one."""
+        if self._size + size > MAX_BYTES:
+            self.clear()
+        self._size += size
+
+    def clear(self) -> None:
+        """Remove all results."""
+        self._size = 0
+        for clear in self.clearers:
+            clear()
+
+
+_memory = _Memory()
+clear_caches = _memory.clear
+
+
+class _Results(dict[str, T]):
+    """The results of a function by text."""
+
+    def __init__(self, function: Callable[[str], T], character_bytes: int) -> None:
+        self._function, self._character_bytes = function, character_bytes
+        _memory.clearers.append(self.clear)
+
+    def __missing__(self, text: str) -> T:
+        text = str(text)  # the attributes of a subclass must not reach other callers
+        result = self._function(text)
+        _memory.reserve(_ENTRY_BYTES + self._character_bytes * len(text))
+        self[text] = result
+        return result
+
+
+def cache_by_text(function: Callable[[str], T]) -> Callable[[str], T]:
+    """Cache a function of one text. Do not modify its results."""
+    return _Results(function, _PLAIN_BYTES).__getitem__
+
+
+def cache_syntax_trees(parse: Callable[[str], T]) -> Callable[[str], T]:
+    """Like `cache_by_text`, for results that are much larger than their text."""
+    return _Results(parse, _TREE_BYTES).__getitem__
+
+
+def cache_by_arguments(function: Function) -> Function:
+    """Like `cache_by_text`, for several arguments. Each is a text or a hashable collection of texts."""
+
+    @functools.cache
+    def cached(*arguments: Any, **named: Any) -> object:
+        result = function(*arguments, **named)
+        length = sum(
+            len(each) if isinstance(each, str) else sum(map(len, each)) for each in (*arguments, *named.values())
+        )
+        _memory.reserve(_ENTRY_BYTES + _PLAIN_BYTES * length)
+        return result
+
+    _memory.clearers.append(cached.cache_clear)
+    return cast("Function", cached)

@@ -1,0 +1,50 @@
+"""Test the cache for functions of texts."""
+
+import tracemalloc
+
+import pytest
+
+from auditor.readers.shell.expand import create_field
+from auditor.readers.shell.parse import parse
+from auditor.readers.text import redact, text_cache
+from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
+
+
+@pytest.fixture(autouse=True)
+def small_limit(monkeypatch):
+    monkeypatch.setattr(text_cache, "MAX_BYTES", 100_000)
+    text_cache.clear_caches()
+
+
+def test_all_functions_share_the_limit():
+    calls = []
+    one = cache_by_text(calls.append)
+    several = cache_by_arguments(lambda text, texts: calls.append(text))
+    for _ in range(2):
+        one("a")
+        several("b", texts=("x" * 20_000,))
+    assert calls == ["a", "b"]
+    several("c", ("x" * 20_000,))
+    one("a")
+    several("b", texts=("x" * 20_000,))
+    assert calls == ["a", "b", "c", "a", "b"]
+
+
+@pytest.mark.parametrize("function", [parse, redact.keys.classify])
+def test_kept_memory_stays_near_the_limit(function):
+    script = 'if [ "$TARGET" = s%d ]; then helm upgrade --install app ./chart --set "tag=${TAG}"; fi\n'
+    function(script)
+    tracemalloc.start()
+    try:
+        for number in range(600):
+            function(script % number * 5)
+        peak = tracemalloc.get_traced_memory()[1]
+    finally:
+        tracemalloc.stop()
+    assert peak < 2 * text_cache.MAX_BYTES
+
+
+def test_a_result_does_not_contain_the_line_of_an_earlier_argument():
+    cached = cache_by_text(lambda text: text)
+    cached(create_field("a", 7))
+    assert type(cached("a")) is str
