@@ -61,7 +61,7 @@ def run_policies(
     cache: RunCache | None = None,
 ) -> Report:
     """Evaluate the evidence as it is, with the engine and the processes of this run."""
-    with runtime.steps("Evaluating") as progress:
+    with runtime.steps("Evaluating the controls for") as progress:
         return evaluation.evaluate(
             evidence,
             library,

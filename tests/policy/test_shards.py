@@ -13,6 +13,7 @@ from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Rollout
 from auditor.policy.engine import QueryFailure, Value, open_engine
 from auditor.policy.engine.document import MAX_DEPTH, EncodedFacts
 from auditor.policy.fold import EvidenceIndex
+from auditor.policy.run_controls import _join_groups
 from auditor.policy.run_shards import run_shards
 from auditor.policy.shards import Shards, reads_clusters
 from tests import auditing, bench_cluster
@@ -105,6 +106,14 @@ def test_controls_read_clusters_only_if_these_have_facts_of_their_types():
     index = EvidenceIndex(found.containers, [], found.readable)
     assert reads_clusters(msgspec.structs.replace(found, rollout={}), [control([])], index)
     assert not reads_clusters(msgspec.structs.replace(found, rollout={}, analysis_template={}), [control([])], index)
+
+
+@pytest.mark.parametrize(("removed", "sizes"), [({}, [1, 1]), ({"rollout": {}, "analysis_template": {}}, [2])])
+def test_controls_share_a_document_only_if_follows_excludes_nothing(removed, sizes):
+    found = msgspec.structs.replace(evidence(), **removed)
+    groups = {("repository", "", follows is None): [(control(follows), "design")] for follows in ([], None)}
+    _join_groups(groups, {"": found}, EvidenceIndex(found.containers, [], found.readable))
+    assert [len(controls) for controls in groups.values()] == sizes
 
 
 def levels(kind: inspect.Type) -> int:
