@@ -1,5 +1,6 @@
 """An audit parses, renders and analyzes each thing once. This must not change the evidence."""
 
+import json
 from collections import Counter
 from contextlib import nullcontext
 
@@ -7,6 +8,7 @@ import pytest
 
 from auditor import api, evidence
 from auditor.analysis.kubernetes import partial_templates
+from auditor.analysis.kubernetes.data_files import is_json_data
 from auditor.analysis.kubernetes.definitions import without_definitions
 from auditor.cli import run
 from auditor.collectors.github_actions import collecting
@@ -72,7 +74,7 @@ def test_each_manifest_is_parsed_once_without_its_definitions(tmp_path, monkeypa
     collect(tree(tmp_path, **texts))
     assert parsed[DEPLOYMENT] == parsed[texts["argocd/shop.yaml"]] == 1
     assert set(parsed.values()) == {1}
-    assert not any("CustomResourceDefinition" in text or "A talk" in text for text in parsed)
+    assert not any("applications.argoproj.io" in text or "A talk" in text for text in parsed)
 
 
 @pytest.mark.parametrize("kind", ["kind:", '"kind":', "'kind' :"])
@@ -202,3 +204,37 @@ def test_readers_of_the_first_document_share_the_only_document():
     with memo.share_caches():
         assert yaml.parse("---\na: 1\n", documents=1)[0] is yaml.parse("---\na: 1\n")[0]
         assert len(yaml.parse("a: 1\n---\nb: [\n", documents=1)) == 1
+
+
+def test_json_that_only_quotes_manifests_is_not_parsed_as_yaml(tmp_path, monkeypatch):
+    quotes = json.dumps({"examples": [DEFINITION, DEPLOYMENT, "kyverno.io/v1"]})
+    manifest = json.dumps(yaml.parse(DEPLOYMENT)[0].plain())
+    parses = count_calls(monkeypatch, yaml, "_parse_text", lambda text, _: text)
+    assert b"ghcr.io/my-org/shop:1" in collect(tree(tmp_path, **{"docs/api.json": quotes, "prod/shop.json": manifest}))
+    assert (parses[quotes], parses[manifest]) == (0, 1)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        '{"spec": {"long": "%s"}, "Kind": "ClusterPolicy"}' % ("x" * 10_000),
+        '{"\\u006bind": "Pod"}',
+        '[{"name": "a"}, {"kind": "Pod"}]',
+        '{"name": "a"}\n---\n{"kind": "Pod"}',
+        '{"<<": {"kind": "Pod"}}',
+        '{"application": {"policy": [], "validators": []}}',
+        '{"apps": {"applications": [{"source": {"repoURL": "a"}}]}}',
+        '{"a": %s' % ("[" * 100_000),
+    ],
+    ids=range(8),
+)
+def test_json_that_may_declare_something_is_not_skipped(text):
+    assert not is_json_data("a.json", text.encode())
+
+
+def test_readers_of_the_first_document_and_templates_share_the_parsed_text(monkeypatch):
+    text = "---\nrun: echo waiting... ---\n"
+    parses = count_calls(monkeypatch, yaml, "_parse_text")
+    with memo.share_caches():
+        assert yaml.parse(text) == yaml.parse(text, documents=1) == partial_templates.render(text, {}).documents
+    assert parses.total() == 1

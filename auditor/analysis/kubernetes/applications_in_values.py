@@ -30,9 +30,14 @@ _MAX_DEPTH = 2
 """Levels of dependencies and sections above the keys."""
 
 
+def may_have_applications(data: bytes) -> bool:
+    """Return whether a file contains the texts that each Application in the values of a chart needs."""
+    return b"repoURL" in data and _MARK.search(data) is not None
+
+
 def has_applications(data: bytes) -> bool:
     """Return whether a valid file contains Applications in the values of a chart."""
-    if b"repoURL" not in data or not _MARK.search(data):
+    if not may_have_applications(data):
         return False
     try:
         return any(any(applications_in_document(node, Document("", "", b""))) for node in parse(data))

@@ -12,13 +12,12 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes import template_functions as functions
-from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.template_functions import MAX_DEPTH, MAX_TEXT, UNKNOWN, PartialMapping, Variables
 from auditor.analysis.kubernetes.template_syntax import Action, Text, parse_template, split_action
 from auditor.analysis.kubernetes.values import OPEN
 from auditor.readers.text.node_builder import with_lines
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.yaml import Node, TextError, parse_for_editing
+from auditor.readers.text.yaml import Node, TextError, parse
 
 MAX_STEPS = 100_000
 _RELEASE = compile_lazily(r"(?<![\w)])\.Release\.")
@@ -40,11 +39,12 @@ def render(text: str, data: Mapping[str, Any], first_line: int = 1) -> Rendered:
     output.write_all(parse_template(text, first_line), {"$": [data], ".": [data]}, 0)
     lines = [line for line, _ in output.origins]
     try:
-        documents = parse_for_editing("".join(output.parts))
+        documents = parse("".join(output.parts))
     except TextError as error:
         raise TextError(error.message, lines[min(max(error.line, 1), len(lines)) - 1]) from None
-    for document in documents if not output.is_certain else ():
-        _open_conditional_values(document, [branch for _, branch in output.origins])
+    if not output.is_certain:
+        branches = [branch for _, branch in output.origins]
+        documents = [_open_conditional_values(document, document, branches) for document in documents]
     if lines != list(range(1, len(lines) + 1)):
         for document in documents:
             document.plain()  # raises TextError if aliases make it too large to copy
@@ -59,21 +59,17 @@ def render_text(text: str, data: Mapping[str, Any]) -> str:
     return "".join(output.parts) if output.is_certain else OPEN
 
 
-def _open_conditional_values(document: Node, branches: list[int]) -> None:
-    """Replace each scalar with OPEN that an unknown condition adds to its mapping or list."""
-
-    def open_if_conditional(value: Node, holder: Node) -> Node:
-        is_conditional = value.kind == "scalar" and not value.is_null and branch(value) not in {0, branch(holder)}
-        return replace(value, tag="str", text=OPEN) if is_conditional else value
-
-    def branch(node: Node) -> int:
-        return branches[min(node.line, len(branches)) - 1]
-
-    for node in list(nodes(document)):
-        if node.entries:
-            node.entries = {key: open_if_conditional(value, node) for key, value in node.pairs()}
-        elif node.items:
-            node.items = [open_if_conditional(item, node) for item in node.items]
+def _open_conditional_values(node: Node, holder: Node, branches: list[int]) -> Node:
+    """Return a tree with OPEN for each scalar that an unknown condition adds to its mapping or list, the `holder`."""
+    if node.entries:
+        return replace(
+            node, entries={key: _open_conditional_values(value, node, branches) for key, value in node.pairs()}
+        )
+    if node.items:
+        return replace(node, items=[_open_conditional_values(item, node, branches) for item in node.items])
+    own, outer = (branches[min(each.line, len(branches)) - 1] for each in (node, holder))
+    is_conditional = node.kind == "scalar" and not node.is_null and own not in {0, outer}
+    return replace(node, tag="str", text=OPEN) if is_conditional else node
 
 
 class _Output:

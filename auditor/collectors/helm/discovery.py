@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
+from auditor.analysis.kubernetes.data_files import is_json_data
 from auditor.analysis.kubernetes.installation import is_helmfile
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, folder_contents
 from auditor.collectors.helm import VARIABLES
@@ -89,6 +90,8 @@ class Charts(Discovery):
         try:
             if self.found and renders_deployments(data):
                 self._templates.add(path)
+            if is_json_data(path.name, data):
+                return
             root = self._root(path)
             for find in (find_deliveries, find_kustomize_charts):
                 self._deliveries += find(data, path, root)

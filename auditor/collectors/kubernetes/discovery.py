@@ -10,6 +10,7 @@ from pathlib import Path
 
 from auditor.analysis.kubernetes import helmfile
 from auditor.analysis.kubernetes.applications_in_values import has_applications
+from auditor.analysis.kubernetes.data_files import is_json_data
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.installation import (
@@ -195,6 +196,8 @@ class Manifests(Discovery):
             data = read_without_bulk(file.path, self.tree.root)
             if len(data) > MAX_FILE:
                 return _RUNS.search(data) is not None or any(mark in data for mark in _MARKS)
+        if data and is_json_data(file.name, data):
+            return False
         try:
             if data is not None:
                 names = namespaces_in_file(data, kustomization=file.name in KUSTOMIZATIONS)

@@ -34,6 +34,7 @@ MAX_GROWTH = 99
 MAX_POINTER = 1_000
 """Maximum length of a JSON pointer. Below that, values have the pointer of the value that contains them."""
 
+_DOCUMENT_BOUNDARY = compile_lazily(r"[\n\r\x85\u2028\u2029](?:---|\.\.\.)")
 _ACTION = compile_lazily(rb"^[ \t]*(?:-[ \t]+)*(?:[^\s:#]+:[ \t]+)?\{(?:\{|%-? )", re.MULTILINE)
 """A template action at the beginning of a line or value."""
 _PREFIX = "tag:yaml.org,2002:"
@@ -206,7 +207,7 @@ def parse(data: bytes | str, *, documents: int | None = None) -> list[Node]:
     text = replace_surrogates(decode(data) if isinstance(data, bytes) else data)
     if isinstance(data, bytes) and text.startswith("\ufeff"):
         raise TextError("unexpected second byte order mark (U+FEFF); remove it", 1, 1)
-    if documents and text.find("---", 1) < 0 and "..." not in text:  # all readers of one document share the result
+    if documents and not _DOCUMENT_BOUNDARY.search(text):  # all readers of one document share the result
         documents = None
     parsed, _ = memo.remember(
         ("yaml", text, documents),
@@ -215,11 +216,6 @@ def parse(data: bytes | str, *, documents: int | None = None) -> list[Node]:
         lambda error: isinstance(error, TextError),
     )
     return list(parsed)
-
-
-def parse_for_editing(text: str) -> list[Node]:
-    """Like `parse`, but return nodes that the caller can modify."""
-    return _parse_text(replace_surrogates(text), None)[0]
 
 
 def _parse_text(text: str, limit: int | None) -> tuple[list[Node], int]:
