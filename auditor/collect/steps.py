@@ -1,4 +1,7 @@
-"""The steps of a collection that connect the facts of different sources."""
+"""The steps of a collection that connect the facts of different sources.
+
+A step is imported and run only if the evidence has a fact or a gap of a type from which its results start.
+"""
 
 from __future__ import annotations
 
@@ -10,15 +13,15 @@ import msgspec
 from auditor import collectors
 from auditor.collect import resolve
 from auditor.collect.document import repository_folders
-from auditor.collect.immutable_releases import mark_immutable_releases
 from auditor.collect.plan import Plan
+from auditor.collect.resolve.gaps import UNREAD_PIPELINES
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.discovery import unsupported_ci
 from auditor.evidence.compressed import candidates
 from auditor.evidence.context import CollectContext, DeployedMerges
 from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import KINDS, is_from_github
-from auditor.model.facts.services import DERIVED_KINDS
+from auditor.model.facts.services import DERIVED_KINDS, SERVICE_SOURCES
 from auditor.model.gap import Gap
 from auditor.model.record import prefixes
 from auditor.workers import Workers
@@ -41,6 +44,8 @@ def find_deployed_merges(
     context: CollectContext, gathered: EvidenceBuilder, cache: RunCache | None
 ) -> dict[str, list[DeployedMerges]]:
     """Return the pushes that deploy to production, for each repository."""
+    if not _contains(gathered, "job", "pipeline"):
+        return {}
     if cache is None:
         return resolve.find_deployed_merges(gathered.facts["pipeline"], gathered.facts["job"], context.scope)
     from auditor.collect.reuse import derived
@@ -52,11 +57,15 @@ def read_immutable_releases(context: CollectContext, gathered: EvidenceBuilder) 
     """Mark the actions whose tag cannot be moved. Call this after all files were read, because they share the limit
     of requests."""
     if context.file_server is not None and _has_workflows(gathered):
+        from auditor.collect.immutable_releases import mark_immutable_releases
+
         gathered.replace_facts(list(mark_immutable_releases(gathered.facts["job"], context)))
 
 
 def resolve_called_workflows(context: CollectContext, gathered: EvidenceBuilder) -> None:
     """Remove the pipelines of reusable workflows that were evaluated as part of their callers in other repositories."""
+    if not _has_workflows(gathered):
+        return
     facts = gathered.facts
     called = resolve.find_called_pipelines(facts["pipeline"], facts["job"], context.scope)
     if not called:
@@ -150,18 +159,23 @@ def resolve_references(
         from auditor.collect.resolve.role_subjects import resolve_role_subjects
 
         gathered.replace_facts(resolve_role_subjects(facts, gathered.gaps, repositories, context.scope))
-    gathered.replace_facts(resolve.resolve_handovers(facts, gathered.gaps, repositories, has_workflows=has_workflows))
-    gathered.assumed = [each for each in gathered.assumed if not resolve.is_refuted(each, facts, context.scope)]
+    if _contains(gathered, "job"):
+        gathered.replace_facts(
+            resolve.resolve_handovers(facts, gathered.gaps, repositories, has_workflows=has_workflows)
+        )
+        gathered.assumed = [each for each in gathered.assumed if not resolve.is_refuted(each, facts, context.scope)]
     if has_workflows:
         gathered.replace_facts(resolve.reject_calls(facts["pipeline_file"], facts["branch"]))
         gathered.replace_facts(resolve.find_unread_attestations(facts, list(gathered.gaps), context.scope))
-    gathered.gaps, gates = resolve.resolve_server_gates(facts["gate"], facts["server_gate"], gathered.gaps)
-    gathered.replace_facts(gates)
+    if _contains(gathered, "server_gate"):
+        gathered.gaps, gates = resolve.resolve_server_gates(facts["gate"], facts["server_gate"], gathered.gaps)
+        gathered.replace_facts(gates)
     if has_trusts:
         gathered.replace_facts(
             resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, containers)
         )
-    if not declared or any(assumption.what == "scope.production.namespaces" for assumption in gathered.assumed):
+    is_assumed = not declared or any(each.what == "scope.production.namespaces" for each in gathered.assumed)
+    if is_assumed and _has_gap(gathered, "job", "namespace"):
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
     if gathered.hosted_repositories:
         from auditor.collect import job_settings
@@ -169,6 +183,15 @@ def resolve_references(
 
         gathered.replace_facts(resolve_branch_users(facts))
         job_settings.add_settings(plan, context, gathered)
+    resolve_credentials(context, gathered, cache)
+    resolve_services(context, gathered, hosting, workers)
+
+
+def resolve_credentials(context: CollectContext, gathered: EvidenceBuilder, cache: RunCache | None) -> None:
+    """Find the jobs that receive credentials for production."""
+    if not _contains(gathered, "job"):
+        return
+    facts = gathered.facts
     if cache is None:
         items = resolve.resolve_production_credentials(
             facts["job"], facts["pipeline"], context.scope, facts["stored_names"]
@@ -178,7 +201,6 @@ def resolve_references(
 
         items = derived.resolve_production_credentials(cache, facts, context.scope)
     gathered.replace_facts(items)
-    resolve_services(context, gathered, hosting, workers)
 
 
 def resolve_services(
@@ -190,11 +212,23 @@ def resolve_services(
         for identity in list(gathered.facts[kind]):
             gathered.facts[kind].discard(identity)
     gathered.gaps = [gap for gap in gathered.gaps if gap.kind.partition(".")[0] not in DERIVED_KINDS]
+    if not _contains(gathered, *SERVICE_SOURCES) and not _has_gap(gathered, *UNREAD_PIPELINES):
+        return
     names = {*context.by_name, *gathered.hosted_repositories}
     names.update(identity.partition("#")[0] for identity in gathered.facts["job"])
     repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)
     audit = resolve.Audit(gathered.facts, gathered.live, gathered.gaps, repositories, names)
     gathered.replace_facts(resolve.resolve_services(audit, workers))
+
+
+def _contains(gathered: EvidenceBuilder, *kinds: str) -> bool:
+    """Return whether the evidence has a fact or a gap of one of these types."""
+    return any(gathered.facts[kind] for kind in kinds) or _has_gap(gathered, *kinds)
+
+
+def _has_gap(gathered: EvidenceBuilder, *kinds: str) -> bool:
+    """Return whether the evidence has a gap of one of these kinds, or in one of their fields."""
+    return any(gap.kind in kinds or gap.kind.partition(".")[0] in kinds for gap in gathered.gaps)
 
 
 def _has_workflows(gathered: EvidenceBuilder) -> bool:

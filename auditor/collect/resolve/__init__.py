@@ -6,27 +6,26 @@ from __future__ import annotations
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from auditor.collect.resolve.audited import AuditedRepositories
-from auditor.collect.resolve.called_workflows import find_called_pipelines
-from auditor.collect.resolve.default_permissions import reject_calls
-from auditor.collect.resolve.deployed_merges import find_deployed_merges
-from auditor.collect.resolve.handovers import is_refuted, resolve_handovers
-from auditor.collect.resolve.hosting import Hosting
-from auditor.collect.resolve.production_credentials import resolve_production_credentials
-from auditor.collect.resolve.production_images import production_images
-from auditor.collect.resolve.services import Audit, resolve_services
-from auditor.collect.resolve.uncertain_scope import mark_uncertain_scope
-from auditor.collect.resolve.unread_attestations import find_unread_attestations
-
 if TYPE_CHECKING:
     from auditor.collect.resolve.analyses import resolve_analyses
+    from auditor.collect.resolve.audited import AuditedRepositories
+    from auditor.collect.resolve.called_workflows import find_called_pipelines
     from auditor.collect.resolve.chart_ownership import resolve_chart_ownership
     from auditor.collect.resolve.charts import connect_charts, deployments_of
+    from auditor.collect.resolve.default_permissions import reject_calls
+    from auditor.collect.resolve.deployed_merges import find_deployed_merges
+    from auditor.collect.resolve.handovers import is_refuted, resolve_handovers
+    from auditor.collect.resolve.hosting import Hosting
     from auditor.collect.resolve.images import connect_images, sets_images
+    from auditor.collect.resolve.images_in_production import production_images
+    from auditor.collect.resolve.production_credentials import resolve_production_credentials
     from auditor.collect.resolve.pull_request_trusts import resolve_pull_request_trusts
     from auditor.collect.resolve.role_exposures import resolve_role_exposures
     from auditor.collect.resolve.server_gates import resolve_server_gates
+    from auditor.collect.resolve.services import Audit, resolve_services
     from auditor.collect.resolve.trusted_branches import resolve_unprotected_branches
+    from auditor.collect.resolve.uncertain_scope import mark_uncertain_scope
+    from auditor.collect.resolve.unread_attestations import find_unread_attestations
 
 __all__ = [
     "LOOKED_UP",
@@ -58,21 +57,34 @@ __all__ = [
 LOOKED_UP = frozenset({"analysis_template", "federation_trust", "hosted_repository", "repository"})
 """Fact types that are looked up in other repositories than the one that refers to them."""
 _MODULES = {
+    "Audit": "services",
+    "AuditedRepositories": "audited",
+    "Hosting": "hosting",
     "connect_charts": "charts",
     "connect_images": "images",
     "deployments_of": "charts",
+    "find_called_pipelines": "called_workflows",
+    "find_deployed_merges": "deployed_merges",
+    "find_unread_attestations": "unread_attestations",
+    "is_refuted": "handovers",
+    "mark_uncertain_scope": "uncertain_scope",
+    "production_images": "images_in_production",
+    "reject_calls": "default_permissions",
     "resolve_analyses": "analyses",
     "resolve_chart_ownership": "chart_ownership",
+    "resolve_handovers": "handovers",
+    "resolve_production_credentials": "production_credentials",
     "resolve_pull_request_trusts": "pull_request_trusts",
     "resolve_role_exposures": "role_exposures",
     "resolve_server_gates": "server_gates",
+    "resolve_services": "services",
     "resolve_unprotected_branches": "trusted_branches",
     "sets_images": "images",
 }
-"""Function -> its module, which is imported on first use, because many repositories do not have these sources."""
+"""Name -> its module, which is imported on first use. `collect/steps.py` skips the steps that have nothing to read."""
 
 
 def __getattr__(name: str) -> object:
     if name not in _MODULES:
         raise AttributeError(name)
-    return getattr(import_module(f"{__name__}.{_MODULES[name]}"), name)
+    return globals().setdefault(name, getattr(import_module(f"{__name__}.{_MODULES[name]}"), name))

@@ -9,6 +9,9 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import group_by
 
+UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
+"""Kinds of gap that can hide any job of a repository."""
+
 
 class GapIndex:
     """The gaps in a list, by repository or branch. It does not contain the gaps that are added to the list later."""

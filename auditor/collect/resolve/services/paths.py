@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Gate, Job, Unread
+from auditor.collect.resolve.gaps import UNREAD_PIPELINES
 from auditor.collect.resolve.services import ci_server, clusters, packages
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
@@ -34,7 +35,6 @@ from auditor.model.facts.services import UNREAD_FILES, Administrators
 if TYPE_CHECKING:
     from auditor.collect.resolve.services.role_access import RoleAccess
 
-_UNREAD_PIPELINES = ("pipeline", "job", "repository.other_pipelines")
 _UNHELD = "who can use the machine accounts and Apps that no person lists in `scope.people`"
 _GatedJob = tuple[SelectedJob, tuple[Gate, ...]]
 """A job, and the gates in another repository that follow it."""
@@ -68,7 +68,7 @@ class PathFinder:
             from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
 
             selected += select_token_holders(name, selected, jobs, audit)
-        unread = (*audit.gaps(name, *_UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
+        unread = (*audit.gaps(name, *UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
         published = list(packages.select_publishers(jobs, selected, audit, hands_over=bool(deployed or senders)))
