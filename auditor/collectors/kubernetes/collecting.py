@@ -13,18 +13,16 @@ from auditor.analysis.production.declared import matches_any
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes import KINDS, WORKLOAD_KINDS, Config, excluded_kinds
 from auditor.collectors.kubernetes.admission.namespaces import is_production_assumed, namespaces
-from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT
 from auditor.collectors.kubernetes.admission.signers import signers
 from auditor.collectors.kubernetes.cluster_scope import covers_whole_cluster, in_repository_of, manages_cluster
 from auditor.collectors.kubernetes.gaps import cluster_gaps
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
-from auditor.collectors.kubernetes.live import webhooks
+from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.manifests.installing import expand_charts
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.object_ids import object_ids
 from auditor.collectors.kubernetes.ownership import Ownership
-from auditor.collectors.kubernetes.people.facts import people_in_manifests
 from auditor.collectors.kubernetes.unpinned_sources import fetched_facts
 from auditor.collectors.kubernetes.workloads import first_party_images, workloads
 from auditor.evidence.context import CollectContext
@@ -53,7 +51,18 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Assum
     without_charts.objects += expand_charts(manifests, context)
     yield from policy_facts(config, context, manifests, without_charts)
     if is_production(config.cluster, context.scope.production):
-        yield from people_in_manifests(config.cluster, context.scope, manifests)
+        yield from _people_facts(config.cluster, context, manifests)
+
+
+def _people_facts(cluster: str, context: CollectContext, manifests: Manifests) -> Iterator[Yielded]:
+    """Yield who has access to a cluster, and a gap for each unread file that may contain bindings."""
+    for trouble in manifests.unread:
+        if trouble.hides is None and trouble.whole_file:
+            yield trouble.gap("cluster_user", cluster)
+    if manifests.uncertain_rights or any(obj.group == RBAC for obj in manifests.objects):
+        from auditor.collectors.kubernetes.people.facts import people_in_manifests
+
+        yield from people_in_manifests(cluster, context.scope, manifests)
 
 
 def policy_facts(
@@ -137,7 +146,12 @@ def _expects_policies(manifests: Manifests, context: CollectContext) -> bool:
 
 def _without_unsent_policies(manifests: Manifests) -> Manifests:
     """Return the manifests without Kyverno's policies if the running cluster does not send Deployments to Kyverno."""
-    if manifests.live is None or webhooks.kyverno_webhooks(manifests, DEPLOYMENT):
+    if manifests.live is None:
+        return manifests
+    from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT
+    from auditor.collectors.kubernetes.live import webhooks
+
+    if webhooks.kyverno_webhooks(manifests, DEPLOYMENT):
         return manifests
     return replace(manifests, objects=[obj for obj in manifests.objects if obj.group not in KYVERNO_GROUPS])
 

@@ -22,6 +22,7 @@ KYVERNO_WEBHOOKS = ("kyverno-resource-mutating-webhook-cfg", "kyverno-resource-v
 KYVERNO_CONTROLLER = "kyverno-admission-controller"
 KYVERNO_IMAGE_POLICIES = "ivpol."
 """Prefix of the names of Kyverno's webhooks for ImageValidatingPolicies."""
+CONNAISSEUR_NAME = compile_lazily(r"(?i)connaisseur")
 _IMAGES = {
     KYVERNO: compile_lazily(r"(?:^|/)kyverno/kyverno(?:[:@]|$)"),
     POLICY_CONTROLLER: compile_lazily(r"(?:^|/)policy-controller/policy-controller(?:[:@]|$)"),

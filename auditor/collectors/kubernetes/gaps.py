@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests, Trouble
 from auditor.collectors.kubernetes import POLICY_KINDS
+from auditor.collectors.kubernetes.admission.controllers import find_installer
 from auditor.collectors.kubernetes.engines import CONNAISSEUR, ENGINES, KYVERNO, POLICY_CONTROLLER
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.live.resources import NOT_IN_FORCE
@@ -30,8 +31,8 @@ def cluster_gaps(cluster: str, manifests: Manifests, engines: Engines) -> Iterat
         )
     for name, installer in (
         (KYVERNO, kyverno.installer),
-        (POLICY_CONTROLLER, engines.sigstore.controller.installer),
-        (CONNAISSEUR, engines.connaisseur.installer),
+        (POLICY_CONTROLLER, find_installer(manifests, POLICY_CONTROLLER)),
+        (CONNAISSEUR, find_installer(manifests, CONNAISSEUR)),
     ):
         for kind in (
             ("exemption",) if name != CONNAISSEUR else ("admission_policy", "exemption")

@@ -2,18 +2,29 @@
 
 from __future__ import annotations
 
+from functools import cached_property
+from typing import TYPE_CHECKING
+
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.objects import Manifests
+from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
 from auditor.collectors.kubernetes.admission.default_places import default_location
-from auditor.collectors.kubernetes.connaisseur import Connaisseur
-from auditor.collectors.kubernetes.engines import CONNAISSEUR, KYVERNO, POLICY_CONTROLLER
+from auditor.collectors.kubernetes.engines import (
+    CONNAISSEUR,
+    CONNAISSEUR_NAME,
+    KYVERNO,
+    POLICY_CONTROLLER,
+    runs_controller_image,
+)
 from auditor.collectors.kubernetes.kyverno.controller import find_kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
-from auditor.collectors.kubernetes.live import webhooks
-from auditor.collectors.kubernetes.sigstore.image_policies import Sigstore
+from auditor.collectors.kubernetes.sigstore.kinds import CLUSTER_IMAGE_POLICY
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.kubernetes import Cluster
+
+if TYPE_CHECKING:
+    from auditor.collectors.kubernetes.connaisseur import Connaisseur
+    from auditor.collectors.kubernetes.sigstore.image_policies import Sigstore
 
 
 class Engines:
@@ -22,22 +33,34 @@ class Engines:
     def __init__(self, manifests: Manifests, context: CollectContext) -> None:
         self.kyverno = find_kyverno(manifests, default_location(context))
         if manifests.live is not None:
+            from auditor.collectors.kubernetes.live import webhooks
+
             self.kyverno = replace(self.kyverno, lenient=webhooks.why_admitted_without_kyverno(manifests))
             if not self.kyverno.seen and not self.kyverno.lenient:  # Kyverno runs with an unknown name
                 self.kyverno = replace(self.kyverno, version=None, version_text=None, certain=False)
-        self.sigstore = Sigstore(manifests, default_location(context, POLICY_CONTROLLER))
-        self.connaisseur = Connaisseur(manifests, default_location(context, CONNAISSEUR))
-        other_names = [
-            name
-            for name, seen in ((POLICY_CONTROLLER, self.sigstore.seen), (CONNAISSEUR, self.connaisseur.seen))
-            if seen
-        ]
+        self._manifests = manifests
+        self._defaults = {name: default_location(context, name) for name in (POLICY_CONTROLLER, CONNAISSEUR)}
+        other_names = [POLICY_CONTROLLER] if any(map(_belongs_to_policy_controller, manifests.objects)) else []
+        if any(map(_may_belong_to_connaisseur, manifests.objects)) and self.connaisseur.seen:
+            other_names.append(CONNAISSEUR)
         uses_kyverno = (
             self.kyverno.seen
             or self.kyverno.installer is not None
             or any(o.group in KYVERNO_GROUPS for o in manifests.objects)
         )
         self.names = [KYVERNO, *other_names] if uses_kyverno or not other_names else other_names
+
+    @cached_property
+    def sigstore(self) -> Sigstore:
+        from auditor.collectors.kubernetes.sigstore.image_policies import Sigstore
+
+        return Sigstore(self._manifests, self._defaults[POLICY_CONTROLLER])
+
+    @cached_property
+    def connaisseur(self) -> Connaisseur:
+        from auditor.collectors.kubernetes.connaisseur import Connaisseur
+
+        return Connaisseur(self._manifests, self._defaults[CONNAISSEUR])
 
     def cluster(self, manifests: Manifests) -> Cluster:
         """Return the cluster as a fact. It shows the version of Kyverno if that is installed, because only that version
@@ -56,3 +79,14 @@ class Engines:
         return Cluster(
             at=controller.at, engine=engine, version=controller.version, assumed=not controller.seen, whole=complete
         )
+
+
+def _belongs_to_policy_controller(obj: Object) -> bool:
+    is_policy = obj.is_a(CLUSTER_IMAGE_POLICY.group, CLUSTER_IMAGE_POLICY.kind)
+    return is_policy or runs_controller_image(POLICY_CONTROLLER, obj.group, obj.kind, obj.node)
+
+
+def _may_belong_to_connaisseur(obj: Object) -> bool:
+    """Return whether an object runs Connaisseur or may contain its configuration."""
+    is_named = obj.is_a("", "ConfigMap") and CONNAISSEUR_NAME.search(obj.name) is not None
+    return is_named or obj.kind == VALUES or runs_controller_image(CONNAISSEUR, obj.group, obj.kind, obj.node)

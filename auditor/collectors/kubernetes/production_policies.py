@@ -15,13 +15,19 @@ from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
 from auditor.collectors.kubernetes.admission.exemptions import exemptions_with_doubt as doubted
 from auditor.collectors.kubernetes.admission.extent import Applicability, Reason, with_doubt
 from auditor.collectors.kubernetes.admission.namespaces import is_production_assumed, production_views
-from auditor.collectors.kubernetes.admission.policy_readers import PolicyContext
+from auditor.collectors.kubernetes.admission.policy_readers import ImagePolicyReaders, PolicyContext
 from auditor.collectors.kubernetes.admission.rules import DEMANDS, AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.admission.webhooks import Webhook
 from auditor.collectors.kubernetes.coverage import Coverage
 from auditor.collectors.kubernetes.coverage_facts import CoverageFacts
-from auditor.collectors.kubernetes.engines import KYVERNO, KYVERNO_WEBHOOKS, POLICY_CONTROLLER, unsupported_controller
+from auditor.collectors.kubernetes.engines import (
+    CONNAISSEUR,
+    KYVERNO,
+    KYVERNO_WEBHOOKS,
+    POLICY_CONTROLLER,
+    unsupported_controller,
+)
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.kyverno.filters import configured_exemptions, default_exemptions, webhook_exemptions
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
@@ -29,7 +35,7 @@ from auditor.collectors.kubernetes.kyverno.kinds import IMAGE_POLICIES
 from auditor.collectors.kubernetes.live import webhooks
 from auditor.collectors.kubernetes.live.active_policies import ActivePolicies, reasons_from_status
 from auditor.collectors.kubernetes.policy_kinds import find_kind
-from auditor.collectors.kubernetes.sigstore.readers import image_policy_readers as sigstore_readers
+from auditor.collectors.kubernetes.sigstore.kinds import GROUP as SIGSTORE_GROUP
 from auditor.evidence.context import CollectContext
 
 
@@ -59,15 +65,19 @@ class ProductionPolicies:
         exemptions: list[PossibleExemption] = []
         objects = [*self.manifests.objects, *self.manifests.unlisted]
         context = PolicyContext(objects, self.identities, self.lookup, self._add_rules, exemptions)
-        readers = dict(sigstore_readers(context, self.engines.sigstore))
+        readers: ImagePolicyReaders = {}
+        if has_sigstore := any(obj.group == SIGSTORE_GROUP for obj in objects):
+            from auditor.collectors.kubernetes.sigstore.readers import image_policy_readers as sigstore_readers
+
+            readers = sigstore_readers(context, self.engines.sigstore)
         if any(obj.group in KYVERNO_GROUPS for obj in objects):
             from auditor.collectors.kubernetes.kyverno.readers import image_policy_readers as kyverno_readers
 
-            readers |= kyverno_readers(context, self.kyverno)
+            readers = {**readers, **kyverno_readers(context, self.kyverno)}
         for obj in objects:
             identity = self.identities[id(obj)]
             policy_kind = find_kind(obj.group, obj.kind)
-            if policy_kind in readers:
+            if policy_kind is not None and policy_kind in readers:
                 yield from readers[policy_kind](obj, identity)
             elif obj.group == "admissionregistration.k8s.io" and obj.name in KYVERNO_WEBHOOKS:
                 exemptions.extend(doubted(webhook_exemptions(obj, identity, self.kyverno), obj.unlisted))
@@ -77,8 +87,9 @@ class ProductionPolicies:
         if self.kyverno.settings is not None:
             exemptions.extend(configured_exemptions(self.identities[id(self.kyverno.settings)], self.kyverno))
         exemptions.extend(default_exemptions(self.cluster, self.kyverno, default_location(self.context), self.views))
-        self.rules.extend(self.engines.sigstore.no_match_rules(self.cluster))
-        exemptions.extend(self.engines.sigstore.exemptions(self.cluster, self.identities))
+        if has_sigstore:
+            self.rules.extend(self.engines.sigstore.no_match_rules(self.cluster))
+            exemptions.extend(self.engines.sigstore.exemptions(self.cluster, self.identities))
         yield from self._connaisseur(exemptions)
         self.rules = [replace(rule, shortfalls=[*rule.shortfalls, *self._missing_webhook(rule)]) for rule in self.rules]
         exemptions.extend(skip_lists(self.rules))
@@ -120,8 +131,8 @@ class ProductionPolicies:
             yield Reason(webhooks.missing_webhook(rule.engine), self.manifests.live)
 
     def _connaisseur(self, exemptions: list[PossibleExemption]) -> Iterator[Yielded]:
-        engine = self.engines.connaisseur
-        if engine.seen:
+        if CONNAISSEUR in self.engines.names:
+            engine = self.engines.connaisseur
             self.rules.extend(engine.rules(self.identities))
             exemptions.extend(engine.exemptions(self.identities))
             yield from engine.facts(self.identities, self.views, self.lookup)

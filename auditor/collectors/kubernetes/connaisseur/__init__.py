@@ -38,7 +38,6 @@ from auditor.collectors.kubernetes.connaisseur.engine import (
     configurations,
     find_invalid_configurations,
     find_settings,
-    installer,
 )
 from auditor.collectors.kubernetes.connaisseur.specificity import Rules
 from auditor.collectors.kubernetes.engines import CONNAISSEUR
@@ -69,7 +68,6 @@ class Connaisseur:
         self.held = list(configurations(manifests))
         self.unreadable = list(find_invalid_configurations(manifests))
         self.seen = self.controller.seen or bool(self.held or self.unreadable)
-        self.installer = installer(manifests)
         self._read: list[Configuration] = []
 
     def configurations(self, identities: dict[int, str]) -> list[Configuration]:

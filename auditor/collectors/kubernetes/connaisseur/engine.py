@@ -3,7 +3,6 @@ defaults of the chart."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import Literal
 
@@ -12,17 +11,15 @@ from msgspec import Struct
 from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.attestors import KeyLookup
-from auditor.collectors.kubernetes.admission.controllers import find_controller_deployment
+from auditor.collectors.kubernetes.admission.controllers import find_controller_deployment, find_installer
 from auditor.collectors.kubernetes.admission.webhooks import Webhook
-from auditor.collectors.kubernetes.engines import CONNAISSEUR
+from auditor.collectors.kubernetes.engines import CONNAISSEUR, CONNAISSEUR_NAME
 from auditor.model.place import At
 from auditor.readers.text.document import Document
 from auditor.readers.text.node_builder import parse_embedded
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError
 
 LABEL = "securesystemsengineering.connaisseur/webhook"
-_NAME = compile_lazily(r"connaisseur", re.IGNORECASE)
 FLAGS = {
     "DETECTION_MODE": "detectionMode",
     "AUTOMATIC_CHILD_APPROVAL": "automaticChildApproval",
@@ -44,7 +41,11 @@ def configurations(manifests: Manifests) -> Iterator[FoundConfiguration]:
     """Return the configurations in ConfigMaps. If there are none, return those in the values of the chart."""
     rendered = []
     for obj in manifests.objects:
-        value = obj.node.get("data", "config.yaml") if obj.is_a("", "ConfigMap") and _NAME.search(obj.name) else None
+        value = (
+            obj.node.get("data", "config.yaml")
+            if obj.is_a("", "ConfigMap") and CONNAISSEUR_NAME.search(obj.name)
+            else None
+        )
         root = _parse_configuration(value, obj.document)
         if root is not None and (root.get("validators") is not None or root.get("policy") is not None):
             rendered.append(FoundConfiguration(obj, root, whole=True))
@@ -65,7 +66,11 @@ def configurations(manifests: Manifests) -> Iterator[FoundConfiguration]:
 def find_invalid_configurations(manifests: Manifests) -> Iterator[Object]:
     """Return the ConfigMaps with a configuration that is not valid YAML."""
     for obj in manifests.objects:
-        value = obj.node.get("data", "config.yaml") if obj.is_a("", "ConfigMap") and _NAME.search(obj.name) else None
+        value = (
+            obj.node.get("data", "config.yaml")
+            if obj.is_a("", "ConfigMap") and CONNAISSEUR_NAME.search(obj.name)
+            else None
+        )
         if (
             value is not None
             and value.kind == "scalar"
@@ -154,16 +159,13 @@ def find_settings(manifests: Manifests, default: At) -> ConnaisseurSettings:
         at=deployment.at(default),
         seen=deployment.object is not None,
         version=deployment.version,
-        certain=manifests.complete and installer(manifests) is None and (manifests.live is None or webhook is not None),
+        certain=manifests.complete
+        and find_installer(manifests, CONNAISSEUR) is None
+        and (manifests.live is None or webhook is not None),
         webhook=webhook,
         values=chart_values[0] if chart_values else None,
         flags=dict(_flags(manifests, deployment.object, deployment.container, chart_values)),
     )
-
-
-def installer(manifests: Manifests) -> Object | None:
-    """Return the object that installs the chart with values that are partly unknown, None if there is none."""
-    return next((o for o in manifests.objects if o.installs_controller == CONNAISSEUR), None)
 
 
 def _webhook(manifests: Manifests) -> Webhook | None:
@@ -176,7 +178,7 @@ def _webhook(manifests: Manifests) -> Webhook | None:
             continue
         for node in items(obj.node, "webhooks"):
             service = node.get("clientConfig", "service", "name")
-            if _NAME.search(service.text if service is not None else node.text_at("name")):
+            if CONNAISSEUR_NAME.search(service.text if service is not None else node.text_at("name")):
                 return Webhook(obj, node)
     return None
 
@@ -195,14 +197,14 @@ def _flags(
             if environment_value is not None and environment_value.kind == "scalar":
                 yield name, (environment_value.text, obj.at(environment_value))
     for obj in manifests.objects:
-        if obj.is_a("", "ConfigMap") and _NAME.search(obj.name):
+        if obj.is_a("", "ConfigMap") and CONNAISSEUR_NAME.search(obj.name):
             for name in FLAGS:
                 value = obj.node.get("data", name)
                 if value is not None and value.kind == "scalar":
                     yield name, (value.text, obj.at(value))
     lookup = KeyLookup(manifests.objects)
     for obj in manifests.objects:
-        if obj.is_a("", "Secret") and _NAME.search(obj.name):
+        if obj.is_a("", "Secret") and CONNAISSEUR_NAME.search(obj.name):
             for name in FLAGS:
                 secret = lookup.text("Secret", obj.namespace, obj.name, name)
                 if secret is not None:

@@ -36,6 +36,7 @@ class Resource(NamedTuple):
         return f"{self.plural}.{self.group}" if self.group else self.plural
 
 
+RBAC = "rbac.authorization.k8s.io"
 _HOOKS = "admissionregistration.k8s.io"
 SETTINGS = ("kyverno", "config-policy-controller", "connaisseur-app-config", "connaisseur-env")
 """ConfigMaps of admission controllers. Others are not requested, because they may contain confidential data."""
@@ -66,7 +67,7 @@ RESOURCES = (
     Resource("flagger.app", "metrictemplates", "MetricTemplate", ("v1beta1",), _ROLLOUTS),
     Resource("", "serviceaccounts", "ServiceAccount", ("v1",), _RIGHTS),
     *(
-        Resource("rbac.authorization.k8s.io", f"{kind.lower()}s", kind, ("v1",), _RIGHTS | {"cluster_user"})
+        Resource(RBAC, f"{kind.lower()}s", kind, ("v1",), _RIGHTS | {"cluster_user"})
         for kind in ("Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding")
     ),
     Resource("kustomize.toolkit.fluxcd.io", "kustomizations", "Kustomization", ("v1", "v1beta2", "v1beta1"), _RIGHTS),

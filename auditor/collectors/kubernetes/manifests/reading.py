@@ -23,7 +23,7 @@ from auditor.analysis.kubernetes.names import TEST_GROUPS, TESTS
 from auditor.analysis.kubernetes.objects import LIST_IT, WORKLOADS, Manifests, Object, Trouble
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.rollouts import OBJECTS, is_supported
-from auditor.collectors.kubernetes.live.roles import GROUP as RBAC
+from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.manifests.building import Build, Step, Way, parse_file
 from auditor.collectors.kubernetes.manifests.built_objects import built_objects
 from auditor.collectors.kubernetes.manifests.chart_marks import (

@@ -11,7 +11,7 @@ from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.namespaces import production_views
 from auditor.collectors.kubernetes.live.deployers import EXEC_REQUIRES_CREATE, namespaces
 from auditor.collectors.kubernetes.live.escalation import code
-from auditor.collectors.kubernetes.live.roles import GROUP, Grant, Roles
+from auditor.collectors.kubernetes.live.roles import Grant, Roles
 from auditor.collectors.kubernetes.people.accounts import PeopleFilter, account_name
 from auditor.collectors.kubernetes.people.manifest_roles import ANYONE, ManifestRoles, UncertainGrant
 from auditor.collectors.kubernetes.people.paths import AccessPaths, Path
@@ -50,9 +50,6 @@ def people_in_cluster(cluster: str, scope: Scope, live: Manifests) -> Iterator[Y
 def people_in_manifests(cluster: str, scope: Scope, manifests: Manifests) -> Iterator[Yielded]:
     """Yield the facts of manifests. If no binding names a person, they do not show who has access, and there are none."""
     unread = [trouble for trouble in manifests.unread if trouble.hides is None]
-    yield from (trouble.gap(_KIND, cluster) for trouble in unread if trouble.whole_file)
-    if not manifests.uncertain_rights and all(obj.group != GROUP for obj in manifests.objects):
-        return
     read, people = ManifestRoles(manifests), PeopleFilter(scope)
     uncertain = [entry for entry in read.uncertain if people.is_person(entry.principal)]
     bound = (read.roles.location(name) for name in read.roles.subjects if people.is_person(name))

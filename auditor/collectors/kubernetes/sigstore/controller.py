@@ -14,7 +14,7 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.controllers import find_controller_deployment
+from auditor.collectors.kubernetes.admission.controllers import find_controller_deployment, find_installer
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
 from auditor.collectors.kubernetes.admission.extent import YES, Applicability, never, uncertain
 from auditor.collectors.kubernetes.admission.namespaces import labels_of
@@ -135,7 +135,7 @@ def find_controller(manifests: Manifests, default: At) -> PolicyController:
     """Return the settings of policy-controller. `default`: location for defaults."""
     deployment = find_controller_deployment(manifests, POLICY_CONTROLLER)
     home = (deployment.object.namespace if deployment.object is not None else "") or HOME
-    installer = next((o for o in manifests.objects if o.installs_controller == POLICY_CONTROLLER), None)
+    installer = find_installer(manifests, POLICY_CONTROLLER)
     configurations = (
         o for o in manifests.objects if o.is_a("admissionregistration.k8s.io", "ValidatingWebhookConfiguration")
     )

@@ -20,7 +20,7 @@ from auditor.collectors.kubernetes.sigstore.controller import (
     PolicyController,
     find_controller,
 )
-from auditor.collectors.kubernetes.sigstore.kinds import CLUSTER_IMAGE_POLICY, GROUP, TRUST_ROOT
+from auditor.collectors.kubernetes.sigstore.kinds import GROUP, TRUST_ROOT
 from auditor.collectors.kubernetes.sigstore.policies import ImagePolicy, read_image_policy
 from auditor.model.facts.kubernetes import VerifyEntry
 from auditor.model.place import At
@@ -32,7 +32,6 @@ class Sigstore:
     def __init__(self, manifests: Manifests, default: At) -> None:
         self.controller: PolicyController = find_controller(manifests, default)
         self.roots = {o.name for o in manifests.objects if o.is_a(GROUP, TRUST_ROOT.kind)}
-        self.seen = self.controller.seen or any(o.is_a(GROUP, CLUSTER_IMAGE_POLICY.kind) for o in manifests.objects)
         self.policies: list[ImagePolicy] = []
 
     def read(self, obj: Object, identity: str) -> tuple[ImagePolicy, list[AdmissionRule]]:
