@@ -13,7 +13,6 @@ from msgspec.structs import replace
 
 from auditor.analysis import rollouts
 from auditor.analysis.kinds import ROLLOUT_KINDS
-from auditor.analysis.rollouts.evaluation import rollout_facts
 from auditor.analysis.rollouts.rolled_out import rollout_mode
 from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, ChartSpec, Config
 from auditor.collectors.helm import chart as charts
@@ -176,7 +175,10 @@ def _chart_facts(
             rollout_needs=result.needs,
         ),
     )
-    yield from rollout_facts(result.rollout_items, error_reason)
+    if any(item.kind in rollouts.OBJECTS for item in result.rollout_items):
+        from auditor.analysis.rollouts.evaluation import rollout_facts
+
+        yield from rollout_facts(result.rollout_items, error_reason)
 
 
 def _normalize_digest(value: str) -> str:

@@ -12,12 +12,12 @@ from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase
 from os.path import lexists, normpath
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.steps.options import Options
 from auditor.collectors.helm.action_charts import find_action_arguments
 from auditor.collectors.helm.defaults import NOT_VALUES, has_image_name, is_production_name
 from auditor.collectors.helm.gitops import Delivery
@@ -25,6 +25,9 @@ from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST, POST_RENDE
 from auditor.discovery.base import File
 from auditor.readers.text import redact
 from auditor.readers.text.regex import compile_lazily
+
+if TYPE_CHECKING:
+    from auditor.analysis.steps.options import Options
 
 _SCRIPTS = frozenset({".sh", ".bash", ".mk", ".ps1", ".just"})
 _SCRIPT_NAMES = compile_lazily(
@@ -96,6 +99,7 @@ def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:
     if b"helm" not in data:
         return
     from auditor.analysis.steps.commands import helm_images
+    from auditor.analysis.steps.options import Options
 
     text = _CONTINUATION.sub(" ", data.decode("utf-8", "replace"))
     is_beside_tests = _LOCAL_CLUSTER.search(text) is not None

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
+from auditor.analysis.helm_values import PUBLIC_VALUES
 from auditor.analysis.rollouts import is_rollout
-from auditor.analysis.steps.commands.helm_settings import WORDS
 from auditor.collectors.helm import ChartSpec
 from auditor.collectors.helm.chart import flatten_values
 from auditor.collectors.helm.prepare import resolve_path
@@ -33,7 +33,7 @@ def find_rollout_switches(
     expected = _find_rollouts(rendering)
     if not expected:
         return (), ()
-    configured = {key: value for key, value in spec.set.items() if value.lower() in WORDS}
+    configured = {key: value for key, value in spec.set.items() if value.lower() in PUBLIC_VALUES}
     switches, needs, remaining = list[str](), list[str](), MAX_TRIES
     for number, path in enumerate(spec.values):
         remaining -= 1

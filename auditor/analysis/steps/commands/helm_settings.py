@@ -9,26 +9,23 @@ import functools
 import re
 from collections.abc import Callable, Iterator
 
+from auditor.analysis.helm_values import PUBLIC_VALUES
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import Options
 from auditor.analysis.steps.workspace import Workspace, join_path
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node, TextError, parse
-
-_LISTS = WordLists(__file__, "helm_settings.yaml")
 
 MAX_FILE = 256 * 1024
 
-WORDS = _LISTS.words("public_values")
 _NUMBER = compile_lazily(r"[0-9]{1,3}%?")
 _LIKELY = compile_lazily(r"rollout|canary|progressive|argo|flagger|strategy|workload|controller", re.IGNORECASE)
 
 
 def is_public_value(value: str) -> bool:
     """Return whether a value can be kept, because it cannot be a secret."""
-    return value.lower() in WORDS or _NUMBER.fullmatch(value) is not None
+    return value.lower() in PUBLIC_VALUES or _NUMBER.fullmatch(value) is not None
 
 
 def values_reader(workspace: Workspace) -> Callable[[str], dict[str, str] | None]:
