@@ -25,8 +25,8 @@ from auditor.analysis.production.signs import describe_answer
 from auditor.analysis.steps.unknown_effects import suggests_deployment
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
-from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.gaps import GapIndex, build_gap
+from auditor.collect.resolve.hosting import PULL_REQUEST
 from auditor.model.facts.actions import Dispatch, ImageSetting, Touch, Trace, UnknownCommand
 from auditor.model.facts.inputs import Input
 from auditor.model.facts.pipelines import Job, Pipeline, Start

@@ -11,15 +11,12 @@ import msgspec
 
 from auditor.analysis.production.declared import on_production
 from auditor.collect.resolve.gaps import build_gap
-from auditor.collect.resolve.hosting import ENVIRONMENTS, Hosting
+from auditor.collect.resolve.hosting import ENVIRONMENTS, PULL_REQUEST, Hosting
 from auditor.model.configuration import Scope
 from auditor.model.facts.hosting import Environment
 from auditor.model.facts.pipelines import Gate, Job
 from auditor.model.gap import Gap
 from auditor.model.place import At
-
-PULL_REQUEST = "#pull-request"
-"""End of the ID of the gate that is the review of a pull request, after the ID of its job."""
 
 
 def resolve_environment_gates(

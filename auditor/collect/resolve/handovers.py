@@ -7,7 +7,6 @@ from typing import Any
 
 from auditor.analysis.production.declared import on_production
 from auditor.collect.resolve.audited import AuditedRepositories
-from auditor.collect.resolve.environment_gates import resolve_environment_gates
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.evidence import PRODUCTION_JOB, Assumed
@@ -42,6 +41,8 @@ def resolve_handovers(
 
         yield from resolve_commit_targets(committing, facts, gaps, repositories)
     if has_workflows:
+        from auditor.collect.resolve.environment_gates import resolve_environment_gates
+
         yield from resolve_environment_gates(jobs, facts["environment"], list(gaps), hosting, repositories.scope)
     if committing:
         from auditor.collect.resolve.review_gates import resolve_review_gates

@@ -10,6 +10,8 @@ from auditor.model.gap import Gap
 
 ENVIRONMENTS = "#environments/"
 """Part of the ID of an environment between its repository and its name."""
+PULL_REQUEST = "#pull-request"
+"""End of the ID of the gate that is the review of a pull request, after the ID of its job."""
 COMMAND = "GITHUB_TOKEN=$(gh auth token) auditor audit"
 """Reads the settings of the current repository as well, if there is no `auditor.yaml`."""
 

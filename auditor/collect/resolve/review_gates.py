@@ -15,9 +15,8 @@ from msgspec.structs import replace
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.steps.unknown_effects import may_deploy
 from auditor.collect.resolve.audited import AuditedRepositories
-from auditor.collect.resolve.environment_gates import PULL_REQUEST
 from auditor.collect.resolve.gaps import GapIndex, build_gap
-from auditor.collect.resolve.hosting import COMMAND
+from auditor.collect.resolve.hosting import COMMAND, PULL_REQUEST
 from auditor.evidence.compressed import with_entries
 from auditor.model.facts.actions import Commit, Merge, Touch
 from auditor.model.facts.hosting import Reviews

@@ -29,8 +29,7 @@ from auditor.collect.resolve.services.access import AccessFacts
 from auditor.collect.resolve.services.access_accounts import AccountFacts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.paths import PathFinder
-from auditor.collect.resolve.services.service_paths import ServicePaths
-from auditor.collect.resolve.services.workflows import FOLDER
+from auditor.collect.resolve.services.service_paths import WORKFLOWS, ServicePaths
 from auditor.model.facts.access import AccountGroup, ServiceAccess
 from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 from auditor.model.gap import Gap
@@ -100,7 +99,7 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths, access: Ac
     lacks_github = any(gap.unconfigured for gap in unhosted)
     # A workflow that was not read can approve, merge or deploy bot updates.
     gaps = audit.gaps(paths.repository, "pipeline", "job") if paths.at or paths.unread else ()
-    workflows = tuple(gap for gap in gaps if FOLDER in audit.repositories.uri(gap.source))
+    workflows = tuple(gap for gap in gaps if WORKFLOWS in audit.repositories.uri(gap.source))
     workflows += tuple(gap for gap in paths.unread if gap.kind == "deployed_branch" and paths.at is None)
     yield from _copy_gaps(workflows, "bot_updates", paths.repository, lacks_github=lacks_github)
     if paths.at is None:

@@ -20,11 +20,11 @@ from auditor.analysis.people.permissions import (
     Right,
     Unread,
 )
-from auditor.collect.resolve.services import ci_server, clusters
+from auditor.collect.resolve.services import clusters
 from auditor.collect.resolve.services.accounts import CLUSTER, GITHUB, GOCDNEXT
 from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.other_access import APP, KEY, list_other_access
-from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
+from auditor.collect.resolve.services.service_paths import SERVER_SETTINGS, Holding, ServicePaths
 from auditor.model.facts.access import MAX_UNREAD, AccountGroup, Grant, GrantState, Permission, ServiceAccess, group_id
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.model.gap import Gap
@@ -35,7 +35,7 @@ _UNNAMED = {OUTSIDER: OUTSIDERS, f"{GOCDNEXT}:?1": ANONYMOUS}
 _UNCONFIGURED = {
     clusters.NOT_EVALUATED: CLUSTER,
     clusters.TARGET_NOT_EVALUATED: CLUSTER,
-    ci_server.NOT_EVALUATED: GOCDNEXT,
+    SERVER_SETTINGS: GOCDNEXT,
 }
 _RIGHTS: dict[Right, Permission] = {"push": "write", "approve": "approve", "merge": "merge", "start": "start"}
 

@@ -13,7 +13,6 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts.ci_server import ServerGate, ServerProject
 from auditor.model.place import At
 
-NOT_EVALUATED = "permissions and settings on the gocdnext server"
 GATE_LIMITS = (
     "notifications of gocdnext, which can receive secrets after a rejected approval gate",
     "new projects in gocdnext, which the compliance policy of a framework does not cover",

@@ -5,24 +5,49 @@ The server reads pipeline files from the default branch, and a manual run cannot
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Fix, Gate, Job, Unread
-from auditor.collect.resolve.environment_gates import PULL_REQUEST
+from auditor.collect.resolve.hosting import PULL_REQUEST
 from auditor.collect.resolve.services.audit import doubt
-from auditor.collect.resolve.services.ci_server import CiServer
-from auditor.collect.resolve.services.gocdnext_tokens import list_trusts
+from auditor.collect.resolve.services.ci_server import GATE_LIMITS, CiServer
+from auditor.collect.resolve.services.gocdnext_tokens import list_trusts, select_token_holders
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG
 from auditor.collect.resolve.services.repository import Repository
-from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.service_paths import SERVER_SETTINGS, TRUST_POLICIES, Holding, ServicePaths
 from auditor.collect.resolve.services.triggers import MANUALLY, describe_trigger
-from auditor.collect.resolve.services.workflow_credentials import TRUST_POLICIES
 from auditor.model.facts import pipelines
 from auditor.model.facts.federation import FederationTrust
+from auditor.model.facts.services import Administrators
 from auditor.model.place import At
+
+
+class GocdnextJobs:
+    """Adds the paths through the gocdnext jobs of a repository. `deploying`: its pipelines that change production."""
+
+    select_token_holders = staticmethod(select_token_holders)
+
+    def __init__(self, repository: Repository, deploying: Collection[str]) -> None:
+        self._repository, self._server = repository, CiServer(repository, deploying)
+
+    def add(self, paths: ServicePaths, item: SelectedJob, later: tuple[Gate, ...]) -> list[Job]:
+        """Add the runs of a job, and return them."""
+        return add_gocdnext_job(paths, item, self._repository, self._server, later)
+
+    def add_server_access(self, paths: ServicePaths) -> None:
+        """Add the permissions on the server. Call this after all jobs were added."""
+        repository, server = self._repository, self._server
+        admins = server.role("admin", repository.at)
+        paths.administrators.append(Administrators(system="gocdnext", people=repository.accounts.list_people(admins)))
+        paths.others.append(Holding("change the rules", admins))
+        if server.is_configured:
+            paths.direct += server.list_direct_access()
+            paths.gate_limits.update(GATE_LIMITS if any(not gate.unread for gate in server.enforced) else ())
+        else:
+            paths.not_evaluated.add(SERVER_SETTINGS)
 
 
 def add_gocdnext_job(

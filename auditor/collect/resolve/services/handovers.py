@@ -9,8 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import UNNAMED_GATE, Branch, Gate, Group, Unread
 from auditor.analysis.production.names import names_other_environment
-from auditor.collect.resolve.environment_gates import PULL_REQUEST
-from auditor.collect.resolve.hosting import ENVIRONMENTS
+from auditor.collect.resolve.hosting import ENVIRONMENTS, PULL_REQUEST
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.production_jobs import SelectedJob, list_changes

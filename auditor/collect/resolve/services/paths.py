@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Gate, Job, Unread
 from auditor.collect.resolve.gaps import UNREAD_PIPELINES
-from auditor.collect.resolve.services import ci_server, clusters, packages
+from auditor.collect.resolve.services import clusters, packages
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.bot_updates import find_bot_updates
@@ -25,15 +25,15 @@ from auditor.collect.resolve.services.production_jobs import SelectedJob, is_dep
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import Holding, ServicePaths
-from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.triggers import ON_PUSH, describe_trigger
-from auditor.collect.resolve.services.workflow_credentials import Credentials
-from auditor.collect.resolve.services.workflows import add_workflow_job
+from auditor.evidence.compressed import candidates
 from auditor.model.facts import pipelines
 from auditor.model.facts.services import UNREAD_FILES, Administrators
 
 if TYPE_CHECKING:
+    from auditor.collect.resolve.services.gocdnext import GocdnextJobs
     from auditor.collect.resolve.services.role_access import RoleAccess
+    from auditor.collect.resolve.services.workflows import WorkflowJobs
 
 _UNHELD = "who can use the machine accounts and Apps that no person lists in `scope.people`"
 _GatedJob = tuple[SelectedJob, tuple[Gate, ...]]
@@ -46,12 +46,28 @@ class PathFinder:
     def __init__(self, audit: Audit) -> None:
         self._audit = audit
         self.accounts = Accounts(audit)
-        self._credentials = Credentials(audit)
         self._handovers = Handovers(audit, self.accounts)
         self._clusters = clusters.Clusters(audit, self.accounts)
         self._gitops = GitOps(audit, self._handovers)
         self._machines = Machines(audit, self.accounts, self._handovers)
         self._outsiders = OutsiderCredentials(audit, self._handovers, self._machines)
+        # Copies of this process would each import the modules of a product again.
+        if any(candidates(audit.facts["pipeline"], "product", "gocdnext")):
+            _ = self._gocdnext
+        if any(candidates(audit.facts["pipeline"], "product", "GitHub Actions")):
+            _ = self._workflows
+
+    @cached_property
+    def _gocdnext(self) -> type[GocdnextJobs]:
+        from auditor.collect.resolve.services.gocdnext import GocdnextJobs
+
+        return GocdnextJobs
+
+    @cached_property
+    def _workflows(self) -> WorkflowJobs:
+        from auditor.collect.resolve.services.workflows import WorkflowJobs
+
+        return WorkflowJobs(self._audit)
 
     @cached_property
     def _roles(self) -> RoleAccess:
@@ -65,9 +81,7 @@ class PathFinder:
         jobs = audit.open_jobs(name)
         selected, deployed = select_jobs(jobs, audit), self._gitops.deployed.get(name, [])
         if any(item.job.product == "gocdnext" for item in selected):
-            from auditor.collect.resolve.services.gocdnext_tokens import select_token_holders
-
-            selected += select_token_holders(name, selected, jobs, audit)
+            selected += self._gocdnext.select_token_holders(name, selected, jobs, audit)
         unread = (*audit.gaps(name, *UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
@@ -129,29 +143,18 @@ class PathFinder:
 
     def _add_jobs(self, paths: ServicePaths, selected: list[_GatedJob], repository: Repository) -> None:
         in_gocdnext = {item.job.pipeline for item, _ in selected if item.job.product == "gocdnext"}
-        server = ci_server.CiServer(repository, in_gocdnext) if in_gocdnext else None
+        gocdnext = self._gocdnext(repository, in_gocdnext) if in_gocdnext else None
         for item, later in selected:
             paths.namespaces.update(clusters.list_namespaces(item.changes, self._audit.scope))
             paths.not_evaluated.update(list_uncounted_images(item.job, item.changes))
-            if server is not None and item.job.product == "gocdnext":
-                from auditor.collect.resolve.services.gocdnext import add_gocdnext_job
-
-                runs = add_gocdnext_job(paths, item, repository, server, later)
+            if gocdnext is not None and item.job.product == "gocdnext":
+                runs = gocdnext.add(paths, item, later)
             else:
-                runs = add_workflow_job(paths, item, repository, self._credentials, later)
-                add_shared_secrets(paths, item, repository, later)
+                runs = self._workflows.add(paths, item, repository, later)
             uses = list_uses(item.job.inputs or (), item.job, repository, self._handovers, paths.not_evaluated)
             add_input_paths(paths, uses, runs, later)
-        if server is None:
-            return
-        admins = server.role("admin", repository.at)
-        paths.administrators.append(Administrators(system="gocdnext", people=self.accounts.list_people(admins)))
-        paths.others.append(Holding("change the rules", admins))
-        if server.is_configured:
-            paths.direct += server.list_direct_access()
-            paths.gate_limits.update(ci_server.GATE_LIMITS if any(not gate.unread for gate in server.enforced) else ())
-        else:
-            paths.not_evaluated.add(ci_server.NOT_EVALUATED)
+        if gocdnext is not None:
+            gocdnext.add_server_access(paths)
 
     def _follow_dispatches(self, paths: ServicePaths, senders: Mapping[str, pipelines.Job]) -> list[_GatedJob]:
         """Return the jobs that start a deployment in another repository, and add the namespaces that it changes."""

@@ -13,6 +13,10 @@ from auditor.model.facts.machines import BotUpdates
 from auditor.model.facts.services import Administrators
 from auditor.model.place import At
 
+WORKFLOWS = ".github/workflows"
+TRUST_POLICIES = "cloud trust policies"
+SERVER_SETTINGS = "permissions and settings on the gocdnext server"
+
 
 class Holding(NamedTuple):
     """A group with a permission. The fields are those of `Grant`."""

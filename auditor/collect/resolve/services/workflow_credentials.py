@@ -16,12 +16,12 @@ from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
+from auditor.collect.resolve.services.service_paths import TRUST_POLICIES
 from auditor.model.facts.actions import ProductionCredential, Secret
 
 if TYPE_CHECKING:
     from auditor.collect.resolve.services.cloud_roles import CloudRoles
 
-TRUST_POLICIES = "cloud trust policies"
 _TRUST_HINT = "Add the Terraform files with the trust policy to `sources.terraform`."
 
 

@@ -9,16 +9,17 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import UNNAMED_GATE, Branch, Fix, Gate, Job, Unread
 from auditor.collect.resolve.hosting import ENVIRONMENTS
+from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.environments import Protection
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG, intersect
 from auditor.collect.resolve.services.repository import Repository
-from auditor.collect.resolve.services.service_paths import ServicePaths
+from auditor.collect.resolve.services.service_paths import WORKFLOWS, ServicePaths
+from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.triggers import MANUALLY, ON_PUSH, describe_trigger
 from auditor.collect.resolve.services.workflow_credentials import Credentials
 
-FOLDER = ".github/workflows"
 _OTHER_BRANCHES = "protected branches other than the production branches"
 _ON_ANY_REF = frozenset({"pull_request", "pull_request_review", "pull_request_review_comment", "create"})
 """Events whose runs use a branch that the person who causes them has written."""
@@ -37,6 +38,19 @@ class _Run(Struct, frozen=True):
     needs_edit: bool = False
     """Whether the change must add the trigger."""
     unread: Unread = ()
+
+
+class WorkflowJobs:
+    """Adds the paths through the jobs of GitHub Actions."""
+
+    def __init__(self, audit: Audit) -> None:
+        self._credentials = Credentials(audit)
+
+    def add(self, paths: ServicePaths, item: SelectedJob, repository: Repository, later: tuple[Gate, ...]) -> list[Job]:
+        """Add the runs of a job and the other users of its secrets. Return the runs."""
+        runs = add_workflow_job(paths, item, repository, self._credentials, later)
+        add_shared_secrets(paths, item, repository, later)
+        return runs
 
 
 def add_workflow_job(
@@ -73,7 +87,7 @@ def add_workflow_job(
             template = replace(template, unread=(*item.unread, *unread))
             fix = entrance.fix or _restrict(entrance.environment, protection, item, runs)
             for job in _build_jobs(template, ref, runs, fix, repository):
-                for owned in repository.with_owners(job, FOLDER):
+                for owned in repository.with_owners(job, WORKFLOWS):
                     paths.add(owned, item.job.pipeline, entrance.secret if owned.protected else "")
                     added.append(owned)
     return added
