@@ -156,40 +156,85 @@ def test_discovery_imports_nothing_for_sources_that_it_does_not_find(tmp_path):
     assert got.stdout.strip() == "[]"
 
 
-def test_an_audit_of_workflows_imports_only_what_looks_for_other_sources(tmp_path):
+DEPLOYMENT = (
+    "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: prod}\n"
+    "spec: {template: {spec: {containers: [{name: web, image: nginx}]}}}\n"
+)
+DEPLOY = "kubectl apply -n production -f web.yaml"
+REPOSITORIES = {
+    "manifests": {"web.yaml": DEPLOYMENT},
+    "workflow": {
+        ".github/workflows/ci.yml": f"on: push\njobs: {{a: {{runs-on: ubuntu-latest, steps: [{{run: {DEPLOY}}}]}}}}\n"
+    },
+    "gocdnext": {
+        ".gocdnext/ci.yaml": f"name: ci\nstages: [a]\njobs: {{a: {{stage: a, image: alpine, script: [{DEPLOY}]}}}}\n"
+    },
+    "chart": {"web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "web/templates/web.yaml": DEPLOYMENT},
+    "migrations": {"migrations/V1__users.sql": "CREATE TABLE users (id int);\n"},
+}
+IMPORTS = {
+    "analysis.kubernetes": ("manifests chart", ""),
+    "analysis.migrations": (
+        "migrations",
+        "code_markers collecting declared documents dumps presence repository_reader",
+    ),
+    "analysis.people": ("workflow gocdnext", ""),
+    "analysis.rollouts": ("manifests chart", ""),
+    "analysis.rollouts.evaluation": ("", ""),
+    "analysis.steps": ("workflow gocdnext", ""),
+    "collect.resolve": ("workflow gocdnext", "audited chart_ownership charts gaps hosting images"),
+    "collect.resolve.charts": ("chart", ""),
+    "collect.resolve.environment_gates": ("workflow", ""),
+    "collect.resolve.images": ("manifests", ""),
+    "collect.resolve.role_exposures": ("", ""),
+    "collect.resolve.server_gates": ("", ""),
+    "collect.resolve.services.ci_server": ("gocdnext", ""),
+    "collect.resolve.services.workflow_credentials": ("workflow", ""),
+    "collectors.github": ("", ""),
+    "collectors.github_actions": ("workflow", "discovery locations"),
+    "collectors.gocdnext": ("gocdnext", "discovery"),
+    "collectors.helm": ("chart", "presence value_entries"),
+    "collectors.kubernetes": ("manifests chart", "presence"),
+    "collectors.kubernetes.collecting": ("manifests", ""),
+    "collectors.kubernetes.connaisseur": ("", ""),
+    "collectors.kubernetes.gitops": ("", ""),
+    "collectors.kubernetes.kyverno": ("", "controller kinds"),
+    "collectors.kubernetes.live": ("", "resources"),
+    "collectors.kubernetes.people": ("", ""),
+    "collectors.kubernetes.sigstore": ("", "kinds"),
+    "collectors.registry": ("", ""),
+    "collectors.terraform": ("", "discovery"),
+    "policy.baseline": ("", ""),
+    "readers.git.commits": ("", ""),
+    "readers.git_example": ("", ""),
+    "readers.github_expressions": ("workflow", ""),
+    "readers.oci": ("", ""),
+    "readers.shell": ("workflow gocdnext", ""),
+    "readers.text.cel": ("", ""),
+    "readers.text.hcl": ("", "files tree trusts"),
+    "readers.text.hcl.tree": ("manifests chart", ""),
+    "runs": ("", ""),
+}
+"""Package or module -> the repositories that need it, and its modules that others may import besides `__init__.py`."""
+
+
+@pytest.mark.parametrize("kind", REPOSITORIES)
+def test_an_absent_source_imports_only_its_registration_and_detection(tmp_path, kind):
     """Manifests in tests and documents about migrations are no sources."""
-    allowed = {
-        "analysis.kubernetes": "",
-        "analysis.migrations": "code_markers collecting declared documents dumps presence repository_reader",
-        "analysis.rollouts": "",
-        "collectors.github": "",
-        "collectors.gocdnext": "discovery",
-        "collectors.helm": "presence value_entries",
-        "collectors.kubernetes": "presence",
-        "collectors.registry": "",
-        "collectors.terraform": "discovery",
-        "readers.oci": "",
-        "readers.text.cel": "",
-        "readers.text.hcl": "files trusts",
-        "runs": "",
-    }
-    unused = {"collect.resolve.role_exposures", "policy.baseline", "readers.git.commits", "readers.git_example"}
-    libraries = {"dulwich", "helm_python", "pglast", "requests", "rich.console", "sqlglot", "tree_sitter"}
-    for name, text in {
-        ".github/workflows/ci.yml": "on: push\njobs: {a: {runs-on: ubuntu-latest, steps: [{run: make}]}}\n",
-        "docs/migrating.md": "# Upgrade\n",
-        "tests/web.yaml": "apiVersion: apps/v1\nkind: Deployment\n",
-    }.items():
-        (tmp_path / name).parent.mkdir(parents=True)
+    for name, text in {**REPOSITORIES[kind], "docs/migrating.md": "# Upgrade\n", "tests/web.yaml": DEPLOYMENT}.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
     code = "import sys; from auditor.cli import run; run(['audit', '--offline']); print(*sys.modules)"
     got = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
-    modules = sorted(got.stdout.splitlines()[-1].split())
-    assert "auditor.collectors.github_actions.jobs" in modules
-    assert not libraries.union(f"auditor.{name}" for name in unused).intersection(modules)
-    for package, names in allowed.items():
-        prefix = f"auditor.{package}."
-        assert [name.removeprefix(prefix) for name in modules if name.startswith(prefix)] == names.split()
+    modules = set(got.stdout.splitlines()[-1].split())
+    assert not modules & {"dulwich", "helm_python", "requests", "rich.console", "tree_sitter"}
+    assert kind == "migrations" or not modules & {"pglast", "sqlglot"}
+    for part, (users, shared) in IMPORTS.items():
+        name = f"auditor.{part}"
+        is_package = (ROOT / name.replace(".", "/")).is_dir()
+        loaded = {each for each in modules if each.startswith(f"{name}.")} if is_package else modules & {name}
+        loaded -= {f"{name}.{each}" for each in shared.split()}
+        assert bool(loaded) == (kind in users.split()), (part, sorted(loaded))
 
 
 def test_an_audit_of_manifests_imports_no_client_and_no_unused_policy_reader(tmp_path):

@@ -1,5 +1,8 @@
 """What is reported if the files do not prove a number: the reasons, and the paths that may exist."""
 
+import pytest
+
+from tests import auditing
 from tests.services.cases import DISPATCH, OWNED, PRODUCTION, guarded, owners
 from tests.services.organization import PAY, WITH_SECRET, collect, interval, workflow
 
@@ -101,3 +104,16 @@ def test_a_database_script_for_issues_prevents_a_pass(tmp_path):
     task = {"on": "issues", "jobs": {"go": {"runs-on": "ubuntu-24.04", "steps": [step]}}}
 
     assert interval(collect(tmp_path, PRODUCTION | {"pay/.github/workflows/a.yml": task}, guarded())) == (1, 2)
+
+
+@pytest.mark.parametrize(
+    "source", ["github_actions: {path: .github/workflows}", "kubernetes: {cluster: prod, manifests: [web.yaml]}"]
+)
+def test_a_repository_without_jobs_may_be_a_service_if_a_file_is_unread(tmp_path, source):
+    (tmp_path / "auditor.yaml").write_text(f"sources: {{repository: {{path: .}}, {source}}}")
+    (tmp_path / "web.yaml").write_text("apiVersion: argoproj.io/v1alpha1\nkind: Application\nspec: [\n")
+
+    evidence = auditing.collect(tmp_path)
+
+    assert not evidence.job
+    assert reasons(evidence, "service")
