@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.analysis.steps.public_names import is_public_name
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 

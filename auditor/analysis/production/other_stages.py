@@ -27,7 +27,7 @@ from auditor.analysis.production.purposes import (
 )
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.clues import MAX_ARGUMENTS
-from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.analysis.steps.public_names import is_public_name
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At

@@ -49,7 +49,8 @@ from auditor.analysis.steps.commands import DEPLOYMENT_TOOLS
 from auditor.analysis.steps.commands.inspections import reads_state
 from auditor.analysis.steps.commands.platforms import find_target
 from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
-from auditor.analysis.steps.leaked_secrets import is_confidential, is_public_name
+from auditor.analysis.steps.leaked_secrets import is_confidential
+from auditor.analysis.steps.public_names import is_public_name
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.text.regex import compile_lazily
 

@@ -11,6 +11,7 @@ from auditor.analysis.steps import loaded_secrets
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.options import HTTP_CLIENTS
+from auditor.analysis.steps.public_names import KEY_WORD, is_public_name, names_switch
 from auditor.analysis.steps.setting_names import (
     has_setting_noun,
     is_browser_variable,
@@ -35,32 +36,13 @@ MAX_COMMAND = 120
 MAX_WORD = 8192
 BUILTINS = _LISTS.words("shell_builtins")
 _TEXT_FILTERS = _LISTS.words("text_filters")
-_PLAIN = compile_lazily(
-    r"(?:^|_)(?:USER|USERNAME|USER_NAME|LOGIN|EMAILS?|HOST|HOSTNAME|PORT|REGION|ZONE|REGISTRY|REGISTRY_UR[IL]|NAMESPACE"
-    r"|ENDPOINT|BUCKET|ORG|ORGANI[SZ]ATION|OWNER|CHANNEL|DOMAIN|DATABASE|POOL|SERVICENAME)$|_NAME$"
-    r"|(?:^|_)E?MAIL_(?:B?CC|COPY|FROM|RECIPIENTS?|(?:REPLY_)?TO|SENDER)$"
-    r"|(?:^|_)(?:DB|FTP|MYSQL|PG|REDIS|SFTP|SMTP|SQL|SSH)(?:DATABASE|HOST|NAME|PORT|USER)$"
-    r"|(?:^|_)(?:(?:AWS|STORAGE)_ACCOUNT|(?:MIX|NODE|RACK|RAILS)_ENV|SSH_(?:ARGS|FLAGS|OPTIONS|OPTS))$"
-    r"|^(?!.*(?:ACCOUNT|AUTH|CON[FN]|CRED|ENV|HOOK|KEY|PASS|PAT_|PROFILE|PWD|SAS|SECRET|TOKEN|UR[IL]))(?:.*_)?"
-    r"(?:CONTAINER|LOCALE|MESSAGE|SCHEMA|SKU|TIMEZONE|TITLE)$",
-    re.IGNORECASE,
-)
-_IDENTIFIER = compile_lazily(
-    r"(?:CLIENT|TENANT|PROJECT|ACCOUNT|KEY|SUBSCRIPTION|APP|CHAT|TEAM|ORG|SITE|ZONE|ROOM)_?ID$"
-    r"|^(?:REACT_APP|VITE)_|(?:^|_)PROJECT(?:_REF)?$|ROLE_ARN$"
-    r"|^(?!.*SECRET).*ACCESS_KEY_ID_|(?:CAPTCHA|TURNSTILE)_(?:V\d_)?SITE_?KEY(?:_V\d)?$",
-    re.IGNORECASE,
-)
-_STAGE_OF_IDENTIFIER = compile_lazily(
-    r"(?i)(?:(?<=ID)|(?<=_REF)|(?<=_ARN)|(?<=KEY))_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST)$"
-)
 # Names of resources, which commands take as arguments. Their keys are passed in files.
 # A DSN of Sentry, the project key of PostHog and publishable keys are made for browsers.
 _RESOURCE = compile_lazily(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"
     r"|ARN|PATH|DIR|SENTRY_(?:LARAVEL_)?DSN|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
     r"|CA_(?:BUNDLE|CERT(?:IFICATE)?|CRT)|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
-    r"|(?:^POSTHOG|POSTHOG_PROJECT(?:_API)?|PUBLISHABLE)_KEY$"
+    r"|(?:^POSTHOG|POSTHOG_PROJECT(?:_API)?|PUBLISHABLE)KEY_WORD$"
     r"|(?:^|_)SENTRY_DSN_(?!.*(?:AUTH|DATABASE|DB|KEY|PASS|POSTGRES|PRIVATE|REDIS|SECRET|SQL|TOKEN))"
     r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:(?<=_)ENVIRONMENT|API_URL)$",
     re.IGNORECASE,
@@ -70,14 +52,6 @@ _SETTING = compile_lazily(
     r"(?<![A-Z])(?:BACKENDS|VERIFY|(?:ACCOUNT|GROUP)_SID|(?:API_GATEWAY|BUCKET|CLUSTER|DOMAIN|HOST)_UR[IL]"
     r"|(?:API|APP|AUTH|BACKEND|BASE|CALLBACK|CDN|ENDPOINT|FRONTEND|HEALTH|REDIRECT|SERVER|SITE|SUPABASE|TEST|WEB"
     r"|ARGOCD|GRAFANA|ISSUER|JIRA|SENTRY|SONAR|VAULT|WEBSITE|^PROD|^PRODUCTION|^STAGING)_?UR[IL])(?![A-Z])"
-)
-_KEY = compile_lazily(
-    r"KEY|PASS|PWD|SECRET|TOKEN|CRED|CERT|CONFIG|CONN|JSON|HOOK|SIGN|PRIVATE|BASE64|AUTH(?!_?UR)"
-    r"|(?<![A-Z])(?:B64|CODE|DSN|ENV|JWT|PAT|PEM|PW|SAS?|SSH)(?![A-Z])|(?:DB|DATABASE|MONGO|MQ|POSTGRES|REDIS|SQL).*UR[IL]"
-)
-_SWITCH = compile_lazily(
-    r"^(?!.*(?:BYPASS|CAPTCHA|HEADER|OTP|PIN|SALT|SEED|UR[IL]))"
-    r"(?:(?:.*_)?(?:USE|ENABLE|DISABLE|SKIP)_[A-Z0-9_]+|(?:.*_)?(?:DEBUG|DISABLED|DRY_RUN|ENABLED))$"
 )
 # `ENV` is either the name of an environment or a file with all its keys. Only the use shows which.
 _ENVIRONMENT = compile_lazily(r"(?<![A-Z])ENV(?![A-Z])")
@@ -137,26 +111,12 @@ _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 
 @cache_by_text
-def is_public_name(name: str) -> bool:
-    """Return whether the name of a secret suggests a public value, such as a user name, an address or an ID."""
-    return bool(
-        _PLAIN.search(name) or _IDENTIFIER.search(_STAGE_OF_IDENTIFIER.sub("", name)) or names_public_value(name)
-    )
-
-
-@cache_by_text
 def is_confidential(name: str) -> bool:
     """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
-    name = name if _KEY.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)
+    name = name if KEY_WORD.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)
     words = normalize(name)
-    is_setting = has_setting_noun(name) or names_switch(name) or (_SETTING.search(words) and not _KEY.search(words))
+    is_setting = has_setting_noun(name) or names_switch(name) or (_SETTING.search(words) and not KEY_WORD.search(words))
     return not (is_public_name(name) or _RESOURCE.search(name) or is_setting)
-
-
-def names_switch(name: str) -> bool:
-    """Return whether a secret is named like a Boolean, such as `USE_HTTPS`."""
-    words = normalize(name)
-    return _SWITCH.match(words) is not None and _KEY.search(words) is None
 
 
 def is_chat_webhook(name: str) -> bool:
@@ -166,7 +126,7 @@ def is_chat_webhook(name: str) -> bool:
 
 def may_be_identifier(name: str) -> bool:
     """Return whether the name of a secret leaves it to its use to show that it is an identifier."""
-    return _KEY.search(_ENVIRONMENT.sub("", name.upper())) is None
+    return KEY_WORD.search(_ENVIRONMENT.sub("", name.upper())) is None
 
 
 def mentions_secret(texts: Iterable[str], context: JobContext) -> bool:
@@ -297,7 +257,7 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
 def _has_separate_login(secret: str, words: list[str], context: JobContext) -> bool:
     """Return whether a secret is the URL of a service whose user and password the same command receives separately."""
     service = _SERVICE_URL.fullmatch(secret)
-    if service is None or _KEY.search(secret):
+    if service is None or KEY_WORD.search(secret):
         return False
     names = context.secrets_in(" ".join(word for word in words if service[1] in word)[:MAX_WORD])
     endings = {name.removeprefix(service[1]) for name in names if name.startswith(service[1]) and name != secret}
@@ -372,7 +332,9 @@ def secrets_in_word(word: str, context: JobContext) -> list[str]:
         end = _find_closing_bracket(text, start + 2)
         inner = text[start + 2 : end]
         names = [segment.split()[0].rsplit("/", 1)[-1] for segment in inner.split(" | ") if segment.split()]
-        is_setting = any(_EXTRACTS_SETTING.match(part) and not _KEY.search(part.upper()) for part in inner.split(" | "))
+        is_setting = any(
+            _EXTRACTS_SETTING.match(part) and not KEY_WORD.search(part.upper()) for part in inner.split(" | ")
+        )
         if names and all(name in _TEXT_FILTERS for name in names) and not is_setting:
             secrets += context.secrets_in(inner) + _find_file_secrets(inner, context)
         text = text[:start] + " " + text[end + 1 :]

@@ -9,8 +9,8 @@ import msgspec
 from msgspec import Struct
 
 from auditor.analysis.production.access import may_deploy_with
-from auditor.analysis.steps.leaked_secrets import is_public_name, names_switch
 from auditor.analysis.steps.login_names import names_database_login
+from auditor.analysis.steps.public_names import is_public_name, names_switch
 from auditor.analysis.steps.setting_names import has_setting_noun, names_public_value, normalize
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text

@@ -22,7 +22,7 @@ from auditor.analysis.production.mentions import stages_of_job
 from auditor.analysis.production.names import names_other_environment, names_production, names_reader
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
-from auditor.analysis.steps.leaked_secrets import is_public_name
+from auditor.analysis.steps.public_names import is_public_name
 from auditor.analysis.steps.secret_names import APPLICATION, POSSIBLE_KEY, SECRET_MANAGER, names_key
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys

@@ -10,8 +10,8 @@ from auditor.analysis.people.permissions import Unread
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.analysis.production.purposes import names_deployment
-from auditor.analysis.steps.leaked_secrets import is_public_name
 from auditor.analysis.steps.login_names import names_database_login
+from auditor.analysis.steps.public_names import is_public_name
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.settings import is_shared_secret
