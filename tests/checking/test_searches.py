@@ -19,11 +19,18 @@ APPLY = "kubectl apply -k apps/web\n"
 FUNCTION = "Type: AWS::Lambda::Function\n"
 
 
-@pytest.mark.parametrize("search", [NamedPaths, lambda root: find_unreferenced([root / "apps/shop"], root)])
+@pytest.mark.parametrize(
+    "search",
+    [
+        lambda root: NamedPaths(root).may_apply(root / "apps/shop"),
+        lambda root: find_unreferenced([root / "apps/shop"], root),
+    ],
+)
 @pytest.mark.parametrize(
     ("name", "text", "is_affected"),
     [
         ("run.sh", f"{APPLY}echo done\n", False),
+        ("run.sh", f"{APPLY}docker pull ghcr.io/my-org/mail\n", False),
         ("run.sh", "kubectl apply -k apps/shop\n", True),
         ("run.sh", f"{APPLY}ls apps/*\n", True),
         pytest.param("run.sh", APPLY + "\n" * MAX_FILE, True, id="too large"),

@@ -10,7 +10,7 @@ from pathlib import Path
 from auditor.analysis.kubernetes.definitions import without_definitions
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.discovery.base import MAX_FILE
-from auditor.readers.folders import walk
+from auditor.readers.folders import is_below, walk
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 
@@ -31,34 +31,62 @@ class NamedPaths:
     """The paths in the files of one repository, outside of its documentation."""
 
     def __init__(self, repository: Path) -> None:
-        self._repository = repository
-        self._named: set[str] = set()
-        """Paths and globs, relative to the repository."""
-        self._applied: set[str] = set()
-        """Those in a command that applies manifests."""
+        self._repository, self._names = repository, _Names(repository)
         self._is_complete = True
-        files.add_opened({_summarize})
+        self._searched: set[str] = set()
+        """The folders for which a result was returned."""
+        files.add_opened({self._summarize})
         for path in walk(repository):
             if isinstance(path, tuple):
                 self._is_complete = False
             elif _is_searched(path):
-                self._add_file(path)
+                try:
+                    self._names.add(path, files.read_listed(path, root=repository, limit=MAX_FILE, is_tracked=False))
+                except files.Unreadable:
+                    self._is_complete = self._is_complete and _is_harmless(path)
+
+    def may_apply(self, folder: Path) -> bool:
+        """Return whether a file names a folder, or has a pattern for it."""
+        return not self._is_complete or self._names.may_apply(self._record_search(folder))
+
+    def applies(self, folder: Path) -> bool:
+        """Return whether a command that applies manifests names a folder literally."""
+        return self._names.applies(self._record_search(folder))
+
+    def _record_search(self, folder: Path) -> str:
+        self._searched.add(name := folder.relative_to(self._repository).as_posix())
+        return name
+
+    def _summarize(self, path: Path, data: bytes) -> object:
+        """See `files.Summary`. Other words with a slash, such as images and actions, affect no result."""
+        if not _is_searched(path) or len(data) > MAX_FILE:
+            return None
+        if not is_below(path, self._repository):  # a link can lead to the repository
+            return _find_paths(path, data)
+        names = _Names(self._repository)
+        names.add(path, data)
+        return {folder: (names.may_apply(folder), names.applies(folder)) for folder in self._searched}
+
+
+class _Names:
+    """The paths and globs in some files, relative to their repository."""
+
+    def __init__(self, repository: Path) -> None:
+        self._repository = repository
+        self._named: set[str] = set()
+        self._applied: set[str] = set()
+        """Those in a command that applies manifests."""
         self._globs: dict[str, list[str]] = {}
         """Last part of a glob, or `*` if this is a pattern -> the globs."""
-        for name in self._named:
+
+    def add(self, path: Path, data: bytes) -> None:
+        applied, named = (set(self._list_names(path, words)) for words in _find_paths(path, data))
+        self._applied |= applied
+        for name in (applied | named) - self._named:
+            self._named.add(name)
             if "*" in name:
                 last = name.rpartition("/")[2]
                 self._globs.setdefault("*" if "*" in last else last, []).append(name)
-
-    def _add_file(self, path: Path) -> None:
-        try:
-            data = files.read_listed(path, root=self._repository, limit=MAX_FILE, is_tracked=False)
-        except files.Unreadable:
-            self._is_complete = self._is_complete and _is_harmless(path)
-            return
-        applied, named = (set(self._list_names(path, words)) for words in _find_paths(path, data))
-        self._applied |= applied
-        self._named.update(applied, named)
 
     def _list_names(self, file: Path, words: Iterable[str]) -> Iterator[str]:
         """Yield the paths and globs that the words of a file can stand for."""
@@ -69,25 +97,16 @@ class NamedPaths:
                 if has_any_folder:  # the working folder is unknown
                     yield "*/" + normpath(word).lstrip("./")
 
-    def may_apply(self, folder: Path) -> bool:
-        """Return whether a file names a folder, or has a pattern for it."""
-        name = folder.relative_to(self._repository).as_posix()
-        globs = [*self._globs.get(folder.name, ()), *self._globs.get("*", ())]
-        return not self._is_complete or name in self._named or any(_matches(name, glob) for glob in globs)
+    def may_apply(self, folder: str) -> bool:
+        globs = [*self._globs.get(folder.rpartition("/")[2], ()), *self._globs.get("*", ())]
+        return folder in self._named or any(_matches(folder, glob) for glob in globs)
 
-    def applies(self, folder: Path) -> bool:
-        """Return whether a command that applies manifests names a folder literally."""
-        name = folder.relative_to(self._repository).as_posix()
-        return name in self._applied or f"*/{name}" in self._applied
+    def applies(self, folder: str) -> bool:
+        return folder in self._applied or f"*/{folder}" in self._applied
 
 
 def _is_searched(path: Path) -> bool:
     return path.suffix.lower() not in _DOCUMENTS and path.name != "CODEOWNERS"
-
-
-def _summarize(path: Path, data: bytes) -> object:
-    """See `files.Summary`."""
-    return _is_searched(path) and len(data) <= MAX_FILE and _find_paths(path, data)
 
 
 def _find_paths(path: Path, data: bytes) -> tuple[set[str], set[str]]:
