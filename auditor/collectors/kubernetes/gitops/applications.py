@@ -22,6 +22,7 @@ from auditor.readers.text.yaml import Node
 
 _SIGNER = compile_lazily(r"\^?https://github\.com/([\w.-]+/[\w.-]+)/\.github/[^@|]+@(refs/(?:heads|tags)/[\w./-]+)\$")
 _SOURCE_KEYS = compile_lazily(r"\b(?:repoURL|targetRevision)\b")
+_GENERATORS_WITH_INPUTS = ("git", "pullRequest", "scmProvider", "plugin")
 
 
 class Chart(Struct, frozen=True):
@@ -88,6 +89,7 @@ class Applications:
         generated = generate_parameters(obj, home) if parts else []
         values = [node.get("clusters", "values") for node in parts]
         of_clusters = [{f"values.{key}": value.text for key, value in node.pairs()} for node in values if node]
+        parts = [part for part in parts if any(part.get(key) is not None for key in _GENERATORS_WITH_INPUTS)]
         for parameters in [first | second for first in generated or [{}] for second in of_clusters or [{}]]:
             filled = partial(fill, parameters=parameters)
             if (found := self._read_application(obj, filled, parts)) is not None:
