@@ -89,7 +89,7 @@ class Moves:
         source_paths = {(subfolder / source.uri).as_posix() for source in sources if source.kind == "file"}
         for path, old_entry in self.old.files.items():
             new_entry = self.new.files[path]
-            if old_entry == new_entry:
+            if old_entry == new_entry or old_entry.kind == new_entry.kind == SUBMODULE:  # neither side has its files
                 continue
             file = self.old.folder / path
             is_plain_edit = (
