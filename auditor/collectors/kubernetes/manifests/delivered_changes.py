@@ -53,6 +53,11 @@ _BASES = frozenset({"base", "bases"})
 _KINDS = tuple(kind.encode() for kind in sorted(_DELIVERING))
 
 
+def _may_deliver(_: Path, data: bytes) -> bool:
+    """Return whether a file may contain objects through which Argo CD or Flux deploy others. See `files.Summary`."""
+    return (any(mark in data for mark in MARKS) and any(kind in data for kind in _KINDS)) or has_applications(data)
+
+
 class AppliedFolders:
     """The changes that Argo CD and Flux make to the files of a build."""
 
@@ -111,12 +116,12 @@ class AppliedFolders:
     def _objects(self) -> Iterator[Object]:
         """Return the objects through which Argo CD and Flux deploy others."""
         build = self._build
+        files.add_opened({_may_deliver})
         for path in [path for path in build.pending if path not in build.patches and path not in build.done]:
             data: bytes | None = None
             try:
-                data = files.read(path, root=build.context.root)
-                is_manifest = any(mark in data for mark in MARKS) and any(kind in data for kind in _KINDS)
-                if not is_manifest and not has_applications(data):
+                data = files.read(path, root=build.context.root, is_tracked=False)
+                if not _may_deliver(path, data):
                     continue
                 document = build.context.document(path)
                 self._commented |= find_commented_folders(data, build.context.place_of(path).root.absolute())

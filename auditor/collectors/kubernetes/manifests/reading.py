@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
+from functools import partial
 from os.path import normpath
 from pathlib import Path
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.analysis.kubernetes import helm_release, helmfile
 from auditor.analysis.kubernetes.applications_in_values import applications_of_release
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import (
     CHART,
     CHARTS,
@@ -31,7 +33,7 @@ from auditor.collectors.kubernetes.manifests.chart_marks import (
     installs_policy_chart,
     may_declare_releases,
 )
-from auditor.collectors.kubernetes.manifests.clusters import ProductionClusters, is_policy
+from auditor.collectors.kubernetes.manifests.clusters import is_policy
 from auditor.collectors.kubernetes.manifests.delivered_changes import AppliedFolders
 from auditor.collectors.kubernetes.manifests.delivered_folders import deploys_previews
 from auditor.collectors.kubernetes.manifests.kustomization import NAMES, configures_controller, is_kustomization
@@ -45,14 +47,16 @@ from auditor.collectors.kubernetes.manifests.relevance import (
 )
 from auditor.collectors.kubernetes.manifests.replacement_sources import ReplacementSources
 from auditor.collectors.kubernetes.manifests.set_images import images_of_custom_resource
-from auditor.collectors.kubernetes.manifests.skaffold import Skaffold
+from auditor.collectors.kubernetes.manifests.skaffold import Skaffold, has_skaffold
 from auditor.collectors.kubernetes.manifests.substitution import is_scaler, undecided_value
+from auditor.collectors.kubernetes.manifests.unchanged_manifests import Recording, read_side
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.folders import parents_of, walk
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import files
+from auditor.readers.text.document import Document
 from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.yaml import Node, TextError
 from auditor.words import clip
@@ -67,7 +71,36 @@ _OF_WORKLOADS = frozenset({"workload", CONTAINERS, "fetched", "namespace", *ROLL
 
 def read_manifests(patterns: list[str], context: CollectContext, cluster: str = "") -> Manifests:
     """Return the objects that the cluster gets from the configured paths and globs."""
-    manifests = Manifests()
+    manifests, clusters = read_side(cluster, context, partial(_read_files, patterns, context, cluster))
+    tests = {
+        (context.root / obj.document.uri).parent
+        for obj in manifests.objects
+        if obj.group in TEST_GROUPS and obj.kind == "Test"
+    }
+    for kept_objects in (manifests.objects, manifests.unlisted) if tests else ():
+        kept_objects[:] = [obj for obj in kept_objects if not _is_below(context.root / obj.document.uri, tests)]
+    _separate_environments(manifests)
+    clusters.mark_missing(manifests)
+    return manifests
+
+
+def _read_files(patterns: list[str], context: CollectContext, cluster: str, recording: Recording) -> None:
+    with recording.track_shared_files():
+        build = _build_kustomizations(patterns, context, cluster, recording.manifests)
+        applied, skaffold = AppliedFolders(build), Skaffold(context)
+        applied.add_kustomizations()
+    for path in build.pending:
+        if path in build.inputs and path not in build.ways:
+            with recording.track_shared_files():
+                if _is_readable(path, context):
+                    continue
+        if path not in build.patches and path not in build.done:
+            document = recording.read_file(path, context)
+            with recording.track_shared_files():
+                _read_file(path, document, build, applied, skaffold, recording)
+
+
+def _build_kustomizations(patterns: list[str], context: CollectContext, cluster: str, manifests: Manifests) -> Build:
     configured: dict[Path, None] = {}
     for pattern in patterns:
         paths = list(expand(pattern, context.root))
@@ -85,22 +118,7 @@ def read_manifests(patterns: list[str], context: CollectContext, cluster: str = 
     )
     build.build_all()
     ReplacementSources(build).connect()
-    applied, clusters, skaffold = AppliedFolders(build), ProductionClusters(), Skaffold(context)
-    applied.add_kustomizations()
-    for path in build.pending:
-        is_input = path in build.inputs and path not in build.ways and _is_readable(path, context)
-        if path not in build.patches and path not in build.done and not is_input:
-            _read_file(path, build, applied, clusters, skaffold)
-    tests = {
-        (context.root / obj.document.uri).parent
-        for obj in manifests.objects
-        if obj.group in TEST_GROUPS and obj.kind == "Test"
-    }
-    for kept_objects in (manifests.objects, manifests.unlisted) if tests else ():
-        kept_objects[:] = [obj for obj in kept_objects if not _is_below(context.root / obj.document.uri, tests)]
-    _separate_environments(manifests)
-    clusters.mark_missing(manifests)
-    return manifests
+    return build
 
 
 def _is_readable(path: Path, context: CollectContext) -> bool:
@@ -216,12 +234,14 @@ def _add_declared_charts(path: Path, context: CollectContext, manifests: Manifes
 
 
 def _read_file(
-    path: Path, build: Build, applied: AppliedFolders, clusters: ProductionClusters, skaffold: Skaffold
+    path: Path,
+    document: Document | None,
+    build: Build,
+    applied: AppliedFolders,
+    skaffold: Skaffold,
+    recording: Recording,
 ) -> None:
     manifests = build.found
-    document = None
-    with suppress(files.Unreadable):  # reported when the file is parsed
-        document = build.context.document(path)
     if may_declare_releases(path) or (document is not None and is_helmfile(document.data)):
         _add_declared_charts(path, build.context, manifests)
         return
@@ -233,33 +253,69 @@ def _read_file(
     kustomization = _nearest_kustomization(path, build, applied)
     unsure = build.unknown_changes(path)
     file_objects = [obj for node in contents[1] for obj in read_objects(node, contents[0])]
-    ways, unchanged = applied.ways(path), {id(obj.node) for obj in file_objects}
+    ways = applied.ways(path)
     if any(map(is_policy, file_objects)):  # a policy that nothing seems to apply is unknown, not absent
         ways = [replace(way, other_environment=False) if way.unapplied else way for way in ways]
-    clusters.add(file_objects, ways)
+    recording.clusters.add(file_objects, ways)
     applied.record_production_file(contents[0], ways)
     if any(obj.kind in WORKLOADS | CHARTS for obj in file_objects):
         applied.record_ignored_folders(contents[0], ways)
-    for obj, changes in (result for file_object in file_objects for result in built_objects(file_object, ways)):
-        reason = (
-            ""
-            if kustomization is None
-            else f"{build.context.uri(kustomization)} does not list {obj.document.uri}, so it may never be applied"
-        )
-        if not reason and is_policy(obj) and applied.omits(ways):
-            reason = f"neither Argo CD nor Flux applies {obj.document.uri}, so it may never be applied"
-        left_out = _reason_for_omission(obj, path, build, reason)
-        if left_out is not None:
-            _add_unlisted(obj, left_out, manifests, is_certain=not changes and unsure is None)
-        elif unsure is None and not changes and (variable := undecided_value(obj)) is not None:
-            _add_undecided(obj, variable, manifests)
-        else:
-            built = obj if applied.delivers(ways) else skaffold.with_built_images(obj, path, ways[0].root)
-            built = replace(built, other_environment=True) if deploys_previews(built) else built
-            if not built.other_environment and id(built.node) not in unchanged:
-                manifests.set_images += images_of_custom_resource(built)
-            suspension = applied.find_suspension(built, ways) if _may_enforce(built) else ""
-            _add_object(built.suspend(suspension), changes, unsure, manifests, build.context.scope)
+    file = _File(path, build, applied, skaffold, ways, kustomization, unsure)
+    with recording.track_objects(path, partial(file.rebuild, file_objects)):
+        file.add_objects(file_objects, manifests)
+
+
+class _File(Struct, frozen=True):
+    """A manifest, and how its objects reach the cluster."""
+
+    path: Path
+    build: Build
+    applied: AppliedFolders
+    skaffold: Skaffold
+    ways: list[Way]
+    omitted_by: Path | None
+    unsure: Trouble | None
+
+    def add_objects(self, file_objects: list[Object], manifests: Manifests) -> None:
+        """Add what the kustomizations make of the objects. This must only append to the lists of `manifests`."""
+        path, build, applied, ways, unsure = self.path, self.build, self.applied, self.ways, self.unsure
+        unchanged = {id(obj.node) for obj in file_objects}
+        for obj, changes in (result for file_object in file_objects for result in built_objects(file_object, ways)):
+            reason = (
+                ""
+                if self.omitted_by is None
+                else f"{build.context.uri(self.omitted_by)} does not list {obj.document.uri}, so it may never be applied"
+            )
+            if not reason and is_policy(obj) and applied.omits(ways):
+                reason = f"neither Argo CD nor Flux applies {obj.document.uri}, so it may never be applied"
+            left_out = _reason_for_omission(obj, path, build, reason)
+            if left_out is not None:
+                _add_unlisted(obj, left_out, manifests, is_certain=not changes and unsure is None)
+            elif unsure is None and not changes and (variable := undecided_value(obj)) is not None:
+                _add_undecided(obj, variable, manifests)
+            else:
+                built = obj if applied.delivers(ways) else self.skaffold.with_built_images(obj, path, ways[0].root)
+                built = replace(built, other_environment=True) if deploys_previews(built) else built
+                if not built.other_environment and id(built.node) not in unchanged:
+                    manifests.set_images += images_of_custom_resource(built)
+                suspension = applied.find_suspension(built, ways) if _may_enforce(built) else ""
+                _add_object(built.suspend(suspension), changes, unsure, manifests, build.context.scope)
+
+    def rebuild(self, before: list[Object], newer: Document) -> Manifests | None:
+        """See `Rebuild`. Policies, replacements and skaffold are excluded, because they can need further files."""
+        has_replacements = any(change.replacement is not None for way in self.ways for _, change in way.steps)
+        if has_replacements or is_helmfile(newer.data) or has_skaffold(self.path):
+            return None
+        try:
+            after = [obj for node in parse_manifest(newer.data) for obj in read_objects(node, newer)]
+        except TextError:
+            return None
+        built = [result for obj in (*before, *after) for result, _ in built_objects(obj, self.ways)]
+        if {obj.kind for obj in before} != {obj.kind for obj in after} or any(map(is_policy, before + after + built)):
+            return None
+        manifests = Manifests()
+        self.add_objects(after, manifests)
+        return manifests
 
 
 def _narrow(trouble: Trouble, path: Path, build: Build, applied: AppliedFolders) -> Trouble:

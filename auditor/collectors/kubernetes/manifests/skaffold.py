@@ -40,6 +40,11 @@ class _Configuration(Struct, frozen=True):
         return any(fnmatchcase(file, pattern) or folder == pattern for pattern in self.manifests)
 
 
+def has_skaffold(path: Path) -> bool:
+    """Return whether a folder around a file contains a configuration of skaffold."""
+    return any((folder / name).is_file() for folder in path.absolute().parents for name in _NAMES)
+
+
 class Skaffold:
     """The configurations of skaffold around the manifests."""
 

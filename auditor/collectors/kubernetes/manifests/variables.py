@@ -85,11 +85,16 @@ class VariableSources:
 
     def _read(self, paths: Iterable[Path], name: bytes) -> _Objects:
         """Return the objects in these files. Files that do not contain `name` are ignored."""
+
+        def may_define(_: Path, data: bytes) -> bool:
+            return name in data and any(kind in data for kind in _KINDS)
+
+        files.add_opened({may_define})
         objects: _Objects = {}
         for path in paths:
             try:
-                data = files.read(path, root=self._context.root)
-                if name not in data or not any(kind in data for kind in _KINDS):
+                data = files.read(path, root=self._context.root, is_tracked=False)
+                if not may_define(path, data):
                     continue
                 document = self._context.document(path)
                 file_objects = [obj for node in parse(data) for obj in read_objects(node, document)]

@@ -1,0 +1,108 @@
+"""A check builds only the objects of edited manifests again. This must not change the report."""
+
+import pytest
+
+from auditor.collectors.kubernetes.manifests.building import Build
+from tests.checking.test_check import edit, git
+from tests.checking.test_once import disable_reuse, report
+from tests.checking.test_shared_work import create_clone
+
+PINNED = "@sha256:" + "a" * 64
+DEPLOYMENT = f"""apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: NAME
+  namespace: prod
+spec:
+  template:
+    spec:
+      containers:
+        - name: app
+          image: ghcr.io/my-org/NAME{PINNED}
+"""
+FLUX = """apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: shop, namespace: flux-system}
+spec:
+  path: ./k8s/shop
+  targetNamespace: prod
+  sourceRef: {kind: GitRepository, name: flux-system}
+  postBuild:
+    substituteFrom: [{kind: ConfigMap, name: versions}]
+"""
+REPLACEMENT = """resources: [copy.yaml]
+replacements:
+  - sourceValue: nginx
+    targets: [{select: {name: other}, fieldPaths: [spec.template.spec.containers.0.image]}]
+"""
+POLICY = "apiVersion: kyverno.io/v1\nkind: ClusterPolicy\nmetadata: {name: signed}\nspec: {rules: []}\n"
+FILES = {
+    "auditor.yaml": "sources:\n  kubernetes: {manifests: [k8s/]}\nscope:\n  production: {namespaces: [prod]}\n",
+    "k8s/flux.yaml": FLUX,
+    "k8s/later.yaml": FLUX.partition("  postBuild")[0].replace("kustomize.toolkit.fluxcd.io", "example.com"),
+    "k8s/policy.yaml": POLICY,
+    "k8s/versions.yaml": f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: versions}}\ndata: {{PIN: '{PINNED}'}}\n",
+    "k8s/shop/kustomization.yaml": "resources: [api.yaml, mail.yaml, web.yaml]\npatches: [{path: patch.yaml}]\n",
+    "k8s/shop/mail.yaml": DEPLOYMENT.replace("NAME", "mail").replace(PINNED, "${PIN}"),
+    "k8s/shop/patch.yaml": DEPLOYMENT.replace("NAME", "web"),
+    "k8s/copy/kustomization.yaml": REPLACEMENT,
+    "k8s/built/skaffold.yaml": "build: {artifacts: [{image: ghcr.io/my-org/built}]}\n",
+} | {
+    f"k8s/{path}.yaml": DEPLOYMENT.replace("NAME", path.rpartition("/")[2])
+    for path in ("shop/api", "shop/web", "plain", "copy/copy", "built/built")
+}
+SECOND = ("apiVersion", DEPLOYMENT.replace("NAME", "new") + "---\napiVersion")
+UNPIN = (PINNED, ":latest")
+
+
+def count_builds(folder, monkeypatch):
+    """Return how often a check reads all manifests, and compare its report with that of a complete check."""
+    builds, build_all = [], Build.build_all
+    monkeypatch.setattr(Build, "build_all", lambda build: builds.append(1) or build_all(build))
+    quick, count = report(folder, "quick"), len(builds)
+    assert quick[1]
+    disable_reuse(monkeypatch)
+    assert quick == report(folder, "whole")
+    return count
+
+
+@pytest.mark.parametrize(
+    ("edits", "builds"),
+    [
+        ({"shop/api": UNPIN}, 1),
+        ({"shop/web": ("name: web", "name: site")}, 1),
+        ({"plain": ("namespace: prod", "namespace: dev")}, 1),
+        ({"plain": ("name: app", "name: app\n          env: [{name: PASSWORD, value: x8Kq2mVz7Lp4}]")}, 1),
+        ({"plain": SECOND, "shop/mail": ("${PIN}", ":1")}, 1),
+        ({"plain": ("kind: Deployment", "kind: Service")}, 2),
+        ({"plain": ("name: app", "name: [")}, 2),
+        ({"shop/patch": UNPIN}, 2),
+        ({"shop/kustomization": ("api.yaml, ", "")}, 2),
+        ({"versions": UNPIN}, 2),
+        ({"flux": ("Namespace: prod", "Namespace: dev")}, 2),
+        ({"later": ("example.com", "kustomize.toolkit.fluxcd.io")}, 2),
+        ({"policy": ("signed", "other")}, 2),
+        ({"copy/copy": ("name: copy", "name: other")}, 2),
+        ({"built/built": UNPIN}, 2),
+    ],
+)
+def test_only_edits_that_affect_other_files_repeat_the_build(tmp_path, monkeypatch, edits, builds):
+    folder = create_clone(tmp_path / "app", monkeypatch, FILES)
+    for name, (old, new) in edits.items():
+        edit(folder / f"k8s/{name}.yaml", old, new)
+    assert count_builds(folder, monkeypatch) == builds
+
+
+def test_a_submodule_does_not_prevent_reuse(tmp_path, monkeypatch):
+    folder = create_clone(tmp_path / "app", monkeypatch, FILES)
+    (folder / "theme").mkdir()
+    git(folder, "update-index", "--add", "--cacheinfo", f"160000,{'a' * 40},theme")
+    git(folder, "commit", "-qm", "add a theme")
+    edit(folder / "k8s/plain.yaml", *UNPIN)
+    assert count_builds(folder, monkeypatch) == 1
+
+
+def test_another_inferred_scope_repeats_the_build(tmp_path, monkeypatch):
+    folder = create_clone(tmp_path / "app", monkeypatch, {"k8s/plain.yaml": FILES["k8s/plain.yaml"]})
+    edit(folder / "k8s/plain.yaml", "namespace: prod", "namespace: shop-prod")
+    assert count_builds(folder, monkeypatch) == 2
