@@ -44,9 +44,11 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
                 note_containers(command, commands[max(number - MAX_ARGUMENTS, 0) : number], context)
     if not (actions.local_changes or actions.unknown_effects or actions.touches):
         return
-    places = {effect.at for effect in (*actions.local_changes, *actions.unknown_effects)}
-    unknown = {(each.at, each.command.partition(" ")[0].rpartition("/")[2]) for each in actions.unknown_effects}
-    places.update(touch.at for touch in actions.touches)
+    lines = {command.at.line for command in commands}  # most effects belong to earlier steps
+    effects = [effect for effect in actions.unknown_effects if effect.at.line in lines]
+    places = {effect.at for effect in (*actions.local_changes, *effects)}
+    unknown = {(each.at, each.command.partition(" ")[0].rpartition("/")[2]) for each in effects}
+    places.update(touch.at for touch in actions.touches if touch.at.line in lines)
     for command in (command for command in commands if command.at in places and command.name not in {"echo", "printf"}):
         clues = actions.clues.setdefault(command.at, Clues())
         if not command.fails and any((command.at, word.rpartition("/")[2]) in unknown for word in command.words[:4]):
@@ -55,7 +57,7 @@ def note_arguments(commands: Iterable[Command], context: JobContext) -> None:
             clues.variants.append(list(map(remove_marks, _skip_tasks(_resolve_aliases(command))[:MAX_ARGUMENTS])))
             clues.arguments += clues.variants[-1]
             prefix = {name: (value,) for name, value in command.prefix.items()}
-            clues.settings += list_settings(context.variables | prefix)
+            clues.settings += list_settings(context.variables | prefix if prefix else context.variables)
             clues.settings += map(remove_marks, command.launcher_arguments)
 
 

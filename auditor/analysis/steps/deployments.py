@@ -89,9 +89,10 @@ def record_touch(
             program=program or UNSET,
             at=at,
         )
-        if verb == "deploy":
+        is_repeated = touch in context.actions.touches
+        if verb == "deploy" and is_repeated:
             _discard_repeated_waits(touch, context.actions.touches)
-        if verb == "rollback" or not _is_recorded(touch, context.actions.touches):
+        if verb == "rollback" or not is_repeated or _waits_again(touch, context.actions.touches):
             context.actions.touches.append(touch)
             if verb == "deploy" and not unread:
                 probes = context.actions.probes
@@ -100,18 +101,16 @@ def record_touch(
 
 def _discard_repeated_waits(deployment: Touch, touches: list[Touch]) -> None:
     """If a deployment runs again, ignore the waiting commands that precede both of its runs."""
-    first = touches.index(deployment) if deployment in touches else len(touches)
+    first = touches.index(deployment)
     for index in range(first + 1, len(touches)):
         if touches[index].verb == "observe" and touches[index].waits and touches[index] in touches[:first]:
             touches[index] = replace(touches[index], waits="")
 
 
-def _is_recorded(touch: Touch, touches: list[Touch]) -> bool:
-    """Return whether a command has run before, for example in a script that several steps run. A command that waits
-    counts again after each deployment."""
-    if touch.verb == "observe" and touch.waits:
-        return touch in takewhile(lambda each: each.verb != "deploy", reversed(touches))
-    return touch in touches
+def _waits_again(touch: Touch, touches: list[Touch]) -> bool:
+    """Return whether a repeated command waits, and has not run since the last deployment."""
+    since_deployment = takewhile(lambda each: each.verb != "deploy", reversed(touches))
+    return touch.verb == "observe" and bool(touch.waits) and touch not in since_deployment
 
 
 def _trace_as_pulled(image: ImageSetting, context: JobContext) -> ImageSetting:

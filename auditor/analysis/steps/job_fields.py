@@ -110,7 +110,12 @@ def remove_duplicates(actions: Actions) -> None:
     """Keep each effect once, although several jobs of a matrix have it. A command can wait after each deployment."""
     for items in _get_lists(actions):
         if len(items) > 1:
-            items[:] = [item for index, item in enumerate(items) if items.index(item) == index or _is_wait(item)]
+            kept, by_location = [], dict[At, list[object]]()
+            for item in items:
+                if item not in (neighbors := by_location.setdefault(item.at, [])) or _is_wait(item):
+                    neighbors.append(item)
+                    kept.append(item)
+            items[:] = kept
 
 
 def _is_wait(item: object) -> bool:

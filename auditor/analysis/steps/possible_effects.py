@@ -42,7 +42,7 @@ def list_added(command: Command, counts: list[int], actions: Actions) -> Mapping
     added["touches"] = added["touches"] or [
         index
         for index, touch in enumerate(actions.touches)
-        if touch.at == command.at and touch.tool == command.name and (touch.namespace or "") in " ".join(command.words)
+        if touch.tool == command.name and touch.at == command.at and (touch.namespace or "") in " ".join(command.words)
     ]
     return added
 

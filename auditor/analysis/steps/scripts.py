@@ -51,9 +51,11 @@ def run_script(
     wrote still exist. `constants`: the values that select the branches of `if` and `case`. `note_work`,
     `may_repeat`: as in `run_once`. Returns the state at the end of the script.
     """
-    known_variables = {
-        name: values for name, values in context.variables.items() if any(values) and name not in context.secrets
-    }
+    known_variables = dict(context.variables)
+    if not (all(map(any, known_variables.values())) and known_variables.keys().isdisjoint(context.secrets)):
+        known_variables = {
+            name: values for name, values in known_variables.items() if any(values) and name not in context.secrets
+        }
 
     def read_script(path: str) -> Script | None:
         context.actions.unreadable_script = path
@@ -106,7 +108,7 @@ def _interpret_commands(state: State, context: JobContext) -> None:
     """Record the effects of all commands."""
     added: dict[Command, Mapping[str, Sequence[int]]] = {}
     actions = context.actions
-    earlier = chain(actions.touches, *filter(None, map(attrgetter("touches"), context.earlier_jobs.values())))
+    earlier = chain(actions.touches, chain.from_iterable(map(attrgetter("touches"), context.earlier_jobs.values())))
     has_deployed = any(
         each.verb == "deploy" and (not context.environment or each.environment in {"", context.environment})
         for each in earlier

@@ -37,6 +37,8 @@ class CertainValues(Struct):
 
     written: dict[str, Options] = {}
     """Variable -> its values. They include UNSET if it may not be written."""
+    _undeclared: dict[str, Options] = {}
+    """The values of these variables if no `env` declares them."""
 
     def list_constants(self, script: Text, lookup: Lookup, *, may_be_replaced: bool) -> Constants:
         """Return the values that a script receives. `may_be_replaced`: whether an earlier step may have written other
@@ -83,15 +85,17 @@ class CertainValues(Struct):
         )
 
     def _add_written(self, environment: dict[str, Options]) -> dict[str, Options]:
-        return environment | {
-            name: _replace_unset(options, environment.get(name, UNKNOWN)) for name, options in self.written.items()
-        }
+        merged = environment | self._undeclared
+        for name in environment.keys() & self.written.keys():
+            merged[name] = _replace_unset(self.written[name], environment[name])
+        return merged
 
     def record_variables(self, state: State, *, is_optional: bool) -> None:
         """Keep the variables that a script wrote to GITHUB_ENV. `is_optional`: whether its step can be skipped."""
         for name, options in list_written(state, ENVIRONMENT).items():
             possible = (*options, UNSET) if is_optional else options
             self.written[name] = _replace_unset(possible, self.written.get(name, (UNSET,)))
+            self._undeclared[name] = _replace_unset(self.written[name], UNKNOWN)
 
 
 class _RunVariables(Mapping[str, Options]):

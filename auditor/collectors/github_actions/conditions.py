@@ -61,8 +61,8 @@ def _read_existing(lookup: Lookup, path: tuple[str, ...]) -> Values:
     not in `needs`."""
     context, job = path[0].lower(), lookup.node.job
     if context in {"needs", "steps"} and len(path) > 2 and path[1] != "*" and lookup.call is None:
-        names = (step.id for step in job.steps) if context == "steps" else (need.text for need in job.needs)
-        if path[1].lower() not in map(str.lower, names):
+        names = job.step_ids if context == "steps" else (need.text.lower() for need in job.needs)
+        if path[1].lower() not in names:
             return known(None)
     return lookup(path)
 

@@ -258,6 +258,8 @@ class _Job(Struct):
 
     def _add_outputs(self, step: Step, lookup: Lookup, texts: Mapping[str, tuple[str, ...]]) -> None:
         """Keep the outputs that are fully known, unless a step that can run after a failure reads them."""
+        if not texts:
+            return
         conditions = [other.condition.text for other in lookup.node.job.steps if other.condition is not None]
         if not any(f"steps.{step.id}." in text and _STATUS.search(text) for text in conditions):
             for name, values in texts.items():

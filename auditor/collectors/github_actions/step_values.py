@@ -69,7 +69,8 @@ class StepValues(Struct):
 
     def set_variables(self, lookup: Lookup) -> None:
         """Set the environment variables of a step: `env` of the workflow, the job and the step, and those in GITHUB_ENV."""
-        tags = {name: values for name, values in self.context.variables.items() if name == TAGS_VARIABLE}
+        earlier = self.context.variables
+        tags = {TAGS_VARIABLE: earlier[TAGS_VARIABLE]} if TAGS_VARIABLE in earlier else {}
         variables = {"GITHUB_WORKSPACE": ("/workspace",)} | tags | self.written
         if lookup.call is not None:
             variables["GITHUB_ACTION_PATH"] = (lookup.call.folder,)

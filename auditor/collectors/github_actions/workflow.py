@@ -146,7 +146,7 @@ class Matrix(Struct, frozen=True):
     """The entries of `exclude`, if they compare expressions. `Lookup.list_legs` applies them to `legs`."""
 
 
-class Job(Struct, frozen=True, kw_only=True):
+class Job(Struct, frozen=True, kw_only=True, dict=True):
     """A job. If `uses` is set, it calls a workflow and has no steps."""
 
     id: str
@@ -183,6 +183,11 @@ class Job(Struct, frozen=True, kw_only=True):
     """`secrets`, for a called workflow."""
     inherits_secrets: bool = False
     """`secrets: inherit`"""
+
+    @cached_property
+    def step_ids(self) -> frozenset[str]:
+        """The IDs of the steps, in lowercase."""
+        return frozenset(step.id.lower() for step in self.steps)
 
 
 class Workflow(Struct, frozen=True, kw_only=True, dict=True):
