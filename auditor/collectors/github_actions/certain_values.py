@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.collectors.github_actions.lookup import STORED, Lookup
+from auditor.collectors.github_actions.lookup import Lookup, parse_stored
 from auditor.readers.github_expressions import Prefix, find_expressions
 from auditor.readers.github_expressions.values import to_text
 from auditor.readers.shell import constants
@@ -48,7 +48,7 @@ class CertainValues(Struct):
         def evaluate(text: Text, position: Lookup) -> Options:
             nonlocal reads_results
             lowered = text.text.lower()
-            if "${{" in lowered and "result" in lowered:
+            if "${{" in lowered and ("result" in lowered or parse_stored(text.text)):
                 return UNKNOWN
             if "${{" in lowered and ("env." in lowered or "inputs." in lowered or "matrix." in lowered):
                 reads_results = _reads_results(lookup) if reads_results is None else reads_results
@@ -150,8 +150,6 @@ def _list_options(text: Text, lookup: Lookup) -> Options:
     """Return the values of a text, with marks for their unknown parts."""
     if "${{" not in text.text:
         return (text.text,)
-    if STORED.fullmatch(text.text):
-        return (ANY,)
     texts = [to_text(option) for option in lookup.value_of(text).options]
     is_partial = any(isinstance(value, Prefix) for value in texts)
     mark = ANY if is_partial and _HIDDEN.search(lookup.fill(text.text)) else OPEN

@@ -32,6 +32,7 @@ from auditor.readers.github_expressions import (
 )
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
 
 MAX_LEVELS = 20
 """Inputs and variables can refer to each other to this depth."""
@@ -41,9 +42,14 @@ PATH = compile_lazily(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 """An expression that only reads a context value, such as `needs.build.outputs.digest`."""
 _STEP_OUTPUT = compile_lazily(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
 _ANY_RESULT = known("success", "failure", "cancelled", "skipped")
-STORED = compile_lazily(r"\$\{\{ *(secrets|vars)\.(?a:([A-Za-z_]\w{0,200})) *\}\}")
-"""A text that is only a secret or a variable, as most values in `env` are."""
+_STORED = compile_lazily(r"\$\{\{ *(secrets|vars)\.(?a:([A-Za-z_]\w{0,200})) *\}\}")
 _SECRET_INDEX = compile_lazily(r"secrets\[([^\[\]]+)\]")
+
+
+@cache_by_text
+def parse_stored(text: str) -> tuple[str, str] | None:
+    """Return the context and name if a text is only a secret or a variable, as most values in `env` are."""
+    return (match[1], match[2]) if (match := _STORED.fullmatch(text)) else None
 
 
 class RunContext(Struct, frozen=True):
@@ -286,7 +292,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
             return known(literals.get(text.text.lower(), text.text))
         if self.level > MAX_LEVELS:
             return UNKNOWN
-        if STORED.fullmatch(text.text):
+        if parse_stored(text.text):
             self.run.budget.spend(1)
             return ANY_TEXT
         stripped = text.text.strip()
@@ -315,9 +321,9 @@ class Lookup(Struct, frozen=True, kw_only=True):
         meaning in all workflows and actions of the run (`_globalize`)."""
         if "${{" not in text:
             return text
-        if self.level <= MAX_LEVELS and (stored := STORED.fullmatch(text)):
+        if self.level <= MAX_LEVELS and (stored := parse_stored(text)):
             self.run.budget.spend(2)
-            return f"${{{{ {stored[1]}.{self.secret_name(stored[2]) if stored[1] == 'secrets' else stored[2]} }}}}"
+            return f"${{{{ {stored[0]}.{self.secret_name(stored[1]) if stored[0] == 'secrets' else stored[1]} }}}}"
         text = fill(text, self)
         if "${{" not in text:
             return text

@@ -26,7 +26,7 @@ from auditor.analysis.steps.setting_names import (
 )
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.lookup import MAX_LEVELS as MAX_LOOKUP_LEVELS
-from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.lookup import Lookup, parse_stored
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
 from auditor.collectors.github_actions.workflow import Action, Job, Step, local_path
 from auditor.model.facts.actions import Secret, Touch
@@ -154,6 +154,8 @@ def find_secrets(text: str, lookup: Lookup) -> list[str]:
     computed from unknown values, return the expression."""
     if "${{" not in text or lookup.level > MAX_LOOKUP_LEVELS or not (bodies := _list_bodies(text)):
         return []
+    if lookup.node.caller is None and (stored := parse_stored(text)) and stored[0] == "secrets":
+        return [stored[1]] if stored[1].upper() != AUTOMATIC else []
     names = [name for body in bodies for name in _evaluate_secrets(body, lookup)]
     return [name for name in dict.fromkeys(names) if name.upper() != AUTOMATIC]
 

@@ -17,7 +17,7 @@ from auditor.analysis.steps.tags import find_common_kind, is_image_list
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS, CertainValues
 from auditor.collectors.github_actions.known_actions.image_tags import TAGS_VARIABLE
 from auditor.collectors.github_actions.legs import omit_skipped_runs
-from auditor.collectors.github_actions.lookup import Lookup
+from auditor.collectors.github_actions.lookup import Lookup, parse_stored
 from auditor.model.facts.actions import Trace
 from auditor.readers.shell import constants
 from auditor.readers.shell.state import Command, State
@@ -78,6 +78,9 @@ class StepValues(Struct):
             outer = replace(lookup, env=lookup.env[depth + 1 :]) if layer else lookup
             for name, text in layer.items():
                 options = outer.value_of(text).options
+                if parse_stored(text.text):
+                    variables[name] = (outer.fill(text.text),)
+                    continue
                 if len(options) == 1 and isinstance(options[0], str):
                     variables[name] = (options[0],)
                     continue
