@@ -43,6 +43,9 @@ PATH = compile_lazily(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 _STEP_OUTPUT = compile_lazily(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
 _ANY_RESULT = known("success", "failure", "cancelled", "skipped")
 _STORED = compile_lazily(r"\$\{\{ *(secrets|vars)\.(?a:([A-Za-z_]\w{0,200})) *\}\}")
+_GLOBAL = compile_lazily(r" (?:github|runner|vars)\.\w+ ")
+_OPERATION_LENGTH = 20
+"""The characters of a filled expression that count as one operation. Callers that repeat an input multiply its length."""
 _SECRET_INDEX = compile_lazily(r"secrets\[([^\[\]]+)\]")
 
 
@@ -77,6 +80,8 @@ class RunContext(Struct, frozen=True):
                 return value
         if path == ("workflow",) and self.workflow and all(event.name != "workflow_call" for event in self.events):
             return known(self.workflow)
+        if len(self.events) == 1:
+            return known(*github_context(self.events[0], self.repository, self.default_branch, self.host)(path).options)
         return unite(
             github_context(event, self.repository, self.default_branch, self.host)(path) for event in self.events
         )
@@ -327,13 +332,16 @@ class Lookup(Struct, frozen=True, kw_only=True):
         text = fill(text, self)
         if "${{" not in text:
             return text
+        if (operations := _measure_global_text(text)) is not None:
+            self.run.budget.spend(operations)
+            return text
         parts: list[str] = []
         filled: dict[str, str] = {}
         position = 0
         for start, end, body in find_expressions(text):
             if body not in filled:
                 filled[body] = self._globalize(body, text[start:end])
-            self.run.budget.spend(len(filled[body]) // 20)  # callers that repeat an input multiply its length
+            self.run.budget.spend(len(filled[body]) // _OPERATION_LENGTH)
             parts += [text[position:start], filled[body]]
             position = end
         return "".join([*parts, text[position:]])
@@ -406,6 +414,14 @@ class Lookup(Struct, frozen=True, kw_only=True):
         passed = _find(caller.job.secrets, name)
         match = re.fullmatch(r"\s*\$\{\{\s*secrets\.([\w-]+)\s*\}\}\s*", passed.text) if passed is not None else None
         return self._at_caller(caller).secret_name(match[1]) if match is not None else name
+
+
+@cache_by_text
+def _measure_global_text(text: str) -> int | None:
+    """Return the operations for a text whose expressions have the same meaning in the whole run, None for other texts."""
+    expressions = find_expressions(text)
+    is_global = all(_GLOBAL.fullmatch(body) for _, _, body in expressions)
+    return sum((end - start) // _OPERATION_LENGTH for start, end, _ in expressions) if is_global else None
 
 
 def _find(items: Mapping[str, T], name: str) -> T | None:

@@ -24,6 +24,7 @@ from auditor.readers.github_expressions.parse import (
 from auditor.readers.github_expressions.values import (
     ANYTHING,
     EITHER,
+    FALSE,
     MAX_OPTIONS,
     TRUE,
     Anything,
@@ -70,6 +71,7 @@ class Result(Struct, frozen=True):
 
 
 ANY_RESULT = Result((ANYTHING,), EITHER)
+_BOOLEANS = {truth: Result(tuple(sorted(truth, reverse=True)), truth) for truth in (TRUE, FALSE, EITHER, Truth())}
 
 
 def evaluate(expression: Expression, read_context: ReadContext, status: Status = ANY_STATUS) -> Values:
@@ -116,12 +118,10 @@ def _unite(results: Iterable[Result]) -> Result:
 
 
 def _to_result(values: Iterable[Value]) -> Result:
-    options = combine(values).options
-    return Result(options, get_truth(options[0]) if len(options) == 1 else frozenset().union(*map(get_truth, options)))
-
-
-def _to_boolean(truth: Truth) -> Result:
-    return Result(tuple(sorted(truth, reverse=True)), truth)
+    if len(options := tuple(values)) == 1:
+        return Result(options, get_truth(options[0]))
+    options = combine(options).options
+    return Result(options, frozenset().union(*map(get_truth, options)))
 
 
 class _Evaluation:
@@ -144,9 +144,19 @@ class _Evaluation:
         if isinstance(expression, Call):
             return self._call(expression)
         if isinstance(expression, Comparison):
-            left, right = self.evaluate(expression.left), self.evaluate(expression.right)
-            return _to_boolean(apply_test(expression.operator, left.options, right.options))
-        return _to_boolean(frozenset(not truth for truth in self.evaluate(expression.operand).truth))
+            left, right = self._list_options(expression.left), self._list_options(expression.right)
+            return _BOOLEANS[apply_test(expression.operator, left, right)]
+        return _BOOLEANS[frozenset(not truth for truth in self.evaluate(expression.operand).truth)]
+
+    def _list_options(self, expression: Expression) -> tuple[Value, ...]:
+        """Return the possible values of an operand whose truth does not matter."""
+        if isinstance(expression, Literal):
+            self.steps += 1
+            return (expression.value,)
+        if isinstance(expression, Access) and expression.path:
+            self.steps += 1
+            return self._find(expression.path).options
+        return self.evaluate(expression).options
 
     def _find(self, path: Path) -> Values:
         """Return the possible values of a context member."""
@@ -163,13 +173,15 @@ class _Evaluation:
         truth: Truth = frozenset()
         for operand in expression.operands[:-1]:
             result = self.evaluate(operand)
+            if not truth and result is _BOOLEANS[FALSE if continues else TRUE]:
+                return result
             if (not continues) in result.truth:
                 truth |= {not continues}
                 options += [value for option in result.options for value in _select(option, not continues)]
             if continues not in result.truth:
                 return Result(combine(options).options, truth)
         last = self.evaluate(expression.operands[-1])
-        return Result(combine([*options, *last.options]).options, truth | last.truth)
+        return Result(combine([*options, *last.options]).options, truth | last.truth) if truth else last
 
     def _access(self, expression: Access) -> Result:
         """Read members of a context or of another value."""
@@ -205,14 +217,14 @@ class _Evaluation:
     def _call(self, expression: Call) -> Result:
         name = expression.name
         if name == "always":
-            return _to_boolean(TRUE)
+            return _BOOLEANS[TRUE]
         if name in STATUS_FUNCTIONS:
             return _to_result(self._find((f"{name}()",)).options)
         if name == "case":
             return self._choose(expression.arguments)
-        arguments = [self.evaluate(argument).options for argument in expression.arguments]
+        arguments = list(map(self._list_options, expression.arguments))
         if name in TESTS:
-            return _to_boolean(apply_test(name, arguments[0], arguments[1]))
+            return _BOOLEANS[apply_test(name, arguments[0], arguments[1])]
         if name not in CONVERSIONS:
             return ANY_RESULT
         if name == "format":

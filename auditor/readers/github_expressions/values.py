@@ -71,7 +71,7 @@ def combine(values: Iterable[Value]) -> Values:
     for value in values:
         if isinstance(value, Anything):
             return UNKNOWN
-        options.setdefault(_identify(value), value)
+        options.setdefault((type(value), value) if isinstance(value, (bool, str)) else _identify(value), value)
         if len(options) > MAX_OPTIONS:
             return UNKNOWN
     return Values(tuple(options.values()))
@@ -104,6 +104,8 @@ EITHER: Truth = frozenset({True, False})
 
 def get_truth(value: Value) -> Truth:
     """Return whether a value is truthy. Empty strings, 0, NaN and null are falsy; empty lists and `'false'` are truthy."""
+    if isinstance(value, (bool, str)):
+        return TRUE if value else FALSE
     if isinstance(value, Anything):
         return EITHER
     if isinstance(value, Prefix):
