@@ -35,6 +35,7 @@ def split_path(path: str) -> list[str]:
     return [path[match.start() : match.end()] for match in re.finditer(r"[^/]+", mask_references(path))]
 
 
+@cache_by_text
 def _with_wildcards(text: str) -> str:
     for start, end in reversed(find_references(text)):
         text = f"{text[:start]}*{text[end:]}"
@@ -58,10 +59,12 @@ def matches(pattern: str, name: str) -> bool:
     if "*" in first and other != name and _have_common_ends(first, other):
         return True
     choice = _CHOICE.search(first)
-    patterns = [first.replace(choice[0], item, 1) for item in choice[1].split(",")] if choice else [first]
-    return any(fnmatch.fnmatchcase(other, item) for item in patterns) or (
-        other != name and fnmatch.fnmatchcase(first, other)
-    )
+    if choice and choice[0] == first and not _SPECIAL.search(choice[1]):  # a list of names
+        is_match = other in choice[1].split(",")
+    else:
+        patterns = [first.replace(choice[0], item, 1) for item in choice[1].split(",")] if choice else [first]
+        is_match = any(fnmatch.fnmatchcase(other, item) for item in patterns)
+    return is_match or (other != name and fnmatch.fnmatchcase(first, other))
 
 
 def matches_path(pattern: str, path: str, *, below: bool = False) -> bool:

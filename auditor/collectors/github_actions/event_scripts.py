@@ -44,6 +44,7 @@ from auditor.readers.shell.state import Command, Options, State
 from auditor.readers.shell.unread_output import has_unread_output
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
 
 MAX_STEPS = 300
 Summary = frozenset[tuple[str, ...]]
@@ -334,9 +335,15 @@ def _summarize(command: Command) -> Iterator[tuple[str, ...]]:
         verb = "".join(command.words[1:2])
         yield command.name, verb if verb.isalpha() and not getattr(command.words[-1], "dynamic", "") else ""
     if has_effects or not {OUTPUTS, ENVIRONMENT}.isdisjoint(command.writes):
-        for part in _PART.findall(" ".join([*command.words[1:], *command.prefix.values()])):
-            if "$" not in part and (names_production(part) or names_other_environment(part) or part == "latest"):
-                yield "", part
+        for name in _list_environments(" ".join([*command.words[1:], *command.prefix.values()])):
+            yield "", name
+
+
+@cache_by_text
+def _list_environments(arguments: str) -> tuple[str, ...]:
+    """Return the words that name an environment or the tag `latest`."""
+    words = (part for part in _PART.findall(arguments) if "$" not in part)
+    return tuple(word for word in words if names_production(word) or names_other_environment(word) or word == "latest")
 
 
 def _summarize_undecided(state: State) -> Iterator[tuple[str, ...]]:

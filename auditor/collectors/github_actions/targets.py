@@ -85,7 +85,8 @@ def uses_input(lookup: Lookup, name: str) -> bool:
     texts += [step.run.text for step in steps if step.run is not None]
     texts += [text.text for layer in lookup.env for text in layer.values()]
     while True:
-        read = {match.groups("") for text in texts for match in _MEMBER.finditer(text.lower())}
+        relevant = (text for text in map(str.lower, texts) if "inputs" in text or "secrets" in text)
+        read = {match.groups("") for text in relevant for match in _MEMBER.finditer(text)}
         if ("event.", "inputs", name.lower()) in read:
             return True
         if node.caller is None:

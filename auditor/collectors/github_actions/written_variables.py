@@ -22,6 +22,7 @@ from auditor.readers.shell.constants import ANY, UNSET, is_known
 from auditor.readers.shell.state import Command, Options, State
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
 
 _ASSIGNMENT = compile_lazily(r"""\becho +["']?(\w+)=""")
 _STARTS_CODE = compile_lazily(
@@ -56,7 +57,12 @@ def _is_unread(command: Command) -> bool:
 def _has_other_writes(script: str, state: State) -> bool:
     """Return whether a script can set variables in another way than by appending its own lines to GITHUB_ENV."""
     starts_code = runs_unread_code(state) or any(command.is_expanded for command in state.commands)
-    return starts_code or _OTHER_WRITE.search(_APPEND.sub("", script)) is not None
+    return starts_code or _mentions_other_write(script)
+
+
+@cache_by_text
+def _mentions_other_write(script: str) -> bool:
+    return _OTHER_WRITE.search(_APPEND.sub("", script)) is not None
 
 
 class WrittenVariables(Struct):
@@ -70,15 +76,15 @@ class WrittenVariables(Struct):
     @property
     def _can_forget(self) -> bool:
         """Whether `forget` can change anything."""
-        return bool(self.options) or not self.has_other_writers
+        return not (self.has_other_writers and {(ANY,)}.issuperset(self.options.values()))
 
     def record_script(self, script: str, state: State, *, is_optional: bool) -> None:
         """Keep the variables that a script writes. `is_optional`: whether its step can be skipped or fail."""
         written = list_written(state, ENVIRONMENT)
         if self._can_forget and (_has_other_writes(script, state) or not all(map(str.isidentifier, written))):
             self.forget()
-        is_undecided = bool(state.choices) or (self.has_other_writers and _READS_VARIABLE.search(script) is not None)
         self.record_skipped(script)
+        is_undecided = written and (state.choices or (self.has_other_writers and _READS_VARIABLE.search(script)))
         for name, values in written.items():
             earlier = self.options.get(name, (UNSET,))
             possible = (*values, UNSET) if is_optional else values

@@ -16,6 +16,7 @@ from auditor.model.place import At
 from auditor.readers.shell.state import SOMETIMES, Command
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
 
 _REQUESTS = HTTP_CLIENTS | {"grpcurl", "grpc_health_probe", "httpie"}
 _HIDES_EXIT_CODE = compile_lazily(r"[|;\n]|(?<!&)&(?:\s|$)")
@@ -179,6 +180,8 @@ def record_unread_test(command: Command, context: JobContext, inputs: Iterable[s
     words = (word for word in command.words[:3] if not word.startswith(("-", "$")) and " " not in word)
     own = _split_names(word.rpartition("/")[2] for word in words)
     names = f"{own} {_name_step(context)}"
+    if not (inputs or _may_name_test(own) or _may_name_test(names)):
+        return
     if _AROUND_TESTS.search(names) is None and _SERVICE_TEST.search(own) and "deploy " not in f"{names} ":
         record_probe(command, context, command.name, calls_service=True)
     elif _AROUND_TESTS.search(own) is None and (
@@ -186,6 +189,11 @@ def record_unread_test(command: Command, context: JobContext, inputs: Iterable[s
         or (_AROUND_TESTS.search(names) is None and (_SERVICE_TEST.search(names) or _POSSIBLE_TEST.search(names)))
     ):
         record_probe(command, context, command.name, calls_service=True, is_possible=True)
+
+
+@cache_by_text
+def _may_name_test(names: str) -> bool:
+    return bool(_SERVICE_TEST.search(names) or _POSSIBLE_TEST.search(names))
 
 
 def record_named_step(effects: list[UnknownCommand], context: JobContext) -> None:
@@ -227,7 +235,12 @@ def is_in_test(context: JobContext) -> bool:
 
 def _name_step(context: JobContext) -> str:
     """Return the words of the name of the step, without the target of a deployment, as in "Deploy to health"."""
-    return _TARGET.sub("deploy", _split_names([context.actions.current.get(STEP_NAME, "")]))
+    return _split_title(context.actions.current.get(STEP_NAME, ""))
+
+
+@cache_by_text
+def _split_title(title: str) -> str:
+    return _TARGET.sub("deploy", _split_names([title]))
 
 
 def _list_names(command: Command, context: JobContext) -> str:
@@ -236,7 +249,12 @@ def _list_names(command: Command, context: JobContext) -> str:
 
 def _split_names(names: Iterable[str]) -> str:
     """Return the words of names in lower case."""
-    return _WORD_BREAK.sub(" ", " ".join(names)[:500]).lower()
+    return _split_text(" ".join(names)[:500])
+
+
+@cache_by_text
+def _split_text(text: str) -> str:
+    return _WORD_BREAK.sub(" ", text).lower()
 
 
 def mark_later_probes(deployment: At, actions: Actions) -> None:
