@@ -96,8 +96,8 @@ def _split_commands(script: str) -> list[str]:
 @cache_by_text
 def list_login_commands(script: str) -> list[str]:
     """Return the commands that log in, connect or decrypt, except logins at registries and known platforms."""
-    commands = (command for command in _split_commands(script) if not PACKAGE_LOGIN.search(command))
-    return [command for command in commands if any(map(_is_login, command.split("|")))]
+    commands = (command for command in _split_commands(script) if any(map(_is_login, command.split("|"))))
+    return [command for command in commands if not PACKAGE_LOGIN.search(command)]
 
 
 def list_key_imports(script: str, steps: Iterable[str]) -> list[str]:
@@ -106,6 +106,7 @@ def list_key_imports(script: str, steps: Iterable[str]) -> list[str]:
     return commands if commands and any("sops" in text or DECRYPTS.search(text) for text in steps) else []
 
 
+@cache_by_text
 def _is_login(command: str) -> bool:
     command = _LAUNCHER.sub("", command, count=1)
     program = command.partition(" ")[0]

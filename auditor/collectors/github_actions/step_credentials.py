@@ -268,8 +268,8 @@ def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
     lines = text.replace("\\\n", " ").splitlines() if step.run is not None else []
     for line in lines if "${{" in text else ():
         for match in _EXPRESSION.finditer(line):
-            variable = re.search(r"([\w-]+)=[\"']?$", line[: match.start()][-100:])
             for name in find_secrets(match[0], lookup):
+                variable = re.search(r"([\w-]+)=[\"']?$", line[: match.start()][-100:])
                 reference = match[0].strip("${} ").partition(".")[2].replace("-", "_")
                 yield Received(name, variable[1] if variable else "", "step", line, step.at, reference=reference)
     seen = {name for value in (*step.inputs.values(), *step.env.values()) for name in _SELECTOR.findall(value.text)}
