@@ -5,9 +5,18 @@ import sys
 
 import pytest
 
-from auditor.collectors.github_actions import budget, collecting, event_scripts, pipelines
+from auditor.analysis.steps import path_patterns
+from auditor.collectors.github_actions import (
+    budget,
+    certain_values,
+    collecting,
+    event_scripts,
+    lookup,
+    pipelines,
+    secrets,
+)
 from auditor.model.place import At
-from auditor.readers.shell import memo, run
+from auditor.readers.shell import expand, memo, run
 from auditor.readers.shell.runners import makefile
 from auditor.readers.shell.state import Repository, Script, State
 
@@ -235,3 +244,32 @@ def test_the_system_of_a_runner_is_not_determined_for_each_step(collect_jobs, mo
     later = job("b", ["a"], "if: needs.a.outputs.a == 'b',", DEPLOY)
     collect_jobs(f"{PUSH}  a: {{runs-on: x, outputs: {outputs}, steps: [{steps}]}}\n{later}")
     assert 0 < len(calls) < 5
+
+
+def test_a_written_variable_is_not_resolved_again_for_each_later_step(count_calls):
+    steps = "".join(f"      - {{if: vars.GO, run: echo V{index}=1 >> $GITHUB_ENV}}\n" for index in range(30))
+    assert count_calls(f"{PUSH}  a:\n    runs-on: x\n    steps:\n{steps}", certain_values._replace_unset) <= 2 * 30
+
+
+@pytest.mark.parametrize(
+    ("function", "plain", "other"),
+    [
+        (expand.choose_values, "tool a", "tool $A"),
+        (secrets._evaluate_secrets, "${{ secrets.A }}", "${{ secrets.A || secrets.B }}"),
+        (lookup.Lookup._globalize, "tool ${{ github.sha }}", "tool ${{ env.A }}"),
+    ],
+)
+def test_plain_texts_are_not_evaluated(count_calls, function, plain, other):
+    assert count_calls(chain(1, script=plain), function) == 0 < count_calls(chain(1, script=other), function)
+
+
+def test_global_expressions_count_by_their_length():
+    assert lookup._measure_global_text("${{ github.run_attempt }} ${{ vars.A }} ${{ github.run_attempt }}") == 2
+
+
+@pytest.mark.parametrize(
+    ("pattern", "name", "matches"),
+    [("{app,web}", "web", True), ("{app,web}", "we", False), ("{app,w*}", "web", True), ("x{a,b}", "xb", True)],
+)
+def test_a_list_of_artifacts_matches_each_of_its_names(pattern, name, matches):
+    assert path_patterns.matches(pattern, name) is matches
