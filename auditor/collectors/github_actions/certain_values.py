@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.collectors.github_actions.lookup import STORED, Lookup
+from auditor.collectors.github_actions.lookup import Lookup, parse_stored
 from auditor.readers.github_expressions import Prefix, find_expressions
 from auditor.readers.github_expressions.values import to_text
 from auditor.readers.shell import constants
@@ -37,6 +37,8 @@ class CertainValues(Struct):
 
     written: dict[str, Options] = {}
     """Variable -> its values. They include UNSET if it may not be written."""
+    _undeclared: dict[str, Options] = {}
+    """The values of these variables if no `env` declares them."""
 
     def list_constants(self, script: Text, lookup: Lookup, *, may_be_replaced: bool) -> Constants:
         """Return the values that a script receives. `may_be_replaced`: whether an earlier step may have written other
@@ -46,7 +48,7 @@ class CertainValues(Struct):
         def evaluate(text: Text, position: Lookup) -> Options:
             nonlocal reads_results
             lowered = text.text.lower()
-            if "${{" in lowered and "result" in lowered:
+            if "${{" in lowered and ("result" in lowered or parse_stored(text.text)):
                 return UNKNOWN
             if "${{" in lowered and ("env." in lowered or "inputs." in lowered or "matrix." in lowered):
                 reads_results = _reads_results(lookup) if reads_results is None else reads_results
@@ -83,15 +85,17 @@ class CertainValues(Struct):
         )
 
     def _add_written(self, environment: dict[str, Options]) -> dict[str, Options]:
-        return environment | {
-            name: _replace_unset(options, environment.get(name, UNKNOWN)) for name, options in self.written.items()
-        }
+        merged = environment | self._undeclared
+        for name in environment.keys() & self.written.keys():
+            merged[name] = _replace_unset(self.written[name], environment[name])
+        return merged
 
     def record_variables(self, state: State, *, is_optional: bool) -> None:
         """Keep the variables that a script wrote to GITHUB_ENV. `is_optional`: whether its step can be skipped."""
         for name, options in list_written(state, ENVIRONMENT).items():
             possible = (*options, UNSET) if is_optional else options
             self.written[name] = _replace_unset(possible, self.written.get(name, (UNSET,)))
+            self._undeclared[name] = _replace_unset(self.written[name], UNKNOWN)
 
 
 class _RunVariables(Mapping[str, Options]):
@@ -146,8 +150,6 @@ def _list_options(text: Text, lookup: Lookup) -> Options:
     """Return the values of a text, with marks for their unknown parts."""
     if "${{" not in text.text:
         return (text.text,)
-    if STORED.fullmatch(text.text):
-        return (ANY,)
     texts = [to_text(option) for option in lookup.value_of(text).options]
     is_partial = any(isinstance(value, Prefix) for value in texts)
     mark = ANY if is_partial and _HIDDEN.search(lookup.fill(text.text)) else OPEN

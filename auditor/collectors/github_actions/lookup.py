@@ -32,6 +32,7 @@ from auditor.readers.github_expressions import (
 )
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
 
 MAX_LEVELS = 20
 """Inputs and variables can refer to each other to this depth."""
@@ -41,9 +42,17 @@ PATH = compile_lazily(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 """An expression that only reads a context value, such as `needs.build.outputs.digest`."""
 _STEP_OUTPUT = compile_lazily(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
 _ANY_RESULT = known("success", "failure", "cancelled", "skipped")
-STORED = compile_lazily(r"\$\{\{ *(secrets|vars)\.(?a:([A-Za-z_]\w{0,200})) *\}\}")
-"""A text that is only a secret or a variable, as most values in `env` are."""
+_STORED = compile_lazily(r"\$\{\{ *(secrets|vars)\.(?a:([A-Za-z_]\w{0,200})) *\}\}")
+_GLOBAL = compile_lazily(r" (?:github|runner|vars)\.\w+ ")
+_OPERATION_LENGTH = 20
+"""The characters of a filled expression that count as one operation. Callers that repeat an input multiply its length."""
 _SECRET_INDEX = compile_lazily(r"secrets\[([^\[\]]+)\]")
+
+
+@cache_by_text
+def parse_stored(text: str) -> tuple[str, str] | None:
+    """Return the context and name if a text is only a secret or a variable, as most values in `env` are."""
+    return (match[1], match[2]) if (match := _STORED.fullmatch(text)) else None
 
 
 class RunContext(Struct, frozen=True):
@@ -71,6 +80,8 @@ class RunContext(Struct, frozen=True):
                 return value
         if path == ("workflow",) and self.workflow and all(event.name != "workflow_call" for event in self.events):
             return known(self.workflow)
+        if len(self.events) == 1:
+            return known(*github_context(self.events[0], self.repository, self.default_branch, self.host)(path).options)
         return unite(
             github_context(event, self.repository, self.default_branch, self.host)(path) for event in self.events
         )
@@ -286,7 +297,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
             return known(literals.get(text.text.lower(), text.text))
         if self.level > MAX_LEVELS:
             return UNKNOWN
-        if STORED.fullmatch(text.text):
+        if parse_stored(text.text):
             self.run.budget.spend(1)
             return ANY_TEXT
         stripped = text.text.strip()
@@ -315,11 +326,14 @@ class Lookup(Struct, frozen=True, kw_only=True):
         meaning in all workflows and actions of the run (`_globalize`)."""
         if "${{" not in text:
             return text
-        if self.level <= MAX_LEVELS and (stored := STORED.fullmatch(text)):
+        if self.level <= MAX_LEVELS and (stored := parse_stored(text)):
             self.run.budget.spend(2)
-            return f"${{{{ {stored[1]}.{self.secret_name(stored[2]) if stored[1] == 'secrets' else stored[2]} }}}}"
+            return f"${{{{ {stored[0]}.{self.secret_name(stored[1]) if stored[0] == 'secrets' else stored[1]} }}}}"
         text = fill(text, self)
         if "${{" not in text:
+            return text
+        if (operations := _measure_global_text(text)) is not None:
+            self.run.budget.spend(operations)
             return text
         parts: list[str] = []
         filled: dict[str, str] = {}
@@ -327,7 +341,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
         for start, end, body in find_expressions(text):
             if body not in filled:
                 filled[body] = self._globalize(body, text[start:end])
-            self.run.budget.spend(len(filled[body]) // 20)  # callers that repeat an input multiply its length
+            self.run.budget.spend(len(filled[body]) // _OPERATION_LENGTH)
             parts += [text[position:start], filled[body]]
             position = end
         return "".join([*parts, text[position:]])
@@ -400,6 +414,14 @@ class Lookup(Struct, frozen=True, kw_only=True):
         passed = _find(caller.job.secrets, name)
         match = re.fullmatch(r"\s*\$\{\{\s*secrets\.([\w-]+)\s*\}\}\s*", passed.text) if passed is not None else None
         return self._at_caller(caller).secret_name(match[1]) if match is not None else name
+
+
+@cache_by_text
+def _measure_global_text(text: str) -> int | None:
+    """Return the operations for a text whose expressions have the same meaning in the whole run, None for other texts."""
+    expressions = find_expressions(text)
+    is_global = all(_GLOBAL.fullmatch(body) for _, _, body in expressions)
+    return sum((end - start) // _OPERATION_LENGTH for start, end, _ in expressions) if is_global else None
 
 
 def _find(items: Mapping[str, T], name: str) -> T | None:
