@@ -4,10 +4,7 @@ from __future__ import annotations
 
 import re
 
-from auditor.analysis.steps.setting_names import (
-    names_public_value,
-    normalize,
-)
+from auditor.analysis.steps.setting_names import names_public_value, normalize
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
