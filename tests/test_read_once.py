@@ -238,3 +238,8 @@ def test_readers_of_the_first_document_and_templates_share_the_parsed_text(monke
     with memo.share_caches():
         assert yaml.parse(text) == yaml.parse(text, documents=1) == partial_templates.render(text, {}).documents
     assert parses.total() == 1
+
+
+def test_json_with_a_nested_release_is_a_source(tmp_path):
+    text = json.dumps({"release": {"apiVersion": "helm.toolkit.fluxcd.io/v2", "kind": "HelmRelease"}})
+    assert b"releases.json" in collect(tree(tmp_path, **{"releases.json": text}))

@@ -1,6 +1,6 @@
 """The steps of a collection that connect the facts of different sources.
 
-A step is imported and run only if the evidence has a fact or a gap of a type from which its results start.
+A step is imported and run only if the evidence has a fact or a gap that the step reads.
 """
 
 from __future__ import annotations

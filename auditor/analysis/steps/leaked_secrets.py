@@ -11,7 +11,7 @@ from auditor.analysis.steps import loaded_secrets
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.options import HTTP_CLIENTS
-from auditor.analysis.steps.public_names import KEY_WORD, is_public_name, names_switch
+from auditor.analysis.steps.public_names import CREDENTIAL_WORD, is_public_name, names_switch
 from auditor.analysis.steps.setting_names import (
     has_setting_noun,
     is_browser_variable,
@@ -42,7 +42,7 @@ _RESOURCE = compile_lazily(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"
     r"|ARN|PATH|DIR|SENTRY_(?:LARAVEL_)?DSN|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
     r"|CA_(?:BUNDLE|CERT(?:IFICATE)?|CRT)|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
-    r"|(?:^POSTHOG|POSTHOG_PROJECT(?:_API)?|PUBLISHABLE)KEY_WORD$"
+    r"|(?:^POSTHOG|POSTHOG_PROJECT(?:_API)?|PUBLISHABLE)_KEY$"
     r"|(?:^|_)SENTRY_DSN_(?!.*(?:AUTH|DATABASE|DB|KEY|PASS|POSTGRES|PRIVATE|REDIS|SECRET|SQL|TOKEN))"
     r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:(?<=_)ENVIRONMENT|API_URL)$",
     re.IGNORECASE,
@@ -113,9 +113,11 @@ _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 @cache_by_text
 def is_confidential(name: str) -> bool:
     """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
-    name = name if KEY_WORD.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)
+    name = name if CREDENTIAL_WORD.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)
     words = normalize(name)
-    is_setting = has_setting_noun(name) or names_switch(name) or (_SETTING.search(words) and not KEY_WORD.search(words))
+    is_setting = (
+        has_setting_noun(name) or names_switch(name) or (_SETTING.search(words) and not CREDENTIAL_WORD.search(words))
+    )
     return not (is_public_name(name) or _RESOURCE.search(name) or is_setting)
 
 
@@ -126,7 +128,7 @@ def is_chat_webhook(name: str) -> bool:
 
 def may_be_identifier(name: str) -> bool:
     """Return whether the name of a secret leaves it to its use to show that it is an identifier."""
-    return KEY_WORD.search(_ENVIRONMENT.sub("", name.upper())) is None
+    return CREDENTIAL_WORD.search(_ENVIRONMENT.sub("", name.upper())) is None
 
 
 def mentions_secret(texts: Iterable[str], context: JobContext) -> bool:
@@ -257,7 +259,7 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
 def _has_separate_login(secret: str, words: list[str], context: JobContext) -> bool:
     """Return whether a secret is the URL of a service whose user and password the same command receives separately."""
     service = _SERVICE_URL.fullmatch(secret)
-    if service is None or KEY_WORD.search(secret):
+    if service is None or CREDENTIAL_WORD.search(secret):
         return False
     names = context.secrets_in(" ".join(word for word in words if service[1] in word)[:MAX_WORD])
     endings = {name.removeprefix(service[1]) for name in names if name.startswith(service[1]) and name != secret}
@@ -333,7 +335,7 @@ def secrets_in_word(word: str, context: JobContext) -> list[str]:
         inner = text[start + 2 : end]
         names = [segment.split()[0].rsplit("/", 1)[-1] for segment in inner.split(" | ") if segment.split()]
         is_setting = any(
-            _EXTRACTS_SETTING.match(part) and not KEY_WORD.search(part.upper()) for part in inner.split(" | ")
+            _EXTRACTS_SETTING.match(part) and not CREDENTIAL_WORD.search(part.upper()) for part in inner.split(" | ")
         )
         if names and all(name in _TEXT_FILTERS for name in names) and not is_setting:
             secrets += context.secrets_in(inner) + _find_file_secrets(inner, context)

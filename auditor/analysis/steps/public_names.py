@@ -27,7 +27,7 @@ _IDENTIFIER = compile_lazily(
 _STAGE_OF_IDENTIFIER = compile_lazily(
     r"(?i)(?:(?<=ID)|(?<=_REF)|(?<=_ARN)|(?<=KEY))_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST)$"
 )
-KEY_WORD = compile_lazily(
+CREDENTIAL_WORD = compile_lazily(
     r"KEY|PASS|PWD|SECRET|TOKEN|CRED|CERT|CONFIG|CONN|JSON|HOOK|SIGN|PRIVATE|BASE64|AUTH(?!_?UR)"
     r"|(?<![A-Z])(?:B64|CODE|DSN|ENV|JWT|PAT|PEM|PW|SAS?|SSH)(?![A-Z])|(?:DB|DATABASE|MONGO|MQ|POSTGRES|REDIS|SQL).*UR[IL]"
 )
@@ -48,4 +48,4 @@ def is_public_name(name: str) -> bool:
 def names_switch(name: str) -> bool:
     """Return whether a secret is named like a Boolean, such as `USE_HTTPS`."""
     words = normalize(name)
-    return _SWITCH.match(words) is not None and KEY_WORD.search(words) is None
+    return _SWITCH.match(words) is not None and CREDENTIAL_WORD.search(words) is None

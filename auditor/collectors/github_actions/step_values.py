@@ -77,7 +77,7 @@ class StepValues(Struct):
         for depth, layer in reversed(list(enumerate(lookup.env))):
             outer = replace(lookup, env=lookup.env[depth + 1 :]) if layer else lookup
             for name, text in layer.items():
-                options = outer.value_of(text).options
+                options = outer.value_of(text).options  # counts toward the limit, also for a stored value
                 if parse_stored(text.text):
                     variables[name] = (outer.fill(text.text),)
                     continue

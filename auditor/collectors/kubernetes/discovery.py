@@ -196,7 +196,7 @@ class Manifests(Discovery):
             data = read_without_bulk(file.path, self.tree.root)
             if len(data) > MAX_FILE:
                 return _RUNS.search(data) is not None or any(mark in data for mark in _MARKS)
-        if data and is_json_data(file.name, data):
+        if data and is_json_data(file.name, data) and not (may_fetch_charts(data) or applies_folders(data)):
             return False
         try:
             if data is not None:

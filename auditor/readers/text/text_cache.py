@@ -43,6 +43,7 @@ class _Memory:
 
 _memory = _Memory()
 clear_caches = _memory.clear
+"""For tests that replace a function on which cached results depend."""
 
 
 class _Results(dict[str, T]):

@@ -29,7 +29,8 @@ def _split(name: str) -> set[str]:
 
 def mentions_migration(name: str) -> bool:
     """Return whether a name contains a word for migrations."""
-    return ("migrat" in name.lower() or "$" in name) and not _MIGRATE.isdisjoint(_split(name))
+    is_possible = "migrat" in name.lower() or "$" in name  # an expression can interrupt the word
+    return is_possible and not _MIGRATE.isdisjoint(_split(name))
 
 
 def names_other_work(name: str) -> bool:

@@ -274,7 +274,9 @@ class _File(Struct, frozen=True):
     skaffold: Skaffold
     ways: list[Way]
     omitted_by: Path | None
+    """The nearest kustomization, if it does not list the file."""
     unsure: Trouble | None
+    """Why unknown changes can affect the objects."""
 
     def add_objects(self, file_objects: list[Object], manifests: Manifests) -> None:
         """Add what the kustomizations make of the objects. This must only append to the lists of `manifests`."""
