@@ -222,15 +222,11 @@ class CheckedOutCode(Struct):
 
     def find_root(self, path: str) -> str:
         """Return the folder of the innermost checkout that contains a path."""
-        if not path.startswith(tuple(self._repositories)):
-            return "."
         return max((name for name in self._repositories if f"{path}/".startswith(f"{name}/")), key=len, default=".")
 
     def resolve_path(self, folder: str, name: str) -> str:
         """Return a path relative to the workspace."""
         inside = name.removeprefix(self.context.workspace.mount)
-        if folder == "." and inside == name and "/" not in name:
-            return str(name) or "."
         return posixpath.normpath(posixpath.join(folder, name) if inside == name else f".{inside}")
 
     def run_git(self, words: Sequence[Traced], folder: str, at: At, *, is_certain: bool) -> None:

@@ -45,7 +45,6 @@ from auditor.readers.shell.simple import DECLARING, SHELLS, unwrap
 from auditor.readers.shell.state import MAX_COMMANDS, MAX_LEVEL, Script
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "script_inputs.yaml")
@@ -354,11 +353,11 @@ class ScriptInputs(Struct, kw_only=True):
         unquoted: list[Traced] = []
         at = self.locate(node.line)
         for word in node.words:
-            if (literal := _trace_literal(word.raw)) is not None:
-                words.append(literal)
-                continue
             if word.raw in {'"$@"', '"${@}"'}:
                 words += self._arguments
+                continue
+            if _LITERAL.fullmatch(word.raw):
+                words.append(plain(word.raw))
                 continue
             if len(word.pieces) == 1 and word.pieces[0].quoted and "[@]" not in word.raw:
                 words.append(self._expand_piece(word.pieces[0]))
@@ -576,12 +575,6 @@ class ScriptInputs(Struct, kw_only=True):
         if script is not None:
             self.code.note_command(None, [path])
         return None if script is None else self._run_script(script, words[1:], stdin)
-
-
-@cache_by_text
-def _trace_literal(word: str) -> Traced | None:
-    """Return the value of a word without quotes and special characters, None for other words."""
-    return plain(word) if _LITERAL.fullmatch(word) else None
 
 
 def _name_variable(word: tree.Word) -> str | None:

@@ -93,14 +93,6 @@ def expand_arguments(words: tuple[Word, ...], state: State, substitute: Substitu
     return list({tuple(each): each for each in variants}.values()) if "IFS" in state.variables else variants
 
 
-def expand_literals(words: tuple[Word, ...], state: State) -> list[str]:
-    """Return the arguments of a command that consists only of literal words, [] for other commands."""
-    for word in words:
-        if "$" in word.raw or len(word.pieces) != 1 or word.pieces[0].kind != "text" or word.elements is not None:
-            return []
-    return _expand_words(words, {}, state, str)
-
-
 def _expand_words(
     words: tuple[Word, ...], chosen: Mapping[str, str], state: State, substitute: Substitute
 ) -> list[str]:

@@ -18,7 +18,6 @@ from auditor.readers.shell.expand import (
     create_field,
     expand_arguments,
     expand_array,
-    expand_literals,
     expand_word,
 )
 from auditor.readers.shell.memo import Readers
@@ -668,9 +667,6 @@ def _run_assignments(node: SimpleCommand, context: Context, state: State) -> Non
 def _run_simple(
     node: SimpleCommand, redirects: tuple[Redirect, ...], context: Context, state: State, stdin: str
 ) -> str:
-    if not (node.assigns or redirects) and (literals := expand_literals(node.words, state)):
-        state.written_words = node.words
-        return simple.run_command(literals, simple.Invocation(node.line, {}, [], stdin), context, state)
     for word in (*node.words, *(value for _, value in node.assigns)) if node.assigns else node.words:
         if "$((" in word.raw and _CHANGES_NUMBER.search(word.raw):
             branches.forget_numbers(state)

@@ -16,7 +16,7 @@ from auditor.collectors.github_actions import (
     secrets,
 )
 from auditor.model.place import At
-from auditor.readers.shell import expand, memo, run
+from auditor.readers.shell import memo, run
 from auditor.readers.shell.runners import makefile
 from auditor.readers.shell.state import Repository, Script, State
 
@@ -254,7 +254,6 @@ def test_a_written_variable_is_not_resolved_again_for_each_later_step(count_call
 @pytest.mark.parametrize(
     ("function", "plain", "other"),
     [
-        (expand.choose_values, "tool a", "tool $A"),
         (secrets._evaluate_secrets, "${{ secrets.A }}", "${{ secrets.A || secrets.B }}"),
         (lookup.Lookup._globalize, "tool ${{ github.sha }}", "tool ${{ env.A }}"),
     ],
