@@ -101,6 +101,13 @@ def test_one_download_includes_the_scripts_that_a_missing_script_calls(clone, ca
     assert check(capfd, *ARGUMENTS)[0] == 0
 
 
+def test_one_download_includes_all_files_of_a_missing_chart(clone, capfd):
+    chart = {"Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "templates/_helpers.tpl": "{{/* a */}}\n"}
+    folder = clone({f"web/{name}": text for name, text in chart.items()}, HARMLESS)
+    run_hint(check(capfd, *ARGUMENTS)[1].err)
+    assert missing_objects(folder) == 0
+
+
 def _overlay(resource):
     return {"prod/kustomization.yaml": f"resources: [a.yaml, ../{resource}]\n", "prod/a.yaml": OTHER_WORKLOAD}
 

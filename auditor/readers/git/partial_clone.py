@@ -73,4 +73,6 @@ def _download_command(commit: str, paths: list[str]) -> str:
         f":/*{file.suffix or file.name}" if len(paths) > MOST_NAMED or file.suffix in _SCRIPTS else f":/{file}"
         for file in map(PurePosixPath, paths)
     }
+    charts = (file.parent for file in map(PurePosixPath, paths) if file.name == "Chart.yaml")
+    patterns.update(f":/{chart if chart.name else 'templates'}" for chart in charts)  # Helm reads all their files
     return shlex.join(["git", "diff", "--shortstat", EMPTY_TREE, commit[:12], "--", *sorted(patterns)])
