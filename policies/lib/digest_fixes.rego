@@ -11,7 +11,7 @@ deploy(id, touch, setting) := {"fix": kamal, "example": ""} if {
 } else := {"fix": _pulled, "example": ""} if {
 	is_only_pushed(touch)
 } else := {"fix": fix, "example": _template(_value(setting))} if {
-	charts := _tagged(id)
+	charts := _tagged_by_job[id]
 	count(charts) > 0
 	fix := sprintf("First, make the chart `%v` use the digest if one is set. %v", [charts[0], _keep])
 } else := {"fix": _separate, "example": ""} if {
@@ -242,6 +242,8 @@ _calls(id, other) := [name |
 	some index, name in own
 	array.slice(own, 0, index + 1) != array.slice(others, 0, index + 1)
 ]
+
+_tagged_by_job := {id: _tagged(id) | input.chart != {}; some id, job in input.job; job.releases != []}
 
 # The charts that the job deploys and that ignore the digest.
 _tagged(id) := [chart |

@@ -155,9 +155,11 @@ def names_other_work(text: str) -> bool:
 def names_secret_reading(command: str) -> bool:
     """Return whether a command or action only reads from a secret manager, as `doppler secrets` does."""
     words = _words(" ".join(takewhile(lambda word: not word.startswith("-"), command.partition("@")[0].split())))
+    if {"secret", "secrets"}.isdisjoint(words):
+        return False
     is_reading = words in (["doppler", "secrets"], ["infisical", "secrets"]) or not _SECRET_READING.isdisjoint(words)
     is_writing = not _SECRET_WRITING.isdisjoint(_words(command)) or names_deployment(command)
-    return not {"secret", "secrets"}.isdisjoint(words) and is_reading and not is_writing
+    return is_reading and not is_writing
 
 
 def names_test(title: str) -> bool:

@@ -236,8 +236,9 @@ def _find_unexplained_work(job: JobSigns) -> At | None:
 
 def _is_titled_release(at: At, job: JobSigns) -> bool:
     """Return whether the step at a location is named like a deployment to production, and runs for releases."""
-    titles = job.clues(at).titles[:1] if job.is_releasing and not job.is_elsewhere(at) else ()
-    return any(names_start_of_deployment(title) and stages_of_title(title) == {"production"} for title in titles)
+    titles = job.clues(at).titles[:1] if job.is_releasing else ()
+    is_titled = any(names_start_of_deployment(title) and stages_of_title(title) == {"production"} for title in titles)
+    return is_titled and not job.is_elsewhere(at)
 
 
 def _has_only_doubted_steps(job: JobSigns) -> bool:

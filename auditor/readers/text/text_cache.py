@@ -13,7 +13,7 @@ from typing import Any, TypeVar, cast
 T = TypeVar("T")
 Function = TypeVar("Function", bound=Callable[..., object])
 
-MAX_BYTES = 24 * 1024 * 1024
+MAX_BYTES = 64 * 1024 * 1024
 """Approximate memory for the arguments and results of all functions."""
 _ENTRY_BYTES = 250
 """Memory for an entry without its texts."""

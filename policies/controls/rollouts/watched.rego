@@ -366,11 +366,15 @@ _may_set(release, switch) if {
 	release.settings == null
 } else if switch in release.settings
 
-_releases(deployment) := [release |
-	is_array(input.job[deployment.job].releases)
-	some release in input.job[deployment.job].releases
-	release.at == deployment.touch.at
-]
+_releases(deployment) := [release | some [_, release] in _releases_at[[deployment.job, deployment.touch.at]]]
+
+# The releases by job and location. Their numbers keep the order.
+_releases_at[place] contains [number, release] if {
+	some id, job in input.job
+	is_array(job.releases)
+	some number, release in job.releases
+	place := [id, release.at]
+}
 
 _charts(deployment) := [input.chart[id] |
 	input.chart != {}
