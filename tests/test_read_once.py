@@ -240,6 +240,15 @@ def test_readers_of_the_first_document_and_templates_share_the_parsed_text(monke
     assert parses.total() == 1
 
 
-def test_json_with_a_nested_release_is_a_source(tmp_path):
-    text = json.dumps({"release": {"apiVersion": "helm.toolkit.fluxcd.io/v2", "kind": "HelmRelease"}})
-    assert b"releases.json" in collect(tree(tmp_path, **{"releases.json": text}))
+@pytest.mark.parametrize(("encode", "is_source"), [(dict, True), (json.dumps, False)])
+def test_json_is_a_source_if_it_contains_a_release_outside_of_strings(tmp_path, encode, is_source):
+    text = json.dumps({"release": encode({"apiVersion": "helm.toolkit.fluxcd.io/v2", "kind": "HelmRelease"})})
+    assert (
+        b"releases.json" in collect(tree(tmp_path, **{"releases.json": text, "shop.yaml": DEPLOYMENT}))
+    ) is is_source
+
+
+def test_a_stream_of_json_objects_is_a_gap(tmp_path):
+    stream = f"{json.dumps(yaml.parse(DEPLOYMENT)[0].plain())}\n" * 2
+    document = json.loads(collect(tree(tmp_path, **{"more.json": stream, "shop.yaml": DEPLOYMENT})))
+    assert any(gap["kind"] == "workload" and "more.json" in gap["reason"] for gap in document["gaps"])

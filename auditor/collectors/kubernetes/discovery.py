@@ -72,6 +72,8 @@ _CHART_RUNS = compile_lazily(_KIND % b"Deployment|StatefulSet|DaemonSet|Job|Cron
 """Matches the workloads of a chart. Its Pods are usually tests."""
 _OBJECT = compile_lazily(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with Kubernetes objects."""
+_JSON_OBJECT = compile_lazily(rb'\s*\{\s*"(?:apiVersion|kind|metadata)"\s*:')
+"""Matches JSON that begins with a Kubernetes object."""
 _TARGETS = (b"kind: Application", b"targetNamespace:")
 _ENDINGS = (*MANIFEST_SUFFIXES, *KUSTOMIZATIONS, *TERRAFORM, ".gotmpl")
 """Endings of the names of all files that can declare objects, except helmfiles."""
@@ -196,7 +198,7 @@ class Manifests(Discovery):
             data = read_without_bulk(file.path, self.tree.root)
             if len(data) > MAX_FILE:
                 return _RUNS.search(data) is not None or any(mark in data for mark in _MARKS)
-        if data and is_json_data(file.name, data) and not (may_fetch_charts(data) or applies_folders(data)):
+        if data and is_json_data(file.name, data) and not _has_nested_delivery(data):
             return False
         try:
             if data is not None:
@@ -447,6 +449,16 @@ def _has_other_objects(data: bytes) -> bool:
     return _OBJECT.match(data) is not None and not any(group.encode() in data for group in TEST_GROUPS)
 
 
+def _has_nested_delivery(json: bytes) -> bool:
+    """Return whether JSON data contains an object that installs a chart or applies a folder, outside of its strings."""
+    return b'"apiVersion"' in json and (may_fetch_charts(json) or applies_folders(json))
+
+
+def _may_be_applied(data: bytes, suffix: str) -> bool:
+    """Return whether a file that is no valid YAML seems to be a manifest. `kubectl` accepts a stream of JSON objects."""
+    return not is_template(data) and (suffix != ".json" or _JSON_OBJECT.match(data) is not None)
+
+
 def _is_manifest(data: bytes, suffix: str) -> bool:
     """Return whether a file contains a policy or a rollout. Also true if the file seems to contain one but is invalid,
     so that this is reported."""
@@ -456,7 +468,7 @@ def _is_manifest(data: bytes, suffix: str) -> bool:
     try:
         documents = parse_manifest(data)
     except TextError:
-        return not (is_template(data) or suffix == ".json")
+        return _may_be_applied(data, suffix)
     if configures and any(_configures(document) for document in documents):
         return True
     return any(
@@ -487,7 +499,7 @@ def _has_workloads(data: bytes, suffix: str) -> bool:
     try:
         objects = [obj for document in parse_manifest(data) for obj in read_objects(document, Document("", "", b""))]
     except TextError:
-        return not (is_template(data) or suffix == ".json")
+        return _may_be_applied(data, suffix)
     return any(map(is_workload, objects))
 
 

@@ -25,13 +25,13 @@ from auditor.analysis.production.declared import is_other_environment, matches_a
 from auditor.analysis.production.names import names_other_environment
 from auditor.collectors.kubernetes.gitops.applications import Application, Applications
 from auditor.collectors.kubernetes.gitops.origins import Origins, unknown
+from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.manifests.delivered_folders import OWN_CLUSTER
 from auditor.model.facts.kubernetes import DeployedInput
 from auditor.readers.text.yaml import Node
 
 MAX_NEIGHBORS = 20
 """Sources that are evaluated for one cluster."""
-_RBAC = "rbac.authorization.k8s.io"
 _WRITING_ROLES = frozenset({"admin", "cluster-admin", "edit"})
 
 
@@ -72,7 +72,7 @@ class Neighbors:
         self._others = [found for found in self._all if (found.by.at(), found.namespace, *found.names) not in own]
         self._projects = {obj.name: obj for obj in reversed(objects) if obj.is_a("argoproj.io", "AppProject")}
         self._bindings: dict[tuple[str, str], list[Object]] = {}
-        for obj in (obj for obj in objects if obj.is_a(_RBAC, "RoleBinding", "ClusterRoleBinding")):
+        for obj in (obj for obj in objects if obj.is_a(RBAC, "RoleBinding", "ClusterRoleBinding")):
             for subject in items(obj.node, "subjects"):
                 namespace = subject.text_at("namespace") or obj.namespace
                 self._bindings.setdefault((namespace, subject.text_at("name")), []).append(obj)
@@ -203,6 +203,6 @@ def _is_for(destination: Node, cluster: str) -> bool:
 def _lists_bindings(spec: Node, key: str) -> bool:
     """Return whether a list of an AppProject includes ClusterRoleBindings, which can grant every permission."""
     return any(
-        fnmatchcase(_RBAC, item.text_at("group")) and fnmatchcase("ClusterRoleBinding", item.text_at("kind"))
+        fnmatchcase(RBAC, item.text_at("group")) and fnmatchcase("ClusterRoleBinding", item.text_at("kind"))
         for item in items(spec, key)
     )

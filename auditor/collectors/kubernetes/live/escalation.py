@@ -6,7 +6,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cached_property
 
-from auditor.collectors.kubernetes.live.roles import GROUP, Grant, Roles, Rule, principals
+from auditor.collectors.kubernetes.live.resources import RBAC
+from auditor.collectors.kubernetes.live.roles import Grant, Roles, Rule, principals
 
 _CERTIFICATES = "certificates.k8s.io"
 _CLIENT_SIGNERS = frozenset({"kubernetes.io/kube-apiserver-client", "kubernetes.io/kube-apiserver-client-kubelet"})
@@ -21,7 +22,7 @@ def full_access(grant: Grant) -> str:
     where = f"namespace `{grant.namespace}`" if grant.namespace else "the cluster"
     if any(rule.everything for rule in grant.rules):
         return f"do everything in {where}"
-    if grant.allows({"escalate", "bind"}, GROUP, "roles", "clusterroles", all_of=True):
+    if grant.allows({"escalate", "bind"}, RBAC, "roles", "clusterroles", all_of=True):
         return f"grant itself all permissions in {where}"
     if not grant.namespace and grant.allows({"impersonate"}, "", "users", "groups", all_of=True):
         return "act as any user"
@@ -34,13 +35,13 @@ def bindable_roles(grant: Grant, grants: list[Grant], roles: Roles) -> Iterator[
     `grants`: all grants of the account. One of them must allow it to create RoleBindings. ClusterRoleBindings are not
     considered, because permission to change them is excessive itself.
     """
-    names = {name for rule in grant.rules if rule.allows({"bind"}, GROUP, {"clusterroles"}) for name in rule.names}
+    names = {name for rule in grant.rules if rule.allows({"bind"}, RBAC, {"clusterroles"}) for name in rule.names}
     if not names:
         return
     places = {
         other.namespace or grant.namespace
         for other in grants
-        if other.allows({"create", "update", "patch"}, GROUP, "rolebindings")
+        if other.allows({"create", "update", "patch"}, RBAC, "rolebindings")
         and (not grant.namespace or other.namespace in {"", grant.namespace})
     }
     for namespace in [""] if "" in places else sorted(places):

@@ -15,10 +15,9 @@ from auditor.collectors.kubernetes.live.escalation import (
     code,
     full_access,
 )
-from auditor.collectors.kubernetes.live.resources import SETTINGS
+from auditor.collectors.kubernetes.live.resources import RBAC, SETTINGS
 from auditor.collectors.kubernetes.live.roles import (
     CHANGE,
-    GROUP,
     READ,
     Grant,
     Roles,
@@ -139,7 +138,7 @@ class PermissionCheck:
                 break
         if self._can_change_labels(grant):
             yield "change the labels of namespaces"
-        if grant.allows(CHANGE, GROUP, "clusterroles", "clusterrolebindings"):
+        if grant.allows(CHANGE, RBAC, "clusterroles", "clusterrolebindings"):
             yield "change ClusterRoles and ClusterRoleBindings"
 
     def _excess_in_every_namespace(self, grant: Grant, *, everywhere: bool) -> Iterator[str]:

@@ -9,7 +9,6 @@ from typing import Any, NamedTuple
 from auditor.model.place import At
 from auditor.readers.text.json_locations import ResponseDocument
 
-GROUP = "rbac.authorization.k8s.io"
 BORROWING = frozenset({"Kustomization", "HelmRelease", "App"})
 """Kinds of objects that Flux and kapp-controller deploy with the ServiceAccount that they name."""
 LISTS = frozenset({"Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding", "ServiceAccount"}) | BORROWING

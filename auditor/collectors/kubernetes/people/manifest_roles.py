@@ -9,12 +9,13 @@ from typing import NamedTuple
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.namespaces import labels_of
-from auditor.collectors.kubernetes.live.roles import CHANGE, GROUP, READ, RULE_KEYS, Grant, Roles, Rule, principal_of
+from auditor.collectors.kubernetes.live.resources import RBAC
+from auditor.collectors.kubernetes.live.roles import CHANGE, READ, RULE_KEYS, Grant, Roles, Rule, principal_of
 from auditor.readers.text.yaml import Node, text_of
 
 ANYONE = "group:?"
 """Stands for the subjects that an unknown patch can add to a binding."""
-_AGGREGATE = f"{GROUP}/aggregate-to-"
+_AGGREGATE = f"{RBAC}/aggregate-to-"
 _BUILD = "Add the built manifests to `sources.kubernetes.manifests`."
 _ADD_ROLE = "Add the role to `sources.kubernetes.manifests`, or add the cluster with `sources.kubernetes.context`."
 _Key = tuple[str, str, str]
@@ -56,7 +57,7 @@ _BUILT_IN = {
     "admin": _built_in(aggregates="admin"),
     "edit": _built_in(aggregates="edit", part_of="admin"),
     "view": _built_in(aggregates="view", part_of="edit"),
-    "system:aggregate-to-admin": _built_in(_rule(READ | CHANGE, {GROUP}, {"roles", "rolebindings"}), part_of="admin"),
+    "system:aggregate-to-admin": _built_in(_rule(READ | CHANGE, {RBAC}, {"roles", "rolebindings"}), part_of="admin"),
     "system:aggregate-to-edit": _built_in(
         _rule(READ | CHANGE, {""}, {"pods", "pods/exec", "pods/attach", "secrets", "serviceaccounts/token"}),
         _rule(CHANGE, {"apps", "batch"}, {"deployments", "statefulsets", "daemonsets", "jobs", "cronjobs"}),
@@ -91,7 +92,7 @@ class ManifestRoles:
         self.uncertain: list[UncertainGrant] = []
         self._defined: dict[_Key, list[_Role]] = defaultdict(list)
         self._unknown: dict[_Key, Trouble] = {}
-        certain = [(obj, None) for obj in manifests.objects if obj.group == GROUP]
+        certain = [(obj, None) for obj in manifests.objects if obj.group == RBAC]
         objects: list[tuple[Object, Trouble | None]] = [*certain, *manifests.uncertain_rights]
         for name, role in _BUILT_IN.items():
             self._defined["ClusterRole", "", name].append(role)

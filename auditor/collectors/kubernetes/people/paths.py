@@ -8,7 +8,8 @@ from typing import NamedTuple
 from auditor.analysis.production.declared import matches_any
 from auditor.collectors.kubernetes.live.escalation import MASTERS, approves_users, bindable_roles, code, full_access
 from auditor.collectors.kubernetes.live.permissions import can_change_workloads
-from auditor.collectors.kubernetes.live.roles import GROUP, READ, Grant, Roles, service_account
+from auditor.collectors.kubernetes.live.resources import RBAC
+from auditor.collectors.kubernetes.live.roles import READ, Grant, Roles, service_account
 
 _AUTHENTICATED = "group:system:authenticated"
 _SERVICE_ACCOUNTS = "group:system:serviceaccounts"
@@ -78,7 +79,7 @@ class AccessPaths:
             _WRITE, "admissionregistration.k8s.io", "mutatingwebhookconfigurations"
         ):
             action = "change Pods with a mutating webhook"
-        elif grant.allows({"escalate"}, GROUP, "roles", "clusterroles"):
+        elif grant.allows({"escalate"}, RBAC, "roles", "clusterroles"):
             action = "add any permission to a role"
         else:
             action = full_access(grant)

@@ -10,7 +10,7 @@ from typing import Any
 import yaml
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.collectors.kubernetes.live.roles import GROUP as RBAC
+from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.manifests.building import kustomization_of
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.manifests.relevance import RELEVANT
