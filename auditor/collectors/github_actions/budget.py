@@ -17,6 +17,8 @@ STEP, COMMAND = 50, 4
 values of a command, is one operation."""
 MAX_RUN_JOBS = 1200
 """Jobs of one workflow, with those of the workflows that it calls."""
+MAX_DEPLOYMENTS = 1200
+"""Deployments of one workflow for all events and matrix values. Each costs as much as several steps."""
 MAX_PAIRS = 125_000
 """Pairs of jobs of which one waits for the other, also through further jobs."""
 MAX_TEST_PAIRS = 30_000
@@ -36,6 +38,7 @@ class Budget(Struct, eq=False):
 
     operations: int = 0
     is_limited: bool = False
+    _deployments: int = 0
     _image_pairs: int = 0
     _remaining: dict[str, int] = {}
     """Name of similar steps -> how often they are still to be evaluated."""
@@ -71,6 +74,12 @@ class Budget(Struct, eq=False):
         self.operations += operations
         if self.operations > MAX_OPERATIONS:
             self._refuse()
+
+    def add_deployments(self, count: int) -> None:
+        """Count deployments. Raises TooLargeError."""
+        self._deployments += count
+        if self.is_limited and self._deployments > MAX_DEPLOYMENTS:
+            raise TooLargeError(f"it has more than {MAX_DEPLOYMENTS:,} deployments for all events and matrix values")
 
     def add_image_pairs(self, count: int) -> None:
         """Count pairs of a deployment and a push. Raises TooLargeError."""

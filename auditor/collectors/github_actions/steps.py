@@ -184,6 +184,9 @@ class StepReader(Struct, kw_only=True):
                 unknown_count, dispatch_count = len(actions.unknown_effects), len(actions.dispatches)
                 self._run_step(step, inner, level, ordered[position + 1 :], counts[-1])
                 if not level:
+                    budget.add_deployments(
+                        sum(each.verb == "deploy" for each in actions.touches[counts[-1]["touches"] :])
+                    )
                     self._note_effects(step, counts[-1], unknown_count, dispatch_count)
                 self.outsiders.leave_step(step, inner, self.value_inputs.code, audience)
                 self.credentials.add(step, inner, self.context.actions, before, is_optional=self._in_optional_action)

@@ -272,3 +272,10 @@ def test_global_expressions_count_by_their_length():
 )
 def test_a_list_of_artifacts_matches_each_of_its_names(pattern, name, matches):
     assert path_patterns.matches(pattern, name) is matches
+
+
+@pytest.mark.parametrize(("count", "script", "is_refused"), [(5, DEPLOY, True), (4, DEPLOY, False), (5, "make", False)])
+def test_too_many_deployments_are_a_gap(collect_jobs, monkeypatch, count, script, is_refused):
+    monkeypatch.setattr(budget, "MAX_DEPLOYMENTS", 4)
+    assert (collect_jobs(chain(count, script=script)) == []) == is_refused
+    assert any("more than 4 deployments" in gap.reason for gap in collect_jobs.gaps) == is_refused
