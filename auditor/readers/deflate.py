@@ -9,6 +9,9 @@ import zlib
 from functools import cache
 from types import ModuleType
 
+_PADDING = bytes(16)
+"""isal 1.7 and 1.8 lose the bytes after the compressed data if there are only a few."""
+
 
 @cache
 def _load_library() -> ModuleType:
@@ -40,6 +43,9 @@ def decompress_start(data: bytes) -> tuple[bytes, bytes]:
     library = _load_library()
     stream = library.decompressobj()
     try:
-        return stream.decompress(data), stream.unused_data
+        original = stream.decompress(data + _PADDING)
     except library.error as error:
         raise zlib.error(str(error)) from None
+    if len(stream.unused_data) < len(_PADDING):
+        raise zlib.error("the compressed data is incomplete")
+    return original, stream.unused_data[: -len(_PADDING)]
