@@ -147,3 +147,10 @@ def test_the_bytes_after_compressed_data_are_returned(rest):
         assert deflate.decompress_start(deflate.compress(data) + rest) == (data, rest)
     with pytest.raises(zlib.error):
         deflate.decompress_start(b"damaged" + rest)
+
+
+def test_truncated_compressed_data_is_an_error():
+    data = deflate.compress(str(list(range(100))).encode())
+    for size in range(len(data)):
+        with pytest.raises(zlib.error):
+            deflate.decompress_start(data[:size])
