@@ -220,7 +220,7 @@ _other_variants(jobs, environment) := {job |
 }
 
 # The jobs that share their location with another job.
-_variants := union({jobs | some jobs in _pushing_at; count(jobs) > 1})
+_variants := {id | some jobs in _pushing_at; count(jobs) > 1; some id in jobs}
 
 _pushing_at[at] contains id if {
 	some id in _pushing
@@ -239,10 +239,11 @@ _pushing contains image.job if some image in _pushed
 pushed_by[image.job] contains image if some image in _pushed
 
 _deployed contains image if {
-	some image in union({_preferred(pushed, pushed - _for_staging(pushed, deployment)) |
+	some deployed in {_preferred(pushed, pushed - _for_staging(pushed, deployment)) |
 		some deployment in _deployments
 		pushed := _pushed_for[deployment.job]
-	})
+	}
+	some image in deployed
 }
 
 _pushed_for := {id: _available_to(id) | some id in _deploying}

@@ -143,7 +143,9 @@ _builds(id, setting) := named if {
 } else := _pushed(id, object.get(_building, input.job[id].pipeline, set()))
 
 # A deployment is less likely to use an image with a name such as `shop-base`.
-bases_last(builds) := [pushed |
+bases_last(builds) := builds if {
+	count(builds) < 2
+} else := [pushed |
 	some wanted in [false, true]
 	some pushed in builds
 	is_base(pushed.build.image) == wanted

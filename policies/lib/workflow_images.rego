@@ -22,7 +22,10 @@ digest_of(job, build) := {"value": _output(build.step), "first": "", "steps": ""
 	build.step == ""
 	id := concat("", ["push", _suffix(job, build)])
 	first := sprintf(" Add `id: %v` to the step that pushes the image.", [id])
-} else := {"value": _output(id), "first": _unique_tag(job, build), "steps": steps} if {
+} else := {"value": _output(id), "first": tagged.first, "steps": steps} if {
+	mutable := _published(job, build, true)
+	fixed := array.concat([tag | some tag in build.tags; not tag in mutable], _published(job, build, false))
+	tagged := _tagged(build, fixed, mutable)
 	id := concat("", ["pushed", _suffix(job, build)])
 	steps := sprintf(
 		`
@@ -30,7 +33,7 @@ digest_of(job, build) := {"value": _output(build.step), "first": "", "steps": ""
         run: |
           digest=$(docker buildx imagetools inspect "%v" --format '{{json .Manifest}}' | jq -er .digest)
           echo "digest=$digest" >> "$GITHUB_OUTPUT"`,
-		[id, _tagged(job, build)],
+		[id, tagged.reference],
 	)
 }
 
@@ -53,26 +56,16 @@ name(build) := build.image if {
 } else := "FILL_IN_IMAGE"
 
 # A tag with the commit is preferred, because another run can move other tags.
-_tagged(job, build) := concat(":", [name(build), "${{ github.sha }}"]) if {
-	_unique_tag(job, build) != ""
-} else := sprintf("%v:%v", [build.image, tags[0]]) if {
+_tagged(build, fixed, mutable) := {"reference": reference, "first": first} if {
+	fixed == []
+	first := sprintf(" Another run can move the tag `%v`, so also push the tag `${{ github.sha }}`.", [mutable[0]])
+	reference := concat(":", [name(build), "${{ github.sha }}"])
+} else := {"reference": sprintf("%v:%v", [build.image, tags[0]]), "first": ""} if {
 	_is_portable(build.image)
-	portable := [tag | some tag in _fixed_tags(job, build); _is_portable(tag)]
+	portable := [tag | some tag in fixed; _is_portable(tag)]
 	tags := array.concat([tag | some tag in portable; contains(lower(tag), "sha")], portable)
-	count(tags) > 0
-} else := concat(":", [name(build), "FILL_IN_TAG"])
-
-_unique_tag(job, build) := sentence if {
-	_fixed_tags(job, build) == []
-	sentence := sprintf(" Another run can move the tag `%v`, so also push the tag `${{ github.sha }}`.", [
-		_published(job, build, true)[0],
-	])
-} else := ""
-
-_fixed_tags(job, build) := array.concat(
-	[tag | some tag in build.tags; not tag in _published(job, build, true)],
-	_published(job, build, false),
-)
+	tags != []
+} else := {"reference": concat(":", [name(build), "FILL_IN_TAG"]), "first": ""}
 
 # The mutable tags, or the other tags, under which the job pushes the image.
 _published(job, build, is_mutable) := [publish.tag |
@@ -84,10 +77,13 @@ _published(job, build, is_mutable) := [publish.tag |
 	is_moving == is_mutable
 ]
 
-_is_portable(text) if {
-	known := regex.replace(text, `\$\{\{ (github|vars|inputs|matrix|needs|secrets|steps)\.[^{}]*\}\}`, "x")
-	regex.match(`^[A-Za-z0-9_./:-]+$`, regex.replace(known, `\$\{?GITHUB_[A-Z_]+\}?`, "x"))
-}
+_is_portable(text) if regex.match(_portable, text)
+
+_portable := concat("|", [
+	`^(?:[A-Za-z0-9_./:-]`,
+	`\$\{\{ (?:github|vars|inputs|matrix|needs|secrets|steps)\.[^{}]*\}\}`,
+	`\$\{?GITHUB_[A-Z_]+\}?)+$`,
+])
 
 # A deployment receives an image that no step pushes, and whose name has no registry or account.
 is_local(job, image) if {
@@ -117,7 +113,7 @@ steps(job, image, purpose) := {"fix": fix, "example": ""} if {
 	data.lib.ci.is_github(job)
 	build := [other | some other in job.builds; other.image == image; other.pushes == true][0]
 	order := _order(job, build, purpose)
-	digest := digest_of(object.union(job, order.job), order.build)
+	digest := digest_of(order.job, order.build)
 }
 
 # A release tag must follow the signature.  `job` and `build` have the tags after this change.
@@ -142,7 +138,7 @@ _order(job, build, purpose) := {
 	data.lib.pipelines.released(publish)
 	not publish.tag_kind in {"commit", "other"}
 	tags := {_portable_tag(each.tag) | some each in pushed} - {"${{ github.sha }}"}
-} else := {"when": "after the push", "first": "", "steps": "", "job": {}, "build": build}
+} else := {"when": "after the push", "first": "", "steps": "", "job": job, "build": build}
 
 _with_commit_tag(build, changed) := object.union(build, {"tags": ["${{ github.sha }}"]}) if {
 	build == changed
