@@ -116,9 +116,10 @@ _protect(id, job, environment) := sprintf("Set the reviewers %v. %v %v", [
 ])
 
 # The branches and tags that an environment must allow, so that all its production jobs can still run.
-_allowed(id, job) := object.get(_with_tags, [_shared_environment(id, job)], {
-	"rule": "a branch rule", "refs": "production branches.",
-})
+_allowed(id, job) := allowed if {
+	_with_tags != {}
+	allowed := _with_tags[_shared_environment(id, job)]
+} else := {"rule": "a branch rule", "refs": "production branches."}
 
 _shared_environment(id, job) := sprintf("%v#%v", [data.lib.scope.repository_of(id), job.environment]) if {
 	not object.get(job, "environment", "") in {"", null}
@@ -181,8 +182,10 @@ _move_secrets(id, job) := sprintf(" Store %v only in this environment.%v", [
 ]) if {
 	names := {name |
 		some touch in job.touches
+		own := _secrets(job, touch)
+		own != set()
 		data.lib.jobs.on_production(touch)
-		some name in (_secrets(job, touch) | _registry_secrets(job, touch))
+		some name in (own | _registry_secrets(job, touch))
 	}
 	count(names) > 0
 } else := "" if {
@@ -216,7 +219,6 @@ _secrets(job, touch) := {touch.credential | touch.credential != ""} | {key.name 
 
 # The stored secrets with which the step of a deployment also pushes its image.
 _registry_secrets(job, touch) := {publish.credential |
-	count(_secrets(job, touch)) > 0
 	is_array(job.publishes)
 	some publish in job.publishes
 	[publish.at.source, publish.at.pointer] == [touch.at.source, touch.at.pointer]

@@ -76,7 +76,7 @@ failures contains {"subject": id, "message": message, "at": image.at} if {
 }
 
 # One finding for all references of a job.
-failures contains {"subject": id, "message": message, "at": first.at, "fix": fix} if {
+failures contains {"subject": id, "message": message, "at": first.at, "fix": _pin} if {
 	some id, images in _references
 	loose := [image | some image in images; not _is_pinned(image); not _is_local(image)]
 	count(loose) > 0
@@ -86,14 +86,15 @@ failures contains {"subject": id, "message": message, "at": first.at, "fix": fix
 		_counted(count(names)), concat(", ", [sprintf("`%v`", [name]) | some name in array.slice(names, 0, 5)]),
 		_more(count(names) - 5),
 	])
-	fix := concat(" ", [
-		"Replace each branch or tag after `@` with the commit that it refers to now.",
-		"To find the commit, run `gh api repos/OWNER/NAME/commits/TAG --jq .sha`.",
-		"Keep the version in a comment: `uses: OWNER/NAME@COMMIT # TAG`.",
-		"A full version such as `v1.2.3` is sufficient if it is an immutable release.",
-		"`auditor` checks this only with a token.",
-	])
 }
+
+_pin := concat(" ", [
+	"Replace each branch or tag after `@` with the commit that it refers to now.",
+	"To find the commit, run `gh api repos/OWNER/NAME/commits/TAG --jq .sha`.",
+	"Keep the version in a comment: `uses: OWNER/NAME@COMMIT # TAG`.",
+	"A full version such as `v1.2.3` is sufficient if it is an immutable release.",
+	"`auditor` checks this only with a token.",
+])
 
 failures contains {"subject": id, "message": message, "at": image.at, "fix": fix} if {
 	some id, job in data.lib.jobs.production
@@ -110,7 +111,9 @@ failures contains {"subject": id, "message": message, "at": image.at, "fix": fix
 }
 
 # The first reference in the file.  Actions of GitHub come last, because they are the smallest risk.
-_first_shown(images) := images[lowest[2]] if {
+_first_shown(images) := images[0] if {
+	count(images) == 1
+} else := images[lowest[2]] if {
 	lowest := min({[is_of_github, image.at.line, number] |
 		some number, image in images
 		is_of_github := strings.any_prefix_match(image.reference, ["actions/", "github/"])

@@ -146,7 +146,7 @@ _may_release(pipeline) if {
 
 # A run that deploys its own build needs no comparison.
 _fix(id, job) := data.lib.digest_fixes.kamal if {
-	{touch.tool | some touch in _deployments(job)} == {"kamal"}
+	{touch.tool | some touch in _deployments[id]} == {"kamal"}
 	not _skips_staging(id, job)
 } else := sprintf("Deploy the digest that job `%v` pushes. %v", [
 	input.job[first].name, "The result of `digests.deploy_by_digest` explains how.",
@@ -166,8 +166,8 @@ _pushing_applications contains id if {
 # Jobs that can deploy another image than the one that their run built: id -> job.
 _by_release[id] := job if {
 	some id, job in data.lib.jobs.deploys_images_to_production
-	some touch in _deployments(job)
-	not _deploys_own_build(touch, job)
+	some touch in _deployments[id]
+	not _deploys_own_build(touch, id)
 }
 
 # Another pipeline releases the image and tests it in staging, so a new build is not the release.
@@ -191,25 +191,29 @@ _staging_pipelines contains job.pipeline if {
 	not data.lib.jobs.deploys_production[id]
 }
 
-_deployments(job) := [touch |
-	some touch in data.lib.jobs.deployments(job)
-	data.lib.jobs.deploys_images(touch)
-	data.lib.jobs.on_production(touch)
-]
+# Job -> its deployments of images to production.
+_deployments[id] := touches if {
+	some id, job in data.lib.jobs.deploys_images_to_production
+	touches := [touch |
+		some touch in data.lib.jobs.deployments(job)
+		data.lib.jobs.deploys_images(touch)
+		data.lib.jobs.on_production(touch)
+	]
+}
 
-_deploys_own_build(touch, job) if {
+_deploys_own_build(touch, id) if {
 	count(touch.images) > 0
 	every setting in touch.images {
 		setting.form != "tag"
 		object.get(setting, "why", "") == ""
-		_is_own_build(setting.trace, job)
+		_is_own_build(setting.trace, input.job[id])
 	}
 }
 
 # The key `deploy` of gocdnext sets no image, but another tool in the same job can.
-_deploys_own_build(touch, job) if {
+_deploys_own_build(touch, id) if {
 	data.lib.jobs.is_marker(touch)
-	some other in _deployments(job)
+	some other in _deployments[id]
 	not data.lib.jobs.is_marker(other)
 }
 
@@ -233,14 +237,14 @@ _is_in_run(id, job) if startswith(id, concat("", [job.pipeline, "/"]))
 
 # A value of unknown origin can be the digest that the run built.
 _absent(id, job) := ["job.digest_checks", "unread origins"] if {
-	{setting.trace.kind | some touch in _deployments(job); some setting in touch.images} == {"unknown"}
+	{setting.trace.kind | some touch in _deployments[id]; some setting in touch.images} == {"unknown"}
 	count([image | some image in data.lib.deployed_images.pushed_before(id); _has_digest(image.job, id)]) > 0
 } else := ["job.digest_checks", "unread origins"] if {
-	{setting.trace.kind | some touch in _deployments(job); some setting in touch.images} == {"unknown"}
+	{setting.trace.kind | some touch in _deployments[id]; some setting in touch.images} == {"unknown"}
 	some other in data.lib.jobs.up_to(id)
 	input.job[other].publishes == null
 } else := ["job.digest_checks", "unread origins"] if {
-	every touch in _deployments(job) { {_is_local_copy(each.trace) | some each in touch.images} == {true} }
+	every touch in _deployments[id] { {_is_local_copy(each.trace) | some each in touch.images} == {true} }
 	count(data.lib.jobs.before(job)) > 0
 } else := _unread_checks(id)
 

@@ -281,10 +281,10 @@ _approved(_, job) if {
 
 # The job is part of a release that starts with the merge of a pull request by release-please.
 _approved(id, job) if {
-	data.lib.ci.is_github(job)
 	some other in _release_please
 	is_array(job.after)
 	other in array.concat([id], job.after)
+	data.lib.ci.is_github(job)
 }
 
 _release_please contains id if {
