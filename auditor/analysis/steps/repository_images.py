@@ -54,7 +54,7 @@ def add_repository_images(jobs: Collection[Actions], pushed: PushedImages, name:
     """Add a tag to the deployments of the pipeline `name` that receive a pushed tag, and to those with an unread reference
     that no digest can reach. An unread tool may build its own image, unless the pipeline pushes one or
     passes it as an option. `earlier`: the files of the pipelines after which this one starts."""
-    if not pushed.publishes or not any(job.touches for job in jobs):
+    if not pushed.publishes or all(job.follows_push or not job.touches for job in jobs):
         return
     own = [publish for job in jobs for publish in job.publishes]
     has_digest = pushed.has_digest or any(run_has_digest(job, ()) or may_look_up_digest(job) for job in jobs)

@@ -58,8 +58,9 @@ def _is_report(identity: str, graph: JobGraph) -> bool:
 
 def list_ignored_failures(identity: str, graph: JobGraph) -> Iterator[str]:
     """Yield the earlier jobs whose failure neither stops a job nor is evaluated by it."""
-    if not _evaluates_results(graph.nodes[identity].job):
-        yield from sorted(graph.preceding_jobs(identity).difference(graph.stopping_jobs(identity)))
+    ignored = graph.preceding_jobs(identity).difference(graph.stopping_jobs(identity))
+    if ignored and not _evaluates_results(graph.nodes[identity].job):
+        yield from sorted(ignored)
 
 
 def _evaluates_results(job: Job) -> bool:

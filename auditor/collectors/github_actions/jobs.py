@@ -461,65 +461,72 @@ def _build_job(
     if job.has_undecided_start and (runs_request or changes_production):
         runs_request = None
         yield job_gap(job.id, "runs_request_code", undecided_starts.REASON, undecided_starts.HINT, at)
-    yield (
-        job.id,
-        facts.Job(
-            at=at,
-            product=PRODUCT,
-            pipeline=identity,
-            name=job.id.removeprefix(f"{identity}/"),
-            check=_check_name(node),
-            runs_request_code=runs_request,
-            fetches_request_code=fetches_request,
-            has_dispatched_request=has_dispatched_request(actions.inputs) or msgspec.UNSET,
-            has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
-            excludes_forks=node.id
-            not in pipeline.graph.running_jobs(msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
-            closed_events=list_closed_events(pipeline, node.id, job.reader.outsiders.guards.visits) or msgspec.UNSET,
-            excluded_branches=list_excluded_branches(pipeline, node.id),
-            source_branches=list_source_branches(job.lookup) or msgspec.UNSET,
-            needs_release=(bool(actions.touches) and needs_new_release(job.lookup, pipeline.graph.nodes))
-            or msgspec.UNSET,
-            without_release=without_release or msgspec.UNSET,
-            possibly_without_release=possibly_without_release or msgspec.UNSET,
-            token_writes=list_token_writes(node),
-            stage="",
-            needs=[f"{identity}/{name}" for name in node.needs if name in by_node],
-            after=others.list_stopping_ids(job),
-            ignored_failures=[
-                other.id
-                for name in (() if actions.unknown_effects else list_ignored_failures(node.id, pipeline.graph))
-                for other in by_node.get(name, [])
-            ],
-            gates=None if isinstance(gates, Gap) else gates,
-            notification=False,
-            plugin="",
-            environment=job.environment or "",
-            unknown_environment=job.environment is None or bool(node.problem),
-            preview_environment=is_preview or msgspec.UNSET,
-            target_input="" if node.job.environment is not None else find_target_input(job.lookup),
-            target_key=(not node.job.environment and find_stage_key(node.job)) or msgspec.UNSET,
-            other_options=(lists["touches"] != [] and list_other_options(job.lookup)) or msgspec.UNSET,
-            cluster="",
-            docker=False,
-            isolated=find_other_workflow(node, repository.name),
-            images=job.reader.images,
-            runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or msgspec.UNSET,
-            runner_access=(lacks_login and has_own_runner(job.lookup)) or msgspec.UNSET,
-            writes_cache=writes_cache(job.lookup) or msgspec.UNSET,
-            outsiders_write_cache=writes_cache(job.lookup, for_outsiders=True) or msgspec.UNSET,
-            secrets=job.secrets,
-            all_secrets=find_all_secrets([job.lookup], repository.find_action),
-            accounts=job.reader.accounts.found or msgspec.UNSET,
-            id_tokens=[IdentityToken(name="id-token", audiences=[], at=at)] if job.actions.has_identity else [],
-            cloud_logins=list_cloud_logins(actions, job.lookup, job.side_branches),
-            chained_roles=list_chained_roles([*actions.logins, *job.reader.credentials.script_logins]) or msgspec.UNSET,
-            authentication=authentication,
-            dispatch_targets=_list_dispatch_targets(job, repository) or msgspec.UNSET,
-            unread=actions.unknown_effects,
-            possible_release=actions.possible_release or msgspec.UNSET,
-            **lists,
-        ),
+    fact = facts.Job(
+        at=at,
+        product=PRODUCT,
+        pipeline=identity,
+        name=job.id.removeprefix(f"{identity}/"),
+        runs_request_code=runs_request,
+        fetches_request_code=fetches_request,
+        without_release=without_release or msgspec.UNSET,
+        possibly_without_release=possibly_without_release or msgspec.UNSET,
+        stage="",
+        needs=[f"{identity}/{name}" for name in node.needs if name in by_node],
+        after=others.list_stopping_ids(job),
+        gates=None if isinstance(gates, Gap) else gates,
+        notification=False,
+        plugin="",
+        environment=job.environment or "",
+        unknown_environment=job.environment is None or bool(node.problem),
+        preview_environment=is_preview or msgspec.UNSET,
+        cluster="",
+        docker=False,
+        isolated=find_other_workflow(node, repository.name),
+        images=job.reader.images,
+        runner_access=(lacks_login and has_own_runner(job.lookup)) or msgspec.UNSET,
+        secrets=job.secrets,
+        authentication=authentication,
+        unread=actions.unknown_effects,
+        possible_release=actions.possible_release or msgspec.UNSET,
+        **lists,
+    )
+    yield job.id, fact if repository.scope is UNDECLARED else _add_details(fact, job, others, pipeline, repository)
+
+
+def _add_details(
+    fact: facts.Job, job: AnalyzedJob, others: EarlierJobs, pipeline: Pipeline, repository: Repository
+) -> facts.Job:
+    """Return the fact of a job with the fields that are not needed to assume the scope."""
+    node, actions = job.node, job.actions
+    return replace(
+        fact,
+        check=_check_name(node),
+        has_dispatched_request=has_dispatched_request(actions.inputs) or msgspec.UNSET,
+        has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
+        excludes_forks=node.id
+        not in pipeline.graph.running_jobs(msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
+        closed_events=list_closed_events(pipeline, node.id, job.reader.outsiders.guards.visits) or msgspec.UNSET,
+        excluded_branches=list_excluded_branches(pipeline, node.id),
+        source_branches=list_source_branches(job.lookup) or msgspec.UNSET,
+        needs_release=(bool(actions.touches) and needs_new_release(job.lookup, pipeline.graph.nodes)) or msgspec.UNSET,
+        token_writes=list_token_writes(node),
+        ignored_failures=[
+            other.id
+            for name in (() if actions.unknown_effects else list_ignored_failures(node.id, pipeline.graph))
+            for other in others.by_node.get(name, [])
+        ],
+        target_input="" if node.job.environment is not None else find_target_input(job.lookup),
+        target_key=(not node.job.environment and find_stage_key(node.job)) or msgspec.UNSET,
+        other_options=(fact.touches != [] and list_other_options(job.lookup)) or msgspec.UNSET,
+        runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or msgspec.UNSET,
+        writes_cache=writes_cache(job.lookup) or msgspec.UNSET,
+        outsiders_write_cache=writes_cache(job.lookup, for_outsiders=True) or msgspec.UNSET,
+        all_secrets=find_all_secrets([job.lookup], repository.find_action),
+        accounts=job.reader.accounts.found or msgspec.UNSET,
+        id_tokens=[IdentityToken(name="id-token", audiences=[], at=fact.at)] if job.actions.has_identity else [],
+        cloud_logins=list_cloud_logins(actions, job.lookup, job.side_branches),
+        chained_roles=list_chained_roles([*actions.logins, *job.reader.credentials.script_logins]) or msgspec.UNSET,
+        dispatch_targets=_list_dispatch_targets(job, repository) or msgspec.UNSET,
     )
 
 

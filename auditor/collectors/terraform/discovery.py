@@ -6,7 +6,6 @@ from pathlib import Path
 
 from auditor.discovery.base import Discovery, File
 from auditor.readers.text.hcl.files import TERRAFORM
-from auditor.readers.text.hcl.trusts import has_external_trust
 
 
 class TrustDiscovery(Discovery):
@@ -18,6 +17,8 @@ class TrustDiscovery(Discovery):
     def see(self, file: File) -> None:
         if self not in file.owners or (folder := file.folder) in self.found:
             return
+        from auditor.readers.text.hcl.trusts import has_external_trust
+
         if file.skipped_folder:
             self.skipped.append(file)
         elif file.data is None or has_external_trust(file.data):
