@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from auditor.analysis.kubernetes.objects import VALUES, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
@@ -57,6 +58,27 @@ def runs_controller_image(engine: str, group: str, kind: str, node: Node) -> boo
         return False
     containers = items(node, "spec", "template", "spec", "containers")
     return any((image := c.get("image")) is not None and _IMAGES[engine].search(image.text) for c in containers)
+
+
+def is_connaisseur_config_map(obj: Object) -> bool:
+    """Return whether an object is a ConfigMap that is named after Connaisseur."""
+    return obj.is_a("", "ConfigMap") and CONNAISSEUR_NAME.search(obj.name) is not None
+
+
+def connaisseur_values(obj: Object) -> Node | None:
+    """Return the values of Connaisseur's chart in an object, None if it contains none."""
+    if obj.kind != VALUES:
+        return None
+    return obj.node if obj.node.get("application") is not None else obj.node.get(CONNAISSEUR)
+
+
+def may_belong_to_connaisseur(obj: Object) -> bool:
+    """Return whether an object runs Connaisseur or may contain its configuration."""
+    return (
+        is_connaisseur_config_map(obj)
+        or connaisseur_values(obj) is not None
+        or runs_controller_image(CONNAISSEUR, obj.group, obj.kind, obj.node)
+    )
 
 
 def is_controller_of_engine(engine: str, group: str, kind: str, name: str, node: Node) -> bool:

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
+from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.collectors.kubernetes.admission.default_places import default_location
 from auditor.collectors.kubernetes.engines import (
     CONNAISSEUR,
-    CONNAISSEUR_NAME,
     KYVERNO,
     POLICY_CONTROLLER,
+    may_belong_to_connaisseur,
     runs_controller_image,
 )
 from auditor.collectors.kubernetes.kyverno.controller import find_kyverno
@@ -41,7 +41,7 @@ class Engines:
         self._manifests = manifests
         self._defaults = {name: default_location(context, name) for name in (POLICY_CONTROLLER, CONNAISSEUR)}
         other_names = [POLICY_CONTROLLER] if any(map(_belongs_to_policy_controller, manifests.objects)) else []
-        if any(map(_may_belong_to_connaisseur, manifests.objects)) and self.connaisseur.seen:
+        if any(map(may_belong_to_connaisseur, manifests.objects)) and self.connaisseur.seen:
             other_names.append(CONNAISSEUR)
         uses_kyverno = (
             self.kyverno.seen
@@ -84,9 +84,3 @@ class Engines:
 def _belongs_to_policy_controller(obj: Object) -> bool:
     is_policy = obj.is_a(CLUSTER_IMAGE_POLICY.group, CLUSTER_IMAGE_POLICY.kind)
     return is_policy or runs_controller_image(POLICY_CONTROLLER, obj.group, obj.kind, obj.node)
-
-
-def _may_belong_to_connaisseur(obj: Object) -> bool:
-    """Return whether an object runs Connaisseur or may contain its configuration."""
-    is_named = obj.is_a("", "ConfigMap") and CONNAISSEUR_NAME.search(obj.name) is not None
-    return is_named or obj.kind == VALUES or runs_controller_image(CONNAISSEUR, obj.group, obj.kind, obj.node)

@@ -8,12 +8,17 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
+from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.attestors import KeyLookup
 from auditor.collectors.kubernetes.admission.controllers import find_controller_deployment, find_installer
 from auditor.collectors.kubernetes.admission.webhooks import Webhook
-from auditor.collectors.kubernetes.engines import CONNAISSEUR, CONNAISSEUR_NAME
+from auditor.collectors.kubernetes.engines import (
+    CONNAISSEUR,
+    CONNAISSEUR_NAME,
+    connaisseur_values,
+    is_connaisseur_config_map,
+)
 from auditor.model.place import At
 from auditor.readers.text.document import Document
 from auditor.readers.text.node_builder import parse_embedded
@@ -41,11 +46,7 @@ def configurations(manifests: Manifests) -> Iterator[FoundConfiguration]:
     """Return the configurations in ConfigMaps. If there are none, return those in the values of the chart."""
     rendered = []
     for obj in manifests.objects:
-        value = (
-            obj.node.get("data", "config.yaml")
-            if obj.is_a("", "ConfigMap") and CONNAISSEUR_NAME.search(obj.name)
-            else None
-        )
+        value = obj.node.get("data", "config.yaml") if is_connaisseur_config_map(obj) else None
         root = _parse_configuration(value, obj.document)
         if root is not None and (root.get("validators") is not None or root.get("policy") is not None):
             rendered.append(FoundConfiguration(obj, root, whole=True))
@@ -53,7 +54,7 @@ def configurations(manifests: Manifests) -> Iterator[FoundConfiguration]:
     if rendered:
         return
     for obj in manifests.objects:
-        values = values_of(obj)
+        values = connaisseur_values(obj)
         application = values.get("application") if values is not None else None
         if (
             application is not None
@@ -66,11 +67,7 @@ def configurations(manifests: Manifests) -> Iterator[FoundConfiguration]:
 def find_invalid_configurations(manifests: Manifests) -> Iterator[Object]:
     """Return the ConfigMaps with a configuration that is not valid YAML."""
     for obj in manifests.objects:
-        value = (
-            obj.node.get("data", "config.yaml")
-            if obj.is_a("", "ConfigMap") and CONNAISSEUR_NAME.search(obj.name)
-            else None
-        )
+        value = obj.node.get("data", "config.yaml") if is_connaisseur_config_map(obj) else None
         if (
             value is not None
             and value.kind == "scalar"
@@ -78,13 +75,6 @@ def find_invalid_configurations(manifests: Manifests) -> Iterator[Object]:
             and _parse_configuration(value, obj.document) is None
         ):
             yield obj
-
-
-def values_of(obj: Object) -> Node | None:
-    """Return the values of Connaisseur's chart in an object, None if it contains none."""
-    if obj.kind != VALUES:
-        return None
-    return obj.node if obj.node.get("application") is not None else obj.node.get(CONNAISSEUR)
 
 
 def _parse_configuration(value: Node | None, document: Document) -> Node | None:
@@ -153,7 +143,7 @@ class ConnaisseurSettings(Struct, frozen=True):
 
 def find_settings(manifests: Manifests, default: At) -> ConnaisseurSettings:
     deployment = find_controller_deployment(manifests, CONNAISSEUR)
-    chart_values = [(obj, values) for obj in manifests.objects if (values := values_of(obj)) is not None]
+    chart_values = [(obj, values) for obj in manifests.objects if (values := connaisseur_values(obj)) is not None]
     webhook = _webhook(manifests)
     return ConnaisseurSettings(
         at=deployment.at(default),
@@ -197,7 +187,7 @@ def _flags(
             if environment_value is not None and environment_value.kind == "scalar":
                 yield name, (environment_value.text, obj.at(environment_value))
     for obj in manifests.objects:
-        if obj.is_a("", "ConfigMap") and CONNAISSEUR_NAME.search(obj.name):
+        if is_connaisseur_config_map(obj):
             for name in FLAGS:
                 value = obj.node.get("data", name)
                 if value is not None and value.kind == "scalar":
