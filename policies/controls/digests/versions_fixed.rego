@@ -26,7 +26,7 @@
 #   subjects: [fetched]
 #   subjects_description: external charts, manifests and images in the files of a cluster
 #   reads: [fetched.moving]
-#   looks_up: [fetched.name]
+#   looks_up: [fetched.name, fetched.what]
 #   per: cluster
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
@@ -51,9 +51,19 @@ package controls.digests.versions_fixed
 
 subjects contains id if some id, _ in input.fetched
 
-failures contains {"subject": id, "message": message, "at": remark.at} if {
+failures contains object.union({"subject": id, "message": message, "at": remark.at}, advice) if {
 	some id, artifact in input.fetched
 	is_array(artifact.moving)
 	some remark in artifact.moving
 	message := data.lib.reasons.added(sprintf("`%v` has no fixed version", [artifact.name]), remark.message)
+	advice := object.get(_advice, artifact.what, {})
+}
+
+# The example in METADATA is for manifests. The keys for charts and images depend on the file.
+_advice := {
+	"chart": {"fix": "Specify the full chart version that is in use now, such as `1.2.3`."},
+	"image": {"fix": concat(" ", [
+		"Specify the image version that is in use now, such as `IMAGE:1.2.3@sha256:DIGEST`.",
+		"To find the digest, run `crane digest IMAGE:TAG`.",
+	])},
 }
