@@ -219,7 +219,7 @@ def test_json_that_only_quotes_manifests_is_not_parsed_as_yaml(tmp_path, monkeyp
     [
         '{"spec": {"long": "%s"}, "Kind": "ClusterPolicy"}' % ("x" * 10_000),
         '{"\\u006bind": "Pod"}',
-        '[{"name": "a"}, {"kind": "Pod"}]',
+        '{"name": "a"} {"kind": "Pod"}',
         '{"name": "a"}\n---\n{"kind": "Pod"}',
         '{"<<": {"kind": "Pod"}}',
         '{"application": {"policy": [], "validators": []}}',
@@ -248,7 +248,43 @@ def test_json_is_a_source_if_it_contains_a_release_outside_of_strings(tmp_path, 
     ) is is_source
 
 
-def test_a_stream_of_json_objects_is_a_gap(tmp_path):
-    stream = f"{json.dumps(yaml.parse(DEPLOYMENT)[0].plain())}\n" * 2
-    document = json.loads(collect(tree(tmp_path, **{"more.json": stream, "shop.yaml": DEPLOYMENT})))
+def json_text(form: str) -> str:
+    """Return a text with a Deployment instead of `OBJECT`. Its first key is `spec`."""
+    return form.replace("OBJECT", json.dumps(dict(reversed(yaml.parse(DEPLOYMENT)[0].plain().items()))))
+
+
+@pytest.mark.parametrize(
+    "form",
+    [
+        "OBJECT\nOBJECT",
+        '{"note": "\\"{ #"}OBJECT',
+        "# [\nOBJECT\nOBJECT",
+        "// {\nOBJECT",
+        '{}{"items": [OBJECT], "kind": "List"}',
+    ],
+)
+def test_a_json_manifest_that_cannot_be_parsed_is_a_gap(tmp_path, form):
+    document = json.loads(collect(tree(tmp_path, **{"more.json": json_text(form), "shop.yaml": DEPLOYMENT})))
     assert any(gap["kind"] == "workload" and "more.json" in gap["reason"] for gap in document["gaps"])
+
+
+@pytest.mark.parametrize(
+    "form",
+    ["# a\nOBJECT", '{"items": [OBJECT], "kind": "List"}', '{"apiVersion": "v1", "kind": "All", "items": [OBJECT]}'],
+)
+def test_json_that_kubectl_applies_is_read(tmp_path, form):
+    assert b"ghcr.io/my-org/shop:1" in collect(tree(tmp_path, **{"prod/shop.json": json_text(form)}))
+
+
+@pytest.mark.parametrize("form", ["[OBJECT]", '{"items": [OBJECT]}', '{\n"body": OBJECT\n}\n' * 2])
+def test_json_without_a_top_level_kind_is_data(form):
+    assert is_json_data("a.json", json_text(form).encode())
+
+
+@pytest.mark.parametrize(
+    "form",
+    ['// a\n{"body": OBJECT}', '{"kind": "log", "body": OBJECT}{"items": []}', "[OBJECT%s]" % (" " * 3_000_000)],
+    ids=["comment", "stream", "large"],
+)
+def test_json_that_only_quotes_objects_is_no_source(tmp_path, form):
+    assert b"more.json" not in collect(tree(tmp_path, **{"more.json": json_text(form), "shop.yaml": DEPLOYMENT}))

@@ -1,24 +1,46 @@
-"""Recognize JSON data without the slow YAML parser. Dashboards, API descriptions and reports often quote manifests."""
+"""Recognize JSON data without the slow YAML parser. Dashboards, API descriptions and reports often quote manifests.
+
+`kubectl`, Kustomize, Argo CD and Flux apply only documents with a `kind` at their top level. They reject arrays.
+"""
 
 from __future__ import annotations
 
 import msgspec
 
 from auditor.analysis.kubernetes.applications_in_values import may_have_applications
+from auditor.readers.text.regex import compile_lazily
 
-_Entries = dict[str, msgspec.Raw]
-_TOP_LEVEL = msgspec.json.Decoder(_Entries | list[_Entries])
-_MANIFEST_KEYS = frozenset({"apiversion", "kind", "items", "application", "connaisseur", "<<"})
-"""Top-level keys of objects, of their lists and of Connaisseur's values, in lower case, and YAML's merge key."""
+_TOP_LEVEL = msgspec.json.Decoder(dict[str, msgspec.Raw] | list[msgspec.Raw])
+_MANIFEST_KEYS = frozenset({"apiversion", "kind", "application", "connaisseur", "<<"})
+"""Top-level keys of objects and of Connaisseur's values, in lower case, and YAML's merge key."""
+_TOKEN = compile_lazily(rb'\[|\]|\{|\}|"(?:apiVersion|kind|items)"\s*:|"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|#.*|//.*')
+"""Matches a bracket, a key that identifies an object, another string, or a comment."""
 
 
 def is_json_data(name: str, data: bytes) -> bool:
-    """Return whether a file is valid JSON whose top level shows that it declares nothing for a cluster."""
+    """Return whether a file consists of valid JSON documents whose top level declares nothing for a cluster."""
     if not name.endswith(".json"):
         return False
     try:
-        value = _TOP_LEVEL.decode(data)
+        documents = _TOP_LEVEL.decode_lines(data)
     except (ValueError, RecursionError, msgspec.DecodeError):
         return False
-    keys = (key.lower() for entries in (value if isinstance(value, list) else [value]) for key in entries)
+    keys = (key.lower() for document in documents if isinstance(document, dict) for key in document)
     return _MANIFEST_KEYS.isdisjoint(keys) and not may_have_applications(data)
+
+
+def has_top_level_object(json: bytes) -> bool:
+    """Return whether a JSON text, which can be invalid or a stream, has a Kubernetes object or list as a document."""
+    depth, keys = 0, set[bytes]()
+    for token in _TOKEN.findall(json):
+        if token in {b"[", b"{"}:
+            depth += 1
+        elif token in {b"]", b"}"}:
+            depth -= 1
+            if depth == 0:
+                keys.clear()
+        elif depth <= 1 and token.startswith(b'"') and token.endswith(b":"):
+            keys.add(token.split(b'"')[1])
+            if b"kind" in keys and len(keys) > 1:
+                return True
+    return False

@@ -198,21 +198,24 @@ def objects(
 ) -> Iterator[Object]:
     """Return the object that a YAML document contains, or the items of a List.
 
-    A document without `apiVersion` and `kind` contains none. `correct_spelling` can replace both. `item_kind`: what
+    `kubectl` applies the `items` of every document with a `kind`, also without `apiVersion`.
+    An object needs `apiVersion` and `kind`. `correct_spelling` can replace both. `item_kind`: what
     applies to items of a list such as PodList that do not state their own `apiVersion` and `kind`.
     """
     api_version, kind = correct_spelling(
         node.text_at("apiVersion") or item_kind[0], node.text_at("kind") or item_kind[1], node
     )
+    items = node.get("items")
+    if kind and items is not None and items.items is not None and depth < 8:
+        is_list = kind.endswith("List")
+        item_kind = (api_version, kind.removesuffix("List")) if is_list and kind != "List" else ("", "")
+        for item in items.children():
+            yield from objects(item, document, correct_spelling, depth=depth + 1, item_kind=item_kind)
+        if is_list:
+            return
     if not api_version or not kind:
         if _engine_values(node):
             yield Object("", "", VALUES, "", "connaisseur", node, document)
-        return
-    items = node.get("items")
-    if kind.endswith("List") and items is not None and items.items is not None and depth < 8:
-        item_kind = (api_version, kind.removesuffix("List")) if kind != "List" else ("", "")
-        for item in items.children():
-            yield from objects(item, document, correct_spelling, depth=depth + 1, item_kind=item_kind)
         return
     group, slash, version = api_version.rpartition("/")
     name = node.text_at("metadata", "name")

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from auditor.analysis.kubernetes import helmfile
 from auditor.analysis.kubernetes.applications_in_values import has_applications
-from auditor.analysis.kubernetes.data_files import is_json_data
+from auditor.analysis.kubernetes.data_files import has_top_level_object, is_json_data
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.installation import (
@@ -72,8 +72,6 @@ _CHART_RUNS = compile_lazily(_KIND % b"Deployment|StatefulSet|DaemonSet|Job|Cron
 """Matches the workloads of a chart. Its Pods are usually tests."""
 _OBJECT = compile_lazily(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with Kubernetes objects."""
-_JSON_OBJECT = compile_lazily(rb'\s*\{\s*"(?:apiVersion|kind|metadata)"\s*:')
-"""Matches JSON that begins with a Kubernetes object."""
 _TARGETS = (b"kind: Application", b"targetNamespace:")
 _ENDINGS = (*MANIFEST_SUFFIXES, *KUSTOMIZATIONS, *TERRAFORM, ".gotmpl")
 """Endings of the names of all files that can declare objects, except helmfiles."""
@@ -196,10 +194,10 @@ class Manifests(Discovery):
         data = file.data
         if data is None and file.passed_over and not file.path.is_symlink():
             data = read_without_bulk(file.path, self.tree.root)
-            if len(data) > MAX_FILE:
-                return _RUNS.search(data) is not None or any(mark in data for mark in _MARKS)
         if data and is_json_data(file.name, data) and not _has_nested_delivery(data):
             return False
+        if data and len(data) > MAX_FILE and file.passed_over:
+            return _RUNS.search(data) is not None or any(mark in data for mark in _MARKS)
         try:
             if data is not None:
                 names = namespaces_in_file(data, kustomization=file.name in KUSTOMIZATIONS)
@@ -456,7 +454,7 @@ def _has_nested_delivery(json: bytes) -> bool:
 
 def _may_be_applied(data: bytes, suffix: str) -> bool:
     """Return whether a file that is no valid YAML seems to be a manifest. `kubectl` accepts a stream of JSON objects."""
-    return not is_template(data) and (suffix != ".json" or _JSON_OBJECT.match(data) is not None)
+    return not is_template(data) and (suffix != ".json" or has_top_level_object(data))
 
 
 def _is_manifest(data: bytes, suffix: str) -> bool:
