@@ -139,9 +139,9 @@ _builder(tool) := ["The server", "pull it on the server"] if {
 # Each production deployment of the repository that can run an image of job `builder` uses a digest.
 is_pinned(builder, name) if {
 	{_has_digest(settings) |
-		some touch in _deployments_in[data.lib.scope.repository_of(builder)]
-		settings := [setting | some setting in touch.images; _may_set(setting, builder, name)]
-		true in {settings != [], touch.images == []}
+		some listed in _settings_for(builder, name)
+		settings := [setting | some setting in listed; _may_set(setting, builder, name)]
+		true in {settings != [], listed == []}
 	} == {true}
 }
 
@@ -150,9 +150,9 @@ is_pinned(builder, name) if {
 uses_only(builder, name, references) if {
 	not data.lib.scope.repository_of(builder) in _changed_with_kubectl
 	{is_listed |
-		some touch in _deployments_in[data.lib.scope.repository_of(builder)]
-		texts := {setting.trace.text | some setting in touch.images; _may_set(setting, builder, name)}
-		some text in (texts | {"" | touch.images == []})
+		some listed in _settings_for(builder, name)
+		texts := {setting.trace.text | some setting in listed; _may_set(setting, builder, name)}
+		some text in (texts | {"" | listed == []})
 		is_listed := text in references
 	} == {true}
 }
@@ -169,15 +169,41 @@ _deployments_in[repository] contains deployment.touch if {
 	repository := data.lib.scope.repository_of(deployment.job)
 }
 
+# The image settings of each deployment that can concern an image.  `_may_set` decides for each setting.
+_settings_for(builder, name) := {listed |
+	index := _settings_in[data.lib.scope.repository_of(builder)]
+	some key in ["any", {"job": builder}, _image_key(name)]
+	some listed in index[key]
+}
+
+_image_key(name) := {"image": short} if {
+	short := data.lib.releases.comparable_name(name)
+} else := "named"
+
+# Without their locations, the settings of many deployments are equal.
+_settings_in[repository][key] contains listed if {
+	some repository, touches in _deployments_in
+	some touch in touches
+	listed := [object.remove(setting, ["at", "key"]) | some setting in touch.images]
+	keys := {each | some setting in listed; some each in _setting_keys(setting)}
+	some key in (keys | {"any" | touch.images == []})
+}
+
+_setting_keys(setting) := [{"job": setting.trace.job}] if {
+	setting.trace.kind == "build"
+	is_string(setting.trace.job)
+} else := [{"image": short}, "named"] if {
+	short := data.lib.releases.comparable_name(_named_image(setting))
+} else := ["any"]
+
 _may_set(setting, builder, name) if {
 	not data.lib.traces.of_other_build(setting.trace, builder)
 	not _names_other_image(setting, name)
 }
 
-_names_other_image(setting, name) if {
-	_names_image(setting)
-	data.lib.releases.other_image(regex.replace(setting.trace.text, `@.*|:[^/]*$`, ""), name)
-}
+_names_other_image(setting, name) if data.lib.releases.other_image(_named_image(setting), name)
+
+_named_image(setting) := regex.replace(setting.trace.text, `@.*|:[^/]*$`, "") if _names_image(setting)
 
 # A digest takes precedence over a separate tag.
 _has_digest(settings) if {
@@ -462,9 +488,14 @@ _of_upstream(candidates, deployment) := {image |
 	is_array(starts)
 	some start in starts
 	start.cause == "upstream"
-	some image in candidates
+	some image in (candidates & _pushed_by_pipeline[start.source])
+}
+
+# The name or title of a pipeline -> its images.
+_pushed_by_pipeline[name] contains image if {
+	some image in _pushed
 	builder := input.pipeline[image.pipeline]
-	start.source in {builder.name, object.get(builder, "title", "")}
+	some name in {builder.name, object.get(builder, "title", "")}
 }
 
 _only_image(candidates, deployment, repository) := {image |

@@ -80,20 +80,29 @@ _runs_at[place] contains id if {
 	place := [job.at, job_key(job.name)]
 }
 
-runs(job) := {id | place := [job.at, job_key(job.name)]; some id in _runs_at[place]}
+runs(job) := ids if {
+	place := [job.at, job_key(job.name)]
+	ids := _runs_at[place]
+} else := set()
 
-# The runs that change only other targets.  `_skip_requests` handles those for pull requests.
-_other_runs(job) := [other |
-	some id in runs(job)
+# The IDs of the runs that change only other targets.  `_skip_requests` handles those for pull requests.
+_other_runs(job) := others - union({ids | ids := _for_requests[job.name]}) if {
+	_changing_elsewhere != set()
+	others := runs(job) & _changing_elsewhere
+	others != set()
+} else := set()
+
+_changing_elsewhere contains id if {
+	some id, job in data.lib.jobs.with_touches
 	not data.lib.jobs.production[id]
-	other := input.job[id]
-	_is_not_skipped(job, other)
-	{touch.verb | some touch in other.touches} - {"observe"} != set()
-]
+	{touch.verb | some touch in job.touches} - {"observe"} != set()
+}
 
-_is_not_skipped(job, other) if {
-	other.name != job.name
-} else if not data.lib.pipelines.pr[other.pipeline]
+_for_requests[job.name] contains id if {
+	some id in _changing_elsewhere
+	job := input.job[id]
+	data.lib.pipelines.pr[job.pipeline]
+}
 
 # The names of the jobs that call the workflow of a job, the outermost first.
 callers(job) := [] if {
@@ -229,7 +238,7 @@ _other_users(id, job, names) := sprintf(" %v %v.", [_other_jobs, data.lib.words.
 	others := union({(_users[secret] - own) |
 		some name in names
 		secret := [data.lib.scope.repository_of(id), name]
-		own := {user | some user in _users_only_at[{"secret": secret, "at": job.at}]}
+		own := union({users | users := _users_only_at[{"secret": secret, "at": job.at}]})
 	})
 	count(others) > 0
 	shown := array.slice(sort(others), 0, 5)
@@ -287,20 +296,23 @@ _target_input(job) := min(names) if {
 	count(names) == 1
 } else := job.target_input if {
 	job.target_input != ""
-	every other in _other_runs(job) { _distinguishes(job.target_input, other) }
+	_distinguishes(job.target_input, _other_runs(job))
 }
 
 # An input such as `mode` can be `production` for every caller.
-_distinguishes(name, other) if {
-	other.target_input != name
-} else if regex.match("(?i)^(deploy_env|env|environment([_-]name)?|stage)$", name)
+_distinguishes(name, others) if {
+	others != set()
+	regex.match("(?i)^(deploy_env|env|environment([_-]name)?|stage)$", name)
+} else if {
+	every id in others { input.job[id].target_input != name }
+}
 
 # The environment for events without inputs.  Undefined if they deploy to production and to other targets.
 _fallback(job) := "" if {
 	callers(job) != []
 } else := concat("", [sprintf(" || '%v'", [name]) | some name in names]) if {
 	production := {new_environment(job) | some id in runs(job); _lacks_inputs(data.lib.jobs.production[id])}
-	names := production | {"staging" | some other in _other_runs(job); _lacks_inputs(other)}
+	names := production | {"staging" | some id in _other_runs(job); _lacks_inputs(input.job[id])}
 	count(names) < 2
 }
 

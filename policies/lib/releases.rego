@@ -477,10 +477,13 @@ copied(publication) := data.lib.traces.image(publication.publish.source)
 # Two image names contain no variables, and they differ.
 other_image(image, other) if {
 	image != other
-	is_string(image)
-	is_string(other)
-	count([name | some name in [image, other]; _has_no_variable(name)]) == 2
-	_short_name(image) != _short_name(other)
+	comparable_name(image) != comparable_name(other)
+}
+
+# The part of an image name that `other_image` compares.  Undefined if the name contains variables.
+comparable_name(name) := _short_name(name) if {
+	is_string(name)
+	_has_no_variable(name)
 }
 
 # Docker Hub is the default registry, and actions convert names to lower case.

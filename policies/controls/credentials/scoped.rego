@@ -530,12 +530,14 @@ _certainty(held) := "is not known to" if {
 
 # The event in `ci.yml (push)`, if the same job changes production for another event.
 _events(job) := sprintf(" when `%v` starts it", [found[0][1]]) if {
-	some other in data.lib.jobs.production
-	other.name == job.name
-	split(other.pipeline, " (")[0] == split(job.pipeline, " (")[0]
+	_file_and_name(job) in _production_names
 	found := regex.find_all_string_submatch_n(`\.ya?ml \(([a-z_]+)\)$`, job.pipeline, 1)
 	count(found) == 1
 } else := ""
+
+_production_names := {name | some job in data.lib.jobs.production; name := _file_and_name(job)}
+
+_file_and_name(job) := [split(job.pipeline, " (")[0], job.name]
 
 _does_not_need(held) if {
 	held.credential.through != "job"

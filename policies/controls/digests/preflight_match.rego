@@ -113,9 +113,8 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ["
 	not _by_release[id]
 	not job.pipeline in _possible_staging
 	count([check | some check in _checks(job); check.honoured == true]) == 0
-	some pipeline in _possible_staging
+	some pipeline in _possible_releases
 	data.lib.scope.repository_of(pipeline) == data.lib.scope.repository_of(id)
-	_may_release(pipeline)
 	message := sprintf("Job `%v` deploys a new build, but `%v` may release the image and test it in staging.", [
 		job.name, data.lib.pipelines.name(pipeline),
 	])
@@ -131,6 +130,8 @@ _possible_staging contains job.pipeline if {
 	called.type == "workflow"
 	regex.match(`(?i)deploy|staging`, concat(" ", [job.name, regex.replace(called.name, `^[^@]*/|@.*`, "")]))
 }
+
+_possible_releases := {pipeline | some pipeline in _possible_staging; _may_release(pipeline)}
 
 _may_release(pipeline) if {
 	some publication in data.lib.releases.publications

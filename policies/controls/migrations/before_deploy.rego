@@ -197,10 +197,13 @@ _only_prepares(job) if {
 # A person starts the migration job, and the pipeline of the deployment has a migration of its own.
 # The result for that migration shows whether the deployment waits.
 _repeats(job, deploy) if {
+	deploy.pipeline in _migrating_pipelines
 	data.lib.pipelines.starts_only_by(input.pipeline[job.pipeline], "manual")
-	some own in data.lib.migrations.production
-	own.pipeline == deploy.pipeline
-	_advances(own)
+}
+
+_migrating_pipelines contains job.pipeline if {
+	some job in data.lib.migrations.production
+	_advances(job)
 }
 
 _gate(id, job) := data.lib.ci.approval_gate(id, job).fix if {

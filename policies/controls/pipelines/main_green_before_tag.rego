@@ -400,26 +400,28 @@ _main(cut) := building[0] if {
 	released := _released(cut.pipeline)
 	building := sort([name | some name, images in _built; images & released != set()])
 	count(building) > 0
-} else := sort(testing)[0] if {
+} else := min(_testing_names) if {
 	data.lib.ci.is_github(cut.job)
-	testing := {split(pipeline.name, " (")[0] |
-		some id, pipeline in data.lib.pipelines.main
-		_runs_on_main(pipeline)
-		some job in data.lib.pipelines.jobs(id)
-		is_array(job.checks)
-		some check in job.checks
-		check.of == "tests"
-	}
-	count(testing) > 0
-} else := sort(names)[0] if {
-	names := {split(pipeline.name, " (")[0] |
-		some pipeline in data.lib.pipelines.main
-		_runs_on_main(pipeline)
-	}
-	count(names) > 0
+	count(_testing_names) > 0
+} else := min(_names_on_main) if {
+	count(_names_on_main) > 0
 } else := sort(_main_names)[0] if {
 	count(_main_names) > 0
 } else := "main"
+
+_testing_names contains split(pipeline.name, " (")[0] if {
+	some id, pipeline in data.lib.pipelines.main
+	_runs_on_main(pipeline)
+	some job in data.lib.pipelines.jobs(id)
+	is_array(job.checks)
+	some check in job.checks
+	check.of == "tests"
+}
+
+_names_on_main contains split(pipeline.name, " (")[0] if {
+	some pipeline in data.lib.pipelines.main
+	_runs_on_main(pipeline)
+}
 
 # Some workflows only run for pushes to a branch such as `staging`.
 _runs_on_main(pipeline) if {

@@ -133,15 +133,23 @@ _followers[earlier] contains id if {
 	is_array(pipeline.starts)
 	some start in pipeline.starts
 	start.event == "workflow_run"
-	some earlier, other in input.pipeline
-	data.lib.scope.repository_of(earlier) == data.lib.scope.repository_of(id)
-	contains(sprintf(", %v, ", [start.source]), sprintf(", %v, ", [object.get(other, "title", other.name)]))
+	source := sprintf(", %v, ", [start.source])
+	some part in split(source, ", ")
+	some earlier, title in _titles[[data.lib.scope.repository_of(id), part]]
+	contains(source, title)
+}
+
+# A repository and the start of a title -> the IDs and titles of its workflows.  A title can contain commas.
+_titles[key][id] := title if {
+	some id, pipeline in input.pipeline
+	title := sprintf(", %v, ", [object.get(pipeline, "title", pipeline.name)])
+	key := [data.lib.scope.repository_of(id), split(title, ", ")[1]]
 }
 
 _has_later_rollback(deployment) if {
-	followers := _followers[input.job[deployment.job].pipeline]
-	some job in data.lib.jobs.with_touches
-	job.pipeline in followers
+	some follower in _followers[input.job[deployment.job].pipeline]
+	some job in data.lib.pipelines.jobs(follower)
+	is_array(job.touches)
 	some touch in job.touches
 	touch.verb == "rollback"
 	data.lib.rollouts.same_place(touch, deployment.touch)
@@ -383,8 +391,7 @@ _fix(deployment) := sprintf("Add a job with `needs: %v` that tests the service, 
 
 _same_target(job) := " The job also deploys to other environments, so do not use a fixed target." if {
 	_deploying_elsewhere != set()
-	some id in data.lib.github_actions.runs(job)
-	id in _deploying_elsewhere
+	data.lib.github_actions.runs(job) & _deploying_elsewhere != set()
 } else := ""
 
 _deploying_elsewhere contains id if {
