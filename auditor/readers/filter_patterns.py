@@ -7,7 +7,7 @@ characters. A backslash escapes these characters. A pattern that starts with `!`
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from auditor.readers.text.regex import compile_lazily
@@ -50,6 +50,14 @@ def is_selected(patterns: Sequence[str], name: str) -> bool:
     """Return whether a filter selects the name of a workflow. The last pattern that matches decides."""
     matching = [pattern for pattern in patterns if _matches(pattern.removeprefix("!").lower(), name.lower())]
     return name in patterns or (bool(matching) and not matching[-1].startswith("!"))
+
+
+def select_names(patterns: Sequence[str], names: Iterable[str]) -> list[str]:
+    """Return the names of the workflows that a filter selects."""
+    if all(map(_SPECIAL.isdisjoint, patterns)):
+        listed = set(map(str.lower, patterns))
+        names = [name for name in names if name.lower() in listed]
+    return [name for name in names if is_selected(patterns, name)]
 
 
 def selects_tag(patterns: Sequence[str], tag: str) -> bool:

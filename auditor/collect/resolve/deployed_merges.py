@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Mapping
-from functools import cache
+from collections.abc import Callable, Container, Mapping
+from functools import cache, lru_cache
 
 from msgspec.structs import replace
 
@@ -14,12 +14,15 @@ from auditor.evidence.compressed import candidates, with_entries
 from auditor.evidence.context import DeployedMerges
 from auditor.model.configuration import Scope
 from auditor.model.facts.pipelines import Job, Pipeline, Start
-from auditor.readers.filter_patterns import is_selected, selects_tag
+from auditor.readers.filter_patterns import is_selected, select_names, selects_tag
 
 _WEBSITES = frozenset({"cloudflare-pages", "gh-pages", "github-pages", "netlify"})
 """Hosts of documentation and other sites without a database."""
 _VERBS = ("deploy", "migrate")
 _MAX_CHAIN = 3
+
+_Neighbors = Callable[[str], list[Pipeline]]
+"""Returns the pipelines of a repository."""
 
 
 def find_deployed_merges(
@@ -30,11 +33,12 @@ def find_deployed_merges(
     by_repository: dict[str, list[str]] = {}
     for identity in pipelines:
         by_repository.setdefault(identity.partition("#")[0], []).append(identity)
+    neighbors = lru_cache(1)(lambda repository: [pipelines[identity] for identity in by_repository[repository]])
     senders: dict[str, list[Job]] = {}
     for _, job in with_entries(jobs, "dispatches"):
         if job.dispatches:
             senders.setdefault(job.pipeline.partition("#")[0], []).append(job)
-    merges = _find_possible_merges(pipelines, jobs, senders, by_repository, read or by_repository)
+    merges = _find_possible_merges(pipelines, jobs, senders, neighbors, read or by_repository)
     by_tag: dict[str, list[DeployedMerges]] = {}
     builders, versioned = cache(lambda: _find_commit_builders(jobs)), cache(lambda: _find_versioned_pipelines(jobs))
     for _, job in candidates(jobs, "verb", *_VERBS):
@@ -46,10 +50,10 @@ def find_deployed_merges(
         if not deployments or job.pipeline not in pipelines:
             continue
         repository = job.pipeline.partition("#")[0]
-        starts = _list_starts(job, by_repository[repository], pipelines)
+        starts = _list_starts(job, neighbors, pipelines)
         for sender in senders.get(repository, ()):
             if sender.pipeline in pipelines and _dispatches(sender, pipelines[job.pipeline], repository):
-                starts += _list_starts(sender, by_repository[repository], pipelines)
+                starts += _list_starts(sender, neighbors, pipelines)
         for start in starts:
             if start.cause == "tag":
                 by_tag.setdefault(repository, []).append(DeployedMerges([], [], start.tags or []))
@@ -105,7 +109,7 @@ def _find_possible_merges(
     pipelines: Mapping[str, Pipeline],
     jobs: Mapping[str, Job],
     senders: Mapping[str, list[Job]],
-    by_repository: Mapping[str, list[str]],
+    neighbors: _Neighbors,
     read: Container[str],
 ) -> dict[str, list[DeployedMerges]]:
     """Return the pushes that possibly deploy, for each repository in which no other job possibly deploys tags."""
@@ -118,7 +122,7 @@ def _find_possible_merges(
         if job.pipeline not in pipelines or names_other_environment(job.environment):
             continue
         repository = job.pipeline.partition("#")[0]
-        starts = _list_starts(job, by_repository[repository], pipelines)
+        starts = _list_starts(job, neighbors, pipelines)
         pushes = [_select_merges(job, start, is_certain=False) for start in starts if start.cause == "push"]
         merges.setdefault(repository, []).extend(pushes)
         if not pushes and any(start.cause == "tag" for start in starts):
@@ -147,9 +151,8 @@ def _dispatches(sender: Job, pipeline: Pipeline, repository: str) -> bool:
     )
 
 
-def _list_starts(job: Job, neighbors: list[str], pipelines: Mapping[str, Pipeline]) -> list[Start]:
-    """Return the triggers of a job, and of the pipelines whose end starts it. `neighbors`: the IDs of the
-    pipelines of its repository."""
+def _list_starts(job: Job, neighbors: _Neighbors, pipelines: Mapping[str, Pipeline]) -> list[Start]:
+    """Return the triggers of a job, and of the pipelines whose end starts it."""
     starts = _list_own_starts(pipelines[job.pipeline])
     level = starts
     for _ in range(_MAX_CHAIN):
@@ -157,13 +160,18 @@ def _list_starts(job: Job, neighbors: list[str], pipelines: Mapping[str, Pipelin
         level = [
             selected
             for source, patterns in sorted(links)
-            for other in map(pipelines.__getitem__, neighbors)
-            if source in {other.name, other.title} or is_selected(source.split(", "), other.title or other.name)
+            for other in _select_pipelines(source, neighbors(job.pipeline.partition("#")[0]))
             for start in _list_own_starts(other)
             if (selected := _filter_start(start, patterns)) is not None
         ]
         starts += filter(None, (_filter_start(start, tuple(job.source_branches or ())) for start in level))
     return starts
+
+
+def _select_pipelines(source: str, pipelines: list[Pipeline]) -> list[Pipeline]:
+    """Return the pipelines that the source of a trigger names."""
+    selected = set(select_names(source.split(", "), [each.title or each.name for each in pipelines]))
+    return [each for each in pipelines if source in {each.name, each.title} or (each.title or each.name) in selected]
 
 
 def _list_own_starts(pipeline: Pipeline) -> list[Start]:

@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from auditor.collectors.github_actions.event_types import BRANCH, TAG, find_event_type
 from auditor.collectors.github_actions.workflow import Trigger, Workflow
 from auditor.model.facts.pipelines import Cause
-from auditor.readers.filter_patterns import is_selected, list_filter_values
+from auditor.readers.filter_patterns import list_filter_values, select_names
 from auditor.readers.github_expressions import ANY_TEXT, Values, known
 
 _MAX_CHAIN = 3
@@ -161,7 +161,7 @@ def _list_later_runs(event: Event, others: Workflows) -> Iterator[Event]:
 
 
 def _find_earlier(trigger: Trigger, others: Workflows) -> tuple[Workflow, ...]:
-    return tuple(workflow for name in others if is_selected(trigger.workflows, name) for workflow in others[name])
+    return tuple(workflow for name in select_names(trigger.workflows, others) for workflow in others[name])
 
 
 def _list_patterns_without_file(trigger: Trigger, others: Workflows) -> list[str]:
@@ -169,8 +169,7 @@ def _list_patterns_without_file(trigger: Trigger, others: Workflows) -> list[str
     return [
         pattern
         for pattern in trigger.workflows
-        if not pattern.startswith("!")
-        and (not pattern.strip("*") or not any(is_selected([pattern], name) for name in others))
+        if not pattern.startswith("!") and (not pattern.strip("*") or not select_names([pattern], others))
     ]
 
 
