@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+from itertools import filterfalse
 from typing import NamedTuple
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.people import controls
 from auditor.analysis.people.counter import Counter, Solution
 from auditor.analysis.people.edits import Edit
 from auditor.analysis.people.permissions import Fix, Job, Permissions
 from auditor.analysis.people.remedies import Remedy, list_remedies
-from auditor.analysis.people.routes import Path, find_outsiders, list_paths, list_routes, paths_through
+from auditor.analysis.people.routes import Path, find_outsiders, list_paths, list_routes, outsiders_of, paths_through
 from auditor.analysis.people.staffing import list_staffing
 
 MOST_REMEDIES = 40
@@ -76,7 +78,8 @@ def _without_overwritten(steps: list[_Step], before: Permissions) -> list[_Step]
 
 def _find_cheap_path(permissions: Permissions, most: int, counter: Counter) -> tuple[Path, Solution] | None:
     """Return a path for which `most` people are proven to be enough, preferably one of outsiders."""
-    for path in sorted(list_paths(permissions), key=lambda path: not find_outsiders(path)):
+    jobs = (*filter(outsiders_of, permissions.jobs), *filterfalse(outsiders_of, permissions.jobs))
+    for path in list_paths(replace(permissions, jobs=jobs)):
         if solution := counter.proven(path.route, most):
             return path, solution
     return None

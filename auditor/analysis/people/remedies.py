@@ -115,10 +115,13 @@ def _remove_access(fix: Fix) -> Edit:
 def _remove_input(fix: Fix) -> Edit:
     """Return an edit that removes the inputs and machine accounts that a fix takes away. One fix can do both."""
 
+    def change(job: Job) -> Job:
+        machines = [each for each in job.machines if each.fix != fix]
+        return job if len(machines) == len(job.machines) else replace(job, machines=tuple(machines))
+
     def apply(permissions: Permissions) -> Permissions:
-        kept = (job for job in permissions.jobs if not job.input or job.input.fix != fix)
-        jobs = (replace(job, machines=tuple(each for each in job.machines if each.fix != fix)) for job in kept)
-        return replace(permissions, jobs=tuple(jobs))
+        kept = [job for job in permissions.jobs if not job.input or job.input.fix != fix]
+        return replace(permissions, jobs=tuple(map(change, kept)))
 
     return Edit(fix, apply)
 
@@ -146,7 +149,8 @@ def _limit_to_protected(fix: Fix) -> Edit:
             return job
         source = job.protected if job.source.fix == fix else job.source
         definition = job.protected if job.definition and job.definition.fix == fix else job.definition
-        return replace(job, source=source, definition=definition)
+        is_unchanged = source is job.source and definition is job.definition
+        return job if is_unchanged else replace(job, source=source, definition=definition)
 
     return edit_jobs(fix, change)
 

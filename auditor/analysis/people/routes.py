@@ -92,9 +92,11 @@ def list_paths(permissions: Permissions) -> Iterator[Path]:
 
 def find_outsiders(path: Path) -> Group | None:
     """Return the people without write access who make the change on a path, None if members do."""
-    job = path.target
-    if not isinstance(job, Job):
-        return None
+    return outsiders_of(path.target) if isinstance(path.target, Job) else None
+
+
+def outsiders_of(job: Job) -> Group | None:
+    """Return the people without write access who make the change on all paths through a job, None if members do."""
     return job.source.writers if job.input and job.input.actor == "outsider" else job.outsiders
 
 
