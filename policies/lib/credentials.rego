@@ -153,15 +153,19 @@ withhold(id, job, credential) := concat(" ", [
 	"The result of `duties.production_gated` explains how.", _store,
 ]) if {
 	data.lib.ci.is_github(job)
-	some run in data.lib.github_actions.runs(job)
-	deploying := data.lib.jobs.production[run]
-	[deploying.environment, deploying.gates] == ["", []]
-	startswith(data.lib.github_actions.written_environment(deploying), "$")
+	data.lib.github_actions.runs(job) & _needing_variable_environment != set()
 } else := sprintf("In job `%v`, replace `%v` with a secret that cannot change production. %v %v", [
 	data.lib.fixes.name(id), credential.name, "Remove it if the job does not need it.", _store,
 ]) if {
 	data.lib.ci.is_github(job)
 } else := data.lib.ci.withhold_secret(id, job, credential.name)
+
+_needing_variable_environment contains id if {
+	some id, job in data.lib.jobs.production
+	[job.environment, job.gates] == ["", []]
+	data.lib.ci.is_github(job)
+	startswith(data.lib.github_actions.written_environment(job), "$")
+}
 
 _deploys_for_other_event(id, job, name) if {
 	some other_id in _deploying_with[[_workflow(id), job.name, name]]

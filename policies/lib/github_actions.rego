@@ -15,7 +15,19 @@ is_call(job) if {
 }
 
 # A job whose environment has no required reviewers, or that has no environment.
-approval_gate(id, job) := {
+approval_gate(id, job) := advice if {
+	job == data.lib.jobs.production[id]
+	advice := _approval_gates[id]
+} else := _approval_gate(id, job)
+
+# Several controls have this fix.
+_approval_gates := {id: advice |
+	some id, job in data.lib.jobs.production
+	data.lib.ci.is_github(job)
+	advice := _approval_gate(id, job)
+}
+
+_approval_gate(id, job) := {
 	"fix": concat("", [
 		sprintf("Add required reviewers to environment `%v`. ", [job.environment]),
 		_protect(id, job, job.environment), _move_secrets(id, job), _restrict_runner(job),
