@@ -288,3 +288,10 @@ def test_json_without_a_top_level_kind_is_data(form):
 )
 def test_json_that_only_quotes_objects_is_no_source(tmp_path, form):
     assert b"more.json" not in collect(tree(tmp_path, **{"more.json": json_text(form), "shop.yaml": DEPLOYMENT}))
+
+
+def test_a_list_with_only_policies_is_a_source(tmp_path):
+    policy = "{apiVersion: kyverno.io/v1, kind: ClusterPolicy, metadata: {name: signed}, spec: {rules: []}}"
+    assert b"export.yaml" in collect(
+        tree(tmp_path, **{"export.yaml": f"apiVersion: v1\nkind: List\nitems: [{policy}]"})
+    )

@@ -467,6 +467,8 @@ def _is_manifest(data: bytes, suffix: str) -> bool:
         documents = parse_manifest(data)
     except TextError:
         return _may_be_applied(data, suffix)
+    lists = (document for document in documents if document.get("items") is not None)
+    documents = [*documents, *(obj.node for each in lists for obj in read_objects(each, Document("", "", b"")))]
     if configures and any(_configures(document) for document in documents):
         return True
     return any(
