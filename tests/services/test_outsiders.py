@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from auditor.collect.resolve.services import outsider_credentials
 from auditor.compare import Sides, compare
 from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL
@@ -236,3 +237,12 @@ def test_reports_start_with_outsiders_and_a_new_path_is_a_regression(tmp_path):
     known = {"control": PEOPLE_CONTROL, "subject": PAY, "since": "2026-01-01", "findings": ["1 person"], "people": 1}
     assert with_baseline(after, [Known(**known)]).known[0].state == "worse"
     assert with_baseline(after, [Known(**known, outsider_paths=1)]).known[0].state == "known"
+
+
+@pytest.mark.parametrize(("settings", "expected"), [({"rules": None}, 1), ({}, "?")])
+def test_paths_through_credentials_beyond_the_limit_are_not_proven(tmp_path, monkeypatch, settings, expected):
+    monkeypatch.setattr(outsider_credentials, "MAX_COPIES", 1)
+    files = deploy() | deploy(name="second.yml") | other(TITLE, permissions=WRITE)
+    service = audit(tmp_path, files, **settings)
+    assert service.least == 1
+    assert next(path.most or "?" for path in service.paths if path.actor == "outsider") == expected

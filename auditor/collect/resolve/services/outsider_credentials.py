@@ -7,11 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from functools import cache, cached_property
+from itertools import islice
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Fix, Group, Job, JobInput, Machine, Right, Unread
+from auditor.analysis.people.permissions import Branch, Fix, Group, Job, JobInput, Machine, Right, Unread
 from auditor.analysis.production.access import is_for_git_host
 from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import Audit, doubt
@@ -30,6 +31,8 @@ from auditor.model.facts.machines import AccountUse
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.model.place import At
 
+MAX_COPIES = 10_000
+"""Copies of the jobs of one repository, for all entries together."""
 _WORKFLOWS = "github-actions[bot]"
 _SCOPES: dict[str, tuple[Right, ...]] = {"contents": ("push", "merge"), "actions": ("start",)}
 """Permission of `GITHUB_TOKEN` -> its rights."""
@@ -76,9 +79,8 @@ class OutsiderCredentials:
             target = own if is_own else self._others.other(name, own.at)
             groups = [list(_list_accounts(entry, target)) for entry in holders]
             groups += [list(_list_approvers(job, own)) for job in jobs.values() if is_own and job.accounts]
-            for accounts in filter(None, groups):
-                for job in (job for job in existing if job.source.writers.repository == name):
-                    paths.jobs += _copy_job(job, jobs.get(f"{own.name}#{job.name}"), accounts, own)
+            reached = [job for job in existing if job.source.writers.repository == name]
+            paths.jobs += _copy_jobs(reached, jobs, list(filter(None, groups)), own)
         paths.jobs += [path for entry in entries for item in published for path in _publish(entry, item)]
 
     @cached_property
@@ -230,6 +232,35 @@ def _build(
         fix=entry.fix,
         entry=entry,
         at=at,
+    )
+
+
+def _copy_jobs(
+    jobs: list[Job], facts: Mapping[str, pipelines.Job], groups: list[list[_Account]], own: Repository
+) -> Iterator[Job]:
+    """Yield the ways in which the accounts of each entry can use the jobs. Beyond the limit, an entry gets the jobs with
+    the fewest gates, and one unproven path for the others."""
+    limit = max(MAX_COPIES // max(len(groups), 1), 1)
+    ordered = jobs if len(jobs) <= limit else sorted(jobs, key=lambda job: (bool(job.unread), len(job.gates)))
+    for accounts in groups:
+        copies = (
+            copy for job in ordered for copy in _copy_job(job, facts.get(f"{own.name}#{job.name}"), accounts, own)
+        )
+        yield from islice(copies, limit)
+        if omitted := next(copies, None):
+            yield _build_unproven(omitted, accounts[0].machine)
+
+
+def _build_unproven(job: Job, machine: Machine) -> Job:
+    """Return a path on which an outsider may use a job without any other person."""
+    reason = f"At most {MAX_COPIES:,} paths through the credentials that outsiders can get are evaluated."
+    return Job(
+        name=job.name,
+        source=Branch(name="a fork", type="branches", writers=machine.holders, at=machine.at),
+        trigger=job.trigger,
+        input=machine.entry and replace(machine.entry, name="a branch that this person may change", actor="outsider"),
+        unread=doubt(reason, "Remove the credentials from the jobs that outsiders control.", machine.at),
+        at=job.at,
     )
 
 
