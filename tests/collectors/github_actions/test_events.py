@@ -6,7 +6,7 @@ from auditor.collectors.github_actions.event_context import github_context
 from auditor.collectors.github_actions.event_types import EVENT_TYPES
 from auditor.collectors.github_actions.events import list_events
 from auditor.collectors.github_actions.parsing.schema import load_schema
-from auditor.readers.filter_patterns import is_selected
+from auditor.readers.filter_patterns import is_selected, select_names
 from auditor.readers.github_expressions import Prefix
 from tests.collectors.github_actions.workflows import decode_text
 
@@ -162,6 +162,8 @@ def test_the_schema_contains_each_event_of_the_table():
         (["!Build docs", "Build *"], "Build docs", True),
         (["v[0-9]+"], "v12", True),
         (["v[0-9]+"], "v", False),
+        (["BUILD"], "Build", True),
+        (["Build", "!build"], "BUILD", False),
         (["Tests?"], "Test", True),
         ([r"\[web\] C\+\+"], "[web] C++", True),
         (["*a" * 200 + "b"], "a" * 250, False),
@@ -169,3 +171,4 @@ def test_the_schema_contains_each_event_of_the_table():
 )
 def test_patterns_of_workflows(patterns, name, expected):
     assert is_selected(patterns, name) == expected
+    assert select_names(patterns, [name]) == [name] * expected

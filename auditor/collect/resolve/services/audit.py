@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Any
 
 from auditor.analysis.people.permissions import Unread
@@ -36,6 +36,8 @@ class Audit:
         self._patterns = [name for name in self.hosting.hosted if "*" in name]
         self._ids: dict[str, list[str]] = {}
         self._open_jobs: dict[str, Job] = {}
+        self.pipelines_of = lru_cache(16)(lambda name: dict(self.select("pipeline", f"{name}#")))
+        """Returns the pipelines of a repository, which many of its jobs need."""
         self._gaps: dict[str, dict[str, list[Gap]]] = {}
         for gap in gaps:
             self._gaps.setdefault(gap.kind, {}).setdefault(gap.path, []).append(gap)

@@ -36,7 +36,7 @@ class Repository:
 
     @cached_property
     def pipelines(self) -> dict[str, facts.Pipeline]:
-        return dict(self.audit.select("pipeline", f"{self.name}#"))
+        return self.audit.pipelines_of(self.name)
 
     def list_starts(self, job: facts.Job) -> list[facts.Start]:
         """Return the known triggers of a job."""
