@@ -273,3 +273,8 @@ def test_a_change_of_20000_files_is_checked(origin, capfd):
 def test_the_help_lists_replay(capfd):
     assert run(["check", "--help"]) == 0
     assert "--replay DIR" in capfd.readouterr().out
+
+
+def test_the_hint_for_a_partial_clone_names_its_remote(origin, monkeypatch, capfd):
+    clone(origin, monkeypatch, "--filter=tree:0", "--origin=Upstream")
+    assert_rejected(capfd, "--no-filter Upstream`", arguments=("--base", "HEAD~1"))

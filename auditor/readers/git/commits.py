@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import os
 import re
+import shlex
 from binascii import unhexlify
 from collections.abc import Iterable, Iterator
 from contextlib import closing
@@ -64,10 +65,17 @@ class Commits:
         self.shallow = (self.common_folder / "shallow").exists()
         self.partial = False
         """Whether this is a partial clone, in which objects are missing."""
+        self._promisor = "origin"
+        """The remote that has the missing objects."""
         self.single_branch = False
         """Whether only one branch was cloned. The clone then reports this branch as the default branch."""
         for section, key, value in read_settings(self.common_folder):
-            self.partial |= key in {"promisor", "partialclonefilter"}
+            if key in {"promisor", "partialclonefilter"}:
+                self.partial = True
+                if section.startswith("remote.") and value != "false":
+                    self._promisor = section.removeprefix("remote.")
+            elif (section, key) == ("extensions", "partialclone"):
+                self.partial, self._promisor = True, value
             self.single_branch |= section == "remote.origin" and key == "fetch" and "*" not in value
         self.missing: set[str] = set()
         """The objects that could not be read because this clone lacks them."""
@@ -149,7 +157,7 @@ class Commits:
         inputs.prevent_reuse()
         hint = "Run `git fsck` to find missing objects."
         if self.partial:
-            hint = "This is a partial clone. Run `git fetch --refetch --no-filter origin`."
+            hint = f"This is a partial clone. Run `git fetch --refetch --no-filter {shlex.quote(self._promisor)}`."
         elif self.shallow:
             hint = "This is a shallow clone. Run `git fetch --unshallow`, or add `fetch-depth: 0` to actions/checkout."
         return Unreadable(f"the object {identity[:12]} is not in this clone", hint)
