@@ -33,7 +33,7 @@ from auditor.model.report import Report
 from auditor.policy.library import Library
 from auditor.readers import ci_environment
 from auditor.readers.folders import list_once
-from auditor.readers.git import trees
+from auditor.readers.git import submodules, trees
 from auditor.readers.git.checkout import find_checkout
 from auditor.readers.git.commits import Commits, Files
 from auditor.readers.git.repository import git_info
@@ -172,6 +172,7 @@ def check(commits: Commits, change: Change, subfolder: Path, workspace: Path, ev
     old = trees.write_commit(
         commits, change.base, copies[0], new, partial(_select_shared, new, target_files, subfolder)
     )
+    submodules.write_updated(commits.root, old, new)
     sides = _CheckedSides(
         Side(old.folder, old.folder / subfolder), Side(new.folder, new.folder / subfolder), Moves(old, new)
     )

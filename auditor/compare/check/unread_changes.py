@@ -10,8 +10,10 @@ from auditor.compare.check.renames import Moves
 from auditor.discovery.base import NOT_LIVE
 from auditor.model.evidence import Unsupported
 from auditor.model.report import Report
+from auditor.readers.git import submodules
 
 MIGRATIONS = "database migration"
+SUBMODULE = "submodule"
 UNKNOWN_JOB = "a job with unknown effects"
 UNKNOWN_RESULTS = "unknown results"
 _FOLDERS = frozenset({"migration", "migrations", "migrate", "changelog", "changelogs", "changesets"})
@@ -25,8 +27,8 @@ _SUFFIXES = frozenset(
 
 def find(before: Report, after: Report, moves: Moves, subfolder: Path, with_gaps: set[str]) -> list[Unsupported]:
     """Return the changed files of products that are not supported, changed pipelines that may deploy in an unknown way,
-    and new migrations that were not read. `subfolder`: folder of the configuration, relative to the root of the repository.
-    `with_gaps`: other changed files with unknown results."""
+    and changed submodules and new migrations that were not read. `subfolder`: folder of the configuration, relative to
+    the root of the repository. `with_gaps`: other changed files with unknown results."""
     files_by_product: dict[str, set[str]] = {}
     for product, path in (*_unsupported_files(before, subfolder), *_unsupported_files(after, subfolder)):
         if moves.old.files.get(path) != moves.new.files.get(path):
@@ -34,6 +36,9 @@ def find(before: Report, after: Report, moves: Moves, subfolder: Path, with_gaps
     for path in _files_with_unknown_jobs(after, subfolder):
         if moves.old.files.get(path) != moves.new.files.get(path):
             files_by_product.setdefault(UNKNOWN_JOB, set()).add(path)
+    for path in submodules.list_changed(moves.old, moves.new):
+        if Path(path).is_relative_to(subfolder):
+            files_by_product.setdefault(SUBMODULE, set()).add(path)
     listed = {path for paths in files_by_product.values() for path in paths}
     for path in _unread_migrations(after, moves, subfolder):
         if path not in listed:

@@ -11,7 +11,7 @@ import os
 import stat
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from functools import cache
 from pathlib import Path, PurePosixPath
 from typing import TYPE_CHECKING
@@ -124,7 +124,7 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
             if len(files) >= MAX_ENTRIES:
                 raise Unreadable(f"the work tree has more than {MAX_ENTRIES} files")
             if kind == SUBMODULE:
-                files[path] = Entry(SUBMODULE, "")
+                files[path] = Entry(SUBMODULE, _find_submodule_commit(commits.root / path, index.find_id(path)))
                 continue
             parent = path.rpartition("/")[0]
             if parent not in created:
@@ -146,6 +146,13 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
         raise Unreadable(f"{error.filename}: {(error.strerror or str(error)).lower()}") from None
     _add_git_folder(commits, folder, commits.resolve("HEAD"))
     return Tree(folder, files)
+
+
+def _find_submodule_commit(folder: Path, indexed: str) -> str:
+    """Return the commit that is checked out in a submodule, else the one in the index. "" for an untracked clone."""
+    with suppress(Unreadable, OSError), closing(Commits(folder)) as commits:
+        return indexed and (commits.resolve("HEAD") or indexed)
+    return indexed
 
 
 class _Index:
