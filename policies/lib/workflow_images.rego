@@ -58,7 +58,9 @@ name(build) := build.image if {
 # A tag with the commit is preferred, because another run can move other tags.
 _tagged(build, fixed, mutable) := {"reference": reference, "first": first} if {
 	fixed == []
-	first := sprintf(" Another run can move the tag `%v`, so also push the tag `${{ github.sha }}`.", [mutable[0]])
+	first := sprintf(" Another run can move the tag `%v`, so also push the tag `${{ github.sha }}`.", [
+		mutable[0],
+	])
 	reference := concat(":", [name(build), "${{ github.sha }}"])
 } else := {"reference": sprintf("%v:%v", [build.image, tags[0]]), "first": ""} if {
 	_is_portable(build.image)
@@ -77,13 +79,12 @@ _published(job, build, is_mutable) := [publish.tag |
 	is_moving == is_mutable
 ]
 
-_is_portable(text) if regex.match(_portable, text)
-
-_portable := concat("|", [
-	`^(?:[A-Za-z0-9_./:-]`,
-	`\$\{\{ (?:github|vars|inputs|matrix|needs|secrets|steps)\.[^{}]*\}\}`,
-	`\$\{?GITHUB_[A-Z_]+\}?)+$`,
-])
+_is_portable(text) if {
+	regex.match(`^[A-Za-z0-9_./:-]+$`, text)
+} else if {
+	known := regex.replace(text, `\$\{\{ (github|vars|inputs|matrix|needs|secrets|steps)\.[^{}]*\}\}`, "x")
+	regex.match(`^([A-Za-z0-9_./:-]|\$\{?GITHUB_[A-Z_]+\}?)+$`, known)
+}
 
 # A deployment receives an image that no step pushes, and whose name has no registry or account.
 is_local(job, image) if {
