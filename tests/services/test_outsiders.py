@@ -241,7 +241,7 @@ def test_reports_start_with_outsiders_and_a_new_path_is_a_regression(tmp_path):
 
 @pytest.mark.parametrize(("settings", "expected"), [({"rules": None}, 1), ({}, "?")])
 def test_paths_through_credentials_beyond_the_limit_are_not_proven(tmp_path, monkeypatch, settings, expected):
-    monkeypatch.setattr(outsider_credentials, "MAX_COPIES", 1)
+    monkeypatch.setattr(outsider_credentials, "MAX_PAIRS", 1)
     files = deploy() | deploy(name="second.yml") | other(TITLE, permissions=WRITE)
     service = audit(tmp_path, files, **settings)
     assert service.least == 1

@@ -31,8 +31,8 @@ from auditor.model.facts.machines import AccountUse
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.model.place import At
 
-MAX_COPIES = 10_000
-"""Copies of the jobs of one repository, for all entries together."""
+MAX_PAIRS = 10_000
+"""Pairs of an entry and a job, for one repository."""
 _WORKFLOWS = "github-actions[bot]"
 _SCOPES: dict[str, tuple[Right, ...]] = {"contents": ("push", "merge"), "actions": ("start",)}
 """Permission of `GITHUB_TOKEN` -> its rights."""
@@ -240,8 +240,8 @@ def _copy_jobs(
 ) -> Iterator[Job]:
     """Yield the ways in which the accounts of each entry can use the jobs. Beyond the limit, an entry gets the jobs with
     the fewest gates, and one unproven path for the others."""
-    limit = max(MAX_COPIES // max(len(groups), 1), 1)
-    ordered = jobs if len(jobs) <= limit else sorted(jobs, key=lambda job: (bool(job.unread), len(job.gates)))
+    limit = max(MAX_PAIRS // len(groups), 1) if len(groups) * len(jobs) > MAX_PAIRS else None
+    ordered = sorted(jobs, key=lambda job: (bool(job.unread), len(job.gates))) if limit else jobs
     for accounts in groups:
         copies = (
             copy for job in ordered for copy in _copy_job(job, facts.get(f"{own.name}#{job.name}"), accounts, own)
@@ -253,7 +253,7 @@ def _copy_jobs(
 
 def _build_unproven(job: Job, machine: Machine) -> Job:
     """Return a path on which an outsider may use a job without any other person."""
-    reason = f"At most {MAX_COPIES:,} paths through the credentials that outsiders can get are evaluated."
+    reason = f"The service has more than {MAX_PAIRS:,} pairs of a path and a job that outsiders control."
     return Job(
         name=job.name,
         source=Branch(name="a fork", type="branches", writers=machine.holders, at=machine.at),
