@@ -174,7 +174,7 @@ def test_damaged_object_causes_an_error(origin, capfd):
     assert_rejected(capfd, f"the object {name[:12]} could not be read")
 
 
-def test_uncommitted_edits_in_submodules_are_not_evaluated(origin, monkeypatch, capfd):
+def test_pipelines_of_submodules_are_not_evaluated(origin, monkeypatch, capfd):
     git(origin, "switch", "-q", "main")
     git(origin.parent, "clone", "-q", f"file://{origin}", str(origin / "vendor/other"))
     commit(origin, "a submodule")  # as `git submodule add` does, which needs more programs

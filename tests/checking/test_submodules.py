@@ -1,5 +1,6 @@
-"""A check evaluates an updated submodule, or reports that it cannot."""
+"""A check evaluates submodules, or reports that it cannot."""
 
+import re
 import shutil
 
 import pytest
@@ -47,3 +48,25 @@ def test_an_updated_submodule_without_both_commits_is_reported(folder, tmp_path,
 
 def test_an_added_submodule_is_reported(folder, capfd):
     assert check(capfd, "--base", "HEAD~1")[1].out.startswith(UNREAD)
+
+
+def test_an_old_checkout_does_not_hide_a_committed_update(folder, capfd):
+    commit(folder, "update")
+    git(folder / "k8s/sub", "checkout", "-q", "HEAD~1")
+    assert check(capfd, "--base", "HEAD~1")[0] == 1
+
+
+def test_an_uncommitted_edit_in_a_submodule_is_evaluated(folder, capfd):
+    git(folder / "k8s/sub", "reset", "-q", "HEAD~1")
+    assert check(capfd, "--base", "HEAD")[0] == 1
+
+
+def test_an_overlay_changes_the_workloads_of_an_unchanged_submodule(folder, capfd):
+    git(folder / "k8s/sub", "reset", "-q", "--hard", "HEAD~1")
+    overlay = folder / "k8s/kustomization.yaml"
+    overlay.write_text("resources: [sub/api.yaml]\n")
+    commit(folder, "add an overlay")
+    image = re.search(r"image: ([^@:]+)", FILES["k8s/shop/api.yaml"])[1]
+    overlay.write_text(f"resources: [sub/api.yaml]\nimages: [{{name: {image}, newTag: latest}}]\n")
+    code, output = check(capfd, "--base", "HEAD")
+    assert (code, f"{image}:latest" in output.out) == (1, True)

@@ -172,14 +172,15 @@ def check(commits: Commits, change: Change, subfolder: Path, workspace: Path, ev
     old = trees.write_commit(
         commits, change.base, copies[0], new, partial(_select_shared, new, target_files, subfolder)
     )
-    submodules.write_updated(commits.root, old, new)
+    base_files = dict(old.files)
+    submodules.add_files(commits.root, old, new, is_work_tree=not change.head)
     sides = _CheckedSides(
         Side(old.folder, old.folder / subfolder), Side(new.folder, new.folder / subfolder), Moves(old, new)
     )
     for side in (sides.old, sides.new):
         side.root.mkdir(parents=True, exist_ok=True)
     report = _compare_sides(change, sides, evaluator)
-    if target_files is None or not _has_new_rules(target_files, sides, old):
+    if target_files is None or not _has_new_rules(target_files, sides, base_files):
         return report
     target = trees.write_commit(commits, change.target, copies[2], old)
     (target.folder / subfolder).mkdir(parents=True, exist_ok=True)
@@ -214,12 +215,12 @@ def _select_shared(new: trees.Tree, target: Files | None, subfolder: Path, old: 
     return trees.find_equal_folders(old, [*changed, *paths, *inside, f"{subfolder.as_posix()}/"])
 
 
-def _has_new_rules(target_files: Files, sides: _CheckedSides, old: trees.Tree) -> bool:
+def _has_new_rules(target_files: Files, sides: _CheckedSides, base_files: Files) -> bool:
     """Return whether the target branch has other rules than the base of the change."""
     paths = [path.as_posix() for path in rules.read_rules(sides.old).paths]
     return any(
-        old.files.get(path) != target_files.get(path)
-        for path in old.files.keys() | target_files.keys()
+        base_files.get(path) != target_files.get(path)
+        for path in base_files.keys() | target_files.keys()
         if path.rpartition("/")[2] in NAMES or any(is_within(path, rule_path) for rule_path in paths)
     )
 

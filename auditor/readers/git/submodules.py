@@ -1,4 +1,4 @@
-"""Add the submodules that a change updates to both sides of a comparison."""
+"""Add the files of submodules to both sides of a comparison."""
 
 from __future__ import annotations
 
@@ -6,9 +6,12 @@ import shutil
 from contextlib import closing
 from pathlib import Path
 
-from auditor.readers.git.commits import SUBMODULE, Commits
-from auditor.readers.git.trees import Tree, write_commit
+from auditor.readers.git.commits import SUBMODULE, Commits, Entry
+from auditor.readers.git.trees import Tree, copy_work_tree, write_commit
 from auditor.readers.text.files import MAX_ENTRIES, Unreadable, is_inside
+
+_PIPELINES = (".github/workflows/", ".gocdnext/")
+"""The pipelines of a submodule run only in its own repository."""
 
 
 def list_changed(old: Tree, new: Tree) -> list[str]:
@@ -17,19 +20,20 @@ def list_changed(old: Tree, new: Tree) -> list[str]:
     return sorted({path for path, entry in entries if entry.id and old.files.get(path) != new.files.get(path)})
 
 
-def write_updated(root: Path, old: Tree, new: Tree) -> None:
-    """Replace each updated submodule with its files, if its checkout in the work tree `root` has both commits."""
-    for path in list_changed(old, new):
+def add_files(root: Path, old: Tree, new: Tree, *, is_work_tree: bool) -> None:
+    """Replace each submodule with its files, if its checkout in `root` has the commits of both sides. Unchanged ones are
+    needed too, for example as the base of a kustomization. `is_work_tree`: `new` is a copy of `root`."""
+    for path in [path for path, entry in new.files.items() if entry.kind == SUBMODULE and entry.id]:
         if not all(_can_write(tree, path) for tree in (old, new)) or not is_inside(root / path, root):
             continue
         try:
             with closing(Commits(root / path)) as commits:
-                written = [(tree, _write(commits, tree, path)) for tree in (old, new)]
-        except (Unreadable, OSError):  # `list_changed` still returns it
+                written = _write_sides(commits, old, new, path, commits.resolve("HEAD") if is_work_tree else "")
+        except (Unreadable, OSError):  # if it has changed, `list_changed` returns it
             for tree in (old, new):
                 shutil.rmtree(tree.folder / path, ignore_errors=True)
             continue
-        for tree, inner in written:
+        for tree, inner in zip((old, new), written, strict=True):
             del tree.files[path]
             tree.files.update((f"{path}/{name}", entry) for name, entry in inner.files.items())
 
@@ -39,16 +43,31 @@ def _can_write(tree: Tree, path: str) -> bool:
     return entry is not None and entry.kind == SUBMODULE and is_inside(folder, tree.folder) and not folder.exists()
 
 
-def _write(commits: Commits, tree: Tree, path: str) -> Tree:
-    """Write the commit of a submodule into a tree. Raises Unreadable and OSError."""
-    if not (commit := commits.resolve(tree.files[path].id)):
-        raise Unreadable("the submodule lacks the commit")
-    (tree.folder / path).mkdir(parents=True)
-    inner = write_commit(commits, commit, tree.folder / path)
-    if commits.missing or len(tree.files) + len(inner.files) > MAX_ENTRIES:
+def _write_sides(commits: Commits, old: Tree, new: Tree, path: str, checked_out: str) -> tuple[Tree, Tree]:
+    """Write a submodule into both trees. Raises Unreadable and OSError. An update in the index takes precedence over the
+    commit `checked_out`, because `git pull` does not update the checkout."""
+    if checked_out and new.files[path] == old.files[path]:
+        new.files[path] = Entry(SUBMODULE, checked_out)
+    before, after = (commits.resolve(tree.files[path].id) for tree in (old, new))
+    if not (before and after):
+        raise Unreadable("the submodule lacks a commit")
+    for tree in (old, new):
+        (tree.folder / path).mkdir(parents=True)
+    folder = new.folder / path
+    newer = copy_work_tree(commits, folder) if after == checked_out else write_commit(commits, after, folder)
+    older = write_commit(commits, before, old.folder / path, newer)
+    if commits.missing or len(new.files) + len(newer.files) > MAX_ENTRIES:
         raise Unreadable("the submodule is incomplete or too large")
-    git_folder = tree.folder / ".git/modules" / path  # collectors recognize a submodule by its `.git` file
-    git_folder.parent.mkdir(parents=True, exist_ok=True)
-    (inner.folder / ".git").rename(git_folder)
-    (inner.folder / ".git").write_bytes(b"gitdir: " + bytes(git_folder))
-    return inner
+    for tree in (old, new):  # collectors recognize a submodule by its `.git` file
+        git_file, git_folder = tree.folder / path / ".git", tree.folder / ".git/modules" / path
+        git_folder.parent.mkdir(parents=True, exist_ok=True)
+        git_file.rename(git_folder)
+        git_file.write_bytes(b"gitdir: " + bytes(git_folder))
+    return _remove_pipelines(older), _remove_pipelines(newer)
+
+
+def _remove_pipelines(tree: Tree) -> Tree:
+    for folder in (tree.folder / name for name in _PIPELINES):
+        if is_inside(folder, tree.folder):
+            shutil.rmtree(folder, ignore_errors=True)
+    return Tree(tree.folder, {path: entry for path, entry in tree.files.items() if not path.startswith(_PIPELINES)})

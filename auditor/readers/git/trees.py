@@ -11,7 +11,7 @@ import os
 import stat
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from functools import cache
 from pathlib import Path, PurePosixPath
 from typing import TYPE_CHECKING
@@ -88,7 +88,8 @@ def list_differences(first: Files, second: Files) -> list[str]:
 def find_equal_folders(files: Files, separate: Iterable[str]) -> set[str]:
     """Return the folders that two trees can share. `separate`: the files that each tree needs for itself."""
     folders = _parent_folders(path for path, entry in files.items() if entry.kind != SUBMODULE)
-    different = _parent_folders(separate) | {""}
+    submodules = (path for path, entry in files.items() if entry.kind == SUBMODULE)
+    different = _parent_folders((*separate, *submodules)) | {""}
     names = folders | different
     if os.name != "posix" or len({normalize("NFC", name).casefold() for name in names}) < len(names):
         return set()  # Windows restricts symbolic links, and macOS treats similar names as one folder
@@ -124,7 +125,7 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
             if len(files) >= MAX_ENTRIES:
                 raise Unreadable(f"the work tree has more than {MAX_ENTRIES} files")
             if kind == SUBMODULE:
-                files[path] = Entry(SUBMODULE, _find_submodule_commit(commits.root / path, index.find_id(path)))
+                files[path] = Entry(SUBMODULE, index.find_id(path))
                 continue
             parent = path.rpartition("/")[0]
             if parent not in created:
@@ -146,13 +147,6 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
         raise Unreadable(f"{error.filename}: {(error.strerror or str(error)).lower()}") from None
     _add_git_folder(commits, folder, commits.resolve("HEAD"))
     return Tree(folder, files)
-
-
-def _find_submodule_commit(folder: Path, indexed: str) -> str:
-    """Return the commit that is checked out in a submodule, else the one in the index. "" for an untracked clone."""
-    with suppress(Unreadable, OSError), closing(Commits(folder)) as commits:
-        return indexed and (commits.resolve("HEAD") or indexed)
-    return indexed
 
 
 class _Index:
