@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.collectors.terraform.discovery import has_external_trust
+from auditor.readers.text.hcl.trusts import has_external_trust
 from tests.collectors.terraform.test_collect import collect, pins
 
 __all__ = ["collect"]
