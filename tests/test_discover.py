@@ -447,7 +447,7 @@ APPLICATION = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {n
 def test_tests_and_dependencies_are_not_opened(tmp_path: Path, live: dict[str, str]) -> None:
     unused = {"tests/a/policy.yaml": POLICY, "tests/b.json": "{}", "old/a.tf": FEDERATED, "node_modules/p.yaml": POLICY}
     opened: set[Path] = set()
-    with files.watch_reading(lambda path, _: opened.add(path)):
+    with files.watch_reading(lambda path, _: opened.add(Path(path))):
         result = discover.DiscoveryResult(tree(tmp_path, **live, **unused))
     assert opened.isdisjoint(tmp_path / name for name in unused)
     assert result.left_out == {"kubernetes": [tmp_path / "tests"], "terraform": [tmp_path / "old"]}

@@ -28,6 +28,7 @@ from auditor.policy.evaluation import LoadedPolicies
 from auditor.policy.library import Library
 from auditor.readers.git.commits import Commits
 from auditor.readers.git.partial_clone import require_read_files
+from auditor.readers.git.trees import remove_contents
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable, git_root
 
@@ -96,6 +97,7 @@ def _compare(
             raise UsageError(f"Cannot read the Git history{place}: {error.reason}", error.hint) from None
         finally:
             progress("Removing temporary files")
+            remove_contents(workspace)
 
 
 def _find_repository(folder: Path) -> Path:

@@ -36,9 +36,11 @@ class Display:
         elif self._is_terminal or monotonic() >= self._due:
             self._show(step)
 
-    def show_file(self, path: Path, _: bytes = b"") -> None:
+    def show_file(self, file: Path | str, _: bytes = b"") -> None:
         """Show a file that the current step reads, if the last update is old enough."""
-        if self._step and monotonic() >= self._due and os.getpid() == self._process and ".git" not in path.parts:
+        if self._step and monotonic() >= self._due and os.getpid() == self._process:
+            if ".git" in (path := Path(file)).parts:
+                return
             with contextlib.suppress(OSError, ValueError):
                 name = os.path.relpath(path)
                 self._show(f"{self._step}: {path.name if name.startswith('..') else name}")

@@ -30,6 +30,8 @@ class Moves:
         """Former path -> new path."""
         self.submodules = {path for path, entry in new.files.items() if entry.kind == SUBMODULE} - old.files.keys()
         """Submodules that the change adds."""
+        self._has_same_paths = old.files.keys() == new.files.keys()
+        self._edited = {path: entry for path, entry in old.files.items() if entry != new.files.get(path)}
 
     def renamed_ids(self, containers: Iterable[str]) -> dict[str, str]:
         """Return the beginning of each former ID -> its new name. IDs begin with the name of a repository, which can be
@@ -84,12 +86,14 @@ class Moves:
         """Return whether the newer side must be read again. This is not necessary if only files changed that are no
         source, and that were not `opened` when the older side was read, nor contain a pattern in it, and
         whose summaries are the same."""
-        if self.old.files.keys() != self.new.files.keys():
+        if not self._has_same_paths:
             return True
-        source_paths = {(subfolder / source.uri).as_posix() for source in sources if source.kind == "file"}
-        for path, old_entry in self.old.files.items():
+        names = {posixpath.basename(path) for path in self._edited}
+        uris = (source.uri for source in sources if source.kind == "file" and source.uri.rpartition("/")[2] in names)
+        source_paths = {(subfolder / uri).as_posix() for uri in uris}
+        for path, old_entry in self._edited.items():
             new_entry = self.new.files[path]
-            if old_entry == new_entry or old_entry.kind == new_entry.kind == SUBMODULE:  # neither side has its files
+            if old_entry.kind == new_entry.kind == SUBMODULE:  # neither side has its files
                 continue
             file = self.old.folder / path
             is_plain_edit = (

@@ -54,7 +54,7 @@ def record_readings(missing: Container[str]) -> Iterator[list[Reading]]:
     """Collect the attempts within the context. `missing`: the IDs of the objects that the clone lacks."""
     readings: list[Reading] = []
 
-    def add(_: Path, data: bytes) -> None:
+    def add(_: Path | str, data: bytes) -> None:
         if data.startswith(PLACEHOLDER) and (object_id := placeholder_id(data)) in missing:
             readings.append(Reading(object_id))
 

@@ -129,8 +129,7 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
                 continue
             parent = path.rpartition("/")[0]
             if parent not in created:
-                os.makedirs(f"{copy}/{parent}", exist_ok=True)  # noqa: PTH103 - there are many
-                created.add(parent)
+                _create_folder(copy, parent, created)
             source, target = f"{root}/{path}", f"{copy}/{path}"
             entry = index.find_unchanged(path, source)
             if entry is None or not _create_hard_link(source, target):
@@ -147,6 +146,32 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
         raise Unreadable(f"{error.filename}: {(error.strerror or str(error)).lower()}") from None
     _add_git_folder(commits, folder, commits.resolve("HEAD"))
     return Tree(folder, files)
+
+
+def _create_folder(root: str, path: str, created: set[str]) -> None:
+    """Create a folder and those of its parents that are not in `created`, with one system call for each."""
+    missing = []
+    while path not in created:
+        created.add(path)
+        missing.append(path)
+        path = path.rpartition("/")[0]
+    for name in reversed(missing):
+        try:
+            os.mkdir(f"{root}/{name}")  # noqa: PTH102 - there are many
+        except FileExistsError:  # the file system ignores the case of names
+            Path(root, name).mkdir(exist_ok=True)
+
+
+def remove_contents(folder: str) -> None:
+    """Empty a private folder, up to the first error. `shutil.rmtree` needs more system calls, because it guards against
+    other users."""
+    folders = [folder]
+    with suppress(OSError):
+        for parent in folders:  # grows
+            for entry in list(os.scandir(parent)):
+                (folders.append if entry.is_dir(follow_symlinks=False) else os.unlink)(entry.path)
+        for path in reversed(folders[1:]):
+            os.rmdir(path)  # noqa: PTH106 - there are many
 
 
 class _Index:

@@ -120,7 +120,7 @@ def read(path: Path | str, *, root: Path | None = None, limit: int = MAX_BYTES, 
     if len(data) > limit:
         raise Unreadable(f"larger than {limit // 1024} KiB")
     for watcher in _watchers:
-        watcher(Path(path) if isinstance(path, str) else path, data)
+        watcher(path, data)
     if data.startswith(PLACEHOLDER):
         raise MissingObject(placeholder_id(data))
     if data.startswith(_LFS_POINTER) and len(data) < _MAX_LFS_POINTER:
@@ -242,11 +242,11 @@ def describe_error(error: BaseException) -> str:
     return str(error) or type(error).__name__
 
 
-_watchers: list[Callable[[Path, bytes], None]] = []
+_watchers: list[Callable[[Path | str, bytes], None]] = []
 
 
 @contextmanager
-def watch_reading(watcher: Callable[[Path, bytes], None]) -> Iterator[None]:
+def watch_reading(watcher: Callable[[Path | str, bytes], None]) -> Iterator[None]:
     """Call `watcher` with the path and the content of each file that `read` reads within the context."""
     _watchers.append(watcher)
     try:
