@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
-from auditor.readers.text.hcl.files import TERRAFORM
+from auditor.readers.text.files import TERRAFORM
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template
 

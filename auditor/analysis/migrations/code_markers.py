@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from auditor.analysis.migrations.presence import is_test
 from auditor.readers.text.regex import compile_lazily
 
 BUILDER_SUFFIXES = (".cjs", ".cs", ".exs", ".js", ".mjs", ".php", ".ts")
@@ -40,35 +41,13 @@ _MARKERS = {
     "rs": ("Rust", compile_lazily(rb"\bimpl\s+MigrationTrait\s+for\b")),  # SeaORM
     **dict.fromkeys(("cjs", "js", "mjs", "ts"), ("JavaScript", _SCRIPT)),
 }
-_DATABASE_CODE = compile_lazily(
-    r"/(?i:data|database|datastore|db|persistence|schema|sqlstore|storage|store)(?:/[^/]+|\.\w+)\Z"
-)
-"""A file that has the name of the database layer, or is directly in such a folder."""
-_TESTS = ("_test.go", ".d.ts", ".test.ts", ".spec.ts", ".test.js", ".spec.js", "Test.java", "Test.kt", "Test.php")
-
-
-def is_test(path: str) -> bool:
-    """Return whether the name of a file shows that it contains only tests or types."""
-    return path.endswith(_TESTS)
 
 
 def may_use_builder(path: str) -> bool:
     """Return whether a file is in a language that `builders` reads, and is neither a test nor a generated model."""
-    return path.endswith(BUILDER_SUFFIXES) and not path.endswith((*_TESTS, ".Designer.cs", "ModelSnapshot.cs"))
-
-
-def may_be_migration(path: str) -> bool:
-    """Return whether a source file is in a folder, or has a name, that mentions migrations or the database."""
-    return (
-        path.rpartition(".")[2] in _MARKERS
-        and (mentions_migrations(path) or _DATABASE_CODE.search(f"/{path}") is not None)
-        and not (path.endswith(".Designer.cs") or is_test(path))
+    return path.endswith(BUILDER_SUFFIXES) and not (
+        is_test(path) or path.endswith((".Designer.cs", "ModelSnapshot.cs"))
     )
-
-
-def mentions_migrations(path: str) -> bool:
-    """Return whether the name of a file or of one of its folders mentions migrations."""
-    return "migrat" in path.lower()
 
 
 def marked_language(path: str, data: bytes) -> str:

@@ -4,20 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 
-from auditor.analysis.migrations import KINDS, MADE, documents
+from auditor.analysis.migrations import KINDS, MADE
 from auditor.analysis.migrations.declared import Declarations
+from auditor.analysis.migrations.documents import read_contracts
 from auditor.analysis.migrations.presence import is_home, needs_search
-from auditor.analysis.migrations.repository_reader import RepositoryReader, describe_read_error
+from auditor.analysis.migrations.repository_reader import HINT_READABLE, RepositoryReader, describe_read_error
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import Fact, Gap
 from auditor.model.evidence import Assumed
-from auditor.model.facts.migrations import MigrationContract
-from auditor.readers.git.placeholders import mark_search
-from auditor.readers.text import memo
-from auditor.readers.text.files import Unreadable
-from auditor.readers.text.yaml import TextError, decode
-
-_READABLE = "Make it readable for the user who runs the audit."
 
 
 def facts(
@@ -60,7 +54,7 @@ def _collect_repository(
     reader = RepositoryReader(place, context)
     linked = {link: "it is a symbolic link to a folder, which is not followed" for link in links if is_home(link)}
     yield from _list_folder_gaps(place, unlisted)
-    yield from _contracts(reader, paths)
+    yield from read_contracts(reader, paths)
     if not (declared.places or linked) and not any(map(needs_search, paths)):
         return
     from auditor.analysis.migrations import assumptions
@@ -78,7 +72,11 @@ def _collect_repository(
         for kind in MADE:
             identity = reader.identify(path)
             yield Gap(
-                kind=kind, path=identity, reason=describe_read_error(identity, reason), source=source, hint=_READABLE
+                kind=kind,
+                path=identity,
+                reason=describe_read_error(identity, reason),
+                source=source,
+                hint=HINT_READABLE,
             )
     schema_dumps: set[str] = set()
     if locations.folders or locations.changelogs or locations.code:
@@ -96,31 +94,4 @@ def _list_folder_gaps(place: RepositoryRoot, reasons: Mapping[str, str]) -> Iter
     for folder, reason in reasons.items():
         path = f"{place.name}/{folder}" if folder else place.name
         for kind in KINDS:
-            yield Gap(kind=kind, path=path, reason=describe_read_error(path, reason), hint=_READABLE)
-
-
-def _contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple[str, Fact] | Gap]:
-    for path in paths:
-        if not documents.may_be(path):
-            continue
-        identity = reader.identify(path)
-        try:
-            data = reader.peek(path)
-            policies, line = _documented_policies(data)
-            if policies:
-                document = reader.open(path)
-                yield identity, MigrationContract(at=document.at(line=line, column=1), says=policies)
-        except Unreadable as error:
-            mark_search(error, path, "migration_contract")
-            source = reader.context.mention(reader.place.root / path, status=error.reason).source
-            reason = describe_read_error(identity, error.reason)
-            yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, hint=_READABLE)
-        except TextError as error:
-            source = reader.context.mention(reader.place.root / path).source
-            reason = describe_read_error(identity, error.message)
-            yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, line=error.line)
-
-
-def _documented_policies(data: bytes) -> tuple[list[str], int]:
-    """Search a document once for both sides of a comparison."""
-    return memo.remember(("migration policies", data), lambda: documents.documented_policies(decode(data)), lambda _: 0)
+            yield Gap(kind=kind, path=path, reason=describe_read_error(path, reason), hint=HINT_READABLE)

@@ -6,12 +6,12 @@ import glob
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.model.record import Record
+from auditor.analysis.migrations import Declaration
 
 if TYPE_CHECKING:
     from auditor.analysis.migrations.migration_files import Home, MigrationFiles
@@ -29,23 +29,6 @@ _LANGUAGES = {
     "java": "Java",
     "kt": "Kotlin",
 }
-
-
-class Declaration(Record, frozen=True, kw_only=True):
-    """Migrations that are not detected automatically, or whose files do not show their tool or database."""
-
-    path: str
-    """Path or glob of a folder or changelog, relative to the root of the repository."""
-    tool: Literal["goose", "flyway", "liquibase", "sql", "code", "none"] | None = None
-    """Tool that runs the migrations. Use `sql` for any tool that runs SQL files in numerical order. Use `code` for
-    migrations in a programming language, and `none` for SQL files that are not migrations. By default, `auditor`
-    detects the tool."""
-    database: (
-        Literal["postgres", "cockroachdb", "mysql", "mariadb", "sqlite", "sqlserver", "oracle", "clickhouse"] | None
-    ) = None
-    """Database for which the migrations are written. By default, `auditor` detects the database."""
-    shared: bool = False
-    """Whether other repositories also use this database."""
 
 
 class Declarations(Struct, frozen=True):

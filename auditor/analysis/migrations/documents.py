@@ -5,7 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from auditor.analysis.migrations.presence import may_document_policies
+from auditor.analysis.migrations.repository_reader import HINT_READABLE, RepositoryReader, describe_read_error
+from auditor.model import Fact, Gap
+from auditor.model.facts.migrations import MigrationContract
+from auditor.readers.git.placeholders import mark_search
+from auditor.readers.text import memo
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.yaml import TextError, decode
 
 _ITEM = compile_lazily(r"\s*(?:[-*+|]|\d+[.)])\s|\s*\|")
 _ASIDE = compile_lazily(r"<!--.*?(?:-->|\Z)", re.DOTALL)
@@ -54,20 +62,6 @@ _STARTS = {
 """Each match starts with one of these texts."""
 _SPECIAL_I = "\u0130\u0131"
 """Letters that match `i` in patterns, but not after `casefold`."""
-_SUFFIXES = (".md", ".markdown", ".rst", ".adoc", ".txt")
-_PATH = compile_lazily(
-    r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)|(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
-    r"|[^/]*migration[^/]*\.(?:md|markdown|rst|adoc|txt)"
-    r"|.+/(?:README|MIGRATIONS?|[^/]*migration[^/]*)\.(?:md|markdown|rst)",
-    re.IGNORECASE,
-)
-
-
-def may_be(path: str) -> bool:
-    """Return whether a file with this path may document migration policies."""
-    lower = path.lower()
-    may_match = lower.endswith(_SUFFIXES) or "readme" in lower or "contributing" in lower or not path.isascii()
-    return may_match and _PATH.fullmatch(path) is not None
 
 
 def documented_policies(text: str) -> tuple[list[str], int]:
@@ -149,3 +143,29 @@ def _is_requirement(line: str, match: re.Match[str]) -> bool:
     if len(re.findall(r"\w+", line)) < 4 and not re.match(r"\s*(?:[-*+]|\d+\.)\s", line):
         return False
     return _NO.search(line[: match.start()]) is None and _NO_AFTER.match(line[match.end() :]) is None
+
+
+def read_contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple[str, Fact] | Gap]:
+    """Yield a fact for each file that documents migration policies, and a gap for each unread document."""
+    for path in dict.fromkeys(filter(may_document_policies, paths)):
+        identity = reader.identify(path)
+        try:
+            data = reader.peek(path)
+            policies, line = _search_once(data)
+            if policies:
+                document = reader.open(path)
+                yield identity, MigrationContract(at=document.at(line=line, column=1), says=policies)
+        except Unreadable as error:
+            mark_search(error, path, "migration_contract")
+            source = reader.context.mention(reader.place.root / path, status=error.reason).source
+            reason = describe_read_error(identity, error.reason)
+            yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, hint=HINT_READABLE)
+        except TextError as error:
+            source = reader.context.mention(reader.place.root / path).source
+            reason = describe_read_error(identity, error.message)
+            yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, line=error.line)
+
+
+def _search_once(data: bytes) -> tuple[list[str], int]:
+    """Search a document once for both sides of a comparison."""
+    return memo.remember(("migration policies", data), lambda: documented_policies(decode(data)), lambda _: 0)

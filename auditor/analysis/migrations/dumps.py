@@ -7,11 +7,6 @@ import re
 from auditor.readers.text.files import MAX_BYTES
 from auditor.readers.text.regex import compile_lazily
 
-MAX_DUMP = 64 * 1024 * 1024
-"""Maximum size of an SQL file with rows. Without them, it can have `MAX_BYTES`."""
-MAX_DUMPS = 2 * MAX_DUMP
-"""Maximum size of all dumps of a repository."""
-
 _TEXT = r"""'(?>[^'\\]|''|\\[^'])*+'"""
 _TEXT_MYSQL = r"""'(?>[^'\\]|''|\\.)*+'|"(?>[^"\\]|""|\\.)*+\""""
 _INSERT = r"^INSERT\s+INTO\s+{name}\s*(?:\([^'();]*+\)\s*)?VALUES\b(?>[^'\";$#/-]|{text}|-(?!-)|/(?!\*))*+;[ \t\r]*$"

@@ -10,7 +10,15 @@ from auditor.analysis.migrations import code_markers
 from auditor.analysis.migrations.declared import Declarations
 from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
-from auditor.analysis.migrations.presence import HOMES, is_home, may_be_changelog, needs_search
+from auditor.analysis.migrations.presence import (
+    HOMES,
+    is_home,
+    is_test,
+    may_be_changelog,
+    may_be_migration,
+    mentions_migrations,
+    needs_search,
+)
 from auditor.analysis.migrations.settings import DIALECTS, Settings, is_settings_file
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -120,7 +128,7 @@ def may_be_marked(path: str) -> bool:
     any folder."""
     return (
         path.endswith(".sql")
-        or code_markers.may_be_migration(path)
+        or may_be_migration(path)
         or (path.endswith((".xml", ".yaml", ".yml", ".json")) and may_be_changelog(path))
     ) and _may_run(path)
 
@@ -128,7 +136,7 @@ def may_be_marked(path: str) -> bool:
 def is_marked(path: str, data: bytes) -> bool:
     """Return whether the content of a file shows that a migration tool reads it."""
     data = as_utf8(data)
-    if code_markers.may_be_migration(path):
+    if may_be_migration(path):
         return bool(code_markers.marked_language(path, data))
     return is_changelog(data) or any(mark.search(data) is not None for mark in (_GOOSE, _MARKED))
 
@@ -158,7 +166,7 @@ def was_migration(path: str, data: bytes) -> bool:
             or _OWN_FOLDER.fullmatch(path)
         )
         return match is not None or bool(HOMES.intersection(folder.lower() for folder in folders))
-    if code_markers.may_be_migration(path) and is_marked(path, data):
+    if may_be_migration(path) and is_marked(path, data):
         return True
     return path.endswith("db/schema.rb") or any(pattern.fullmatch(path) for pattern, _ in _CODE)
 
@@ -183,7 +191,7 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
             code = "Python"
         if code in {"Python", "Ruby"} and not name.startswith(("__", ".")):
             migrations.folders[Home("code", "/".join(folders))].append(path)
-        elif code and not name.startswith(("__", ".")) and not code_markers.is_test(name):
+        elif code and not name.startswith(("__", ".")) and not is_test(name):
             migrations.code.setdefault("/".join(folders), (code, path))
         elif name.endswith(".sql"):
             _sql(path, folders, name, read, migrations, settings)
@@ -220,7 +228,7 @@ def _add_builder_folder(
     from auditor.analysis.migrations.builders.frameworks import defines_migration, find_framework
 
     paths = [path for path in files if path.startswith(folder) and path.rpartition("/")[0] == folder]
-    paths = [path for path in paths if not code_markers.is_test(path)]
+    paths = [path for path in paths if not is_test(path)]
     known = {path for path in paths if _language_by_path(path) or declared.language(path)}
     known.update(migrations.marked.get(folder, ()))
     if not all(path.endswith(code_markers.BUILDER_SUFFIXES) for path in known):
@@ -275,8 +283,8 @@ def _marked_code(files: list[str], read: Callable[[str], bytes], migrations: Mig
     recognized = set(migrations.code)
     for path in files:
         folder = path.rpartition("/")[0]
-        is_beside_goose = folder in homes and path.endswith(".go") and not code_markers.is_test(path)
-        if not (code_markers.may_be_migration(path) or is_beside_goose):
+        is_beside_goose = folder in homes and path.endswith(".go") and not is_test(path)
+        if not (may_be_migration(path) or is_beside_goose):
             continue
         if folder in recognized or _BUILT_OR_NOT_RUN.intersection(folder.split("/")):
             continue
@@ -285,7 +293,7 @@ def _marked_code(files: list[str], read: Callable[[str], bytes], migrations: Mig
                 migrations.code.setdefault(folder, (language, path))
                 migrations.marked.setdefault(folder, []).append(path)
         except Unreadable as error:
-            if is_beside_goose or code_markers.mentions_migrations(path):
+            if is_beside_goose or mentions_migrations(path):
                 migrations.unread[path] = error.reason
 
 

@@ -2,9 +2,26 @@
 
 from __future__ import annotations
 
-from auditor.analysis.migrations.code_markers import may_be_migration
+import re
+
+from auditor.readers.text.regex import compile_lazily
+
+_DOCUMENT_SUFFIXES = (".md", ".markdown", ".rst", ".adoc", ".txt")
+_DOCUMENT = compile_lazily(
+    r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)|(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
+    r"|[^/]*migration[^/]*\.(?:md|markdown|rst|adoc|txt)"
+    r"|.+/(?:README|MIGRATIONS?|[^/]*migration[^/]*)\.(?:md|markdown|rst)",
+    re.IGNORECASE,
+)
+_DATABASE_CODE = compile_lazily(
+    r"/(?i:data|database|datastore|db|persistence|schema|sqlstore|storage|store)(?:/[^/]+|\.\w+)\Z"
+)
+"""A file that has the name of the database layer, or is directly in such a folder."""
+_TESTS = ("_test.go", ".d.ts", ".test.ts", ".spec.ts", ".test.js", ".spec.js", "Test.java", "Test.kt", "Test.php")
 
 HOMES = frozenset({"migrations", "migration", "migrate"})
+CODE_EXTENSIONS = frozenset({"cjs", "cs", "exs", "go", "java", "js", "kt", "mjs", "php", "rs", "ts"})
+"""The languages in which `code_markers.py` recognizes migrations."""
 _LOG_MARKS = ("changelog", "liquibase", "migrat", "/db/", "/database/", "/sql/")
 _ENDINGS = (".sql", ".xml", "_journal.json", "atlas.sum", "sqitch.plan")
 
@@ -32,3 +49,29 @@ def needs_search(path: str) -> bool:
         or ("__" in path and path.endswith((".java", ".kt")))
         or may_be_migration(path)
     )
+
+
+def is_test(path: str) -> bool:
+    """Return whether the name of a file shows that it contains only tests or types."""
+    return path.endswith(_TESTS)
+
+
+def may_be_migration(path: str) -> bool:
+    """Return whether a source file is in a folder, or has a name, that mentions migrations or the database."""
+    return (
+        path.rpartition(".")[2] in CODE_EXTENSIONS
+        and (mentions_migrations(path) or _DATABASE_CODE.search(f"/{path}") is not None)
+        and not (path.endswith(".Designer.cs") or is_test(path))
+    )
+
+
+def mentions_migrations(path: str) -> bool:
+    """Return whether the name of a file or of one of its folders mentions migrations."""
+    return "migrat" in path.lower()
+
+
+def may_document_policies(path: str) -> bool:
+    """Return whether a file with this path may document migration policies."""
+    lower = path.lower()
+    may_match = lower.endswith(_DOCUMENT_SUFFIXES) or "readme" in lower or "contributing" in lower or not path.isascii()
+    return may_match and _DOCUMENT.fullmatch(path) is not None

@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import hashlib
 
-from auditor.analysis.migrations.dumps import MAX_DUMP, MAX_DUMPS
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 
+HINT_READABLE = "Make it readable for the user who runs the audit."
+MAX_DUMP = 64 * 1024 * 1024
+"""Maximum size of an SQL file with rows. Without them, it can have `MAX_BYTES`."""
+MAX_DUMPS = 2 * MAX_DUMP
+"""Maximum size of all dumps of a repository."""
 MAX_TOTAL = 96 * 1024 * 1024
 
 

@@ -12,7 +12,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.kinds import ROLLOUT_KINDS
 from auditor.collectors import Program
-from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import ChartInstallation, CollectContext
 from auditor.installation import extra_hint, stored_hint
@@ -21,6 +20,8 @@ from auditor.model.record import Fact, Record
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node
 
+PLACEHOLDER_DIGEST = "a0d17042" * 8
+"""The hexadecimal part of a digest that no image has. It is set if the configuration contains no digest."""
 KINDS = ("chart", *ROLLOUT_KINDS)
 NEEDS = ("job",)  # jobs show how a chart is deployed
 ELSEWHERE = {"implementation": "sources.kubernetes.context", "operation": "a cluster"}

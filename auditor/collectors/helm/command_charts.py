@@ -18,10 +18,11 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.collectors.helm import PLACEHOLDER_DIGEST
 from auditor.collectors.helm.action_charts import find_action_arguments
 from auditor.collectors.helm.defaults import NOT_VALUES, has_image_name, is_production_name
 from auditor.collectors.helm.gitops import Delivery
-from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST, POST_RENDERED, UNREAD_VALUES
+from auditor.collectors.helm.value_entries import POST_RENDERED, UNREAD_VALUES
 from auditor.discovery.base import File
 from auditor.readers.text import redact
 from auditor.readers.text.regex import compile_lazily

@@ -24,8 +24,8 @@ from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
+from auditor.readers.text.files import TERRAFORM
 from auditor.readers.text.flow_style import flow_style
-from auditor.readers.text.hcl.files import TERRAFORM
 from auditor.readers.text.yaml import TextError
 from auditor.words import and_more
 

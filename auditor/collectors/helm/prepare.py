@@ -10,11 +10,11 @@ from pathlib import Path
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.collectors.helm import ChartSpec, dependencies, local_dependencies, templates
+from auditor.collectors.helm import PLACEHOLDER_DIGEST, ChartSpec, dependencies, local_dependencies, templates
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.render import Request
-from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF, PLACEHOLDER_DIGEST, UNREAD_VALUES
+from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF, UNREAD_VALUES
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode, decode_utf8, parse

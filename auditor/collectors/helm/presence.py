@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Presence
-from auditor.readers.text.hcl.files import TERRAFORM
+from auditor.readers.text.files import TERRAFORM
 
 _MARKS = (b"argoproj.io/", b"toolkit.fluxcd.io/", b"repoURL", b"elmChart", b"\nreleases:")
 """Each manifest or helmfile in which `Charts` finds a deployment contains one of these texts."""

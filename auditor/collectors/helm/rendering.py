@@ -4,12 +4,19 @@ from __future__ import annotations
 
 import contextlib
 
-from auditor.collectors.helm import HINT_INSTALL, ChartSpec, cluster_information, dependencies, recordings, subcharts
+from auditor.collectors.helm import (
+    HINT_INSTALL,
+    PLACEHOLDER_DIGEST,
+    ChartSpec,
+    cluster_information,
+    dependencies,
+    recordings,
+    subcharts,
+)
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.prepare import ChartError, PreparedChart, allowed_root, resolve_path
 from auditor.collectors.helm.render import HINT_EXECUTABLE, RenderError, RenderResult, Request, render
 from auditor.collectors.helm.third_party import runs_only_third_party_images
-from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily

@@ -1,7 +1,5 @@
 """Special entries in the values of a chart, which discovery writes and rendering reads."""
 
-PLACEHOLDER_DIGEST = "a0d17042" * 8
-"""The hexadecimal part of a digest that no image has. It is set if the configuration contains no digest."""
 MAX_VALUES_SIZE = 1024 * 1024
 UNREAD_VALUES = "$values of "
 """Prefix of an entry in `values` that represents values that could not be read."""

@@ -53,7 +53,7 @@ from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
-from auditor.readers.text.hcl.files import TERRAFORM
+from auditor.readers.text.files import TERRAFORM
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, text_of
 

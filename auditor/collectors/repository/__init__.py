@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from auditor.analysis import migrations
-from auditor.analysis.migrations.declared import Declaration
+from auditor.analysis.migrations import Declaration
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.collected import Search
 from auditor.evidence.context import CollectContext, RepositoryRoot

@@ -12,10 +12,8 @@ from pathlib import Path
 
 from msgspec import UNSET, Struct, UnsetType, structs
 
-from auditor.analysis.migrations import MADE
-from auditor.analysis.migrations.collecting import facts
-from auditor.analysis.migrations.declared import Declaration, Declarations, resolve
-from auditor.analysis.migrations.presence import is_home
+from auditor.analysis.migrations import MADE, Declaration
+from auditor.analysis.migrations.presence import is_home, may_document_policies, needs_search
 from auditor.collectors import pipeline_folders
 from auditor.collectors.repository import KINDS, Config, Part
 from auditor.collectors.repository.build_tools import find_build_tools
@@ -116,7 +114,26 @@ def _collect_part(part: Part, context: CollectContext) -> Iterator[tuple[str, Fa
 def _migration_facts(
     tree: _RepositoryFiles, entries: Mapping[str, list[Declaration]], context: CollectContext
 ) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
+    """Yield the migrations of a repository and its migration policy, which can exist without migrations."""
+    has_other_files = (
+        tree.unreadable or tree.submodules or tree.empty_submodules or any(map(is_home, tree.folder_links))
+    )
+    if has_other_files or any(entries.values()) or any(map(needs_search, tree.files)):
+        yield from _search_migrations(tree, entries, context)
+    elif documents := list(filter(may_document_policies, tree.files)):
+        from auditor.analysis.migrations.documents import read_contracts
+        from auditor.analysis.migrations.repository_reader import RepositoryReader
+
+        yield from read_contracts(RepositoryReader(tree.repository, context), documents)
+
+
+def _search_migrations(
+    tree: _RepositoryFiles, entries: Mapping[str, list[Declaration]], context: CollectContext
+) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
     """Yield the migrations of a repository, and whether it contains those that the entries configure."""
+    from auditor.analysis.migrations.collecting import facts
+    from auditor.analysis.migrations.declared import resolve
+
     declarations = [declaration for entry in entries.values() for declaration in entry]
     declared = resolve(declarations, tree.files)
     unreadable = dict(tree.unreadable)
@@ -127,7 +144,7 @@ def _migration_facts(
     is_deployed = partial(context.deploys_each_merge, tree.repository.name)
     yield from facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared, is_deployed)
     for path in tree.submodules:
-        yield from _submodule_migrations(tree, path, declarations, declared, context)
+        yield from _submodule_migrations(tree, path, declarations, declared.met, context)
     for number, entry in entries.items():
         for position, declaration in enumerate(entry):
             if declaration.tool != "none":
@@ -180,11 +197,14 @@ def _submodule_migrations(
     tree: _RepositoryFiles,
     path: str,
     declarations: Iterable[Declaration],
-    declared: Declarations,
+    met: set[Declaration],
     context: CollectContext,
 ) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
-    """Yield the migrations of a submodule, which has a history of its own. `declared`: gets the declarations that apply
+    """Yield the migrations of a submodule, which has a history of its own. `met`: gets the declarations that apply
     to the submodule."""
+    from auditor.analysis.migrations.collecting import facts
+    from auditor.analysis.migrations.declared import resolve
+
     root = tree.repository.root / path
     submodule = structs.replace(tree.repository, name=f"{tree.repository.name}/{path}", root=root, codeowners_root=root)
     inner = {
@@ -195,7 +215,7 @@ def _submodule_migrations(
     used_outside = Declaration(path=".", shared=True)  # the code of the repository also uses the database
     resolved = resolve([*inner, used_outside], tree.submodules[path])
     yield from facts(submodule, tree.submodules[path], {}, {}, context, resolved)
-    declared.met.update(inner[declaration] for declaration in resolved.met & inner.keys())
+    met.update(inner[declaration] for declaration in resolved.met & inner.keys())
 
 
 def _files_in(paths: Iterable[str], folders: Collection[str]) -> set[str]:

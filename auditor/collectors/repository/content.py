@@ -14,9 +14,7 @@ from auditor.collectors.repository.risk_paths import Hit, find_hits, is_content
 from auditor.discovery.base import ARCHIVES
 from auditor.readers.git import placeholders
 from auditor.readers.text import files
-from auditor.readers.text.files import Unreadable
-from auditor.readers.text.hcl.files import TERRAFORM
-from auditor.readers.text.hcl.trusts import has_trust_policy
+from auditor.readers.text.files import TERRAFORM, Unreadable
 from auditor.readers.text.regex import compile_lazily
 
 ADMISSION_POLICIES = "<admission policies>"
@@ -33,6 +31,12 @@ _CONNAISSEUR = compile_lazily(rb"""\b(?:validators|trustRoots)["']?[ \t]*:""")
 _POLICY = compile_lazily(rb"""\bpolicy["']?[ \t]*:""")
 _COMMENT = compile_lazily(rb"(?m)(?:^|(?<=[ \t]))(?:#|//[ \t]).*$")
 """A comment in YAML or Terraform, until the end of the line."""
+
+
+def _has_trust_policy(data: bytes) -> bool:
+    from auditor.readers.text.hcl.trusts import has_trust_policy
+
+    return has_trust_policy(data)
 
 
 def _has_admission_policy(data: bytes) -> bool:
@@ -60,7 +64,7 @@ class _Manifest(msgspec.Struct):
 
 
 CONTENTS: dict[str, tuple[tuple[str, ...], Callable[[bytes], bool]]] = {
-    "<cloud trusts>": (TERRAFORM, has_trust_policy),
+    "<cloud trusts>": (TERRAFORM, _has_trust_policy),
     ADMISSION_POLICIES: ((".yaml", ".yml", ".json"), _has_admission_policy),
 }
 """Name -> suffixes of such files, and a function that checks their text."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from auditor.discovery.base import Discovery, File
-from auditor.readers.text.hcl.files import TERRAFORM
+from auditor.readers.text.files import TERRAFORM
 
 
 class TrustDiscovery(Discovery):

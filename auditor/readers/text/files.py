@@ -15,6 +15,8 @@ from auditor.readers import inputs
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.unchanged_folder import get_unchanged_folder
 
+TERRAFORM = (".tf", ".tf.json", ".tofu", ".tofu.json")
+"""The suffixes of the configuration files of Terraform and OpenTofu."""
 MAX_BYTES = 8 * 1024 * 1024
 MAX_ENTRIES = 200_000
 MAX_LEVELS = 40

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from auditor.collect.discover import DiscoveryResult, sources
-from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST
+from auditor.collectors.helm import PLACEHOLDER_DIGEST
 from tests import real
 from tests.collectors.helm.example import FILES, write
 

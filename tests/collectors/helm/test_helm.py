@@ -8,8 +8,7 @@ from typing import Any
 
 import pytest
 
-from auditor.collectors.helm import HINT_INSTALL, ChartSpec, render, sdk_process
-from auditor.collectors.helm.value_entries import PLACEHOLDER_DIGEST
+from auditor.collectors.helm import HINT_INSTALL, PLACEHOLDER_DIGEST, ChartSpec, render, sdk_process
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.text import files

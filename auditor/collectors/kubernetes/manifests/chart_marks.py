@@ -14,7 +14,7 @@ from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS
 from auditor.readers.folders import walk
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
-from auditor.readers.text.hcl.files import TERRAFORM
+from auditor.readers.text.files import TERRAFORM
 from auditor.readers.text.yaml import TextError
 
 POLICY_MARKS = (

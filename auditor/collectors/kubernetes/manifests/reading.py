@@ -57,7 +57,7 @@ from auditor.readers.folders import parents_of, walk
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
-from auditor.readers.text.hcl.files import TERRAFORM
+from auditor.readers.text.files import TERRAFORM
 from auditor.readers.text.yaml import Node, TextError
 from auditor.words import clip
 

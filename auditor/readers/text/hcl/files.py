@@ -1,4 +1,0 @@
-"""File names of Terraform and OpenTofu."""
-
-TERRAFORM = (".tf", ".tf.json", ".tofu", ".tofu.json")
-"""The suffixes of configuration files."""
