@@ -7,7 +7,7 @@ from collections import Counter
 import pytest
 
 from auditor import sources
-from auditor.collectors.kubernetes.live.resources import RESOURCES
+from auditor.collectors.kubernetes.resources import RESOURCES
 from auditor.model.place import At
 from auditor.reports.common import shared
 from auditor.reports.common.fallback_locations import PIPELINE_FOLDERS

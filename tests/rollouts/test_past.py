@@ -4,10 +4,10 @@ import copy
 
 import pytest
 
+from auditor.analysis.rollouts import Item
 from auditor.analysis.rollouts.analysis_runs import find_undecided, fingerprint
 from auditor.analysis.rollouts.past_runs import Run
 from auditor.analysis.rollouts.templates import Templates
-from auditor.analysis.rollouts.values import Item
 from auditor.model.place import At
 from auditor.readers.text.json_locations import ResponseDocument
 

@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.template_functions import evaluate, is_unknown, to_text
 from auditor.analysis.kubernetes.values import items
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
@@ -35,6 +34,8 @@ def _evaluate(expression: re.Match[str], parameters: Mapping[str, str]) -> str:
     name = expression_name(expression[1])
     if name in parameters or not parameters or " " not in name:
         return parameters.get(name, expression[0])
+    from auditor.analysis.kubernetes.template_functions import evaluate, is_unknown, to_text
+
     data: dict[str, Any] = {}
     for key, text in sorted(parameters.items(), reverse=True):  # `path.basename` takes precedence over `path`
         *parents, last = key.split(".")

@@ -26,13 +26,6 @@ _TEMPLATED = ("name", "namespace", "chart", "version", "installedTemplate", "val
 _MAX_INHERITANCE = 5
 
 
-def has_helmfile_name(path: Path) -> bool:
-    """Return whether a path has the name of a helmfile."""
-    # upstream: helmfile/helmfile pkg/app/app.go, since 1.0
-    name = path.name
-    return name.startswith("helmfile.") or name.endswith(".gotmpl") or path.parts[-2:-1] == ("helmfile.d",)
-
-
 def skips_missing_files(release: Node) -> bool:
     """Return whether helmfile skips the values files of a release that do not exist."""
     return release.text_at("missingFileHandler") in SKIPPING

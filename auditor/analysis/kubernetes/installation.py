@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from pathlib import Path
 
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
@@ -91,3 +92,10 @@ def controller_of_chart(chart: str) -> str:
     as `oci://HOST/charts/kyverno`."""
     name = chart.rstrip("/").rpartition("/")[2].partition(":")[0]
     return name if name in ENGINES else ""
+
+
+def has_helmfile_name(path: Path) -> bool:
+    """Return whether a path has the name of a helmfile."""
+    # upstream: helmfile/helmfile pkg/app/app.go, since 1.0
+    name = path.name
+    return name.startswith("helmfile.") or name.endswith(".gotmpl") or path.parts[-2:-1] == ("helmfile.d",)

@@ -7,9 +7,10 @@ import json
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from auditor.analysis.rollouts import Item, find_node
 from auditor.analysis.rollouts.past_runs import Run
 from auditor.analysis.rollouts.templates import MAX_TEMPLATES, Templates, read_arguments, template_references
-from auditor.analysis.rollouts.values import Item, find_node, mappings
+from auditor.analysis.rollouts.values import mappings
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
 

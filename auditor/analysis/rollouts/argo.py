@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from auditor.analysis.rollouts import Item, find_node
 from auditor.analysis.rollouts.refusals import ROLLOUT_RULES
 from auditor.analysis.rollouts.scaling import ScalingIndex
 from auditor.analysis.rollouts.steps import CanarySteps, first_exposure, is_routed, read_steps
@@ -15,7 +16,7 @@ from auditor.analysis.rollouts.templates import (
     resolve_templates,
     template_references,
 )
-from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, mappings
+from auditor.analysis.rollouts.values import Defects, find_version_errors, mappings
 from auditor.model.facts.rollouts import Analysis, Rollout, Step
 from auditor.readers.text.yaml import Node
 

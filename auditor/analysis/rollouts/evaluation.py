@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 import msgspec
 
-from auditor.analysis.rollouts import ARGO, argo, flagger, is_rollout
+from auditor.analysis.rollouts import ARGO, Item, argo, flagger, is_rollout
 from auditor.analysis.rollouts.analysis_runs import find_undecided
 from auditor.analysis.rollouts.gaps import mark_uncertain_fields
 from auditor.analysis.rollouts.metrics import UNKNOWN_ARGUMENT
@@ -19,7 +19,7 @@ from auditor.analysis.rollouts.templates import (
     is_template,
     resolve_templates,
 )
-from auditor.analysis.rollouts.values import Defects, Item, find_version_errors
+from auditor.analysis.rollouts.values import Defects, find_version_errors
 from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Metric
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Fact

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import math
 
+from auditor.analysis.rollouts import Item, find_node
 from auditor.analysis.rollouts.queries import result_range
 from auditor.analysis.rollouts.refusals import CANARY_RULES
 from auditor.analysis.rollouts.scaling import ScalingIndex
 from auditor.analysis.rollouts.templates import METRIC_TEMPLATE, Templates
-from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, mappings
+from auditor.analysis.rollouts.values import Defects, find_version_errors, mappings
 from auditor.model.facts.rollouts import Analysis, Metric, Rollout, Step
 from auditor.readers.text.yaml import Node, text_of
 

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 import msgspec
 
+from auditor.analysis.rollouts import Item
 from auditor.analysis.rollouts.scaling import ScalingIndex
-from auditor.analysis.rollouts.values import Item
 from auditor.model.facts.rollouts import Rollout
 from auditor.model.gap import Gap, gap_at
 from auditor.words import sentence

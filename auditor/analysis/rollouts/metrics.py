@@ -6,9 +6,10 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from auditor.analysis.rollouts import find_node
 from auditor.analysis.rollouts.constant_conditions import constant_value
 from auditor.analysis.rollouts.queries import result_range
-from auditor.analysis.rollouts.values import Defects, find_node, parse_duration
+from auditor.analysis.rollouts.values import Defects, parse_duration
 from auditor.model.facts.rollouts import Metric
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import describe_value

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from auditor.analysis.rollouts.values import find_node, mappings
+from auditor.analysis.rollouts import find_node
+from auditor.analysis.rollouts.values import mappings
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import ValidationRule
 from auditor.readers.text.yaml import Node, text_of

@@ -4,14 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from auditor.analysis.rollouts.values import Item, find_node
-
-_SCALERS = {("autoscaling", "HorizontalPodAutoscaler"): "minReplicas", ("keda.sh", "ScaledObject"): "minReplicaCount"}
-WORKLOADS = frozenset({"Deployment", "StatefulSet", "DaemonSet"})
-
-
-def is_relevant(group: str, kind: str) -> bool:
-    return (group, kind) in _SCALERS or (group == "apps" and kind in WORKLOADS)
+from auditor.analysis.rollouts import SCALERS, Item, find_node, is_relevant
 
 
 class ScalingIndex:
@@ -24,7 +17,7 @@ class ScalingIndex:
     def min_replicas(self, item: Item) -> int | None:
         """Return the minimum number of Pods that an autoscaler allows. Return None without an autoscaler."""
         for scaler in self._items:
-            key = _SCALERS.get((scaler.group, scaler.kind))
+            key = SCALERS.get((scaler.group, scaler.kind))
             if key is None or scaler.namespace != item.namespace:
                 continue
             if (

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from auditor.analysis.rollouts import find_node
 from auditor.analysis.rollouts.exposure import canary_pods, percent_rounded_up
-from auditor.analysis.rollouts.values import Defects, find_node, mappings, parse_duration, parse_pause
+from auditor.analysis.rollouts.values import Defects, mappings, parse_duration, parse_pause
 from auditor.model.facts.rollouts import Step
 from auditor.readers.text.validation_rules import describe_value
 from auditor.readers.text.yaml import Node

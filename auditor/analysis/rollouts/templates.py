@@ -7,8 +7,9 @@ from collections.abc import Iterable, Iterator
 
 from msgspec import Struct
 
+from auditor.analysis.rollouts import Item, find_node
 from auditor.analysis.rollouts.metrics import Arguments, build_metric, earliest_failure, initial_delay
-from auditor.analysis.rollouts.values import Defects, Item, find_node, find_version_errors, mappings
+from auditor.analysis.rollouts.values import Defects, find_version_errors, mappings
 from auditor.model.facts.rollouts import Metric
 from auditor.readers.text.yaml import Node
 

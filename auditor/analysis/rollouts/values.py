@@ -3,11 +3,11 @@ reject."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 
 from msgspec import Struct
 
-from auditor.model.place import At
+from auditor.analysis.rollouts import Item, find_node
 from auditor.model.record import Remark
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import ValidationRule, describe_value, find_violations
@@ -19,26 +19,6 @@ SERVED = {"argoproj.io": "argoproj.io/v1alpha1", "flagger.app": "flagger.app/v1b
 """The only version in which each API group was ever served."""
 _DURATION_PART = compile_lazily(r"([0-9]{1,9}(?:\.[0-9]{0,9})?|\.[0-9]{1,9})(ns|us|µs|ms|s|m|h)")
 _SECONDS = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
-
-
-class Item(Struct, frozen=True):
-    """An object to evaluate."""
-
-    group: str
-    kind: str
-    namespace: str
-    """Empty if the chart uses the namespace of the release."""
-    name: str
-    node: Node
-    at: Callable[[Node], At]
-    id: str
-    """The ID of its fact."""
-    chart: str = ""
-    """The ID of the chart that renders it, or ""."""
-
-    def part_id(self, name: str) -> str:
-        """Return the ID of a part of the object."""
-        return f"{self.id}/{name}" if self.chart else f"{self.id}#{name}"
 
 
 class Defects(Struct):
@@ -65,12 +45,6 @@ class Defects(Struct):
             self.add(sentence(f"{name} is {actual}, not an integer"), node)
             return default
         return value
-
-
-def find_node(node: Node | None, *path: str) -> Node | None:
-    """Return the node at a path, or None if it is null."""
-    result = node.get(*path) if node is not None else None
-    return None if result is None or result.is_null else result
 
 
 def mappings(node: Node | None, *path: str) -> list[Node]:

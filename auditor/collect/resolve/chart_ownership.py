@@ -14,7 +14,7 @@ from auditor.analysis.production.first_party import (
     publisher,
     unknown_publishers_gap,
 )
-from auditor.analysis.rollouts.rolled_out import rollout_mode
+from auditor.analysis.rollouts import rollout_mode
 from auditor.model.configuration import Scope
 from auditor.model.facts.charts import Chart, RenderedObject
 from auditor.model.facts.kubernetes import Workload

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from auditor.analysis import rollouts
 from auditor.analysis.kinds import ROLLOUT_KINDS
-from auditor.analysis.rollouts.rolled_out import rollout_mode
+from auditor.analysis.rollouts import rollout_mode
 from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, ChartSpec, Config
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles

@@ -19,7 +19,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.collectors.helm import PLACEHOLDER_DIGEST
-from auditor.collectors.helm.action_charts import find_action_arguments
 from auditor.collectors.helm.defaults import NOT_VALUES, has_image_name, is_production_name
 from auditor.collectors.helm.gitops import Delivery
 from auditor.collectors.helm.value_entries import POST_RENDERED, UNREAD_VALUES
@@ -101,6 +100,7 @@ def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:
         return
     from auditor.analysis.steps.commands import helm_images
     from auditor.analysis.steps.options import Options
+    from auditor.collectors.helm.action_charts import find_action_arguments
 
     text = _CONTINUATION.sub(" ", data.decode("utf-8", "replace"))
     is_beside_tests = _LOCAL_CLUSTER.search(text) is not None

@@ -16,10 +16,8 @@ from auditor.collectors.helm.app_of_apps import find_rendered_deliveries, render
 from auditor.collectors.helm.command_charts import ChartCommand, build_deliveries, find_commands, is_script
 from auditor.collectors.helm.defaults import default_entries
 from auditor.collectors.helm.gitops import CHART_FILE, Delivery, find_deliveries
-from auditor.collectors.helm.helmfile_charts import HelmfileListing, find_helmfile_charts, list_helmfile_charts
 from auditor.collectors.helm.kustomize_charts import find_kustomize_charts
-from auditor.collectors.helm.terraform_charts import find_terraform_charts
-from auditor.collectors.helm.unused_charts import find_unused_charts
+from auditor.collectors.helm.unused_charts import HelmfileListing, find_unused_charts
 from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
@@ -96,6 +94,8 @@ class Charts(Discovery):
             for find in (find_deliveries, find_kustomize_charts):
                 self._deliveries += find(data, path, root)
             if is_helmfile(data):
+                from auditor.collectors.helm.helmfile_charts import find_helmfile_charts, list_helmfile_charts
+
                 self._deliveries += find_helmfile_charts(data, path, root)
                 if self.found:
                     self._helmfiles[path] = list_helmfile_charts(data, path, root)
@@ -112,6 +112,8 @@ class Charts(Discovery):
 
     def _add_terraform(self, file: File) -> None:
         """Add the charts that a Terraform file deploys."""
+        from auditor.collectors.helm.terraform_charts import find_terraform_charts
+
         try:
             self._deliveries += find_terraform_charts(file.data or b"", file.path, self._root(file.path))
         except TextError:

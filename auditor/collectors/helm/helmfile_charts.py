@@ -7,14 +7,13 @@ from collections.abc import Iterator
 from os.path import lexists, normpath, relpath
 from pathlib import Path
 
-from msgspec import Struct
-
 from auditor.analysis.kubernetes import helmfile
 from auditor.analysis.kubernetes.installation import is_helmfile
 from auditor.analysis.kubernetes.releases import FILE, Layer, Release, releases
 from auditor.analysis.kubernetes.values import is_open
 from auditor.collectors.helm.defaults import folder_names, is_production_name
 from auditor.collectors.helm.gitops import CHART_FILE, Delivery, flatten_settings, layer_settings
+from auditor.collectors.helm.unused_charts import HelmfileListing
 from auditor.collectors.helm.value_entries import UNREAD_VALUES
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
@@ -41,18 +40,6 @@ def _releases(data: bytes, path: Path, root: Path, *, uninstalled: bool = False)
     document = Document("", relpath(path, root), data)
     for obj in helmfile.objects(document, helmfile.file_reader(path, root), uninstalled=uninstalled):
         yield from releases(obj, [])
-
-
-class HelmfileListing(Struct, frozen=True):
-    """The folders of the charts that a helmfile names."""
-
-    charts: frozenset[Path]
-    uninstalled: frozenset[Path]
-    """Charts whose releases are switched off in each environment that may be production."""
-    is_complete: bool
-    """Whether expressions cannot add releases or select charts."""
-    external: frozenset[str] = frozenset()
-    """Addresses of the charts from Helm repositories, such as `charts.example.com/web`."""
 
 
 def list_helmfile_charts(data: bytes, path: Path, root: Path) -> HelmfileListing:

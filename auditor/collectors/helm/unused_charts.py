@@ -7,9 +7,10 @@ from collections import Counter
 from collections.abc import Collection, Mapping
 from pathlib import Path
 
+from msgspec import Struct
+
 from auditor.collectors.helm.defaults import find_production_values
 from auditor.collectors.helm.gitops import Delivery
-from auditor.collectors.helm.helmfile_charts import HelmfileListing
 from auditor.discovery.references import find_unreferenced
 from auditor.readers.git.repository import git_info
 from auditor.readers.text.files import git_root
@@ -68,3 +69,15 @@ def _only_in_other_environments(charts: list[Path], deliveries: Collection[Deliv
     ]
     listings = {delivery.declared_in for delivery in deliveries}
     return find_unreferenced(candidates, root, listings=listings, ignores_loops=True)
+
+
+class HelmfileListing(Struct, frozen=True):
+    """The folders of the charts that a helmfile names."""
+
+    charts: frozenset[Path]
+    uninstalled: frozenset[Path]
+    """Charts whose releases are switched off in each environment that may be production."""
+    is_complete: bool
+    """Whether expressions cannot add releases or select charts."""
+    external: frozenset[str] = frozenset()
+    """Addresses of the charts from Helm repositories, such as `charts.example.com/web`."""

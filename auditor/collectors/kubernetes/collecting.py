@@ -7,28 +7,28 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from auditor.analysis import rollouts
+from auditor.analysis.kubernetes.installation import CHART, CHARTS
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.analysis.kubernetes.releases import mesh_provider
 from auditor.analysis.production.declared import matches_any
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes import KINDS, WORKLOAD_KINDS, Config, excluded_kinds
-from auditor.collectors.kubernetes.admission.namespaces import is_production_assumed, namespaces
-from auditor.collectors.kubernetes.admission.signers import signers
 from auditor.collectors.kubernetes.cluster_scope import covers_whole_cluster, in_repository_of, manages_cluster
 from auditor.collectors.kubernetes.gaps import cluster_gaps
 from auditor.collectors.kubernetes.installed_engines import Engines
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
-from auditor.collectors.kubernetes.live.resources import RBAC
-from auditor.collectors.kubernetes.manifests.installing import expand_charts
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
+from auditor.collectors.kubernetes.namespaces import is_production_assumed, namespaces
 from auditor.collectors.kubernetes.object_ids import object_ids
 from auditor.collectors.kubernetes.ownership import Ownership
+from auditor.collectors.kubernetes.resources import RBAC
 from auditor.collectors.kubernetes.unpinned_sources import fetched_facts
 from auditor.collectors.kubernetes.workloads import first_party_images, workloads
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Production
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
+from auditor.model.record import ORGANIZATION
 from auditor.readers.text.flow_style import flow_style
 
 _GITOPS = ("argoproj.io", ".toolkit.fluxcd.io")
@@ -48,7 +48,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Assum
     manifests = read_manifests(config.manifests, context, config.cluster)
     context = in_repository_of(manifests, context)
     without_charts = replace(manifests, objects=list(manifests.objects))
-    without_charts.objects += expand_charts(manifests, context)
+    if any(obj.kind == CHART or obj.kind in CHARTS for obj in manifests.objects):
+        from auditor.collectors.kubernetes.manifests.installing import expand_charts
+
+        without_charts.objects += expand_charts(manifests, context)
     yield from policy_facts(config, context, manifests, without_charts)
     if is_production(config.cluster, context.scope.production):
         yield from _people_facts(config.cluster, context, manifests)
@@ -97,7 +100,7 @@ def policy_facts(
                 from auditor.collectors.kubernetes.gitops.branches import deployed_branch_facts
 
                 yield from deployed_branch_facts(config.cluster, manifests, facts, ownership, context)
-        yield from signers(context)
+        yield from _signer_facts(context)
         if admission:
             from auditor.collectors.kubernetes.production_policies import ProductionPolicies
             from auditor.collectors.kubernetes.workload_refusals import refusal_facts
@@ -116,6 +119,18 @@ def policy_facts(
             from auditor.analysis.rollouts.evaluation import rollout_facts
 
             yield from rollout_facts(items, hidden, mesh_provider(manifests.objects), manifests.past)
+
+
+def _signer_facts(context: CollectContext) -> Iterator[Yielded]:
+    """Yield the trusted signers, or a gap if none is configured."""
+    if context.scope.signers:
+        from auditor.collectors.kubernetes.admission.signers import signers
+
+        yield from signers(context)
+    else:
+        reason = "No trusted signers are configured."
+        hint = "Add them to auditor.yaml: `scope: {signers: [{name: release, public_key: keys/cosign.pub}]}`."
+        yield Gap(kind="signer", path=ORGANIZATION, reason=reason, hint=hint, origin="any")
 
 
 def is_production(cluster: str, production: Production) -> bool:

@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors import Yielded
-from auditor.collectors.kubernetes.admission.default_places import declared_location
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
 from auditor.collectors.kubernetes.admission.extent import SOMETIMES
 from auditor.collectors.kubernetes.admission.facts import doubt_sentence
@@ -20,13 +19,15 @@ from auditor.collectors.kubernetes.cluster_scope import (
     unread_deployment,
 )
 from auditor.collectors.kubernetes.coverage import FORMS, MAX_NEAR_MISSES, Coverage, PatternCoverage
+from auditor.collectors.kubernetes.default_places import declared_location
 from auditor.collectors.kubernetes.patterns.automata import TooComplex, matches
-from auditor.collectors.kubernetes.patterns.references import DEFAULT_REGISTRY, has_registry
+from auditor.collectors.kubernetes.patterns.references import has_registry
 from auditor.collectors.kubernetes.workloads import image_patterns
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.attestations import AttestationCoverage, Escape
 from auditor.model.facts.kubernetes import AdmissionCoverage, Exemption, NearMiss
 from auditor.model.gap import Gap, gap_at
+from auditor.readers.text.images import DEFAULT_REGISTRY
 from auditor.words import sentence
 
 NO_IMAGES = "No production images are configured, and the manifests contain none."

@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from auditor.analysis.kubernetes import helmfile
 from auditor.analysis.kubernetes.applications_in_values import has_applications
 from auditor.analysis.kubernetes.data_files import has_top_level_object, is_json_data
 from auditor.analysis.kubernetes.definitions import parse_manifest
@@ -171,6 +170,8 @@ class Manifests(Discovery):
 
     def _add_helmfile(self, file: File) -> None:
         """Add a file with releases of helmfile."""
+        from auditor.analysis.kubernetes import helmfile
+
         data = file.data or b""
         try:
             releases = list(helmfile.objects(Document("", "", data), helmfile.file_reader(file.path, self.tree.root)))
@@ -262,6 +263,8 @@ class Manifests(Discovery):
                 self.tree.mentions.add_manifest(names if self._runs_something(path, names) else ())
                 self.tree.mentions.add_rollouts(rolled)
         for path in filter(self.tree.in_use, self._releases):
+            from auditor.analysis.kubernetes import helmfile
+
             for namespace, is_production in helmfile.namespaces(
                 self._releases[path], path.relative_to(self.tree.repository_of(path)).as_posix()
             ):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.analysis.kubernetes.objects import VALUES, Object
+from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
@@ -95,3 +95,8 @@ def is_any_controller(group: str, kind: str, name: str, node: Node) -> bool:
     return is_kyverno_controller(group, kind, name, node) or any(
         runs_controller_image(engine, group, kind, node) for engine in _IMAGES
     )
+
+
+def find_installer(manifests: Manifests, engine: str) -> Object | None:
+    """Return the object that installs the chart of a controller with partly unknown values, None if there is none."""
+    return next((obj for obj in manifests.objects if obj.installs_controller == engine), None)

@@ -7,10 +7,9 @@ from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests, Trouble
 from auditor.collectors.kubernetes import POLICY_KINDS
-from auditor.collectors.kubernetes.admission.controllers import find_installer
-from auditor.collectors.kubernetes.engines import CONNAISSEUR, ENGINES, KYVERNO, POLICY_CONTROLLER
+from auditor.collectors.kubernetes.engines import CONNAISSEUR, ENGINES, KYVERNO, POLICY_CONTROLLER, find_installer
 from auditor.collectors.kubernetes.installed_engines import Engines
-from auditor.collectors.kubernetes.live.resources import NOT_IN_FORCE
+from auditor.collectors.kubernetes.resources import NOT_IN_FORCE
 from auditor.model.gap import Gap, gap_at
 from auditor.words import sentence
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
-from auditor.collectors.kubernetes.admission.default_places import default_location
+from auditor.collectors.kubernetes.default_places import default_location
 from auditor.collectors.kubernetes.engines import (
     CONNAISSEUR,
     KYVERNO,

@@ -6,7 +6,7 @@ from pathlib import PurePosixPath
 
 from auditor.analysis import rollouts
 from auditor.analysis.kubernetes.objects import Manifests, Object
-from auditor.collectors.kubernetes.admission.namespaces import CLUSTER_WIDE
+from auditor.collectors.kubernetes.namespaces import CLUSTER_WIDE
 from auditor.collectors.kubernetes.policy_kinds import NAMESPACED
 from auditor.collectors.kubernetes.workloads import is_workload
 

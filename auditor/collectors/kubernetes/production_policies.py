@@ -10,17 +10,17 @@ from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission import applied
 from auditor.collectors.kubernetes.admission.attestors import KeyLookup
-from auditor.collectors.kubernetes.admission.default_places import default_location
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, skip_lists, with_unique_ids
 from auditor.collectors.kubernetes.admission.exemptions import exemptions_with_doubt as doubted
 from auditor.collectors.kubernetes.admission.extent import Applicability, Reason, with_doubt
-from auditor.collectors.kubernetes.admission.namespaces import is_production_assumed, production_views
+from auditor.collectors.kubernetes.admission.namespaces import production_views
 from auditor.collectors.kubernetes.admission.policy_readers import ImagePolicyReaders, PolicyContext
 from auditor.collectors.kubernetes.admission.rules import DEMANDS, AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.admission.webhooks import Webhook
 from auditor.collectors.kubernetes.coverage import Coverage
 from auditor.collectors.kubernetes.coverage_facts import CoverageFacts
+from auditor.collectors.kubernetes.default_places import default_location
 from auditor.collectors.kubernetes.engines import (
     CONNAISSEUR,
     KYVERNO,
@@ -34,6 +34,7 @@ from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
 from auditor.collectors.kubernetes.kyverno.kinds import IMAGE_POLICIES
 from auditor.collectors.kubernetes.live import webhooks
 from auditor.collectors.kubernetes.live.active_policies import ActivePolicies, reasons_from_status
+from auditor.collectors.kubernetes.namespaces import is_production_assumed
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.collectors.kubernetes.sigstore.kinds import GROUP as SIGSTORE_GROUP
 from auditor.evidence.context import CollectContext

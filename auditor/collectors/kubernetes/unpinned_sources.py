@@ -17,7 +17,6 @@ from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.first_party import official_images
 from auditor.analysis.production.names import ends_with_other_environment, names_other_environment, names_production
 from auditor.collectors.kubernetes.cluster_scope import address_of
-from auditor.collectors.kubernetes.helmfile_values import read_values
 from auditor.collectors.kubernetes.image_updaters import updated_images
 from auditor.collectors.kubernetes.manifests.kustomization import exists
 from auditor.collectors.kubernetes.workloads import ROLES, pod_of
@@ -358,6 +357,8 @@ def _images(manifests: Manifests, workloads: Iterable[Workload], context: Collec
                 continue
             all_values = [node for how, node in release.layers if how == "values"]
             if obj.kind == HELMFILE:
+                from auditor.collectors.kubernetes.helmfile_values import read_values
+
                 merged, unread = read_values(release, context)
                 all_values = [merged]
                 for entry, reason in unread:

@@ -11,7 +11,6 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors.kubernetes import gatekeeper
 from auditor.collectors.kubernetes.admission import applied
-from auditor.collectors.kubernetes.admission.default_places import declared_location, default_location
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, exemptions_with_doubt
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, Applicability
 from auditor.collectors.kubernetes.admission.facts import doubt_sentence
@@ -21,6 +20,7 @@ from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.builtin.kinds import VALIDATING_ADMISSION_POLICY
 from auditor.collectors.kubernetes.builtin.readers import workload_policy_readers as builtin_readers
 from auditor.collectors.kubernetes.cluster_scope import policies_elsewhere
+from auditor.collectors.kubernetes.default_places import declared_location, default_location
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
 from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.exceptions import is_exception, policy_exception

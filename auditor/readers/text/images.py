@@ -13,7 +13,7 @@ from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
-_HUB = "docker.io"
+DEFAULT_REGISTRY = "docker.io"
 _HUB_NAMES = frozenset({"docker.io", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com"})
 _HEX = frozenset("0123456789abcdef")
 _ALGORITHMS = {"sha256": 64, "sha512": 128}
@@ -123,7 +123,7 @@ def is_first_party(text: str, owner: str) -> bool | None:
         image = parse(text)
     except NotAnImage:
         return None
-    if image.name.startswith(f"{_HUB}/library/"):
+    if image.name.startswith(f"{DEFAULT_REGISTRY}/library/"):
         return False
     if _ACCOUNT_REGISTRY.search(image.registry):
         return True
@@ -170,12 +170,12 @@ def _split_registry(name: str) -> tuple[str, str]:
     `localhost`."""
     first, slash, rest = name.partition("/")
     if not slash or not ("." in first or ":" in first or first == "localhost"):
-        return _HUB, name if slash else _add_library(name)
+        return DEFAULT_REGISTRY, name if slash else _add_library(name)
     host, colon, port = first.partition(":")
     if not _HOST.issuperset(host) or not host or (colon and not port.isdecimal()):
         raise NotAnImage("invalid registry name")
     if first.lower() in _HUB_NAMES:
-        return _HUB, rest if "/" in rest else _add_library(rest)
+        return DEFAULT_REGISTRY, rest if "/" in rest else _add_library(rest)
     return first.lower(), rest
 
 

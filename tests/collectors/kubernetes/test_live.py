@@ -12,7 +12,8 @@ import yaml
 from auditor import collectors
 from auditor.collect.resolve import production_images
 from auditor.collectors import kubernetes
-from auditor.collectors.kubernetes.live import api, collecting, login, redact, resources, rights
+from auditor.collectors.kubernetes import resources
+from auditor.collectors.kubernetes.live import api, collecting, login, redact, rights
 from auditor.errors import ConfigurationError
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope

@@ -32,11 +32,6 @@ class ControllerDeployment(Struct, frozen=True):
         return self.object.at(self.image) if self.object is not None else default
 
 
-def find_installer(manifests: Manifests, engine: str) -> Object | None:
-    """Return the object that installs the chart of a controller with partly unknown values, None if there is none."""
-    return next((obj for obj in manifests.objects if obj.installs_controller == engine), None)
-
-
 def find_controller_deployment(manifests: Manifests, engine: str) -> ControllerDeployment:
     """Return the Deployment that runs the image of an admission controller."""
     for obj in manifests.objects:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collectors.kubernetes.admission.default_places import declared_location
 from auditor.collectors.kubernetes.admission.identities import listed_matches
 from auditor.collectors.kubernetes.admission.keys import read_keys
+from auditor.collectors.kubernetes.default_places import declared_location
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import SignerSpec
 from auditor.model.facts.organization import Signer
@@ -17,13 +17,8 @@ from auditor.words import sentence
 
 
 def signers(context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
-    """Return one fact for each trusted signer. Returns a gap if none is configured or a key cannot be read."""
-    declared = context.scope.signers
-    if not declared:
-        reason = "No trusted signers are configured."
-        hint = "Add them to auditor.yaml: `scope: {signers: [{name: release, public_key: keys/cosign.pub}]}`."
-        yield Gap(kind="signer", path=ORGANIZATION, reason=reason, hint=hint, origin="any")
-    for index, spec in enumerate(declared):
+    """Return one fact for each trusted signer. Returns a gap if a key cannot be read."""
+    for index, spec in enumerate(context.scope.signers):
         at = declared_location(context, f"signers.{index}", "signers")
         identity = f"{ORGANIZATION}/signer/{spec.name}"
         fingerprint, reason = _fingerprint(spec, context) if spec.public_key else ("", "")

@@ -26,7 +26,6 @@ from auditor.collectors.kubernetes.admission.extent import (
     uncertain,
 )
 from auditor.collectors.kubernetes.admission.facts import admission_policy, attestor_fact, verify_rule
-from auditor.collectors.kubernetes.admission.namespaces import labels_of
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule, Claim
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
@@ -41,6 +40,7 @@ from auditor.collectors.kubernetes.connaisseur.engine import (
 )
 from auditor.collectors.kubernetes.connaisseur.specificity import Rules
 from auditor.collectors.kubernetes.engines import CONNAISSEUR
+from auditor.collectors.kubernetes.namespaces import labels_of
 from auditor.collectors.kubernetes.patterns.automata import TooComplex
 from auditor.collectors.kubernetes.patterns.references import NAMED
 from auditor.model.facts.kubernetes import VerifyEntry

@@ -25,8 +25,8 @@ from auditor.analysis.production.declared import is_other_environment, matches_a
 from auditor.analysis.production.names import names_other_environment
 from auditor.collectors.kubernetes.gitops.applications import Application, Applications
 from auditor.collectors.kubernetes.gitops.origins import Origins, unknown
-from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.manifests.delivered_folders import OWN_CLUSTER
+from auditor.collectors.kubernetes.resources import RBAC
 from auditor.model.facts.kubernetes import DeployedInput
 from auditor.readers.text.yaml import Node
 

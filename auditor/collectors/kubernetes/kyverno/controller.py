@@ -13,9 +13,8 @@ from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import OPEN, is_open, items
 from auditor.analysis.production.names import names_other_environment
 from auditor.collectors.kubernetes.engines import KYVERNO, is_kyverno_controller
-from auditor.collectors.kubernetes.patterns.references import DEFAULT_REGISTRY
 from auditor.model.place import At
-from auditor.readers.text.images import tag_and_digest
+from auditor.readers.text.images import DEFAULT_REGISTRY, tag_and_digest
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 

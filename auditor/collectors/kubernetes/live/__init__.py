@@ -1,6 +1,6 @@
 """Reads a running cluster through its API server.
 
-resources: the kinds of objects that are requested. granting: the role that allows exactly this.
+granting: the role that allows exactly the requests for the objects in `../resources.py`.
 
 login, api: credentials from the kubeconfig, and requests.
 

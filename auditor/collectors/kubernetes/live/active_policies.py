@@ -15,10 +15,10 @@ from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.extent import Reason
 from auditor.collectors.kubernetes.admission.webhooks import Webhook
 from auditor.collectors.kubernetes.engines import CONNAISSEUR, ENGINES, KYVERNO, is_controller_of_engine
-from auditor.collectors.kubernetes.live.resources import HEALTH, NOT_IN_FORCE
 from auditor.collectors.kubernetes.live.webhooks import missing_webhook
 from auditor.collectors.kubernetes.policy_kind import Release
 from auditor.collectors.kubernetes.policy_kinds import find_kind
+from auditor.collectors.kubernetes.resources import HEALTH, NOT_IN_FORCE
 from auditor.model.facts.kubernetes import AdmissionPolicy
 from auditor.model.gap import Gap
 from auditor.model.record import Remark

@@ -15,7 +15,7 @@ from urllib.parse import quote
 from auditor.collectors.kubernetes.live.login import Login, login, write_file
 from auditor.collectors.kubernetes.live.projection import select_fields
 from auditor.collectors.kubernetes.live.redact import RedactingTransport
-from auditor.collectors.kubernetes.live.resources import RESOURCES, Resource
+from auditor.collectors.kubernetes.resources import RESOURCES, Resource
 from auditor.evidence.context import CollectContext
 from auditor.readers.http.authentication import FixedHeader
 from auditor.readers.http.client import RETRY_HINT, Client, Server, Transport

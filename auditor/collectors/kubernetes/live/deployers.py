@@ -10,8 +10,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.default_places import declared_location
-from auditor.collectors.kubernetes.admission.namespaces import labels_of
+from auditor.collectors.kubernetes.default_places import declared_location
 from auditor.collectors.kubernetes.live.permissions import PermissionCheck, all_rights
 from auditor.collectors.kubernetes.live.roles import (
     INSTANCE,
@@ -20,6 +19,7 @@ from auditor.collectors.kubernetes.live.roles import (
     principals,
     service_account,
 )
+from auditor.collectors.kubernetes.namespaces import labels_of
 from auditor.collectors.kubernetes.workloads import pod_of
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.accounts import Deployer

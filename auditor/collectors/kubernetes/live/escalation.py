@@ -6,8 +6,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import cached_property
 
-from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.live.roles import Grant, Roles, Rule, principals
+from auditor.collectors.kubernetes.resources import RBAC
 
 _CERTIFICATES = "certificates.k8s.io"
 _CLIENT_SIGNERS = frozenset({"kubernetes.io/kube-apiserver-client", "kubernetes.io/kube-apiserver-client-kubelet"})

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from auditor.collectors.kubernetes.live.resources import RESOURCES
+from auditor.collectors.kubernetes.resources import RESOURCES
 
 _LISTING = """\
 # Read-only access for `auditor`: it can list the resources that it evaluates, but no Secrets.

@@ -15,7 +15,6 @@ from auditor.collectors.kubernetes.live.escalation import (
     code,
     full_access,
 )
-from auditor.collectors.kubernetes.live.resources import RBAC, SETTINGS
 from auditor.collectors.kubernetes.live.roles import (
     CHANGE,
     READ,
@@ -23,6 +22,7 @@ from auditor.collectors.kubernetes.live.roles import (
     Roles,
 )
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS
+from auditor.collectors.kubernetes.resources import RBAC, SETTINGS
 from auditor.collectors.kubernetes.workloads import TEMPLATES
 from auditor.model.record import Remark
 from auditor.words import join_words

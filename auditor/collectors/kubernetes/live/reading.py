@@ -10,8 +10,8 @@ from auditor.analysis.rollouts.past_runs import PastRuns
 from auditor.collectors.kubernetes.engines import is_any_controller
 from auditor.collectors.kubernetes.live import analysis_runs, roles
 from auditor.collectors.kubernetes.live.api import Api
-from auditor.collectors.kubernetes.live.resources import SETTINGS, Resource
 from auditor.collectors.kubernetes.read_objects import read_objects
+from auditor.collectors.kubernetes.resources import SETTINGS, Resource
 from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.document import Document

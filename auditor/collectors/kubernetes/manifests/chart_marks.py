@@ -6,8 +6,7 @@ import posixpath
 from collections.abc import Iterator
 from pathlib import Path
 
-from auditor.analysis.kubernetes import helm_release, helmfile
-from auditor.analysis.kubernetes.installation import CHART, HELM_RELEASE, is_helmfile
+from auditor.analysis.kubernetes.installation import CHART, HELM_RELEASE, has_helmfile_name, is_helmfile
 from auditor.analysis.kubernetes.releases import releases
 from auditor.collectors.kubernetes.manifests.listed_files import exists
 from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS
@@ -34,7 +33,7 @@ def creates_objects(folder: Path) -> bool:
 
 def may_declare_releases(path: Path) -> bool:
     """Return whether a file belongs to Terraform or helmfile, according to its name."""
-    return path.name.endswith(TERRAFORM) or helmfile.has_helmfile_name(path)
+    return path.name.endswith(TERRAFORM) or has_helmfile_name(path)
 
 
 def installs_policy_chart(data: bytes, path: Path, root: Path) -> bool:
@@ -43,6 +42,8 @@ def installs_policy_chart(data: bytes, path: Path, root: Path) -> bool:
     is_terraform = path.name.endswith(TERRAFORM)
     if not (HELM_RELEASE.encode() in data if is_terraform else is_helmfile(data)):
         return False
+    from auditor.analysis.kubernetes import helm_release, helmfile
+
     try:
         document = Document("", path.name, data)
         read = helmfile.file_reader(path, root)

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.applications_in_values import has_applications
 from auditor.analysis.kubernetes.definitions import parse_manifest
+from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import possible_paths
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object, Trouble
 from auditor.analysis.production.declared import is_other_environment
@@ -22,7 +23,6 @@ from auditor.analysis.production.names import (
 from auditor.collectors.kubernetes.manifests.building import Build, Cluster, Step, Steps, Way, kustomization_of
 from auditor.collectors.kubernetes.manifests.built_objects import built_objects
 from auditor.collectors.kubernetes.manifests.changes import Change
-from auditor.collectors.kubernetes.manifests.chart_objects import add_rendered_objects
 from auditor.collectors.kubernetes.manifests.delivered_folders import (
     MARKS,
     UNREAD,
@@ -74,7 +74,11 @@ class AppliedFolders:
         self._lost: list[tuple[Step, list[Path]]] = []
         """Possible changes to images by files that could not be read, with the affected folders."""
         self._commented: set[Path] = set()
-        delivering = add_rendered_objects(list(self._objects()), build.found, build.context)
+        delivering = list(self._objects())
+        if delivering or any(obj.kind == CHART for obj in build.found.objects):
+            from auditor.collectors.kubernetes.manifests.chart_objects import add_rendered_objects
+
+            delivering = add_rendered_objects(delivering, build.found, build.context)
         self._sources = [obj for obj in delivering if obj.kind == "GitRepository"]
         self._suspensions: dict[Delivery, str] = {}
         folders = {path.parent.absolute() for path in (*build.done, *build.pending)} if delivering else set[Path]()

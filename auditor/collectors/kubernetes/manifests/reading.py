@@ -11,7 +11,6 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
-from auditor.analysis.kubernetes import helm_release, helmfile
 from auditor.analysis.kubernetes.applications_in_values import applications_of_release
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import (
@@ -25,7 +24,6 @@ from auditor.analysis.kubernetes.names import TEST_GROUPS, TESTS
 from auditor.analysis.kubernetes.objects import LIST_IT, WORKLOADS, Manifests, Object, Trouble
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.rollouts import OBJECTS, is_supported
-from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.manifests.building import Build, Step, Way, parse_file
 from auditor.collectors.kubernetes.manifests.built_objects import built_objects
 from auditor.collectors.kubernetes.manifests.chart_marks import (
@@ -51,6 +49,7 @@ from auditor.collectors.kubernetes.manifests.skaffold import Skaffold, has_skaff
 from auditor.collectors.kubernetes.manifests.substitution import is_scaler, undecided_value
 from auditor.collectors.kubernetes.manifests.unchanged_manifests import Recording, read_side
 from auditor.collectors.kubernetes.read_objects import read_objects
+from auditor.collectors.kubernetes.resources import RBAC
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.folders import parents_of, walk
@@ -213,6 +212,8 @@ def _is_below(path: Path, folders: set[Path]) -> bool:
 
 def _add_declared_charts(path: Path, context: CollectContext, manifests: Manifests) -> None:
     """Add the charts that Terraform or helmfile installs."""
+    from auditor.analysis.kubernetes import helm_release, helmfile
+
     try:
         document = context.document(path)
         if path.name.endswith(TERRAFORM):

@@ -9,9 +9,9 @@ from pathlib import Path
 from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.analysis.kubernetes.definitions import DEFINITION, SEPARATOR, TOP_LEVEL_KIND
 from auditor.analysis.kubernetes.installation import CHARTS
-from auditor.collectors.kubernetes.live.resources import RESOURCES
 from auditor.collectors.kubernetes.manifests.relevance import CONTROLLERS, RELEVANT, binds_users
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS, POLICY_KINDS
+from auditor.collectors.kubernetes.resources import RESOURCES
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode

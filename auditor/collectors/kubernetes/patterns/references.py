@@ -24,11 +24,10 @@ from typing import Literal
 from msgspec import Struct
 
 from auditor.collectors.kubernetes.patterns.automata import Move, matches
-from auditor.readers.text.images import split
+from auditor.readers.text.images import DEFAULT_REGISTRY, split
 
 Form = Literal["tag", "digest"]
 
-DEFAULT_REGISTRY = "docker.io"
 _HUB = "index.docker.io/"
 
 _ALNUM = string.ascii_lowercase + string.digits

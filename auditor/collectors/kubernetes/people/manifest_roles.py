@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.namespaces import labels_of
-from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.live.roles import CHANGE, READ, RULE_KEYS, Grant, Roles, Rule, principal_of
+from auditor.collectors.kubernetes.namespaces import labels_of
+from auditor.collectors.kubernetes.resources import RBAC
 from auditor.readers.text.yaml import Node, text_of
 
 ANYONE = "group:?"

@@ -8,8 +8,8 @@ from typing import NamedTuple
 from auditor.analysis.production.declared import matches_any
 from auditor.collectors.kubernetes.live.escalation import MASTERS, approves_users, bindable_roles, code, full_access
 from auditor.collectors.kubernetes.live.permissions import can_change_workloads
-from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.live.roles import READ, Grant, Roles, service_account
+from auditor.collectors.kubernetes.resources import RBAC
 
 _AUTHENTICATED = "group:system:authenticated"
 _SERVICE_ACCOUNTS = "group:system:serviceaccounts"

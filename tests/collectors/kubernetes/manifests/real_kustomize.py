@@ -10,10 +10,10 @@ from typing import Any
 import yaml
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.collectors.kubernetes.live.resources import RBAC
 from auditor.collectors.kubernetes.manifests.building import kustomization_of
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.manifests.relevance import RELEVANT
+from auditor.collectors.kubernetes.resources import RBAC
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Production, Scope
 from tests import auditing, real

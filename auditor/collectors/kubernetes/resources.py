@@ -1,4 +1,4 @@
-"""The resources that are requested from a cluster."""
+"""The Kubernetes resources that `auditor` reads, and the facts that depend on each of them."""
 
 from __future__ import annotations
 
