@@ -127,40 +127,18 @@ def test_a_small_audit_loads_little(tmp_path):
     assert int(patterns) <= 80, "use `compile_lazily` for patterns that few repositories need"
 
 
-def test_discovery_imports_nothing_for_sources_that_it_does_not_find(tmp_path):
-    unused = [
-        "auditor.analysis.rollouts.evaluation",
-        "auditor.analysis.rollouts.templates",
-        "auditor.analysis.steps.commands",
-        "auditor.collectors.github.api",
-        "auditor.collectors.github_actions.collecting",
-        "auditor.collectors.github_actions.parsing",
-        "auditor.collectors.gocdnext.files",
-        "auditor.collectors.helm.discovery",
-        "auditor.collectors.helm.prepare",
-        "auditor.collectors.helm.render",
-        "auditor.collectors.kubernetes.discovery",
-        "auditor.collectors.kubernetes.manifests.kustomization",
-        "auditor.readers.oci.trust",
-    ]
-    (tmp_path / ".git").mkdir()
-    (tmp_path / ".git/HEAD").write_text("ref: refs/heads/main\n")
-    (tmp_path / "package.json").write_text("{}")
-    (tmp_path / "build.sh").write_text("make\n")
-    code = (
-        "import sys; from auditor.cli import run; run(['audit', '-q', '--format', 'json=report.json'])\n"
-        f"print([name for name in {unused} if name in sys.modules])"
-    )
-    got = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
-    assert (tmp_path / "report.json").exists()
-    assert got.stdout.strip() == "[]"
-
-
 DEPLOYMENT = (
     "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: prod}\n"
     "spec: {template: {spec: {containers: [{name: web, image: nginx}]}}}\n"
 )
 DEPLOY = "kubectl apply -n production -f web.yaml"
+ROLE = """resource "aws_iam_role" "production" {
+  assume_role_policy = jsonencode({Statement = [{
+    Effect = "Allow", Action = "sts:AssumeRoleWithWebIdentity"
+    Principal = {Federated = "arn:aws:iam::1:oidc-provider/token.actions.githubusercontent.com"}
+  }]})
+}
+"""
 REPOSITORIES = {
     "manifests": {"web.yaml": DEPLOYMENT},
     "workflow": {
@@ -171,87 +149,89 @@ REPOSITORIES = {
     },
     "chart": {"web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "web/templates/web.yaml": DEPLOYMENT},
     "migrations": {"migrations/V1__users.sql": "CREATE TABLE users (id int);\n"},
+    "terraform": {"main.tf": ROLE},
+    "documents": {"CODEOWNERS": "* @acme/web\n", "docs/migrating.md": "# Upgrade\n"},
+    "nothing": {},
+}
+NO_SOURCES = {
+    ".git/HEAD": "ref: refs/heads/main\n",
+    "package.json": "{}",
+    "build.sh": "make\n",
+    "tests/web.yaml": DEPLOYMENT,
 }
 IMPORTS = {
-    "analysis.kubernetes": ("manifests chart", ""),
-    "analysis.migrations": (
-        "migrations",
-        "code_markers collecting declared documents dumps presence repository_reader",
-    ),
-    "analysis.people": ("workflow gocdnext", ""),
-    "analysis.rollouts": ("manifests chart", ""),
-    "analysis.rollouts.evaluation": ("", ""),
-    "analysis.steps": ("workflow gocdnext", ""),
-    "collect.resolve": ("workflow gocdnext", "audited chart_ownership charts gaps hosting images"),
-    "collect.resolve.charts": ("chart", ""),
-    "collect.resolve.environment_gates": ("workflow", ""),
-    "collect.resolve.images": ("manifests", ""),
-    "collect.resolve.role_exposures": ("", ""),
-    "collect.resolve.server_gates": ("", ""),
-    "collect.resolve.services.ci_server": ("gocdnext", ""),
-    "collect.resolve.services.workflow_credentials": ("workflow", ""),
-    "collectors.github": ("", ""),
-    "collectors.github_actions": ("workflow", "discovery locations"),
-    "collectors.gocdnext": ("gocdnext", "discovery"),
-    "collectors.helm": ("chart", "presence value_entries"),
-    "collectors.kubernetes": ("manifests chart", "presence"),
-    "collectors.kubernetes.collecting": ("manifests", ""),
-    "collectors.kubernetes.connaisseur": ("", ""),
-    "collectors.kubernetes.gitops": ("", ""),
-    "collectors.kubernetes.kyverno": ("", "controller kinds"),
-    "collectors.kubernetes.live": ("", "resources"),
-    "collectors.kubernetes.people": ("", ""),
-    "collectors.kubernetes.sigstore": ("", "kinds"),
-    "collectors.registry": ("", ""),
-    "collectors.terraform": ("", "discovery"),
-    "policy.baseline": ("", ""),
-    "readers.git.commits": ("", ""),
-    "readers.git_example": ("", ""),
-    "readers.github_expressions": ("workflow", ""),
-    "readers.oci": ("", ""),
-    "readers.shell": ("workflow gocdnext", ""),
-    "readers.text.cel": ("", ""),
-    "readers.text.hcl": ("", "files tree trusts"),
-    "readers.text.hcl.tree": ("manifests chart", ""),
-    "runs": ("", ""),
+    "analysis": "",
+    "analysis.helm_values": "workflow gocdnext chart",
+    "analysis.kinds": "all",
+    "analysis.kubernetes": "manifests chart",
+    "analysis.kubernetes.(helm_release|helmfile.*|partial_templates|template_syntax)": "",
+    "analysis.kubernetes.template_functions": "chart",
+    "analysis.migrations": "migrations",
+    "analysis.migrations.(__init__|presence)": "all",
+    "analysis.migrations.(documents|repository_reader)": "migrations documents",
+    "analysis.oidc_subjects": "terraform",
+    "analysis.(people|steps)": "workflow gocdnext",
+    "analysis.(__init__|production)": "all",
+    "analysis.rollouts.(__init__|past_runs)": "manifests chart",
+    "collect.resolve": "workflow gocdnext",
+    "collect.resolve.(__init__|audited|gaps|hosting)": "all",
+    "collect.resolve.(charts|chart_ownership)": "chart",
+    "collect.resolve.(environment_gates|services.workflow_credentials)": "workflow",
+    "collect.resolve.images": "manifests",
+    "collect.resolve.(oidc_tokens|pull_request_trusts|role_exposures|role_users|trusted_branches)": "terraform",
+    "collect.resolve.server_gates": "",
+    "collect.resolve.services.ci_server": "gocdnext",
+    "collect.resolve.uncertain_scope": "workflow gocdnext terraform",
+    "collectors": "",
+    "collectors.github_actions": "workflow",
+    "collectors.github_actions.(discovery|locations)": "all",
+    "collectors.gocdnext": "gocdnext",
+    "collectors.helm": "chart",
+    "collectors.helm.(action_charts|helmfile.*|terraform_charts)": "",
+    "collectors.kubernetes": "manifests",
+    "collectors.kubernetes.(admission|builtin|connaisseur|gitops|helmfile_values|kyverno|live|matching|people|sigstore)": "",
+    "collectors.kubernetes.kyverno.controller": "manifests",  # each cluster has a version of Kyverno, or an assumed one
+    "collectors.kubernetes.manifests.(chart_objects|chart_values|engine_charts|installing)": "",
+    # The discovery of manifests also reads the templates of charts.
+    "collectors.kubernetes.(discovery|engines|policy_kinds?|production_folders|read_objects)": "manifests chart",
+    "collectors.kubernetes.(patterns.(__init__|automata)|resources|used_namespaces|workloads)": "manifests chart",
+    "collectors.kubernetes.(builtin|kyverno|sigstore).(__init__|kinds)": "manifests chart",
+    "collectors.kubernetes.manifests.(__init__|chart_marks|listed_files|relevance|unread_file)": "manifests chart",
+    "collectors.terraform": "terraform",
+    r"collectors.(__init__|\w+.__init__|repository|schedule)": "all",
+    "collectors.((gocdnext|terraform).discovery|(helm|kubernetes).presence)": "all",
+    "policy.baseline": "",
+    "readers.(git.commits|git_example|http.client|oci)": "",
+    "readers.github_expressions": "workflow",
+    "readers.shell": "workflow gocdnext",
+    "readers.text.(cel|hcl)": "terraform",
+    "runs": "",
 }
-"""Package or module -> the repositories that need it, and its modules that others may import besides `__init__.py`."""
+"""Pattern for packages or modules -> the repositories that import them. The last matching pattern applies."""
+COMMON_LIBRARIES = {"auditor", "click", "msgspec", "typing_extensions", "yaml"}
+LIBRARIES = {"migrations": {"dulwich", "pgparse"}}
 
 
 @pytest.mark.parametrize("kind", REPOSITORIES)
 def test_an_absent_source_imports_only_its_registration_and_detection(tmp_path, kind):
-    """Manifests in tests and documents about migrations are no sources."""
-    for name, text in {**REPOSITORIES[kind], "docs/migrating.md": "# Upgrade\n", "tests/web.yaml": DEPLOYMENT}.items():
+    for name, text in (REPOSITORIES[kind] | NO_SOURCES).items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
-    code = "import sys; from auditor.cli import run; run(['audit', '--offline']); print(*sys.modules)"
-    got = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
-    modules = set(got.stdout.splitlines()[-1].split())
-    assert not modules & {"dulwich", "helm_python", "requests", "rich.console", "tree_sitter"}
-    assert kind == "migrations" or not modules & {"pglast", "sqlglot"}
-    for part, (users, shared) in IMPORTS.items():
-        name = f"auditor.{part}"
-        is_package = (ROOT / name.replace(".", "/")).is_dir()
-        loaded = {each for each in modules if each.startswith(f"{name}.")} if is_package else modules & {name}
-        loaded -= {f"{name}.{each}" for each in shared.split()}
-        assert bool(loaded) == (kind in users.split()), (part, sorted(loaded))
-
-
-def test_an_audit_of_manifests_imports_no_client_and_no_unused_policy_reader(tmp_path):
-    unused = [
-        "auditor.collectors.kubernetes.kyverno.readers",
-        "auditor.readers.http.client",
-        "auditor.readers.text.hcl.parse",
-    ]
     code = (
-        "import sys; from auditor.cli import run; run(['audit', '--offline', '-q', '--format', 'json=report.json'])\n"
-        f"print([name for name in {unused} if name in sys.modules])"
+        "import sys; before = set(sys.modules)\n"
+        "from auditor.cli import run; run(['audit', '--offline', '--format', 'json=report.json'])\n"
+        "print(*(name + '.__init__' * hasattr(module, '__path__') for name, module in list(sys.modules.items())"
+        " if name not in before and hasattr(module, '__file__')))"
     )
-    (tmp_path / "auditor.yaml").write_text("sources: {kubernetes: {cluster: prod, manifests: [namespace.yaml]}}")
-    (tmp_path / "namespace.yaml").write_text("{apiVersion: v1, kind: Namespace, metadata: {name: shop}}")
     got = subprocess.run([sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True)
-    assert "namespace.yaml" in (tmp_path / "report.json").read_text()
-    assert got.stdout.strip() == "[]"
+    assert (tmp_path / "report.json").exists()
+    modules = got.stdout.splitlines()[-1].split()
+    libraries = {name.partition(".")[0] for name in modules if not name.startswith("_")} - sys.stdlib_module_names
+    assert libraries - COMMON_LIBRARIES <= LIBRARIES.get(kind, set())
+    patterns = {name: each for each in IMPORTS for name in modules if re.match(rf"auditor\.{each}\b", name)}
+    allowed = {each for each, users in IMPORTS.items() if {kind, "all"} & set(users.split())}
+    assert [name for name, each in patterns.items() if each not in allowed] == []
+    assert allowed <= set(patterns.values())
 
 
 def test_top_level_folders_are_the_agreed_ones():

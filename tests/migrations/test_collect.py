@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.migrations import documents
+from auditor.analysis.migrations import code_markers, documents, presence
 from auditor.analysis.migrations.xml import XmlError, parse
 
 RELEASES = "v1.0.0: [%s]\n"
@@ -176,3 +176,7 @@ def test_a_picture_in_an_insert_takes_no_longer_than_other_text(collect):
     picture = "89504e47" * 65536
     facts, _ = collect({"migrations/001_x.sql": f"INSERT INTO t VALUES ('\\x{picture}');"})
     assert "o/r/migrations/001_x.sql" in facts
+
+
+def test_each_language_with_a_marker_is_searched():
+    assert code_markers._MARKERS.keys() == presence.CODE_EXTENSIONS
