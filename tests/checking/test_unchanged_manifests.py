@@ -3,6 +3,7 @@
 import pytest
 
 from auditor.collectors.kubernetes.manifests.building import Build
+from auditor.readers.text import memo
 from tests.checking.test_check import edit, git
 from tests.checking.test_once import disable_reuse, report
 from tests.checking.test_shared_work import create_clone
@@ -91,6 +92,16 @@ def test_only_edits_that_affect_other_files_repeat_the_build(tmp_path, monkeypat
     for name, (old, new) in edits.items():
         edit(folder / f"k8s/{name}.yaml", old, new)
     assert count_builds(folder, monkeypatch) == builds
+
+
+def test_the_kept_size_includes_the_parsed_yaml(tmp_path, monkeypatch):
+    variables = "".join(f"            - {{name: V{number}, value: a}}\n" for number in range(500))
+    text, sizes = f"{FILES['k8s/plain.yaml']}          env:\n{variables}", {}
+    folder = create_clone(tmp_path / "app", monkeypatch, {"k8s/plain.yaml": text})
+    edit(folder / "k8s/plain.yaml", *UNPIN)
+    monkeypatch.setattr(memo, "keep", lambda key, _, size: sizes.update({key[0]: size}))
+    report(folder, "quick")
+    assert sizes["older manifests"] > 10 * len(text)
 
 
 def test_a_submodule_does_not_prevent_reuse(tmp_path, monkeypatch):

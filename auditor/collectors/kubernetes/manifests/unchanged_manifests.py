@@ -30,6 +30,8 @@ Rebuild = Callable[[Document], Manifests | None]
 _LISTS = tuple(name for name, value in asdict(Manifests()).items() if isinstance(value, list))
 _FILE_BYTES = 2_000
 """Memory for the objects of a file, without its text and its parsed YAML."""
+_CHARACTER_BYTES = 15
+"""Memory for a character of a typical manifest, with its share of the parsed YAML."""
 
 
 class _Part(Struct, frozen=True):
@@ -81,7 +83,7 @@ class Recording:
     def measure(self) -> int:
         """Return the approximate memory in bytes."""
         texts = {obj.document.source: len(obj.document.data) for obj in self.manifests.objects}
-        return _FILE_BYTES * len(self._sources) + sum(texts.values())
+        return _FILE_BYTES * len(self._sources) + _CHARACTER_BYTES * sum(texts.values())
 
     def update(self, ledger: SourceLedger, touched: other_side.Touched, context: CollectContext) -> Manifests | None:
         """Return the manifests of the newer side and add their sources. Return None if they can differ from the result
