@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from auditor.analysis.people import count_people
 from auditor.analysis.people.counter import TOO_MANY, Counter
 from auditor.analysis.people.fixes import find_fixes
+from auditor.analysis.people.routes import list_routes
 from tests.people import worlds
 from tests.people.simulator import fewest_people, play_randomly
 
@@ -19,7 +20,7 @@ def each_world(seeds):
 
 
 def interval(world):
-    least, most = Counter(world.people).interval(world)
+    least, most = Counter(world.people).interval(list_routes(world))
     return least, most or TOO_MANY
 
 

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from auditor.analysis.people import count_people, search
 from auditor.analysis.people.counter import UNFINISHED, Counter
 from auditor.analysis.people.permissions import People, Permissions
+from auditor.analysis.people.routes import list_routes
 from auditor.collect.resolve.services.access import AccessFacts
 from auditor.collect.resolve.services.access_accounts import AccountFacts
 from auditor.collect.resolve.services.accounts import Accounts
@@ -74,7 +75,7 @@ def test_each_of_a_thousand_services_has_a_number_and_fixes():
 @pytest.mark.slow
 def test_the_access_list_of_a_thousand_services_adds_less_than_five_megabytes():
     services = list(create_organization(1000))
-    least = [Counter(service.people).interval(service)[0] for service in services]
+    least = [Counter(service.people).interval(list_routes(service))[0] for service in services]
     audit = SimpleNamespace(
         facts=defaultdict(dict),
         scope=Scope(organization="my-org"),

@@ -36,15 +36,15 @@ def count_people(permissions: Permissions) -> Count:
     """Return the smallest number of people that can change the service, with all paths."""
     counter = Counter(permissions.people)
     paths = describe_paths(permissions, counter)
-    least, most = counter.interval(permissions)
     routes = list_routes(permissions)
+    least, most = counter.interval(routes)
     gaps = [gap for route in routes for part in counter.decisive_unread(route, most or TOO_MANY) for gap in part]
     fixes = []
     if most:
         from auditor.analysis.people.fixes import find_fixes
 
         for fix, fixed in find_fixes(permissions, most, counter):
-            after = counter.interval(fixed)
+            after = counter.interval(list_routes(fixed))
             fixes.append(ProvenFix(control=fix.control, text=fix.text, least=after[0], most=after[1], at=fix.at))
     return Count(
         least=least,

@@ -6,9 +6,10 @@ on GitHub, the second accounts on GitHub, and so on. An account with several hol
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from functools import lru_cache
+from itertools import compress, count, repeat
 from typing import NamedTuple
 
 from auditor.analysis.people.permissions import Account, Group, People
@@ -94,7 +95,7 @@ class Directory:
         self._names: list[str] = []
         self._bits: dict[str, int] = {}
         self._places: dict[Account, list[tuple[Layer, int]]] = {}
-        self._accounts: dict[tuple[str, int, int], Account] = {}
+        self._actors: defaultdict[tuple[str, int], dict[int, Actor]] = defaultdict(dict)
         self._known: dict[frozenset[Account], Accounts] = {}
         self._certain: dict[frozenset[Account], Accounts] = {}
         self._everybody: dict[str, Accounts] = {}
@@ -124,7 +125,7 @@ class Directory:
             self._names.append(person)
         self._places.setdefault(account, []).append((layer, 1 << self._bits[person]))
         if not layer.shared:
-            self._accounts[layer.system, layer.position, self._bits[person]] = account
+            self._actors[layer.system, layer.position][self._bits[person]] = Actor(person, account)
 
     def known(self, accounts: frozenset[Account]) -> Accounts:
         """Return the masks of these accounts."""
@@ -157,7 +158,18 @@ class Directory:
     def actor(self, layer: Layer, bit: int) -> Actor:
         """Return the person with this bit, and the person's account in a layer."""
         index = bit.bit_length() - 1
-        return Actor(self._names[index], layer.shared or self._accounts[layer.system, layer.position, index])
+        return Actor(self._names[index], layer.shared or self._actors[layer.system, layer.position][index].account)
+
+    def name_actors(self, masks: dict[Layer, int]) -> frozenset[Actor]:
+        """Like `actors`, but faster for large masks. No mask may be `ANYBODY`."""
+        actors: list[Actor] = []
+        for layer, mask in masks.items():
+            bits = f"{mask:b}".encode().replace(b"0", b"\0")[::-1]
+            if layer.shared:
+                actors += map(Actor, compress(self._names, bits), repeat(layer.shared))
+            else:
+                actors += map(self._actors[layer.system, layer.position].__getitem__, compress(count(), bits))
+        return frozenset(actors)
 
     def actors(self, accounts: Accounts) -> Iterator[Actor]:
         """Yield the holders of the accounts. The sequence is endless if the set includes unnamed people."""

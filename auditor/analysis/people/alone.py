@@ -5,11 +5,9 @@ The count needs only one such person. This search fills all roles with one seat 
 
 from __future__ import annotations
 
-from functools import lru_cache
-
 from msgspec import Struct
 
-from auditor.analysis.people.accounts import ANYBODY, Actor, Directory, Layer, bits_of, directory_of
+from auditor.analysis.people.accounts import ANYBODY, Actor, Layer, directory_of
 from auditor.analysis.people.counter import UNFINISHED
 from auditor.analysis.people.permissions import Permissions, Unread
 from auditor.analysis.people.plans import list_plans
@@ -17,7 +15,6 @@ from auditor.analysis.people.routes import list_routes
 from auditor.analysis.people.runs import UNDECLARED, list_runs, list_unread
 from auditor.analysis.people.search import MOST_STEPS, Role, Seat
 
-_BLOCK = 64
 _ALL_ACCOUNTS = 200
 """After this number of steps, the search looks only for more people, not for their other accounts."""
 
@@ -45,25 +42,9 @@ def find_alone(permissions: Permissions) -> Alone:
                     search.fill({})
                     unread += [UNFINISHED] if search.steps > MOST_STEPS else []
                     unread += [part for part in parts if part != UNDECLARED] if search.has_unnamed else []
-    actors = _name_actors(directory, proven)
+    actors = directory.name_actors(proven)
     gaps = tuple(dict.fromkeys(gap for part in unread for gap in part))
-    return Alone(actors, actors | _name_actors(directory, possible), gaps)
-
-
-def _name_actors(directory: Directory, masks: dict[Layer, int]) -> frozenset[Actor]:
-    """Return the people in the masks. Masks are split into blocks, because those of services differ in few bits."""
-    blocks = (
-        _name_block(directory, layer, block)
-        for layer, mask in masks.items()
-        for start in range(0, mask.bit_length(), _BLOCK)
-        if (block := mask & (((1 << _BLOCK) - 1) << start))
-    )
-    return frozenset[Actor]().union(*blocks)
-
-
-@lru_cache(maxsize=1024)
-def _name_block(directory: Directory, layer: Layer, mask: int) -> frozenset[Actor]:
-    return frozenset(directory.actor(layer, bit) for bit in bits_of(mask))
+    return Alone(actors, actors | directory.name_actors(possible), gaps)
 
 
 class _Search:

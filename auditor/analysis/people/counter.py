@@ -5,9 +5,9 @@ from __future__ import annotations
 from msgspec import Struct
 
 from auditor.analysis.people.accounts import directory_of
-from auditor.analysis.people.permissions import People, Permissions, Unread
+from auditor.analysis.people.permissions import People, Unread
 from auditor.analysis.people.plans import Plan, list_plans
-from auditor.analysis.people.routes import Route, list_routes
+from auditor.analysis.people.routes import Route
 from auditor.analysis.people.runs import UNDECLARED, Run, list_runs, list_unread
 from auditor.analysis.people.search import Cast, can_cast, find_cast
 from auditor.model.facts.services import MOST_PEOPLE
@@ -76,10 +76,10 @@ class Counter:
         runs = (Run(self.directory, frozenset(self._list_unread(route) if opens else ())) for opens in (False, True))
         return any(can_cast(plan.roles, run.opens(UNDECLARED)) for run in runs for plan in list_plans(route, run))
 
-    def interval(self, permissions: Permissions) -> tuple[int, int]:
-        """Return `least` and `most` of a service."""
+    def interval(self, routes: list[Route]) -> tuple[int, int]:
+        """Return `least` and `most` for the routes of a service."""
         # Routes with few approvals come first: the lower the number so far, the shorter each later search.
-        routes = sorted(list_routes(permissions), key=lambda route: sum(gate.required for gate in route.gates))
+        routes = sorted(routes, key=lambda route: sum(gate.required for gate in route.gates))
         most = TOO_MANY
         for route in routes:
             most = min(most, size_of(self.proven(route, most - 1)))

@@ -105,7 +105,6 @@ def list_routes(permissions: Permissions) -> list[Route]:
     return list(dict.fromkeys(path.route for path in list_paths(permissions)))
 
 
-@lru_cache(maxsize=1024)
 def paths_through(job: Job) -> tuple[Path, ...]:
     """Return the paths through a job. The first one is the regular deployment, if there is one."""
     template = Route(gates=job.gates, machines=job.machines, outsiders=job.outsiders, unread=job.unread)
@@ -127,7 +126,7 @@ def paths_through(job: Job) -> tuple[Path, ...]:
     return tuple(paths)
 
 
-@lru_cache(maxsize=256)
+@lru_cache(maxsize=4)  # jobs with the same branch follow each other
 def _list_changes(branch: Branch, owners: Owners) -> tuple[Change, ...]:
     """Return the regular change, and one for each bypass or combination of bypasses that removes another rule."""
 
