@@ -1,6 +1,5 @@
 """Evidence that could not be read."""
 
-from functools import lru_cache
 from typing import Any, Literal
 
 from auditor.model.place import At
@@ -60,11 +59,7 @@ def contains_kind(kinds: list[str] | tuple[str, ...], kind: str) -> bool:
     except those in _SEPARATE_FIELDS."""
     if kind in _SEPARATE_FIELDS:
         return kind in kinds
-    return _overlaps(tuple(kinds), kind)
-
-
-@lru_cache(maxsize=4096)
-def _overlaps(kinds: tuple[str, ...], kind: str) -> bool:
-    return any(
-        kind == k or kind.startswith(k + ".") or k.startswith(kind + ".") for k in kinds if k in kind or kind in k
-    )
+    for other in kinds:
+        if (other in kind and f"{kind}.".startswith(f"{other}.")) or (kind in other and other.startswith(f"{kind}.")):
+            return True
+    return False
