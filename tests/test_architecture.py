@@ -40,6 +40,13 @@ def test_only_one_place_imports_each_implementation():
     assert strays == []
 
 
+def test_no_global_cache_counts_more_than_four_entries():
+    """The size of an entry depends on the audited content, so larger caches belong in `text_cache` or `memo`."""
+    pattern = re.compile(r"^(?: *@|\w+ = )(?:functools\.)?lru_cache(?!\((?:maxsize=)?[1-4]\))", re.MULTILINE)
+    paths = {path for path in sources.modules() if pattern.search((ROOT / path).read_text(encoding="utf-8"))}
+    assert paths <= {"auditor/readers/git/missing.py"}
+
+
 def is_lazy_load(graph, importer, imported):
     """Return whether the `__init__.py` of a package imports one of its modules only inside functions."""
     if not imported.startswith(f"{importer}."):

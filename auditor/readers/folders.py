@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from functools import lru_cache
 from itertools import chain, islice
 from operator import attrgetter
 from pathlib import Path
@@ -14,6 +13,7 @@ from typing import NamedTuple
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import excluded_store, unchanged_folder
 from auditor.readers.text.files import MAX_ENTRIES, MAX_LEVELS, PRUNED, describe_error, list_folder
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.unchanged_folder import ListedFile
 
 MAX_SHARED = 50_000
@@ -104,7 +104,7 @@ def _walk(root: Path) -> Iterator[ListedFile | tuple[Path, str]]:
         pending.extend(reversed(subfolders))
 
 
-@lru_cache(maxsize=4096)
+@cache_by_text
 def shared_path(name: str) -> Path:
     """Return the same `Path` for the same text, so that it is parsed and hashed once."""
     return Path(name)
@@ -113,14 +113,16 @@ def shared_path(name: str) -> Path:
 def parents_of(path: Path) -> tuple[Path, ...]:
     """Return `path.parents`. The paths in a folder share the result, which is much faster to hash and compare."""
     name = str(path)
+    if name.count("/") > MAX_LEVELS:
+        return tuple(path.parents)
     folder = os.path.dirname(name) or "."  # noqa: PTH120 - faster
     return () if folder == name else _with_parents(folder)
 
 
-@lru_cache(maxsize=4096)
+@cache_by_text
 def _with_parents(folder: str) -> tuple[Path, ...]:
     path = shared_path(folder)
-    return path, *(parents_of(path) if len(path.parts) <= MAX_LEVELS else path.parents)
+    return path, *parents_of(path)
 
 
 def is_below(path: Path, folder: Path) -> bool:

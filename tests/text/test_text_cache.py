@@ -4,9 +4,12 @@ import tracemalloc
 
 import pytest
 
+from auditor.collectors.repository.patterns import tree_pattern
+from auditor.readers.folders import shared_path
 from auditor.readers.shell.expand import create_field
 from auditor.readers.shell.parse import parse
 from auditor.readers.text import redact, text_cache
+from auditor.readers.text.ref_patterns import compile_pattern
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 
 
@@ -22,15 +25,15 @@ def test_all_functions_share_the_limit():
     several = cache_by_arguments(lambda text, texts: calls.append(text))
     for _ in range(2):
         one("a")
-        several("b", texts=("x" * 20_000,))
+        several("b", texts=("x" * 60_000,))
     assert calls == ["a", "b"]
-    several("c", ("x" * 20_000,))
+    several("c", ("x" * 60_000,))
     one("a")
-    several("b", texts=("x" * 20_000,))
+    several("b", texts=("x" * 60_000,))
     assert calls == ["a", "b", "c", "a", "b"]
 
 
-@pytest.mark.parametrize("function", [parse, redact.keys.classify])
+@pytest.mark.parametrize("function", [parse, redact.keys.classify, compile_pattern, shared_path, tree_pattern])
 def test_kept_memory_stays_near_the_limit(function):
     script = 'if [ "$TARGET" = s%d ]; then helm upgrade --install app ./chart --set "tag=${TAG}"; fi\n'
     function(script)

@@ -20,12 +20,12 @@ from auditor.readers.git.commits import find_objects
 from auditor.readers.git.repository import parse_config
 from auditor.readers.inputs import FileQuery, FileResult
 from auditor.readers.text.files import Unreadable, git_root
+from auditor.readers.text.text_cache import cache_by_arguments
 
 PATH_QUERIES = frozenset({*get_args(FileQuery), "place"})
 MAX_HASHED = 64 * 1024 * 1024
 """Bytes of the largest file that is compared. Collectors do not read files of this size."""
 _GIT_CONFIG = "/.git/config"
-_SMALL_CONFIG = 1024
 _LINK = "l"
 """The status of a symbolic link. For all other paths, `stat` and `lstat` are equal."""
 _UNUSED_GIT_SECTIONS = frozenset({"http", "credential", "includeif", "gc", "maintenance", "user", "branch", "safe"})
@@ -110,7 +110,7 @@ class Outcomes:
         if isinstance(result, list):
             return _describe_entries(result)
         if path.endswith(_GIT_CONFIG):
-            result = _recent_git_settings(result) if len(result) < _SMALL_CONFIG else _used_git_settings(result)
+            result = _used_git_settings(result)
         return self._hash(result)
 
     def cached(self) -> Callable[[Input], object]:
@@ -237,15 +237,13 @@ def _entry_type(entry: os.DirEntry[str]) -> object:
         return error.errno
 
 
+@cache_by_arguments
 def _used_git_settings(data: bytes) -> bytes:
     try:
         settings = parse_config(data.decode())
     except (Unreadable, UnicodeDecodeError):
         return data
     return repr([item for item in settings if item[0].partition(".")[0] not in _UNUSED_GIT_SECTIONS]).encode()
-
-
-_recent_git_settings = functools.lru_cache(maxsize=1024)(_used_git_settings)
 
 
 def _hash_program(path: str | None) -> bytes:

@@ -7,11 +7,10 @@ The time is at most the product of the lengths of pattern and path.
 
 from __future__ import annotations
 
-import functools
-
 from msgspec import Struct
 
 from auditor.readers.text.globs import matches_pieces
+from auditor.readers.text.text_cache import cache_syntax_trees
 
 MAX_LENGTH = 4096
 """Longer patterns are rejected: systems that git supports have no longer paths."""
@@ -196,7 +195,7 @@ def code_owners_pattern(text: str) -> Pattern:
     return _build_pattern(parts, includes_content=parts[-1] is not ANY_NAME)
 
 
-@functools.lru_cache(1024)
+@cache_syntax_trees
 def tree_pattern(text: str) -> Pattern:
     """Parse a glob for files and folders, relative to the root: `charts`, `**/migrations`. It matches the entry itself,
     not its content."""

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from functools import lru_cache
 
 from msgspec import Struct
 
 from auditor.collectors.repository.patterns import ANY_DEPTH, ANY_NAME, Pattern, tree_pattern
+from auditor.readers.text.text_cache import cache_by_arguments
 
 PARENT_SUFFIX = "/.."
 """Suffix of a glob that selects the folder of the matching files."""
-_MAX_CACHED = 2048
-"""The number of names whose matches are kept. Folders and repositories have many names in common."""
 
 _State = tuple[int, ...]
 """The state of each pattern in a folder."""
@@ -88,7 +86,7 @@ def _find_hits(globs: _Globs, files: Iterable[str]) -> list[Hit]:
     return [hits_by_path[path] for path in sorted(hits_by_path)]
 
 
-@lru_cache(64)
+@cache_by_arguments
 def _parse_globs(texts: tuple[str, ...]) -> _Globs:
     globs = [glob for glob in dict.fromkeys(texts) if not is_content(glob)]
     beside = [glob for glob in globs if glob.startswith("!") and glob.endswith(PARENT_SUFFIX)]
@@ -117,7 +115,7 @@ def _simplify_name(globs: _Globs, state: _State, name: str) -> str:
     return name if name in literals or any(map(name.__contains__, marks)) else ""
 
 
-@lru_cache(_MAX_CACHED)
+@cache_by_arguments
 def _list_expected(globs: _Globs, state: _State) -> tuple[set[str], set[str]]:
     """Return the names that match in a folder with this state, and a text of each name that a wildcard matches."""
     segments = [
@@ -129,7 +127,7 @@ def _list_expected(globs: _Globs, state: _State) -> tuple[set[str], set[str]]:
     return {item.literal for item in segments if item.literal}, {item.mark for item in segments if not item.literal}
 
 
-@lru_cache(_MAX_CACHED)
+@cache_by_arguments
 def _match_file(globs: _Globs, state: _State, name: str) -> tuple[str, ...]:
     """Return the globs that match a file in a folder with this state."""
     return tuple(
@@ -139,7 +137,7 @@ def _match_file(globs: _Globs, state: _State, name: str) -> tuple[str, ...]:
     )
 
 
-@lru_cache(_MAX_CACHED)
+@cache_by_arguments
 def _match_folder(globs: _Globs, state: _State, name: str) -> tuple[_State, tuple[str, ...]]:
     """Return the state in a subfolder of a folder with this state, and the globs that match the subfolder."""
     after, matching = [], []

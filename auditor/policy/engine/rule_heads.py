@@ -6,13 +6,13 @@ falsely. This module reads tokens, because the engine of `verify.html` returns n
 
 from __future__ import annotations
 
-import functools
 import json
 import re
 from collections.abc import Iterator
 from itertools import pairwise
 
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
 
 _TOKEN = compile_lazily(r'"(?>[^"\\\n]|\\.)*+"?|`[^`]*+`?|#.*|\.?\w+|[:=!<>]=|\S')
 _INFIX_WORDS = frozenset({"in", "if", "contains", "with", "as"})
@@ -22,7 +22,7 @@ Term = list[re.Match[str]]
 """One token, or the tokens from an opening bracket to its closing bracket."""
 
 
-@functools.lru_cache(256)
+@cache_by_text
 def guard_heads(source: str) -> str:
     """Return a module with the same meaning and line numbers, in which no rule returns an undefined value."""
     parts, copied = [], 0

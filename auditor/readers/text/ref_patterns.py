@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from functools import lru_cache
 
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_arguments
 
 MAX_LENGTH = 4096
 _ANY_DEPTH, _MANY, _ONE = "**/", "*", "?"
@@ -61,8 +61,12 @@ class Pattern:
         """Return whether the text that leads to these positions matches."""
         return bool(positions >> self._length)
 
+    def __sizeof__(self) -> int:
+        """Return the approximate bytes after `advance` has read each ASCII character."""
+        return (len(self._positions) + 128) * (60 + self._length // 8)
 
-@lru_cache(maxsize=1024)
+
+@cache_by_arguments
 def compile_pattern(pattern: str, crosses_slashes: bool = False) -> Pattern:
     """Return a pattern, which is parsed only once."""
     return Pattern(pattern, crosses_slashes)

@@ -7,6 +7,7 @@ Python code. For results of whole files, which are only needed during one audit,
 from __future__ import annotations
 
 import functools
+import sys
 from collections.abc import Callable
 from typing import Any, TypeVar, cast
 
@@ -72,16 +73,18 @@ def cache_syntax_trees(parse: Callable[[str], T]) -> Callable[[str], T]:
 
 
 def cache_by_arguments(function: Function) -> Function:
-    """Like `cache_by_text`, for several arguments. Each is a text or a hashable collection of texts."""
+    """Like `cache_by_text`, for several arguments. `_measure` must cover the arguments and the result."""
 
     @functools.cache
     def cached(*arguments: Any, **named: Any) -> object:
         result = function(*arguments, **named)
-        length = sum(
-            len(each) if isinstance(each, str) else sum(map(len, each)) for each in (*arguments, *named.values())
-        )
-        _memory.reserve(_ENTRY_BYTES + _PLAIN_BYTES * length)
+        _memory.reserve(_ENTRY_BYTES + _measure((*arguments, *named.values(), result)))
         return result
 
     _memory.clearers.append(cached.cache_clear)
     return cast("Function", cached)
+
+
+def _measure(value: object) -> int:
+    """Return the bytes of a value. It includes the items of tuples and sets, but not the attributes of objects."""
+    return sys.getsizeof(value) + (sum(map(_measure, value)) if isinstance(value, tuple | set | frozenset) else 0)

@@ -9,9 +9,9 @@ import string
 from collections import deque
 from collections.abc import Collection
 from fnmatch import fnmatchcase
-from functools import lru_cache
 
 from auditor.readers.text.ref_patterns import compile_pattern, is_pattern
+from auditor.readers.text.text_cache import cache_by_arguments
 
 __all__ = [
     "ANY_REF",
@@ -91,7 +91,7 @@ def list_examples(ref: str, folder: str, rules: tuple[str, ...], existing: Colle
     return examples
 
 
-@lru_cache(maxsize=256)
+@cache_by_arguments
 def _search(accepted: Patterns, folder: str, rules: tuple[str, ...], taken: frozenset[str]) -> tuple[str, ...] | None:
     """Read all valid names with all patterns at once, the shortest first. Names that lead to the same positions in the
     patterns are equivalent, so only one of them is continued."""
