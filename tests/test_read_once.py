@@ -290,6 +290,13 @@ def test_json_that_only_quotes_objects_is_no_source(tmp_path, form):
     assert b"more.json" not in collect(tree(tmp_path, **{"more.json": json_text(form), "shop.yaml": DEPLOYMENT}))
 
 
+@pytest.mark.parametrize("rest", ["", "OBJECT"])
+def test_an_audit_log_is_no_source_unless_it_contains_a_manifest(tmp_path, rest):
+    log = '{"apiVersion": "audit.k8s.io/v1", "kind": "Event", "requestObject": OBJECT}\n' * 2
+    evidence = collect(tree(tmp_path, **{"log.json": json_text(log + rest), "shop.yaml": DEPLOYMENT}))
+    assert (b"log.json" in evidence) is (b"log.json contains several JSON documents" in evidence) is bool(rest)
+
+
 def test_a_list_with_only_policies_is_a_source(tmp_path):
     policy = "{apiVersion: kyverno.io/v1, kind: ClusterPolicy, metadata: {name: signed}, spec: {rules: []}}"
     assert b"export.yaml" in collect(

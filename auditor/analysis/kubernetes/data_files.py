@@ -13,6 +13,7 @@ from auditor.readers.text.regex import compile_lazily
 _TOP_LEVEL = msgspec.json.Decoder(dict[str, msgspec.Raw] | list[msgspec.Raw])
 _MANIFEST_KEYS = frozenset({"apiversion", "kind", "application", "connaisseur", "<<"})
 """Top-level keys of objects and of Connaisseur's values, in lower case, and YAML's merge key."""
+_AUDIT_GROUP = b'"audit.k8s.io/'
 _TOKEN = compile_lazily(rb'\[|\]|\{|\}|"(?:apiVersion|kind|items)"\s*:|"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|#.*|//.*')
 """Matches a bracket, a key that identifies an object, another string, or a comment."""
 
@@ -21,12 +22,33 @@ def is_json_data(name: str, data: bytes) -> bool:
     """Return whether a file consists of valid JSON documents whose top level declares nothing for a cluster."""
     if not name.endswith(".json"):
         return False
-    try:
-        documents = _TOP_LEVEL.decode_lines(data)
-    except (ValueError, RecursionError, msgspec.DecodeError):
+    if (documents := _decode(data)) is None:
         return False
     keys = (key.lower() for document in documents if isinstance(document, dict) for key in document)
-    return _MANIFEST_KEYS.isdisjoint(keys) and not may_have_applications(data)
+    return (_MANIFEST_KEYS.isdisjoint(keys) and not may_have_applications(data)) or is_audit_log(data)
+
+
+def is_audit_log(data: bytes) -> bool:
+    """Return whether a text consists of Kubernetes audit events, which only quote objects."""
+    documents = _decode(data) if _AUDIT_GROUP in data else None
+    return documents is not None and all(
+        isinstance(document, dict)
+        and bytes(document.get("apiVersion", b"")).startswith(_AUDIT_GROUP)
+        and "items" not in document  # kubectl applies the items of any kind
+        for document in documents
+    )
+
+
+def is_json_stream(data: bytes) -> bool:
+    """Return whether a text consists of several JSON documents."""
+    return len(_decode(data) or ()) > 1
+
+
+def _decode(data: bytes) -> list[dict[str, msgspec.Raw] | list[msgspec.Raw]] | None:
+    try:
+        return _TOP_LEVEL.decode_lines(data)
+    except (ValueError, RecursionError, msgspec.DecodeError):
+        return None
 
 
 def has_top_level_object(json: bytes) -> bool:

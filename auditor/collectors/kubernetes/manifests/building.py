@@ -10,6 +10,7 @@ from pathlib import Path
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.data_files import is_json_stream
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.names import possible_paths
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
@@ -95,6 +96,9 @@ def parse_file(
             else f"{document.uri} is not valid YAML: {error.message}"
         )
         hint = "Render it, and add the rendered file to `sources.kubernetes.manifests`." if template else ""
+        if is_json_stream(document.data):
+            reason = f"{document.uri} contains several JSON documents, which `auditor` cannot read from one file"
+            hint = "Put the objects in the `items` of a `List`, or each in its own file."
         hides = None if is_kustomization(path) else facts_hidden_by_text(document.data)
         manifests.unread.append(Trouble(reason, document.source, error.line, hint, hides, whole_file=not template))
         return None
