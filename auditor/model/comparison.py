@@ -230,6 +230,8 @@ class Comparison(Record, frozen=True, kw_only=True):
     """Changed files that affect the evaluation."""
     unread: list[Unsupported] = []
     """Changed files that affect releases, but cannot be evaluated."""
+    unread_gaps: list[int] | UnsetType = UNSET
+    """Indexes of the gaps that explain `unread`. Missing if there are none."""
     of_change: bool = False
     """Whether a proposed change is compared with its base, as in `auditor check`."""
     whole: bool = False

@@ -70,3 +70,12 @@ def test_an_overlay_changes_the_workloads_of_an_unchanged_submodule(folder, capf
     overlay.write_text(f"resources: [sub/api.yaml]\nimages: [{{name: {image}, newTag: latest}}]\n")
     code, output = check(capfd, "--base", "HEAD")
     assert (code, f"{image}:latest" in output.out) == (1, True)
+
+
+def test_an_edit_in_a_nested_submodule_is_evaluated(folder, tmp_path, capfd):
+    git(folder / "k8s/sub", "clone", "-q", str(tmp_path / "sub"), "inner")
+    (folder / "k8s/sub/api.yaml").unlink()
+    commit(folder / "k8s/sub", "add a submodule")
+    commit(folder, "update")
+    edit(folder / "k8s/sub/inner/api.yaml", *UNPIN)
+    assert check(capfd, "--base", "HEAD")[0] == 1

@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from auditor.analysis.kubernetes.applications_in_values import has_applications
-from auditor.analysis.kubernetes.data_files import has_top_level_object, is_json_data
+from auditor.analysis.kubernetes.data_files import has_top_level_object, is_audit_log, is_json_data
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.installation import (
@@ -39,6 +39,7 @@ from auditor.collectors.kubernetes.manifests.chart_marks import (
     installs_policy_chart,
     may_declare_releases,
 )
+from auditor.collectors.kubernetes.manifests.listed_files import explain_absence
 from auditor.collectors.kubernetes.manifests.relevance import binds_users
 from auditor.collectors.kubernetes.manifests.unread_file import read_without_bulk
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
@@ -50,6 +51,7 @@ from auditor.discovery.base import MANIFEST_SUFFIXES, MAX_FILE, Discovery, File,
 from auditor.discovery.manifest_names import is_named_like_manifest
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
+from auditor.readers.git.missing import is_in_empty_submodule
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import TERRAFORM
@@ -95,7 +97,8 @@ class Manifests(Discovery):
         super().__init__(tree)
         self._charts: set[Path] = set()
         self._installing: list[Path] = []
-        """Files that may install an admission controller, through which Flux applies folders, or with roles."""
+        """Files that may install an admission controller, through which Flux applies folders, or with roles or unread
+        bases."""
         self._undecided: list[File] = []
         """Other files. Only those in use are parsed to find out whether they install an admission controller."""
         self._fetching: list[Path] = []
@@ -225,12 +228,12 @@ class Manifests(Discovery):
             self._plain.add(file.path)
         if is_manifest or file.path in self._plain:
             return True
-        fetches_charts = may_fetch_charts(data)
-        if fetches_charts or (file.name in KUSTOMIZATIONS and _REMOTE.search(data)):
+        fetches = may_fetch_charts(data) or (file.name in KUSTOMIZATIONS and _has_unread_base(file.path, data))
+        if fetches:
             self._fetching.append(file.path)
         if applies_folders(data):
             self._applying.append(file.path)
-        if fetches_charts or file.path in self._applying[-1:]:
+        if fetches or file.path in self._applying[-1:]:
             self._installing.append(file.path)
         else:
             self._undecided.append(file)
@@ -355,7 +358,7 @@ class Manifests(Discovery):
         return any(
             self._may_run_something(target)
             for target in listed_files(self._kustomizations, [path])
-            if not target.is_dir()
+            if not target.is_dir() or is_in_empty_submodule(target)
         )
 
     def _may_run_something(self, path: Path) -> bool:
@@ -444,6 +447,16 @@ def _created_objects(template: bytes) -> Iterator[str]:
         yield "workloads"
 
 
+def _has_unread_base(path: Path, data: bytes) -> bool:
+    """Return whether a kustomization lists remote content, a missing folder, or a file in an empty submodule."""
+    return _REMOTE.search(data) is not None or any(
+        target.parent != path.parent and is_in_empty_submodule(target)
+        if target.suffix in MANIFEST_SUFFIXES
+        else explain_absence(target)
+        for target in listed_files({path: data}, [path])
+    )
+
+
 def _has_other_objects(data: bytes) -> bool:
     """Return whether a file contains other objects, such as a Service. Its folder can still be configured as a whole,
     so that new manifests are read."""
@@ -452,7 +465,7 @@ def _has_other_objects(data: bytes) -> bool:
 
 def _has_nested_delivery(json: bytes) -> bool:
     """Return whether JSON data contains an object that installs a chart or applies a folder, outside of its strings."""
-    return b'"apiVersion"' in json and (may_fetch_charts(json) or applies_folders(json))
+    return b'"apiVersion"' in json and (may_fetch_charts(json) or applies_folders(json)) and not is_audit_log(json)
 
 
 def _may_be_applied(data: bytes, suffix: str) -> bool:

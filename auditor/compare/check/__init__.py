@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import evidence as documents
@@ -345,8 +345,8 @@ def _compare_evaluations(
         for source in sources
         if source.kind == "file" and source.sha256
     }
-    unknown = unknown_files.find(after.evidence, after.report, moves, subfolder)
-    unread = unread_changes.find(before.report, after.report, moves, subfolder, unknown.paths)
+    unknown = unknown_files.find(changes, after.report, moves, subfolder)
+    unread = unread_changes.find(before.report, after.report, moves, subfolder, set(unknown.paths))
     unsupported = {entry.product for entry in after.report.unsupported}
     comparison = compare(
         Sides(
@@ -363,7 +363,8 @@ def _compare_evaluations(
     )
     missing_files.require_for_deployments(changes, moves, subfolder, comparison.exit_code)
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
-    comparison = replace(comparison, unread=unread, of_change=True)
+    gaps = unread_changes.list_gaps(unread, after.report, subfolder, unknown.paths)
+    comparison = replace(comparison, unread=unread, unread_gaps=gaps or UNSET, of_change=True)
     return add_locations(comparison, after.report, edits.in_source, changes)
 
 

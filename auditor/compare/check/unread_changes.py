@@ -33,7 +33,7 @@ def find(before: Report, after: Report, moves: Moves, subfolder: Path, with_gaps
     for product, path in (*_unsupported_files(before, subfolder), *_unsupported_files(after, subfolder)):
         if moves.old.files.get(path) != moves.new.files.get(path):
             files_by_product.setdefault(product, set()).add(path)
-    for path in _files_with_unknown_jobs(after, subfolder):
+    for path, _ in _files_with_unknown_jobs(after, subfolder):
         if moves.old.files.get(path) != moves.new.files.get(path):
             files_by_product.setdefault(UNKNOWN_JOB, set()).add(path)
     for path in submodules.list_changed(moves.old, moves.new):
@@ -48,6 +48,13 @@ def find(before: Report, after: Report, moves: Moves, subfolder: Path, with_gaps
     return [Unsupported(product=product, files=sorted(paths)) for product, paths in files_by_product.items()]
 
 
+def list_gaps(unread: list[Unsupported], report: Report, subfolder: Path, by_file: dict[str, int]) -> list[int]:
+    """Return the numbers of the gaps that explain `unread`. `by_file`: the gaps of the files with unknown results."""
+    gaps = by_file | dict(_files_with_unknown_jobs(report, subfolder)) if unread else {}
+    entries = (entry for entry in unread if entry.product in {UNKNOWN_RESULTS, UNKNOWN_JOB, SUBMODULE})
+    return list(dict.fromkeys(gaps[path] for entry in entries for path in entry.files if path in gaps))
+
+
 def _unsupported_files(report: Report, subfolder: Path) -> Iterator[tuple[str, str]]:
     """Yield the product and the path of each file that is not supported. Paths are relative to the root of the
     repository."""
@@ -56,11 +63,11 @@ def _unsupported_files(report: Report, subfolder: Path) -> Iterator[tuple[str, s
             yield entry.product, _normalize(subfolder / file)
 
 
-def _files_with_unknown_jobs(report: Report, subfolder: Path) -> Iterator[str]:
-    """Yield the files with a job whose deployments are unknown, such as the call of a workflow that was not read."""
-    for gap in report.gaps:
+def _files_with_unknown_jobs(report: Report, subfolder: Path) -> Iterator[tuple[str, int]]:
+    """Yield the file and the gap of each job whose deployments are unknown, such as the call of an unread workflow."""
+    for number, gap in enumerate(report.gaps):
         if gap.kind in {"job.releases", "job.touches"} and gap.source in report.sources:
-            yield _normalize(subfolder / report.sources[gap.source].uri)
+            yield _normalize(subfolder / report.sources[gap.source].uri), number
 
 
 def _unread_migrations(report: Report, moves: Moves, subfolder: Path) -> Iterator[str]:

@@ -102,6 +102,19 @@ def _unread_files(comparison: Comparison) -> str:
     return shorten_list(files, _MOST_UNREAD)
 
 
+def explain_unread(report: Report, comparison: Comparison) -> list[str]:
+    """Return why changed files cannot be evaluated and what to do, unless a difference shows this."""
+    if not comparison.unread_gaps:
+        return []
+    keys = {difference.key for difference in comparison.differences}
+    shown = {
+        cause.reason for result in report.results if result.key in keys for cause in unknown_reasons(report, result)
+    }
+    causes = (explain_gap(report, number) for number in comparison.unread_gaps)
+    texts = (sentences([cause.reason, cause.hint]) for cause in causes if cause.reason not in shown)
+    return list(dict.fromkeys(texts))[:_MOST_UNREAD]
+
+
 def _count_text(number: int, name: str) -> str:
     """Return `1 new finding`, `2 resources no longer evaluated`."""
     noun = next(word for word in ("finding", "result", "resource", "control") if word in name)

@@ -118,7 +118,7 @@ def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
     notes = [capitalize(differences) if answer else "", unchanged, unverified.describe_findings(report, comparison)]
     return ComparisonSummary(
         differences=answer.replace("`", "") or differences,
-        basis=sentences([*notes, changes.basis(report, comparison)]),
+        basis=sentences([*notes, *changes.explain_unread(report, comparison), changes.basis(report, comparison)]),
         causes=shown_causes,
         regressions=other_regressions,
         more_count=hidden + len(entries) - len(shown_causes),

@@ -58,6 +58,7 @@ def _opening(report: Report, comparison: Comparison) -> list[list[str]]:
     if not comparison.exit_code:
         sign = "⚠️" if change_answer.is_riskier(comparison) else "➖" if comparison.unread else sign
     texts = [change_answer.numbers(report, comparison), sentences([capitalize(", ".join(counts)), unchanged])]
+    texts += changes.explain_unread(report, comparison)
     rows = change_answer.rows(report, comparison)
     return [
         [f"## auditor: {sign} {prose(answer)}"],

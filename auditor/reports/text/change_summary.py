@@ -55,6 +55,8 @@ def opening(report: Report, comparison: Comparison, width: int) -> Iterator[Line
         color = "red" if comparison.exit_code else "yellow" if needs_review else "green"
         yield Line(Text(f"{answer}.", f"bold {color}"), 0, 2)
     yield Line(Text(changes.headline(comparison), "" if answer else "bold"), 0, 2)
+    for reason in changes.explain_unread(report, comparison):
+        yield Line(Text.assemble(("? ", "yellow"), shorten(reason, _LONGEST)), 0, 2)
     if numbers := change_answer.numbers(report, comparison):
         yield Line(Text(numbers), 0, 2)
     if rows := change_answer.rows(report, comparison):
