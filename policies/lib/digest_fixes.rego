@@ -157,10 +157,14 @@ _before_job(id) := data.lib.jobs.up_to(id) & _building[input.job[id].pipeline]
 
 _named(id, jobs, setting) := [pushed |
 	text := setting.trace.text
-	builders := union({ids | some part, ids in _builders[input.job[id].pipeline]; contains(text, part)})
-	some pushed in _pushed(id, jobs & builders)
+	some pushed in _pushed(id, _possible_builders(id, jobs, text))
 	contains(text, _last_parts[pushed.build.image])
 ]
+
+# The index has all images of the pipeline, so it is slower than reading one job.
+_possible_builders(id, jobs, text) := jobs if {
+	count(jobs) < 2
+} else := jobs & union({ids | some part, ids in _builders[input.job[id].pipeline]; contains(text, part)})
 
 _builders[job.pipeline][part] contains id if {
 	some id, job in data.lib.jobs.with_builds
