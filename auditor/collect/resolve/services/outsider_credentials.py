@@ -241,6 +241,8 @@ def _copy_jobs(
     """Yield the ways in which the accounts of each entry can use the jobs. Beyond the limit, an entry gets the jobs with
     the fewest gates, and one unproven path for the others."""
     limit = max(MAX_PAIRS // len(groups), 1) if len(groups) * len(jobs) > MAX_PAIRS else None
+    # For the text of an event, the outsider needs no account, or a guard stops accounts too.
+    jobs = [job for job in jobs if not job.input or job.input.origin != "event"]
     ordered = sorted(jobs, key=lambda job: (bool(job.unread), len(job.gates))) if limit else jobs
     for accounts in groups:
         copies = (
@@ -271,8 +273,6 @@ def _copy_job(job: Job, fact: pipelines.Job | None, accounts: list[_Account], ow
     job = replace(job, machines=machines, outsiders=machines[0].holders)
     if job.input and job.input.origin == "starter":
         job = replace(job, starters=job.source.writers)
-    if job.input and job.input.origin == "event":  # the outsider needs no account for it, or a guard stops accounts too
-        return
     if fact is None or fact.product != "GitHub Actions":
         yield job
         return

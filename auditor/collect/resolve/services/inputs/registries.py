@@ -60,11 +60,11 @@ def list_publishers(use: Use) -> Iterator[Write]:
     if use.input.origin != "registry":
         action = f"publish{{es}} an image from a new branch, and start{{s}} a run with it as `{name_of(use)}`"
     unknown: Unread = doubt(f"It is unknown who can publish {describe(use)}.", text, use.input.at)
-    images = [publish.image for _, job in publishers for publish in job.publishes or ()] or [name]
-    for identity, job in publishers:
-        repository = use.find_repository(identity.partition("#")[0])
-        is_open = all(_is_open(job, image) for image in ([name] if name else images))
-        yield by_any_writer(use, repository, action, fix, () if is_open else unknown)
+    images = {name} if name else {each.image for _, job in publishers for each in job.publishes or ()} or {""}
+    image = min(images, key=_is_package)  # if `_is_open` holds for this image, it holds for all
+    access = dict.fromkeys((identity.partition("#")[0], _is_open(job, image)) for identity, job in publishers)
+    for repository, is_open in access:
+        yield by_any_writer(use, use.find_repository(repository), action, fix, () if is_open else unknown)
     if not publishers:
         yield by_any_writer(use, use.repository, action, fix, unknown)
 
@@ -150,7 +150,11 @@ def _is_open(job: pipelines.Job, image: str) -> bool:
 
 def _has_package_access(job: pipelines.Job, image: str) -> bool:
     """Return whether the token of a workflow can push an image. The package then has the permissions of the repository."""
-    return image.startswith("ghcr.io/") and not {"*", "default", "packages"}.isdisjoint(job.token_writes)
+    return _is_package(image) and not {"*", "default", "packages"}.isdisjoint(job.token_writes)
+
+
+def _is_package(image: str) -> bool:
+    return image.startswith("ghcr.io/")
 
 
 def _from_owner(name: str) -> str:
