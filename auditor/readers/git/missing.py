@@ -143,7 +143,7 @@ def omitted_files(root: Path) -> tuple[str, ...]:
     return () if _is_complete(str(root)) else _omitted_files(root, _index_time(root))
 
 
-@functools.lru_cache(maxsize=64)
+@functools.lru_cache(maxsize=4)
 def _omitted_files(root: Path, index_time: int) -> tuple[str, ...]:
     if not index_time:
         return ()
