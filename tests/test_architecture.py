@@ -44,7 +44,7 @@ def test_no_global_cache_counts_more_than_four_entries():
     """The size of an entry depends on the audited content, so larger caches belong in `text_cache` or `memo`."""
     pattern = re.compile(r"^(?: *@|\w+ = )(?:functools\.)?lru_cache(?!\((?:maxsize=)?[1-4]\))", re.MULTILINE)
     paths = {path for path in sources.modules() if pattern.search((ROOT / path).read_text(encoding="utf-8"))}
-    assert paths <= {"auditor/readers/git/missing.py"}
+    assert not paths
 
 
 def is_lazy_load(graph, importer, imported):
@@ -191,7 +191,6 @@ IMPORTS = {
     "collect.resolve.uncertain_scope": "workflow gocdnext terraform",
     "collectors": "",
     "collectors.github_actions": "workflow",
-    "collectors.github_actions.(discovery|locations)": "all",
     "collectors.gocdnext": "gocdnext",
     "collectors.helm": "chart",
     "collectors.helm.(action_charts|helmfile.*|terraform_charts)": "",
@@ -206,7 +205,7 @@ IMPORTS = {
     "collectors.kubernetes.manifests.(__init__|chart_marks|listed_files|relevance|unread_file)": "manifests chart",
     "collectors.terraform": "terraform",
     r"collectors.(__init__|\w+.__init__|repository|schedule)": "all",
-    "collectors.((gocdnext|terraform).discovery|(helm|kubernetes).presence)": "all",
+    "collectors.((github_actions|gocdnext|terraform).discovery|(helm|kubernetes).presence)": "all",
     "policy.baseline": "",
     "readers.(git.commits|git_example|http.client|oci)": "",
     "readers.github_expressions": "workflow",

@@ -49,6 +49,7 @@ from auditor.sources import Unsupported
 KINDS = ("pipeline_file", "pipeline", "job", "gate")
 USES_FILE_SERVER = True
 PIPELINES = ".github/workflows"
+SUFFIXES = frozenset({".yml", ".yaml"})
 PRODUCT: Final = "GitHub Actions"
 ELSEWHERE = dict.fromkeys(
     ("implementation", "operation"), Unsupported("the run history on GitHub, which is not supported")
@@ -104,9 +105,13 @@ def inherit(configured: Config, discovered: Config) -> Config:
     return replace(discovered, actions=configured.actions)
 
 
+def repository_folder(path: Path) -> Path:
+    """Return the folder of the repository to which a folder with workflows belongs."""
+    return path.parent.parent if path.parent.name == ".github" else path.parent
+
+
 def repositories(config: Config, root: Path) -> list[tuple[Path, bool]]:
     """Return the repository of each configured path, and whether the path is written without a glob."""
-    from auditor.collectors.github_actions.locations import repository_folder
     from auditor.readers.text import globs
 
     is_named = not globs.has_pattern(config.path, root)

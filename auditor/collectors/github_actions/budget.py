@@ -15,6 +15,8 @@ MAX_OPERATIONS = 500_000
 STEP, COMMAND = 50, 4
 """The operations for a step, and for the first evaluation of a command. Reading a value in an expression, or tracing the
 values of a command, is one operation."""
+CHANGING_JOB = 600
+"""The operations for a job that changes an environment or publishes. They stand for the controls that evaluate it later."""
 MAX_RUN_JOBS = 1200
 """Jobs of one workflow, with those of the workflows that it calls."""
 MAX_DEPLOYMENTS = 1200
@@ -54,15 +56,15 @@ class Budget(Struct, eq=False):
             self._remaining[name] = self._remaining.get(name, 0) + count
 
     def finish_step(self, step: Step, operations: int) -> None:
-        """Estimate the remaining work from that for a step. Raises TooLargeError if it is far beyond the limit: the
-        estimate is too high if results can be reused."""
+        """Estimate the remaining work from that for a step. Raises TooLargeError if the total exceeds the limit. Early
+        estimates do not count, because they are too high if results can be reused."""
         name = _name_step(step)
         is_repeated, lowest = name in self._lowest, min(operations, self._lowest.get(name, operations))
         self._lowest[name], self._remaining[name] = lowest, max(self._remaining.get(name, 0) - 1, 0)
         expected = lowest * self._remaining[name] if is_repeated else 0
         self._expected_sum += expected - self._expected.get(name, 0)
         self._expected[name] = expected
-        if self.operations > MAX_OPERATIONS // 10 and self.operations + self._expected_sum > 2 * MAX_OPERATIONS:
+        if self.operations > MAX_OPERATIONS // 10 and self.operations + self._expected_sum > MAX_OPERATIONS:
             self._refuse()
 
     def evaluate(self, commands: int) -> None:
@@ -90,7 +92,7 @@ class Budget(Struct, eq=False):
     def _refuse(self) -> None:
         if self.is_limited:
             raise TooLargeError(
-                f"its steps, commands and expressions need more than {MAX_OPERATIONS:,} operations "
+                f"its jobs, commands and expressions need more than {MAX_OPERATIONS:,} operations "
                 "for all events and matrix values"
             )
 

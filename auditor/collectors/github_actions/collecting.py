@@ -15,14 +15,13 @@ from auditor.analysis.production.decision import decide
 from auditor.analysis.steps.commands import helm_settings
 from auditor.analysis.steps.repository_images import find_pushed_images
 from auditor.analysis.steps.workspace import Workspace
-from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_actions
+from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_actions, repository_folder
 from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.budget import MAX_OPERATIONS, MAX_TEST_PAIRS, Budget, TooLargeError
 from auditor.collectors.github_actions.events import Event
 from auditor.collectors.github_actions.job_files import JobFiles
 from auditor.collectors.github_actions.jobs import analyze_jobs, job_facts
 from auditor.collectors.github_actions.kept_analysis import Analysis, AnalyzedWorkflow, analyze_once
-from auditor.collectors.github_actions.locations import repository_folder
 from auditor.collectors.github_actions.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.parsing.actions import read_action
 from auditor.collectors.github_actions.parsing.check_calls import check_other_calls

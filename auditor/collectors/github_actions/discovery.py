@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from auditor.collectors.github_actions import PIPELINES
-from auditor.collectors.github_actions.locations import SUFFIXES, repository_folder
+from auditor.collectors.github_actions import PIPELINES, SUFFIXES, repository_folder
 from auditor.discovery.base import Discovery, File
 from auditor.readers.text import files
 

@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sized
+from collections.abc import Callable, Iterator, Mapping
 
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.collectors.github_actions.budget import MAX_RUN_JOBS, TooLargeError
 from auditor.collectors.github_actions.workflow import Job, Workflow, local_path
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 
 MAX_LEVELS = 10
-MAX_JOBS = 1000
-"""After this number of jobs, further called workflows are not read."""
 
 FindWorkflow = Callable[[str], Workflow | None]
 """Returns a workflow by its path in the repository, or by a reference such as `my-org/ci/FILE@v2`. Returns None or raises
@@ -51,10 +50,14 @@ class JobNode(Struct, frozen=True, kw_only=True):
 
 def expand_jobs(workflow: Workflow, find_workflow: FindWorkflow) -> dict[str, JobNode]:
     """Return the jobs of a workflow with those of all called workflows, by ID. A calling job comes before the jobs that
-    it calls."""
+    it calls. Raises TooLargeError."""
     nodes: dict[str, JobNode] = {}
-    for node in _expand(workflow, None, find_workflow, [workflow], nodes):
+    calls = 0
+    for node in _expand(workflow, None, find_workflow, [workflow]):
         nodes[node.id] = node
+        calls += bool(node.called)
+        if max(calls, len(nodes) - calls) > MAX_RUN_JOBS:
+            raise TooLargeError(f"it has more than {MAX_RUN_JOBS:,} jobs, including those of called workflows")
     return nodes
 
 
@@ -77,9 +80,9 @@ def sort_jobs(nodes: Mapping[str, JobNode]) -> list[JobNode]:
 
 
 def _expand(
-    workflow: Workflow, caller: JobNode | None, find_workflow: FindWorkflow, callers: list[Workflow], earlier: Sized
+    workflow: Workflow, caller: JobNode | None, find_workflow: FindWorkflow, callers: list[Workflow]
 ) -> Iterator[JobNode]:
-    """Yield the jobs of a workflow and of those that it calls. `earlier`: all jobs that were yielded so far."""
+    """Yield the jobs of a workflow and of those that it calls."""
     prefix = f"{caller.id}/" if caller is not None else ""
     for job in workflow.jobs.values():
         needs = tuple(prefix + need.text for need in job.needs if need.text in workflow.jobs)
@@ -91,15 +94,15 @@ def _expand(
             called = _find_called(job.uses.text, workflow, find_workflow)
             if called in callers:
                 raise Unreadable("it calls itself")
-            if len(callers) >= MAX_LEVELS or len(earlier) >= MAX_JOBS:
-                raise Unreadable(f"the run has more than {MAX_LEVELS} levels of workflows or {MAX_JOBS} jobs")
+            if len(callers) >= MAX_LEVELS:
+                raise Unreadable(f"the run has more than {MAX_LEVELS} levels of workflows")
         except Unreadable as error:
             problem = f"the called workflow `{job.uses.text[:200]}` was not read, because {error.reason}"
             yield replace(node, problem=problem, hint=error.hint)
             continue
         node = replace(node, called=tuple(f"{node.id}/{name}" for name in called.jobs))
         yield node
-        yield from _expand(called, node, find_workflow, [*callers, called], earlier)
+        yield from _expand(called, node, find_workflow, [*callers, called])
 
 
 def _find_called(reference: str, caller: Workflow, find_workflow: FindWorkflow) -> Workflow:

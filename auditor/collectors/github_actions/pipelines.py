@@ -15,7 +15,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.collectors.github_actions.budget import MAX_PAIRS, MAX_RUN_JOBS, MAX_RUN_STEPS, Budget, TooLargeError
+from auditor.collectors.github_actions.budget import MAX_PAIRS, MAX_RUN_STEPS, Budget, TooLargeError
 from auditor.collectors.github_actions.conditions import may_run
 from auditor.collectors.github_actions.event_scripts import EventScripts, Summary
 from auditor.collectors.github_actions.events import Event, Workflows, list_events, list_unusual_events
@@ -83,8 +83,6 @@ def divide(
     repository calls it. `files`: without them, scripts are not evaluated. Raises TooLargeError."""
     context = RunContext((), repository, branch, host, workflow.name, budget=budget or Budget())
     nodes = expand_jobs(workflow, find_workflow)
-    if len(nodes) > MAX_RUN_JOBS:
-        raise TooLargeError(f"it has more than {MAX_RUN_JOBS:,} jobs")
     usual = list_events(workflow, others, branch)
     scripts = EventScripts(files, has_several_events=len(usual) > 1) if files is not None else None
     unusual = partial(list_unusual_events, workflow, others, has_callers=has_callers)

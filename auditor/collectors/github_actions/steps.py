@@ -33,7 +33,7 @@ from auditor.analysis.steps.tag_values import list_tag_values
 from auditor.analysis.steps.tags import list_tag_kinds
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.account_uses import AccountUses
-from auditor.collectors.github_actions.budget import STEP
+from auditor.collectors.github_actions.budget import CHANGING_JOB, STEP, Budget
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
 from auditor.collectors.github_actions.conditions import (
     SUCCEEDED,
@@ -132,6 +132,8 @@ class StepReader(Struct, kw_only=True):
     """ID of such a step -> the positions of its requests in `Actions.probes`."""
     _tests: list[PassedTests] = []
     """The tests of the job, followed by those of each composite action that contains the current step."""
+    _has_changes: bool = False
+    """Whether a step of any variant has changed an environment or published."""
     _has_other_code: bool = False
     """Whether the job checks out another repository, to which its tests can belong."""
     _other_folders: set[str] = set()
@@ -184,9 +186,7 @@ class StepReader(Struct, kw_only=True):
                 unknown_count, dispatch_count = len(actions.unknown_effects), len(actions.dispatches)
                 self._run_step(step, inner, level, ordered[position + 1 :], counts[-1])
                 if not level:
-                    budget.add_deployments(
-                        sum(each.verb == "deploy" for each in actions.touches[counts[-1]["touches"] :])
-                    )
+                    self._count_changes(budget, counts[-1]["touches"])
                     self._note_effects(step, counts[-1], unknown_count, dispatch_count)
                 self.outsiders.leave_step(step, inner, self.value_inputs.code, audience)
                 self.credentials.add(step, inner, self.context.actions, before, is_optional=self._in_optional_action)
@@ -198,6 +198,14 @@ class StepReader(Struct, kw_only=True):
             from auditor.collectors.github_actions.bypassed_scans import mark_bypassed_steps
 
             mark_bypassed_steps(evaluated, [*counts, count_actions(actions)], actions)
+
+    def _count_changes(self, budget: Budget, earlier: int) -> None:
+        """Count the later work for the changes of a step. `earlier`: the number of `touches` before the step."""
+        verbs = [touch.verb for touch in self.context.actions.touches[earlier:] if touch.verb != "observe"]
+        budget.add_deployments(verbs.count("deploy"))
+        if not self._has_changes and (verbs or self.context.actions.publishes):
+            self._has_changes = True
+            budget.spend(CHANGING_JOB)
 
     def _run_step(
         self, step: Step, lookup: Lookup, level: int, later_steps: list[Step], counts: dict[str, int]

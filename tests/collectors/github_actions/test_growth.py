@@ -11,6 +11,7 @@ from auditor.collectors.github_actions import (
     certain_values,
     collecting,
     event_scripts,
+    expand,
     lookup,
     pipelines,
     secrets,
@@ -147,7 +148,7 @@ def test_a_script_is_evaluated_again_if_it_reads_what_differs(collect_jobs, tmp_
 @pytest.mark.parametrize(
     ("module", "limit", "reason"),
     [
-        (pipelines, "MAX_RUN_JOBS", "more than 4 jobs"),
+        (expand, "MAX_RUN_JOBS", "more than 4 jobs"),
         (pipelines, "MAX_RUN_STEPS", "more than 4 steps"),
         (pipelines, "MAX_PAIRS", "more than 4 pairs of jobs"),
         (budget, "MAX_OPERATIONS", "more than 4 operations"),
@@ -225,7 +226,7 @@ def test_the_size_of_a_result_includes_its_texts():
     assert estimate("a" * 1000) > estimate("a") + 50_000
 
 
-@pytest.mark.parametrize(("count", "evaluated"), [(8, 8), (60, 2)])
+@pytest.mark.parametrize(("count", "evaluated"), [(8, 8), (16, 2), (60, 2)])
 def test_repeated_scripts_are_refused_from_an_estimate(collect_jobs, tmp_path, monkeypatch, count, evaluated):
     (tmp_path / "test.sh").write_text("pytest $1\n" * 100)
     monkeypatch.setattr(budget, "MAX_OPERATIONS", 6000)
@@ -234,6 +235,35 @@ def test_repeated_scripts_are_refused_from_an_estimate(collect_jobs, tmp_path, m
     jobs = collect_jobs(PUSH + "".join(job(f"j{index}", script=f"bash test.sh {index}") for index in range(count)))
     assert len(texts) == evaluated
     assert bool(jobs) == (count == evaluated) != any("6,000 operations" in gap.reason for gap in collect_jobs.gaps)
+
+
+@pytest.mark.parametrize(
+    ("name", "calls", "evaluated"), [("two", 2, 4), ("two", 3, 0), ("wrapper", 2, 2), ("wrapper", 3, 0)]
+)
+def test_called_workflows_are_evaluated_completely_or_not_at_all(collect_jobs, monkeypatch, name, calls, evaluated):
+    monkeypatch.setattr(expand, "MAX_RUN_JOBS", 4)
+    head = "on: workflow_call\njobs:\n"
+    text = PUSH + "".join(f"  c{index}: {{uses: ./.github/workflows/{name}.yml}}\n" for index in range(calls))
+    wrapper = head + "  call: {uses: ./.github/workflows/one.yml}\n"
+    files = {"two": chain(2, head=head)} if name == "two" else {"wrapper": wrapper, "one": chain(1, head=head)}
+    assert len(collect_jobs(text, **files)) == evaluated
+    assert any("more than 4 jobs" in gap.reason for gap in collect_jobs.gaps) == (not evaluated)
+
+
+@pytest.mark.parametrize(
+    ("text", "is_refused"),
+    [
+        (chain(10, script=DEPLOY), True),
+        (chain(10, script="docker push my-org/a:1"), True),
+        (chain(10, script="kubectl rollout status deploy/app -n production"), False),
+        (chain(1, f"strategy: {{matrix: {{n: {list(range(10))}}}}},", script=DEPLOY + "-${{ matrix.n }}"), False),
+    ],
+    ids=["deployments", "pushes", "waits", "matrix"],
+)
+def test_the_limit_includes_the_controls_for_each_job_with_changes(collect_jobs, monkeypatch, text, is_refused):
+    monkeypatch.setattr(budget, "MAX_OPERATIONS", 6000)
+    assert (collect_jobs(text) == []) == is_refused
+    assert any("6,000 operations" in gap.reason for gap in collect_jobs.gaps) == is_refused
 
 
 def test_the_system_of_a_runner_is_not_determined_for_each_step(collect_jobs, monkeypatch):

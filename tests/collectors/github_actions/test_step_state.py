@@ -2,8 +2,6 @@
 
 import pytest
 
-from auditor.collectors.github_actions import expand
-
 HEAD = """\
 on: {workflow_dispatch: {inputs: {test: {type: boolean}}}}
 jobs:
@@ -94,12 +92,3 @@ def test_composite_actions_that_multiply_their_steps_are_unknown(collect_jobs, t
     write_action(tmp_path / "level9", "{shell: bash, run: echo}")
     assert [job.touches for job in collect_jobs(matrix("{uses: ./level0}"))] == [None, None]
     assert any("more than 1000 steps" in gap.reason for gap in collect_jobs.gaps if gap.kind == "job.touches")
-
-
-def test_jobs_after_the_limit_are_not_lost(collect_jobs, monkeypatch):
-    monkeypatch.setattr(expand, "MAX_JOBS", 2)
-    call = "{uses: ./.github/workflows/called.yml, secrets: inherit}"
-    job = "{runs-on: ubuntu-24.04, steps: [{run: helm upgrade web ./chart -n prod}]}"
-    text = f"on: push\njobs: {{first: {call}, second: {call}, last: {job}}}"
-    jobs = {job.name: job for job in collect_jobs(text, called=f"on: workflow_call\njobs: {{apply: {job}}}")}
-    assert (jobs["second"].touches, namespaces(jobs["last"])) == (None, {"prod"})

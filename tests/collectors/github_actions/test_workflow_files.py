@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from auditor.collect.discover import DiscoveryResult, sources
-from auditor.collectors.github_actions.locations import repository_folder
+from auditor.collectors.github_actions import repository_folder
 from auditor.collectors.github_actions.parsing.workflow_files import MAX_BYTES, read_workflows
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from msgspec import Struct
 
-from auditor.collectors.github_actions.locations import SUFFIXES, repository_folder
+from auditor.collectors.github_actions import SUFFIXES, repository_folder
 from auditor.collectors.github_actions.parsing.check_calls import check_calls
 from auditor.collectors.github_actions.parsing.decode import decode
 from auditor.collectors.github_actions.parsing.lockfile import NAME as LOCKFILE
