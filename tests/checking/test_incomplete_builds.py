@@ -2,6 +2,7 @@
 
 import pytest
 
+from auditor.collectors.github_actions import expand
 from tests.checking.test_check import check, commit, edit, git
 from tests.checking.test_shared_work import create_clone
 
@@ -18,7 +19,6 @@ spec:
   validationFailureAction: Enforce
   rules: [{name: a, match: {any: [{resources: {kinds: [Pod]}}]}, verifyImages: [{imageReferences: ["*"]}]}]
 """
-INITIALIZE = "Run `git submodule update --init`."
 OVERLAYS = {
     "k8s/web.yaml": WEB,
     "README.md": "",
@@ -52,28 +52,24 @@ def check_edits(folder, capfd, paths, *options):
     return " ".join(output.out.split())
 
 
-@pytest.mark.parametrize(
-    ("base", "reason"),
-    [
-        ("../shared", INITIALIZE),
-        ("../shared/api.yaml", INITIALIZE),
-        ("../absent", "does not exist"),
-        ("https://example.invalid/base", "fetches"),
-    ],
-)
-def test_only_the_inputs_of_an_incomplete_build_are_named(create, capfd, base, reason):
-    folder = create({**OVERLAYS, "base/kustomization.yaml": f"resources:\n- {base}\n"})
+@pytest.mark.parametrize("base", ["../shared", "../shared/api.yaml", "../absent", "https://example.invalid/base"])
+@pytest.mark.parametrize(("own", "reason"), [("", "its Kustomize base"), ("- api.yaml\n", "unknown results")])
+def test_only_the_inputs_of_an_incomplete_build_are_named(create, capfd, base, own, reason):
+    workload = {"base/api.yaml": WEB.replace("web", "api")} if own else {}
+    folder = create({**OVERLAYS, **workload, "base/kustomization.yaml": f"resources:\n- {base}\n{own}"})
     unrelated = ["README.md", "k8s/web.yaml", "dev/kustomization.yaml"]
     assert check_edits(folder, capfd, unrelated).startswith("No differences.")
-    output = check_edits(folder, capfd, ["prod/kustomization.yaml", "scale/patch.yaml"])
-    assert output.startswith("Cannot evaluate prod/kustomization.yaml (unknown results), scale/patch.yaml (unknown")
-    assert reason in output
+    inputs = ["base/kustomization.yaml", "prod/kustomization.yaml", "scale/patch.yaml"]
+    output = check_edits(folder, capfd, inputs)
+    assert output.startswith("Cannot evaluate")
+    assert [path for path in inputs if f"{path} ({reason}" not in output] == []
 
 
 @pytest.mark.parametrize("output_format", ["markdown", "html"])
 def test_each_incomplete_build_has_its_own_reason(create, capfd, output_format):
-    texts = {f"{name}/kustomization.yaml": f"namespace: prod\nresources: [absent{name}]\n" for name in "ab"}
-    output = check_edits(create(texts), capfd, texts, "--format", output_format)
+    texts = {f"{name}/kustomization.yaml": f"namespace: prod\nresources: [web.yaml, absent{name}]\n" for name in "ab"}
+    workloads = {f"{name}/web.yaml": WEB.replace("web", name) for name in "ab"}
+    output = check_edits(create(texts | workloads), capfd, texts, "--format", output_format)
     assert "lists absenta" in output
     assert "lists absentb" in output
 
@@ -92,12 +88,18 @@ def test_a_weakened_policy_does_not_pass_beside_an_empty_submodule(create, capfd
     folder = create({"k8s/web.yaml": WEB, "k8s/policy.yaml": POLICY}, "platform")
     check_edits(folder, capfd, ["k8s/policy.yaml"])
     edit(folder / "k8s/policy.yaml", "Enforce", "Audit")
-    assert check(capfd, "--base", "HEAD")[0] == 3
+    assert check(capfd, "--base", "HEAD")[0] == 1
 
 
-def test_the_values_of_a_missing_dependency_are_named(create, capfd):
-    chart = "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: [{name: api, version: 1.0.0}]\n"
-    folder = create({"chart/Chart.yaml": chart, "chart/values-prod.yaml": "api: {tag: a}\n"})
-    output = check_edits(folder, capfd, ["chart/values-prod.yaml"])
-    assert output.startswith("Cannot evaluate chart/values-prod.yaml")
-    assert "helm dependency build" in output
+def test_a_workflow_that_a_refused_one_calls_does_not_pass(create, capfd, monkeypatch):
+    monkeypatch.setattr(expand, "MAX_RUN_JOBS", 1)
+    called, other = ".github/workflows/called.yml", ".github/workflows/other.yml"
+    jobs = "jobs: {test: {runs-on: x, steps: [{run: pytest}]}}\n"
+    caller = f"on: push\njobs: {{a: {{uses: ./{called}}}, b: {{uses: ./{called}}}}}\n"
+    folder = create(
+        {".github/workflows/a.yml": caller, called: f"on: workflow_call\n{jobs}", other: f"on: push\n{jobs}"}
+    )
+    assert check_edits(folder, capfd, [other]).startswith("No differences.")
+    edit(folder / called, "pytest", "helm upgrade web chart -n production")
+    code, output = check(capfd, "--base", "HEAD")
+    assert (code, called in output.out) == (3, True)

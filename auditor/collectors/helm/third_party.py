@@ -34,7 +34,7 @@ def only_third_party(request: Request, names: Collection[str], owner: str) -> bo
         if (
             name in names
             and not _DEFINITIONS.search(name)
-            and (not location or location.startswith("file:") or is_first_party(_address(location, name), owner))
+            and (location.startswith("file:") or is_first_party(_address(location, name), owner))
         ):
             return False
     keys = {*dependencies.find_value_keys(request.chart, names), "global"}

@@ -39,7 +39,6 @@ from auditor.collectors.kubernetes.manifests.chart_marks import (
     installs_policy_chart,
     may_declare_releases,
 )
-from auditor.collectors.kubernetes.manifests.listed_files import explain_absence
 from auditor.collectors.kubernetes.manifests.relevance import binds_users
 from auditor.collectors.kubernetes.manifests.unread_file import read_without_bulk
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
@@ -51,7 +50,6 @@ from auditor.discovery.base import MANIFEST_SUFFIXES, MAX_FILE, Discovery, File,
 from auditor.discovery.manifest_names import is_named_like_manifest
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
-from auditor.readers.git.missing import is_in_empty_submodule
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import TERRAFORM
@@ -97,8 +95,7 @@ class Manifests(Discovery):
         super().__init__(tree)
         self._charts: set[Path] = set()
         self._installing: list[Path] = []
-        """Files that may install an admission controller, through which Flux applies folders, or with roles or unread
-        bases."""
+        """Files that may install an admission controller, through which Flux applies folders, or with roles."""
         self._undecided: list[File] = []
         """Other files. Only those in use are parsed to find out whether they install an admission controller."""
         self._fetching: list[Path] = []
@@ -228,12 +225,12 @@ class Manifests(Discovery):
             self._plain.add(file.path)
         if is_manifest or file.path in self._plain:
             return True
-        fetches = may_fetch_charts(data) or (file.name in KUSTOMIZATIONS and _has_unread_base(file.path, data))
-        if fetches:
+        fetches_charts = may_fetch_charts(data)
+        if fetches_charts or (file.name in KUSTOMIZATIONS and _REMOTE.search(data)):
             self._fetching.append(file.path)
         if applies_folders(data):
             self._applying.append(file.path)
-        if fetches or file.path in self._applying[-1:]:
+        if fetches_charts or file.path in self._applying[-1:]:
             self._installing.append(file.path)
         else:
             self._undecided.append(file)
@@ -358,7 +355,7 @@ class Manifests(Discovery):
         return any(
             self._may_run_something(target)
             for target in listed_files(self._kustomizations, [path])
-            if not target.is_dir() or is_in_empty_submodule(target)
+            if not target.is_dir()
         )
 
     def _may_run_something(self, path: Path) -> bool:
@@ -445,16 +442,6 @@ def _created_objects(template: bytes) -> Iterator[str]:
         yield "deliveries"
     if _CHART_RUNS.search(template):
         yield "workloads"
-
-
-def _has_unread_base(path: Path, data: bytes) -> bool:
-    """Return whether a kustomization lists remote content, a missing folder, or a file in an empty submodule."""
-    return _REMOTE.search(data) is not None or any(
-        target.parent != path.parent and is_in_empty_submodule(target)
-        if target.suffix in MANIFEST_SUFFIXES
-        else explain_absence(target)
-        for target in listed_files({path: data}, [path])
-    )
 
 
 def _has_other_objects(data: bytes) -> bool:

@@ -345,8 +345,8 @@ def _compare_evaluations(
         for source in sources
         if source.kind == "file" and source.sha256
     }
-    unknown = unknown_files.find(changes, after.report, moves, subfolder)
-    unread = unread_changes.find(before.report, after.report, moves, subfolder, set(unknown.paths))
+    unknown = unknown_files.find(after.evidence, after.report, moves, subfolder)
+    unread = unread_changes.find(before.report, after.report, moves, subfolder, unknown)
     unsupported = {entry.product for entry in after.report.unsupported}
     comparison = compare(
         Sides(

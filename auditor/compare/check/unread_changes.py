@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path, PurePosixPath
 
 from auditor.compare.check.renames import Moves
+from auditor.compare.check.unknown_files import UnknownFiles
 from auditor.discovery.base import NOT_LIVE
 from auditor.model.evidence import Unsupported
 from auditor.model.report import Report
@@ -14,6 +15,7 @@ from auditor.readers.git import submodules
 
 MIGRATIONS = "database migration"
 SUBMODULE = "submodule"
+UNREAD_BASE = "its Kustomize base is not checked out"
 UNKNOWN_JOB = "a job with unknown effects"
 UNKNOWN_RESULTS = "unknown results"
 _FOLDERS = frozenset({"migration", "migrations", "migrate", "changelog", "changelogs", "changesets"})
@@ -25,10 +27,10 @@ _SUFFIXES = frozenset(
 )
 
 
-def find(before: Report, after: Report, moves: Moves, subfolder: Path, with_gaps: set[str]) -> list[Unsupported]:
+def find(before: Report, after: Report, moves: Moves, subfolder: Path, unknown: UnknownFiles) -> list[Unsupported]:
     """Return the changed files of products that are not supported, changed pipelines that may deploy in an unknown way,
     and changed submodules and new migrations that were not read. `subfolder`: folder of the configuration, relative to
-    the root of the repository. `with_gaps`: other changed files with unknown results."""
+    the root of the repository. `unknown`: other changed files with unknown results."""
     files_by_product: dict[str, set[str]] = {}
     for product, path in (*_unsupported_files(before, subfolder), *_unsupported_files(after, subfolder)):
         if moves.old.files.get(path) != moves.new.files.get(path):
@@ -39,11 +41,13 @@ def find(before: Report, after: Report, moves: Moves, subfolder: Path, with_gaps
     for path in submodules.list_changed(moves.old, moves.new):
         if Path(path).is_relative_to(subfolder):
             files_by_product.setdefault(SUBMODULE, set()).add(path)
+    if unknown.without_base:
+        files_by_product[UNREAD_BASE] = unknown.without_base
     listed = {path for paths in files_by_product.values() for path in paths}
     for path in _unread_migrations(after, moves, subfolder):
         if path not in listed:
             files_by_product.setdefault(MIGRATIONS, set()).add(path)
-    if others := with_gaps - listed - files_by_product.get(MIGRATIONS, set()):
+    if others := unknown.paths.keys() - listed - files_by_product.get(MIGRATIONS, set()):
         files_by_product[UNKNOWN_RESULTS] = others
     return [Unsupported(product=product, files=sorted(paths)) for product, paths in files_by_product.items()]
 
@@ -51,7 +55,7 @@ def find(before: Report, after: Report, moves: Moves, subfolder: Path, with_gaps
 def list_gaps(unread: list[Unsupported], report: Report, subfolder: Path, by_file: dict[str, int]) -> list[int]:
     """Return the numbers of the gaps that explain `unread`. `by_file`: the gaps of the files with unknown results."""
     gaps = by_file | dict(_files_with_unknown_jobs(report, subfolder)) if unread else {}
-    entries = (entry for entry in unread if entry.product in {UNKNOWN_RESULTS, UNKNOWN_JOB, SUBMODULE})
+    entries = (entry for entry in unread if entry.product in {UNKNOWN_RESULTS, UNKNOWN_JOB})
     return list(dict.fromkeys(gaps[path] for entry in entries for path in entry.files if path in gaps))
 
 

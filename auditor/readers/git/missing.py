@@ -76,18 +76,6 @@ def missing_parts(folder: Path) -> Iterator[tuple[Path, str]]:
             yield folder / (base / name).relative_to(folder.absolute()), NOT_IN_SPARSE_CHECKOUT
 
 
-def is_in_empty_submodule(path: Path) -> bool:
-    """Return whether a path is a submodule that is not checked out, or is inside of one."""
-    try:
-        folder = next(folder for folder in (path, *path.parents) if folder.exists())
-        if any(folder.iterdir()):
-            return False
-    except (OSError, ValueError):
-        return False
-    top = find_work_tree(folder.absolute())
-    return top is not None and folder.absolute() in submodules(top)
-
-
 def _is_complete(root: str) -> bool:
     """Return True for the root of an ordinary clone without submodules. This needs few system calls."""
     if not os.path.isfile(f"{root}/.git/HEAD"):  # noqa: PTH113

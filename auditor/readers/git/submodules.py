@@ -22,17 +22,12 @@ def list_changed(old: Tree, new: Tree) -> list[str]:
 
 def add_files(root: Path, old: Tree, new: Tree, *, is_work_tree: bool) -> None:
     """Replace each submodule with its files, if its checkout in `root` has the commits of both sides. Unchanged ones are
-    needed too, for example as the base of a kustomization. One that is not checked out is an empty folder, as in an
-    audit. `is_work_tree`: `new` is a copy of `root`."""
+    needed too, for example as the base of a kustomization. `is_work_tree`: `new` is a copy of `root`."""
     pending = [(path, is_work_tree) for path in _list_submodules(new)]
     for path, is_copy in pending:  # grows
         if not all(_can_write(tree, path) for tree in (old, new)) or not is_inside(root / path, root):
             continue
         try:
-            if not (root / path / ".git").exists():
-                for tree in (old, new):
-                    (tree.folder / path).mkdir(parents=True)
-                continue
             with closing(Commits(root / path)) as commits:
                 checked_out = commits.resolve("HEAD") if is_copy else ""
                 written = _write_sides(commits, old, new, path, checked_out)

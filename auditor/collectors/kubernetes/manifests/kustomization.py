@@ -15,7 +15,7 @@ from auditor.collectors.kubernetes.manifests.generated_objects import (
     owner_of,
     read_generators,
 )
-from auditor.collectors.kubernetes.manifests.listed_files import ListedFiles, exists, explain_absence, join
+from auditor.collectors.kubernetes.manifests.listed_files import ListedFiles, exists, join
 from auditor.collectors.kubernetes.manifests.patches import SCHEMA
 from auditor.collectors.kubernetes.manifests.transforming import read_changes
 from auditor.evidence.context import CollectContext
@@ -117,10 +117,10 @@ def _local_paths(
             continue
         target = join(path, item.text)
         remote = "://" in item.text or item.text.startswith(("git@", "github.com/"))
-        if not remote and (absence := explain_absence(target)):
+        if not remote and not exists(target):
             kustomization.changes.append(
                 Change(
-                    f"the kustomization lists {item.text}, which {absence}",
+                    f"the kustomization lists {item.text}, which does not exist",
                     item.line,
                     adds_objects=True,
                     lists_missing_path=True,

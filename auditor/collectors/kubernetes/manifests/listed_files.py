@@ -8,7 +8,6 @@ from pathlib import Path
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.evidence.context import CollectContext
 from auditor.readers.folders import parents_of
-from auditor.readers.git.missing import EMPTY_SUBMODULE, is_in_empty_submodule
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import parse_embedded, with_source
@@ -70,16 +69,6 @@ def exists(path: Path) -> bool:
         return path.exists()
     except (OSError, ValueError):
         return False
-
-
-def explain_absence(path: Path) -> str:
-    """Return why a listed file or folder is missing, as the end of a sentence. Empty if it is present."""
-    is_present = exists(path)
-    if is_present and (path.suffix in {".yaml", ".yml"} or exists(path / KUSTOMIZATIONS[0])):
-        return ""
-    if is_in_empty_submodule(path):
-        return f"is in {EMPTY_SUBMODULE}"
-    return "" if is_present else "does not exist"
 
 
 def join(path: Path, name: str) -> Path:
