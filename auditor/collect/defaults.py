@@ -85,6 +85,22 @@ def with_detected_sources(configuration: Configuration) -> tuple[Configuration, 
     ]
 
 
+def keep_admission(old: Configuration, new: Configuration) -> Configuration:
+    """Return `new` without the assumption that another repository has the admission policies, if `old` had them.
+    Otherwise, a change that deletes the last policy would pass."""
+    had_policies = any(entry.collector == "kubernetes" and not entry.options.get("admission") for entry in old.sources)
+    if not had_policies or (new.path is not None and not new.omits_sources):
+        return new
+
+    def require_policies(entry: config.SourceEntry) -> config.SourceEntry:
+        options = {key: value for key, value in entry.options.pairs() if key != "admission"}
+        return replace(entry, options=replace(entry.options, entries=options))
+
+    return replace(
+        new, sources=[require_policies(each) if each.collector == "kubernetes" else each for each in new.sources]
+    )
+
+
 def omits_servers(configuration: Configuration, answers: ResponseStore) -> bool:
     """Return whether `auditor.yaml` lacks the key `sources`, and a server would be read without this file."""
     if not configuration.omits_sources or all(entry.collector != "github_actions" for entry in configuration.sources):

@@ -1,4 +1,4 @@
-"""A check names the changed files whose build has a gap, and the reason."""
+"""A check names the changed files that it cannot evaluate, and missing files hide no regression."""
 
 import pytest
 
@@ -103,3 +103,11 @@ def test_a_workflow_that_a_refused_one_calls_does_not_pass(create, capfd, monkey
     edit(folder / called, "pytest", "helm upgrade web chart -n production")
     code, output = check(capfd, "--base", "HEAD")
     assert (code, called in output.out) == (3, True)
+
+
+@pytest.mark.parametrize("settings", [{}, {"auditor.yaml": "scope: {production: {namespaces: [prod]}}\n"}])
+def test_deleting_the_last_detected_policy_does_not_pass(create, capfd, settings):
+    folder = create({"k8s/web.yaml": WEB, "k8s/policy.yaml": POLICY, **settings}, "docs")
+    (folder / "k8s/policy.yaml").unlink()
+    code, output = check(capfd, "--base", "HEAD")
+    assert (code, "signatures.admission_policy" in output.out) == (3, True)

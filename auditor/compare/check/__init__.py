@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from auditor import evidence as documents
 from auditor.collect.cache import CollectorCache
-from auditor.collect.defaults import assume, with_detected_sources
+from auditor.collect.defaults import assume, keep_admission, with_detected_sources
 from auditor.compare import Changes, Sides, compare
 from auditor.compare.changed_lines import add_locations
 from auditor.compare.check import lines, missing_files, rules, settings, unknown_files, unread_changes
@@ -325,6 +325,7 @@ def _evaluate_sides(
     evaluator.cache.touched = may_be_affected
     with list_once(sides.new.root):
         new = _keep_production(old, _load_configuration(sides.new, evaluator.cache))
+        new = keep_admission(old[0], new[0]), new[1]
         return old[0], old_evaluation, evaluator.evaluate(new, library, old_evaluation)
 
 
