@@ -17,3 +17,12 @@ test_a_fix_names_a_base_image_last if {
 	[base, database, shop] := [{"build": {"image": name}} | some name in ["a-base", "database", "shop"]]
 	data.lib.digest_fixes.bases_last([base, database, shop]) == [database, shop, base]
 }
+
+test_a_setting_selects_one_of_several_builds if {
+	jobs := {name: {"pipeline": "p", "after": [], "builds": [{"image": name, "pushes": true}]} |
+		some name in ["o/api", "o/web"]
+	}
+	setting := {"trace": {"text": "o/web:1"}}
+	named := data.lib.digest_fixes._named("o/api", {"o/api", "o/web"}, setting) with input as {"job": jobs}
+	[pushed.job | some pushed in named] == ["o/web"]
+}

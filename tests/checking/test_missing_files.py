@@ -64,6 +64,7 @@ def clone(tmp_path, monkeypatch):
         (SOURCES | {"data/a.yaml": "a: 1\n"}, HARMFUL, 1),
         (SOURCES | {OWNERS: "/.github/ @my-org/web\n", "a/a.yaml": "a: 1\n"}, {"db/p.yaml": POLICY}, 1),
         (SOURCES | UNOWNED | {"k/x/b.yaml": "b: 1\n"}, {"k/a.yaml": "a: 1\n"}, 0),
+        (SOURCES | {"prod/kustomization.yaml": "resources: []\n"}, {"db/a.yaml": "a: 1\n"}, 0),
         (UNREAD | DEPLOYING, {"docs/a.md": "# B\n"}, 0),
         (DATA, HARMLESS, 0),
         (DATA, HARMFUL, 1),

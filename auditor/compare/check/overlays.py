@@ -10,7 +10,9 @@ from typing import TypeVar
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, nodes
 from auditor.analysis.production.names import ends_with_other_environment, names_production
 from auditor.discovery.base import ARCHIVES, NOT_LIVE
-from auditor.readers.git.trees import SUBMODULE, Tree
+from auditor.readers.git.commits import SUBMODULE
+from auditor.readers.git.placeholders import mark_searches
+from auditor.readers.git.trees import Tree
 from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, parse
 
@@ -65,7 +67,7 @@ class Overlays:
 
 def _list_values(tree: Tree, path: str) -> Iterator[tuple[str, str]]:
     """Yield the namespace of a kustomization and each text that can be a path, with its top-level key."""
-    with suppress(files.Unreadable, TextError):  # such a file has its own gap
+    with mark_searches("unsupported"), suppress(files.Unreadable, TextError):  # an unreadable source has its own gap
         for document in parse(files.read(tree.folder / path, root=tree.folder)):
             for key, value in document.pairs():
                 if value.kind != "scalar" or key == "namespace":

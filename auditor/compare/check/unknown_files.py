@@ -39,6 +39,7 @@ def find(evidence: Evidence, report: Report, moves: Moves, subfolder: Path) -> U
     reasons = (reason for result in report.results if result.status == "unknown" for reason in result.reasons)
     in_results = {reason.gap for reason in reasons}
     by_chart = dict(_changes_of_unrendered_charts(evidence, changed, subfolder))
+    unread_pipelines = {gap.path for gap in evidence.gaps if gap.kind == "pipeline_file"}
     found = UnknownFiles()
     for number, gap in enumerate(report.gaps):
         source = report.sources.get(gap.source)
@@ -52,7 +53,7 @@ def find(evidence: Evidence, report: Report, moves: Moves, subfolder: Path) -> U
                     found.unevaluated.add(number)
                 if path in old or number in found.unevaluated:
                     found.paths.setdefault(path, number)
-            elif (gap.kind, source.collector) == ("job", "github_actions") and gap.path not in evidence.pipeline_file:
+            elif source.collector == "github_actions" and gap.path in unread_pipelines:
                 for called in _list_callable_files(evidence, changed, subfolder):
                     found.unevaluated.add(number)
                     found.paths.setdefault(called, number)
