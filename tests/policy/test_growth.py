@@ -7,8 +7,9 @@ import pytest
 
 from auditor.collect.resolve.services import outsider_credentials
 from auditor.collect.resolve.services.inputs import registries
-from auditor.policy.engine import opa, open_engine
+from auditor.policy.engine import opa
 from tests import auditing
+from tests.policy.engines import engine
 
 HEAD = "on: {push: {branches: [main]}}\njobs:\n"
 BUILD = "docker build -t ghcr.io/my-org/NAME:v1 --push ."
@@ -49,12 +50,13 @@ def evaluate_indexes_once(source):
 
 
 @pytest.mark.opa
+@pytest.mark.slow
 @pytest.mark.parametrize("shape", [one_workflow, many_workflows, after_builds])
 def test_no_expression_is_evaluated_for_each_pair_of_deployments(tmp_path, monkeypatch, request, shape):
     modules = {path: evaluate_indexes_once(source) for path, source in auditing.library().modules.items()}
     paths = {f"m{number}.rego": path for number, path in enumerate(modules)}
     evidence = {size: collect(tmp_path, shape, size) for size in (8, 16)}
-    policies = open_engine("opa").load(modules, auditing.data(evidence[8]))
+    policies = engine("opa", monkeypatch).load(modules, auditing.data(evidence[8]))
     request.addfinalizer(policies.close)
     run, counts = opa._run, {}
 
