@@ -7,18 +7,23 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from msgspec import Struct
+from msgspec import Struct, field
 
+from auditor.collectors.github_actions.forecast import Forecast
 from auditor.collectors.github_actions.workflow import Step
 
 MAX_OPERATIONS = 500_000
 STEP, COMMAND = 50, 4
 """The operations for a step, and for the first evaluation of a command. Reading a value in an expression, or tracing the
 values of a command, is one operation."""
+OPERATION_CHARACTERS = 4
+"""The characters of a script that one operation parses."""
 CHANGING_JOB = 600
 """The operations for a job that changes an environment or publishes. They stand for the controls that evaluate it later."""
 MAX_RUN_JOBS = 1200
-"""Jobs of one workflow, with those of the workflows that it calls."""
+"""Jobs of one workflow, with those of the workflows that it calls. Jobs that call a workflow are counted separately."""
+MAX_RUN_BYTES = 4_000_000
+"""Bytes of one workflow, with the workflows of its repository that it calls. They are counted before parsing."""
 MAX_DEPLOYMENTS = 1200
 """Deployments of one workflow for all events and matrix values. Each costs as much as several steps."""
 MAX_PAIRS = 125_000
@@ -42,30 +47,34 @@ class Budget(Struct, eq=False):
     is_limited: bool = False
     _deployments: int = 0
     _image_pairs: int = 0
-    _remaining: dict[str, int] = {}
-    """Name of similar steps -> how often they are still to be evaluated."""
-    _lowest: dict[str, int] = {}
-    """Name of similar steps -> the fewest operations that one of them has needed."""
-    _expected: dict[str, int] = {}
-    """Name of similar steps -> the operations for the remaining ones, as soon as two are evaluated."""
-    _expected_sum: int = 0
+    _text_operations: int = 0
+    _planned_steps: int = 0
+    _step_deployments: int = 0
+    _later_operations: Forecast = field(default_factory=lambda: Forecast(usual=6 * STEP))
+    _later_deployments: Forecast = field(default_factory=lambda: Forecast(usual=1))
+
+    def count_scripts(self, steps: Iterable[Step]) -> None:
+        """Count the parsing of all different scripts in advance. Raises TooLargeError."""
+        self._text_operations = sum(map(len, {step.run.text for step in steps if step.run})) // OPERATION_CHARACTERS
+        self.spend(self._text_operations)
 
     def plan(self, steps: Iterable[Step], count: int) -> None:
-        """Record how often the steps of a job are to be evaluated."""
+        """Record how often the steps of a job are to be evaluated. Raises TooLargeError."""
         for name in map(_name_step, steps):
-            self._remaining[name] = self._remaining.get(name, 0) + count
+            self._planned_steps += count
+            self._later_operations.plan(name, count)
+            self._later_deployments.plan(name, count)
+        self._check(STEP * self._planned_steps)
 
     def finish_step(self, step: Step, operations: int) -> None:
-        """Estimate the remaining work from that for a step. Raises TooLargeError if the total exceeds the limit. Early
+        """Estimate the remaining work from that for a step. Raises TooLargeError if a total exceeds its limit. Early
         estimates do not count, because they are too high if results can be reused."""
         name = _name_step(step)
-        is_repeated, lowest = name in self._lowest, min(operations, self._lowest.get(name, operations))
-        self._lowest[name], self._remaining[name] = lowest, max(self._remaining.get(name, 0) - 1, 0)
-        expected = lowest * self._remaining[name] if is_repeated else 0
-        self._expected_sum += expected - self._expected.get(name, 0)
-        self._expected[name] = expected
-        if self.operations > MAX_OPERATIONS // 10 and self.operations + self._expected_sum > MAX_OPERATIONS:
-            self._refuse()
+        later_operations = self._later_operations.add(name, operations)
+        later_deployments = self._later_deployments.add(name, self._step_deployments)
+        self._step_deployments = 0
+        if self.operations - self._text_operations > MAX_OPERATIONS // 12:
+            self._check(later_operations, later_deployments)
 
     def evaluate(self, commands: int) -> None:
         """Count the first evaluation of commands. Raises TooLargeError."""
@@ -75,13 +84,13 @@ class Budget(Struct, eq=False):
         """Count work. Raises TooLargeError."""
         self.operations += operations
         if self.operations > MAX_OPERATIONS:
-            self._refuse()
+            self._check()
 
     def add_deployments(self, count: int) -> None:
         """Count deployments. Raises TooLargeError."""
         self._deployments += count
-        if self.is_limited and self._deployments > MAX_DEPLOYMENTS:
-            raise TooLargeError(f"it has more than {MAX_DEPLOYMENTS:,} deployments for all events and matrix values")
+        self._step_deployments += count
+        self._check()
 
     def add_image_pairs(self, count: int) -> None:
         """Count pairs of a deployment and a push. Raises TooLargeError."""
@@ -89,8 +98,15 @@ class Budget(Struct, eq=False):
         if self.is_limited and self._image_pairs > MAX_IMAGE_PAIRS:
             raise TooLargeError(f"it has more than {MAX_IMAGE_PAIRS:,} pairs of a deployment and a pushed image")
 
-    def _refuse(self) -> None:
-        if self.is_limited:
+    def _check(self, later_operations: int = 0, later_deployments: int = 0) -> None:
+        """Raise TooLargeError above a limit. After the first part of the work, the operations can exceed their limit a
+        little, because finishing is then better than a late refusal."""
+        if not self.is_limited:
+            return
+        if self._deployments + later_deployments > MAX_DEPLOYMENTS:
+            raise TooLargeError(f"it has more than {MAX_DEPLOYMENTS:,} deployments for all events and matrix values")
+        is_late = self.operations - self._text_operations > MAX_OPERATIONS // 5
+        if self.operations + later_operations > MAX_OPERATIONS + (MAX_OPERATIONS // 5 if is_late else 0):
             raise TooLargeError(
                 f"its jobs, commands and expressions need more than {MAX_OPERATIONS:,} operations "
                 "for all events and matrix values"

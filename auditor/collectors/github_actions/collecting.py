@@ -117,6 +117,8 @@ def _analyze_files(
         source = context.mention(path, status=reason).source
         text = sentence(f"{context.uri(path)} could not be read: {reason}")
         yield from _file_gaps(context.fact_id(path), text, source, READABLE)
+    for document, reason in files.oversized:
+        yield from _limit_gaps(files, document, reason, context)
     workflows = {file.workflow.path: file.workflow for _, file in files.parsed if file.workflow is not None}
     by_name: dict[str, list[Workflow]] = {}
     for each in workflows.values():
@@ -128,7 +130,7 @@ def _analyze_files(
         for job in workflow.jobs.values()
         if job.uses is not None
     }
-    if files.unreadable:  # one of these files may call the others
+    if files.unreadable or files.oversized:  # one of these files may call the others
         called |= workflows.keys()
     for document, file in sorted(files.parsed, key=lambda parsed: _runs_after_another(parsed[1])):
         workflow = file.workflow
@@ -149,8 +151,7 @@ def _analyze_files(
             analysis.operations += MAX_OPERATIONS
             repository.analyzed.pop(workflow.path, None)
             repository.finished.pop(workflow.path, None)
-            reason = f"{document.uri} was not evaluated, because {error}."
-            yield from _file_gaps(file_id, reason, document.at().source, "Divide the workflow into several files.")
+            yield from _limit_gaps(files, document, str(error), context)
             continue
         analysis.add(workflow.path, result)
         yield from _file_facts(file, file_id, result.pipelines[0][0] if result.pipelines else "", document)
@@ -295,6 +296,13 @@ def _is_only_called(workflow: Workflow) -> bool:
 def _pipeline_id(repository: str, file_name: str, pipeline: Pipeline) -> str:
     """Return the ID of a pipeline: the name of its file, with its events if others run different steps."""
     return f"{repository}#{file_name} ({pipeline.label})" if pipeline.label else f"{repository}#{file_name}"
+
+
+def _limit_gaps(files: WorkflowFiles, document: Document, reason: str, context: CollectContext) -> Iterator[Gap]:
+    """Return the gaps for a workflow that exceeds a limit."""
+    identity = context.fact_id(files.root / files.folder / document.uri.rsplit("/", 1)[-1])
+    text = f"{document.uri} was not evaluated, because {reason}."
+    return _file_gaps(identity, text, document.at().source, "Divide the workflow into separately triggered workflows.")
 
 
 def _file_gaps(identity: str, reason: str, source: str, hint: str) -> Iterator[Gap]:

@@ -83,6 +83,7 @@ def divide(
     repository calls it. `files`: without them, scripts are not evaluated. Raises TooLargeError."""
     context = RunContext((), repository, branch, host, workflow.name, budget=budget or Budget())
     nodes = expand_jobs(workflow, find_workflow)
+    context.budget.count_scripts(step for node in nodes.values() for step in node.job.steps)
     usual = list_events(workflow, others, branch)
     scripts = EventScripts(files, has_several_events=len(usual) > 1) if files is not None else None
     unusual = partial(list_unusual_events, workflow, others, has_callers=has_callers)

@@ -12,10 +12,12 @@ from auditor.collectors.github_actions import (
     collecting,
     event_scripts,
     expand,
+    forecast,
     lookup,
     pipelines,
     secrets,
 )
+from auditor.collectors.github_actions.parsing import oversized
 from auditor.model.place import At
 from auditor.readers.shell import memo, run
 from auditor.readers.shell.runners import makefile
@@ -227,13 +229,11 @@ def test_the_size_of_a_result_includes_its_texts():
 
 
 @pytest.mark.parametrize(("count", "evaluated"), [(8, 8), (16, 2), (60, 2)])
-def test_repeated_scripts_are_refused_from_an_estimate(collect_jobs, tmp_path, monkeypatch, count, evaluated):
+def test_repeated_scripts_are_refused_from_an_estimate(collect_jobs, tmp_path, monkeypatch, scripts, count, evaluated):
     (tmp_path / "test.sh").write_text("pytest $1\n" * 100)
     monkeypatch.setattr(budget, "MAX_OPERATIONS", 6000)
-    texts, run_script = [], run.run
-    monkeypatch.setattr(run, "run", lambda text, state: (texts.append(text), run_script(text, state)))
     jobs = collect_jobs(PUSH + "".join(job(f"j{index}", script=f"bash test.sh {index}") for index in range(count)))
-    assert len(texts) == evaluated
+    assert len(scripts) == evaluated
     assert bool(jobs) == (count == evaluated) != any("6,000 operations" in gap.reason for gap in collect_jobs.gaps)
 
 
@@ -253,10 +253,10 @@ def test_called_workflows_are_evaluated_completely_or_not_at_all(collect_jobs, m
 @pytest.mark.parametrize(
     ("text", "is_refused"),
     [
-        (chain(10, script=DEPLOY), True),
-        (chain(10, script="docker push my-org/a:1"), True),
-        (chain(10, script="kubectl rollout status deploy/app -n production"), False),
-        (chain(1, f"strategy: {{matrix: {{n: {list(range(10))}}}}},", script=DEPLOY + "-${{ matrix.n }}"), False),
+        (chain(12, script=DEPLOY), True),
+        (chain(12, script="docker push my-org/a:1"), True),
+        (chain(12, script="kubectl rollout status deploy/app -n production"), False),
+        (chain(1, f"strategy: {{matrix: {{n: {list(range(12))}}}}},", script=DEPLOY + "-${{ matrix.n }}"), False),
     ],
     ids=["deployments", "pushes", "waits", "matrix"],
 )
@@ -309,3 +309,60 @@ def test_too_many_deployments_are_a_gap(collect_jobs, monkeypatch, count, script
     monkeypatch.setattr(budget, "MAX_DEPLOYMENTS", 4)
     assert (collect_jobs(chain(count, script=script)) == []) == is_refused
     assert any("more than 4 deployments" in gap.reason for gap in collect_jobs.gaps) == is_refused
+
+
+@pytest.fixture
+def scripts(monkeypatch):
+    """The texts of the evaluated scripts."""
+    texts, run_script = [], run.run
+    monkeypatch.setattr(run, "run", lambda text, state: (texts.append(text), run_script(text, state)))
+    return texts
+
+
+@pytest.mark.parametrize(
+    ("count", "script", "most"),
+    [(90, "toolN;" * 15, 8), (8, "echo N " + "a" * 4000, 0), (100, "toolN " + "a" * 100, 0)],
+    ids=["commands", "text", "text and steps"],
+)
+def test_different_scripts_are_refused_early(collect_jobs, monkeypatch, scripts, count, script, most):
+    monkeypatch.setattr(budget, "MAX_OPERATIONS", 7500)
+    monkeypatch.setattr(forecast, "MIN_SAMPLE", 5)
+    assert not collect_jobs(PUSH + "".join(job(f"j{n}", script=script.replace("N", str(n))) for n in range(count)))
+    assert any("7,500 operations" in gap.reason for gap in collect_jobs.gaps)
+    assert len(scripts) <= most
+
+
+def test_deployments_are_refused_early(collect_jobs, monkeypatch, scripts):
+    monkeypatch.setattr(budget, "MAX_OPERATIONS", 10_000)
+    monkeypatch.setattr(budget, "MAX_DEPLOYMENTS", 20)
+    steps = "".join(f"      - run: {DEPLOY}-{index}\n" for index in range(21))
+    assert not collect_jobs(f"{PUSH}  a:\n    runs-on: x\n    steps:\n{steps}")
+    assert any("20 deployments" in gap.reason for gap in collect_jobs.gaps)
+    assert len(scripts) < 10
+
+
+def test_one_long_script_is_not_expected_of_other_steps(collect_jobs, tmp_path, monkeypatch):
+    (tmp_path / "test.sh").write_text("pytest $1\n" * 600)
+    monkeypatch.setattr(budget, "MAX_OPERATIONS", 10_000)
+    others = "".join(job(f"j{index}", script=f"tool{index}") for index in range(70))
+    assert len(collect_jobs(PUSH + job("a", script="bash test.sh") + others)) == 71
+
+
+def test_a_workflow_that_exceeds_the_limit_at_its_end_is_finished():
+    work = budget.Budget(is_limited=True)
+    work.spend(budget.MAX_OPERATIONS + 1)
+    with pytest.raises(budget.TooLargeError):
+        work.spend(budget.MAX_OPERATIONS // 5)
+
+
+def test_only_the_files_of_an_oversized_workflow_are_not_parsed(collect_jobs, monkeypatch):
+    def call(*names):
+        return "".join(f"  {name}:\n    uses: ./.github/workflows/{name}.yml\n" for name in names)
+
+    monkeypatch.setattr(oversized, "MAX_RUN_BYTES", 1000)
+    head = "on: workflow_call\njobs:\n"
+    files = {"huge": PUSH + call("outer", "shared"), "outer": head + call("inner"), "inner": chain(20, head=head)}
+    assert len(collect_jobs(PUSH + call("shared"), shared=chain(2, head=head), **files)) == 2
+    reasons = {gap.reason for gap in collect_jobs.gaps if gap.kind == "job"}
+    cause = "was not evaluated, because huge.yml and its called workflows have more than 1,000 bytes."
+    assert reasons == {f".github/workflows/{name}.yml {cause}" for name in files}
