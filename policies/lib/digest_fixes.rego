@@ -151,7 +151,9 @@ bases_last(builds) := builds if {
 	is_base(pushed.build.image) == wanted
 ]
 
-is_base(name) := regex.match(`[/_-](base|builder)$`, sprintf("%v", [name]))
+is_base(name) := strings.any_suffix_match(sprintf("%v", [name]), _base_suffixes)
+
+_base_suffixes := ["/base", "_base", "-base", "/builder", "_builder", "-builder"]
 
 _before_job(id) := data.lib.jobs.up_to(id) & _building[input.job[id].pipeline]
 

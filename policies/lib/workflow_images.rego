@@ -22,12 +22,12 @@ digest_of(job, build) := {"value": _output(build.step), "first": "", "steps": ""
 	build.step == ""
 	id := concat("", ["push", _suffix(job, build)])
 	first := sprintf(" Add `id: %v` to the step that pushes the image.", [id])
-} else := {"value": _output(id), "first": tagged.first, "steps": steps} if {
+} else := {"value": _output(id), "first": tagged.first, "steps": inspection} if {
 	mutable := _published(job, build, true)
 	fixed := array.concat([tag | some tag in build.tags; not tag in mutable], _published(job, build, false))
 	tagged := _tagged(build, fixed, mutable)
 	id := concat("", ["pushed", _suffix(job, build)])
-	steps := sprintf(
+	inspection := sprintf(
 		`
       - id: %v # only once
         run: |
@@ -132,6 +132,7 @@ _order(job, build, purpose) := {
 	purpose == "sign"
 	data.lib.pipelines.release[job.pipeline]
 	_before_deployment(job) == ""
+	is_array(job.publishes)
 	pushed := [each | some each in job.publishes; [each.image, each.by] == [build.image, "build"]]
 
 	# Other tags count as a release only while the image has no signature.

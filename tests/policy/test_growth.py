@@ -1,7 +1,6 @@
 """The work after the collectors grows linearly with the deployments. It is counted, not timed."""
 
 import json
-import re
 
 import pytest
 
@@ -42,21 +41,14 @@ def collect(folder, shape, count):
     return auditing.collect(workflows.parents[1], jobs=1)
 
 
-def evaluate_indexes_once(source):
-    """OPA evaluates a rule `name[key]` again for each key. Make it evaluate the rule once, like the embedded engine."""
-    for name in sorted(set(re.findall(r"(?m)^(\w+)\[", source))):
-        source = re.sub(rf"(?m)^{name}\b", f"{name}_parts", source) + f"\n{name} := {name}_parts\n"
-    return source
-
-
 @pytest.mark.opa
 @pytest.mark.slow
 @pytest.mark.parametrize("shape", [one_workflow, many_workflows, after_builds])
 def test_no_expression_is_evaluated_for_each_pair_of_deployments(tmp_path, monkeypatch, request, shape):
-    modules = {path: evaluate_indexes_once(source) for path, source in auditing.library().modules.items()}
+    modules = auditing.library().modules
     paths = {f"m{number}.rego": path for number, path in enumerate(modules)}
     evidence = {size: collect(tmp_path, shape, size) for size in (8, 16)}
-    policies = engine("opa", monkeypatch).load(modules, auditing.data(evidence[8]))
+    policies = engine("opa", monkeypatch).load(modules, auditing.data(evidence[8]), built_in=auditing.library().ours)
     request.addfinalizer(policies.close)
     run, counts = opa._run, {}
 

@@ -12,6 +12,8 @@ import functools
 import hashlib
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from graphlib import CycleError, TopologicalSorter
+from itertools import product
 
 import msgspec
 
@@ -95,6 +97,29 @@ class Linker:
 
     def module(self, rules: Iterable[Rule]) -> str:
         """Return a module with these rules and all that they use. Raises NotLinkable."""
+        texts = self._find_used(rules)
+        # regorus searches the module from its start for each rule that it evaluates, but not for functions.
+        return "\n".join([f"package {PACKAGE}", *sorted(texts.values(), key=_is_function), ""])
+
+    def list_indexes(self, controls: Iterable[str]) -> list[str]:
+        """Return a reference to each rule `name[key]` that the built-in controls use, after those that it uses itself."""
+        try:
+            texts = self._find_used(product([f"controls.{each}" for each in controls if self.contains(each)], _OUTPUTS))
+            references = {
+                self.name(package, rule): f"data.{package}.{rule}"
+                for package in self._sources
+                for rule, text in self._statements(package).items()
+                if text.startswith(f"{rule}[")
+            }
+            order = TopologicalSorter(
+                {name: [each for each in self._renamed[name][1] if each != name] for name in texts}
+            )
+            return [references[name] for name in order.static_order() if name in references]
+        except (NotLinkable, CycleError):  # a variable with the name of a rule can look like a cycle
+            return []
+
+    def _find_used(self, rules: Iterable[Rule]) -> dict[str, str]:
+        """Return the text of these rules and all that they use, by their new names. Raises NotLinkable."""
         pending = [self.name(*rule) for rule in rules]
         packages = list(self._sources)
         texts: dict[str, str] = {}
@@ -108,8 +133,7 @@ class Linker:
                     raise NotLinkable
             texts[name], used = self._renamed[name]
             pending += used
-        # regorus searches the module from its start for each rule that it evaluates, but not for functions.
-        return "\n".join([f"package {PACKAGE}", *sorted(texts.values(), key=_is_function), ""])
+        return texts
 
     def _link(self, controls: tuple[str, ...]) -> str:
         answers = ",\n".join(

@@ -20,6 +20,7 @@ from auditor import programs
 from auditor.errors import AuditorError, CompileError, EngineError, EvaluationError, PolicyError
 from auditor.policy.engine import Answers, NoValue, Outcome, Policies, QueryFailure, QueryValue
 from auditor.policy.engine.builtins import ALLOWED, OPERATORS
+from auditor.policy.engine.linking import Linker
 from auditor.policy.engine.places import one_line
 from auditor.policy.engine.queries import ControlQueries, check_loadable, control_query, document_error
 from auditor.policy.engine.streaming import default_jobs, in_order
@@ -63,7 +64,7 @@ class Opa:
         self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = (), sha256: str = ""
     ) -> OpaPolicies:
         """See `Engine.load`. OPA always loads all modules."""
-        policies = OpaPolicies(self, modules, data)
+        policies = OpaPolicies(self, modules, data, Linker(modules, built_in, sha256))
         try:
             outcome = policies.query("true", b"{}", LOAD_TIMEOUT)
             if isinstance(outcome, QueryFailure):
@@ -94,9 +95,9 @@ class Opa:
 class OpaPolicies(Policies):
     """Policies in a temporary folder. The files have generated names."""
 
-    def __init__(self, engine: Opa, modules: Mapping[str, str], data: bytes) -> None:
+    def __init__(self, engine: Opa, modules: Mapping[str, str], data: bytes, linker: Linker) -> None:
         check_loadable(modules, data)
-        self._engine = engine
+        self._engine, self._linker = engine, linker
         self._queries = ControlQueries(modules)
         self._running: weakref.WeakSet[Server] = weakref.WeakSet()
         self._lock, self._closed = threading.Lock(), False
@@ -120,7 +121,8 @@ class OpaPolicies(Policies):
         """See `Policies.ask`."""
         if failed := document_error(document):
             return dict.fromkeys(controls, failed)
-        return self._queries.ask(controls, lambda query: self.query(query, document, timeout))
+        query = functools.partial(self.query, document=document, timeout=timeout)
+        return self._queries.ask(controls, query, lambda group: query(self._with_indexes(group)))
 
     def ask_many(
         self, controls: Sequence[str], documents: Iterable[Named], *, timeout: float, jobs: int = 0
@@ -160,6 +162,12 @@ class OpaPolicies(Policies):
             return QueryFailure(error)
         return self._outcome(finished, timeout)
 
+    def _with_indexes(self, controls: Sequence[str]) -> str:
+        """Return a query with the value of `control_query` that evaluates the indexes first. Otherwise, OPA evaluates
+        a rule `name[key]` again for each key, which takes quadratic time."""
+        indexes = ", ".join(f"count({reference})" for reference in self._linker.list_indexes(controls))
+        return f"[answers | _ = [{indexes}]; answers := {control_query(controls)}][0]"
+
     def _outcome(self, finished: Result, timeout: float) -> Outcome:
         """Return the value in the output of OPA. Everything except exit code 0 with JSON and without errors is
         Failed."""
@@ -194,7 +202,7 @@ class OpaPolicies(Policies):
 
     def _query_batch(self, controls: Sequence[str], batch: Sequence[bytes], timeout: float) -> list[Answers] | None:
         """Evaluate several documents in one process. Returns None if this fails."""
-        query = f"{{i: r | some i, d in input.docs; r := {control_query(controls)} with input as d}}"
+        query = f"{{i: r | some i, d in input.docs; r := {self._with_indexes(controls)} with input as d}}"
         outcome = self.query(query, b'{"docs":[' + b",".join(batch) + b"]}", timeout)
         if not isinstance(outcome, QueryValue) or not isinstance(outcome.value, dict):
             return None

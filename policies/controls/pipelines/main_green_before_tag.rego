@@ -301,6 +301,11 @@ _published[publication.pipeline] contains publication.publish.image if {
 
 _built_by(name) := {image | some image in _built[name]}
 
+_builders[image] contains name if {
+	some name, images in _built
+	some image in images
+}
+
 _built[name] contains build.image if {
 	some id, pipeline in data.lib.pipelines.main
 	name := split(pipeline.name, " (")[0]
@@ -397,8 +402,7 @@ _earlier_names(job) := {data.lib.fixes.name(id) | is_array(job.after); some id i
 
 # The main branch pipeline that builds the released image, or any other if none does.
 _main(cut) := building[0] if {
-	released := _released(cut.pipeline)
-	building := sort([name | some name, images in _built; images & released != set()])
+	building := sort({name | some image in _released(cut.pipeline); some name in _builders[image]})
 	count(building) > 0
 } else := min(_testing_names) if {
 	data.lib.ci.is_github(cut.job)
