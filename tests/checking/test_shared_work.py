@@ -88,7 +88,22 @@ def test_only_affected_scripts_are_evaluated_again(tmp_path, monkeypatch, file, 
     monkeypatch.setattr(run, "run", lambda text, state: texts.append(text.strip()) or evaluate(text, state))
     quick = report(folder, "quick")
     assert texts.count("./scripts/release.sh") == evaluations
-    monkeypatch.setattr(unchanged_workflows, "_is_divisible", lambda _: False)
+    monkeypatch.setattr(unchanged_workflows, "_is_divisible", lambda *_: False)
+    assert quick == report(folder, "whole")
+
+
+@pytest.mark.parametrize(("jobs", "analyses"), [(1, 1), (9, 2)])
+def test_only_the_deploying_jobs_of_one_workflow_prevent_reuse(tmp_path, monkeypatch, jobs, analyses):
+    monkeypatch.setattr(unchanged_workflows, "MAX_OPERATIONS", 10_000)
+    texts = {f"{FOLDER}s{number}.yml": "on: push\n" + JOB.format("fly deploy") for number in range(10)}
+    folder = create_clone(tmp_path / "app", monkeypatch, texts)
+    added = "".join(f"  j{number}: {{runs-on: x, steps: [{{run: fly deploy}}]}}\n" for number in range(jobs))
+    edit(folder / FOLDER / "s0.yml", "jobs:\n", f"jobs:\n{added}")
+    paths, divide = [], collecting.divide
+    monkeypatch.setattr(collecting, "divide", lambda *args, **more: paths.append(args[0].path) or divide(*args, **more))
+    quick = report(folder, "quick")
+    assert paths.count(f"{FOLDER}s1.yml") == analyses
+    disable_reuse(monkeypatch)
     assert quick == report(folder, "whole")
 
 

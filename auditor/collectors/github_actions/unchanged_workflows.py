@@ -13,7 +13,7 @@ from msgspec import Struct
 from msgspec.structs import astuple, replace
 
 from auditor.collectors.github_actions.analyzed import AnalyzedJob
-from auditor.collectors.github_actions.budget import MAX_OPERATIONS
+from auditor.collectors.github_actions.budget import CHANGING_JOB, MAX_OPERATIONS
 from auditor.collectors.github_actions.kept_analysis import JOB_BYTES, Analysis, AnalyzedWorkflow
 from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles
 from auditor.evidence.context import CollectContext
@@ -63,7 +63,7 @@ def analyze_side(run: CollectorRun, folder: WorkflowFiles, context: CollectConte
         is_touched = run.touched(older.opened, ())
         newer = analyze({}, scripts) if is_touched else _analyze_changes(older, folder, context, analyze)
         scripts.clear()
-        return newer if newer is not None and _is_divisible(newer) else analyze({}, None)
+        return newer if newer is not None and _is_divisible(newer, older.analysis) else analyze({}, None)
     with files.track_opened_files() as opened:
         analysis = analyze({}, Memo())
     if _is_divisible(analysis):
@@ -80,14 +80,28 @@ def _list_parts(job: AnalyzedJob) -> tuple[Struct, ...]:
     return job, job.signs, job.signs.context, job.actions, job.actions.fetched, job.reader.outsiders
 
 
-def _is_divisible(analysis: Analysis) -> bool:
+def _is_divisible(analysis: Analysis, older: Analysis | None = None) -> bool:
     """Return whether each workflow has the same result without the others. Near the limit of operations, this depends on
-    the scripts that other workflows have evaluated."""
+    the scripts that other workflows have evaluated, but not on their jobs. `older`: the analysis whose workflows are
+    reused, which needs no operations."""
+    reused = older.workflows if older is not None else {}
+    counts = [_count_changing_jobs(each) for path, each in analysis.workflows.items() if each is not reused.get(path)]
+    other_jobs = sum(counts) - max(counts, default=0)
     sources = analysis.repository.workspace.context.sources.values()
     return (
-        analysis.operations < MAX_OPERATIONS // 2
+        analysis.operations - CHANGING_JOB * other_jobs < MAX_OPERATIONS // 2
         and not analysis.repository.others.assumed
         and all(source.kind == "file" and source.sha256 for source in sources)
+    )
+
+
+def _count_changing_jobs(workflow: AnalyzedWorkflow) -> int:
+    """Return the number of jobs whose steps have cost CHANGING_JOB operations."""
+    return sum(
+        bool(job.actions.publishes) or any(touch.verb != "observe" for touch in job.known_touches)
+        for _, _, jobs in workflow.pipelines
+        for job in jobs
+        if not job.node.problem
     )
 
 
@@ -107,7 +121,7 @@ def _analyze_changes(
     analysis = analyze(unchanged, older.analysis.repository.workspace.memo)
     reused = [workflow.sources for path, workflow in workflows.items() if analysis.workflows.get(path) is workflow]
     missing = {identity: source for identity, source in older.ledger.sources.items() if identity not in context.sources}
-    if not _is_divisible(analysis) or set(missing).difference(*reused):
+    if not _is_divisible(analysis, older.analysis) or set(missing).difference(*reused):
         return None
     ledger = replace(older.ledger, sources=missing)
     context.ledger.add_again(ledger, collector=context.collector, read_at=context.as_of)
