@@ -6,7 +6,7 @@ from msgspec import Struct
 
 from auditor.model.comparison import Comparison, ServiceChange
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
-from auditor.model.facts.services import ProductionPath, Service
+from auditor.model.facts.services import UNREAD_FILES, ProductionPath, Service
 from auditor.model.report import Report
 from auditor.reports.common import services, shared
 from auditor.reports.common.words import one_line
@@ -90,6 +90,11 @@ def is_riskier(comparison: Comparison) -> bool:
     return bool(comparison.fewer_people) or any(change.opened for change in comparison.services)
 
 
+def needs_review(comparison: Comparison) -> bool:
+    """Return whether a change can be harmful although the exit code is 0."""
+    return not comparison.exit_code and (is_riskier(comparison) or bool(comparison.unread))
+
+
 def describe_closed(comparison: Comparison) -> str:
     """Return "the path of outsiders through `ci.yml/test` is closed". Empty if no path was closed."""
     paths = [path for change in comparison.services for path in _closed(change)]
@@ -108,6 +113,16 @@ def _describe_number(service: Service) -> str:
     return services.describe_interval(service.least, service.most) if service.most or service.least > 1 else "unknown"
 
 
+def _may_hide_paths(report: Report, change: ServiceChange) -> bool:
+    """Return whether a service may only look safer than before, because some of its files were not evaluated."""
+    was, now = change.before, report.services.get(change.service)
+    if now is None:
+        return any(gap.kind == "service" and gap.path == change.service for gap in report.gaps)
+    if was is None or change.opened or all(path.name != UNREAD_FILES for path in now.paths):
+        return False
+    return not change.closed and (0 < was.most < now.most or bool(was.open_paths and not now.open_paths))
+
+
 def numbers(report: Report, comparison: Comparison) -> str:
     """Return how many people a change to production needs, before and after. Empty if there are no services."""
     changed = _by_danger(report, comparison)
@@ -120,6 +135,7 @@ def numbers(report: Report, comparison: Comparison) -> str:
         was, now = change.before, report.services.get(change.service)
         before = _describe_number(was) if was is not None else "no known path"
         after = _describe_number(now) if now is not None else "no known path"
+        after = "cannot be evaluated" if _may_hide_paths(report, change) else after
         text = f"still {after}" if before == after else f"{before} before, {after} now"
         parts.append(f"`{one_line(change.service)}`: {text}")
     parts += [f"{plural(len(changed) - len(parts), 'other service')} changed too"] * (len(changed) > len(parts))
@@ -142,14 +158,19 @@ def rows(report: Report, comparison: Comparison) -> list[Row]:
     was, now = change.before, report.services.get(change.service)
     after = min(_opened(report, change), key=lambda path: (not path.most, path.actor != "outsider"), default=None)
     before = None if after is not None else next(iter(_closed(change)), None)
-    if now is None and before is None:
+    if before is None and (now is None or _may_hide_paths(report, change)):
         return []  # the paths may still exist
     if before is None and was is not None:
         same = (path for path in was.paths if after and (path.name, path.type) == (after.name, after.type))
         before = next((path for path in same if path.most == was.most), next(iter(was.paths), None))
     after = after or next(iter(now.paths if now is not None else ()), None)
     return [
-        Row(side, describe_people(path), service, path)
+        Row(
+            side,
+            "unknown" if path is None and _may_hide_paths(report, change) else describe_people(path),
+            service,
+            path,
+        )
         for side, service, path in (("Before", was, before), ("After", now, after))
     ]
 

@@ -239,7 +239,7 @@ def _summarize_path(report: Report, service: Service, opened: OpenedPath) -> Sum
     fixes = [fix.text for fix in service.fixes if (fix.at.source, fix.at.line) == (at.source, at.line)]
     fixes = fixes or [fix.text for fix in service.fixes if fix.at in places][:2]
     if path.type == "input" and not fixes:
-        fixes = [f"Pin {through} to a commit, digest or checksum, or remove it from `{path.name}`."]
+        fixes = [_describe_input_fix(through, path.name)]
     general = (report.controls[name].remediation for name in path.closed_by if name in report.controls)
     fixes = fixes or [text for kind, text in split_code(next(general, ""))[:1] if kind == "prose"]
     return Summary(
@@ -249,6 +249,21 @@ def _summarize_path(report: Report, service: Service, opened: OpenedPath) -> Sum
         edit=_edit(opened),
         fix=one_line(" ".join(dict.fromkeys(fixes))) or "Undo the change, or require an approval on this path.",
     )
+
+
+def _describe_input_fix(described: str, job: str) -> str:
+    """Return the fix for an input, given as in `ProductionPath.input`. Values, caches and runners cannot be pinned."""
+    value = described.removesuffix(" as a command")
+    if described.startswith("the content of "):
+        return f"Do not run {value}, or write it to `GITHUB_ENV` unchecked."
+    if value != described:
+        value = f"the output of {value}" if value.startswith(("`gh ", "`git ")) else value
+        return f'Pass {value} in `env`, and use it only as a quoted argument, such as "$VALUE".'
+    if described.startswith("the prompt "):
+        return "Start the agent only for members: check `author_association` in the `if` of the job."
+    if described.startswith(("the cache ", "the runner ", "the artifact ", "the code that ")):
+        return f"Do not use {described} in `{job}`."
+    return f"Pin {described} to a commit, digest or checksum, or remove it from `{job}`."
 
 
 def _describe_path(path: ProductionPath) -> str:

@@ -60,6 +60,7 @@ class ComparisonSummary(Record, frozen=True, kw_only=True):
 
     differences: str
     """The effect on the paths to production, or else the number of differences by type."""
+    needs_review: bool
     basis: str
     """What did not change, and what the report is compared with."""
     causes: list[ShownCause]
@@ -118,6 +119,7 @@ def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
     notes = [capitalize(differences) if answer else "", unchanged, unverified.describe_findings(report, comparison)]
     return ComparisonSummary(
         differences=answer.replace("`", "") or differences,
+        needs_review=change_answer.needs_review(comparison),
         basis=sentences([*notes, *changes.explain_unread(report, comparison), changes.basis(report, comparison)]),
         causes=shown_causes,
         regressions=other_regressions,

@@ -51,8 +51,7 @@ def opening(report: Report, comparison: Comparison, width: int) -> Iterator[Line
     """Yield the verdict, the number of people, and the paths before and after."""
     answer = change_answer.headline(report, comparison)
     if answer:
-        needs_review = change_answer.is_riskier(comparison) or comparison.unread
-        color = "red" if comparison.exit_code else "yellow" if needs_review else "green"
+        color = "red" if comparison.exit_code else "yellow" if change_answer.needs_review(comparison) else "green"
         yield Line(Text(f"{answer}.", f"bold {color}"), 0, 2)
     yield Line(Text(changes.headline(comparison), "" if answer else "bold"), 0, 2)
     for reason in changes.explain_unread(report, comparison):
