@@ -118,7 +118,8 @@ def compare(sides: Sides) -> Comparison:
             differences.append(difference)
         elif was is not None and now is not None and now.status in {"fail", "unknown", "error"}:
             unchanged[now.status] += 1
-    dangers = RemovedDangers(old, new, before, sides.changes, sides.edits_unsupported)
+    edits_unread = sides.edits_unsupported or any(new.gaps[number].kind == "pipeline" for number in sides.unevaluated)
+    dangers = RemovedDangers(old, new, before, sides.changes, edits_unread)
     differences = dangers.reclassify(differences)
     explained = {(difference.control, difference.aspect) for difference in differences}
     for (control, aspect), reason in dropped.items():

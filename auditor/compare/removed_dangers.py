@@ -40,8 +40,8 @@ class RemovedDangers(Struct, frozen=True, dict=True):
     """Results of the older report, by their current keys."""
     changes: Changes | None
     """Facts that changed. None if only the reports are available."""
-    edits_unsupported: bool
-    """Whether a file of an unsupported product changed."""
+    edits_unread: bool
+    """Whether a file of an unsupported product or of an unevaluated pipeline changed."""
 
     def reclassify(self, differences: Sequence[Difference]) -> list[Difference]:
         """Return the differences, corrected in two cases. A result is not lost if the change only takes access to
@@ -195,7 +195,7 @@ class RemovedDangers(Struct, frozen=True, dict=True):
             and (gap.kind, gap.path, gap.reason) not in known
         ]
         gaps += [(name, "pipeline") for name in self._rejected.values()]
-        if self.edits_unsupported or set(_unsupported(self.new)) - set(_unsupported(self.old)):
+        if self.edits_unread or set(_unsupported(self.new)) - set(_unsupported(self.old)):
             gaps.append(("", "pipeline"))
         kinds: dict[str, set[str]] = {}
         for path, kind in gaps:

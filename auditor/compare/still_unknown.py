@@ -17,11 +17,12 @@ LOST_ENVIRONMENT = "the job no longer uses an environment that may require an ap
 
 def is_unevaluated(result: Result | None, report: Report, gaps: Collection[int]) -> bool:
     """Return whether a result is unknown because of one of these gaps, and `allow_unknown` does not accept it. The
-    findings of a chart that was not rendered can hide further ones, so they count too."""
+    findings of a chart that was not rendered completely can hide further ones, so they count too."""
     if result is None or matches_any(result.control, report.allow_unknown):
         return False
     if result.status == "fail":
-        return any(report.gaps[number].path == f"{result.subject}/templates" for number in gaps)
+        parts = f"{result.subject}/templates", f"{result.subject}/charts"
+        return any(report.gaps[number].path in parts for number in gaps)
     return result.status == "unknown" and any(reason.gap in gaps for reason in result.reasons)
 
 

@@ -16,7 +16,7 @@ from auditor.readers.text.regex import compile_lazily
 
 _OWNERS_CONTROL = "duties.code_owners_cover_risk"
 """Its result for an unchanged file changes only with CODEOWNERS, the rules, or other files of its risk path."""
-_CODE_OR_DOCUMENT = compile_lazily(
+CODE_OR_DOCUMENT = compile_lazily(
     r"(?:\.(?:c|cc|cpp|cs|dart|exs?|go|h|hpp|java|[cm]?[jt]sx?|kts?|php|pyi?|rb|rs|scala|s?css|svelte|swift|vue"
     r"|adoc|gif|html|jpe?g|mdx?|png|rst|svg|webp|lock)|\bgo\.(?:mod|sum))\Z"
 )
@@ -80,7 +80,7 @@ def _edits_manifest_input(changes: Changes, moves: Moves, subfolder: Path) -> bo
     for files in (moves.old.files, moves.new.files):
         charts = tuple(path.removesuffix("Chart.yaml") for path in files if posixpath.basename(path) == "Chart.yaml")
         for path in changed & files.keys():  # a link can lead to manifests, and a chart can read each of its files
-            if files[path].kind != FILE or path.startswith(charts) or not _CODE_OR_DOCUMENT.search(path):
+            if files[path].kind != FILE or path.startswith(charts) or not CODE_OR_DOCUMENT.search(path):
                 return True
     return False
 

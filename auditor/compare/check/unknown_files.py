@@ -38,12 +38,11 @@ def find(evidence: Evidence, report: Report, moves: Moves, subfolder: Path) -> U
     changed = {path for path in old.keys() | new.keys() if old.get(path) != new.get(path)}
     reasons = (reason for result in report.results if result.status == "unknown" for reason in result.reasons)
     in_results = {reason.gap for reason in reasons}
-    by_chart = dict(_changes_of_unrendered_charts(evidence, changed, subfolder))
-    unread_pipelines = {gap.path for gap in evidence.gaps if gap.kind == "pipeline_file"}
+    inputs = dict(_find_changed_inputs(evidence, moves, changed, subfolder))
     found = UnknownFiles()
     for number, gap in enumerate(report.gaps):
         source = report.sources.get(gap.source)
-        if paths := by_chart.get(gap.path) or by_chart.get(gap.path.removesuffix("/templates")):
+        if paths := inputs.get(gap.path):
             found.unevaluated.add(number)
             found.paths.update(dict.fromkeys(paths - found.paths.keys(), number))
         elif number in in_results and not _needs_server(gap) and source is not None and source.kind == "file":
@@ -53,19 +52,36 @@ def find(evidence: Evidence, report: Report, moves: Moves, subfolder: Path) -> U
                     found.unevaluated.add(number)
                 if path in old or number in found.unevaluated:
                     found.paths.setdefault(path, number)
-            elif source.collector == "github_actions" and gap.path in unread_pipelines:
-                for called in _list_callable_files(evidence, changed, subfolder):
-                    found.unevaluated.add(number)
-                    found.paths.setdefault(called, number)
     _add_overlays(found, changed - found.paths.keys(), evidence, report, moves, subfolder)
     return found
 
 
-def _list_callable_files(evidence: Evidence, changed: set[str], subfolder: Path) -> set[str]:
-    """Return the changed actions and reusable workflows. A workflow that was not evaluated may call each of them."""
-    workflows = (evidence.sources[file.at.source].uri for file in evidence.pipeline_file.values() if not file.pipeline)
-    actions = {path for path in changed if posixpath.basename(path) in {"action.yml", "action.yaml"}}
-    return actions | changed.intersection(_join(subfolder, uri) for uri in workflows)
+def _find_changed_inputs(
+    evidence: Evidence, moves: Moves, changed: set[str], subfolder: Path
+) -> Iterator[tuple[str, set[str]]]:
+    """Yield the gap path of each unevaluated pipeline file or production chart, with the changed files that it refers
+    to. These cannot be evaluated either."""
+    gaps = [gap for gap in evidence.gaps if gap.kind in {"pipeline", "chart", "chart.containers"}]
+    if not gaps:
+        return
+    from auditor.compare.check.references import References
+
+    references = References(moves.old, moves.new, changed)
+    for gap in gaps:
+        if gap.kind == "chart.containers":
+            identity = gap.path if gap.path in evidence.chart else posixpath.dirname(gap.path)
+            if (chart := evidence.chart.get(identity)) is not None and chart.production is not False:
+                folder = posixpath.dirname(_join(subfolder, evidence.sources[chart.at.source].uri))
+                values = [_join(subfolder, name) for name in chart.values]
+                paths = references.find_for_chart(folder, values, only_dependencies=gap.path == f"{identity}/charts")
+                yield from ((name, paths) for name in (gap.path, identity, f"{identity}/templates"))
+        elif (source := evidence.sources.get(gap.source)) and source.kind == "file" and not gap.unsupported:
+            path = _join(subfolder, source.uri)
+            if gap.kind == "chart":
+                values = [name for name in changed if name.startswith(posixpath.normpath(f"{path}/values"))]
+                yield gap.path, references.find_for_chart(path.removesuffix("."), values, only_dependencies=False)
+            elif posixpath.basename(gap.path) == posixpath.basename(path):
+                yield gap.path, references.find_for_pipeline(path)
 
 
 def _add_overlays(
@@ -95,26 +111,6 @@ def _add_overlays(
 def _needs_server(gap: Gap) -> bool:
     """Return whether no file could contain the missing evidence, such as the members of an approver group."""
     return gap.unconfigured or gap.kind.startswith("gate.")
-
-
-def _changes_of_unrendered_charts(
-    evidence: Evidence, changed: set[str], subfolder: Path
-) -> Iterator[tuple[str, set[str]]]:
-    """Yield each chart of production that could not be rendered, with its changed files and values files."""
-    partial = {gap.path for gap in evidence.gaps if gap.kind == "chart.containers"}
-    for identity, chart in evidence.chart.items():
-        is_outline = f"{identity}/templates" in partial  # only some containers are known
-        if (chart.containers is None or is_outline) and chart.production is not False:
-            folder = posixpath.dirname(_join(subfolder, evidence.sources[chart.at.source].uri))
-            values = {_join(subfolder, name) for name in chart.values}
-            if paths := {path for path in changed if path in values or _is_rendered(path, folder)}:
-                yield identity, paths
-
-
-def _is_rendered(path: str, chart: str) -> bool:
-    """Return whether a file affects what the chart in a folder renders."""
-    top = posixpath.relpath(f"/{path}", f"/{chart}").partition("/")[0]
-    return top in {"Chart.yaml", "Chart.lock", "values.yaml", "templates", "charts"}
 
 
 def _hides_whole_file(gap: Gap, collector: str, path: Path, evidence: Evidence) -> bool:

@@ -1,0 +1,89 @@
+"""A changed file that an unevaluated pipeline or chart refers to does not pass `auditor check`."""
+
+import pytest
+
+from auditor.collectors.github_actions import expand
+from auditor.collectors.helm import render
+from auditor.compare.check.references import References
+from auditor.readers.git.commits import FILE, Entry
+from auditor.readers.git.trees import Tree
+from tests.checking.test_check import check, edit
+from tests.checking.test_incomplete_builds import DIGEST, WEB
+from tests.checking.test_shared_work import FOLDER, JOB, create_clone
+from tests.test_discover import tree
+
+SECOND_JOB = "  test: {runs-on: x, steps: [{run: pytest}]}\n"
+TEXTS = {
+    "ci/deploy.sh": '. "$(dirname "$0")/lib.sh"',
+    "ci/action.yml": "run: ${{ github.action_path }}/lib.sh",
+    "Makefile": "all:\n\t@ci/lib.sh",
+    "package.json": '{"scripts": {"start": "node src/app.js", "a": "ci/lib.sh"}}',
+    **dict.fromkeys(["ci/lib.sh", "ci/release.py", "other/deploy.sh", "README.md", "src/app.js"], ""),
+}
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("run: ./ci/deploy.sh", "ci/deploy.sh ci/lib.sh"),
+        ("run: cd ci && sh lib.sh", "ci/lib.sh"),
+        ("run: checkout/ci/lib.sh", "ci/lib.sh"),
+        ("run: other/${{ matrix.name }}.sh", "other/deploy.sh"),
+        ("run: other/$NAME", "other/deploy.sh"),
+        ("run: python3 -u ci/release.py", "ci/release.py"),
+        ("uses: ./ci", "ci/action.yml ci/lib.sh"),
+        ("uses: my-org/app/ci@main", "ci/action.yml ci/lib.sh"),
+        ("run: make", "Makefile ci/lib.sh"),
+        ("run: npm run a", "ci/lib.sh"),
+        ("paths:\n- README.md\n- src/app.js\n- 'ci/**'\n# ci/lib.sh\nrun: eslint src/app.js $A $A.$B", ""),
+        (None, "Makefile ci/action.yml ci/deploy.sh ci/lib.sh other/deploy.sh"),
+    ],
+)
+def test_the_files_that_a_pipeline_names(tmp_path, text, expected):
+    texts = TEXTS | ({"a.yml": text} if text else {})
+    side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
+    assert sorted(References(side, side, set(TEXTS)).find_for_pipeline("a.yml")) == expected.split()
+
+
+@pytest.fixture
+def refused(tmp_path, monkeypatch):
+    monkeypatch.setattr(expand, "MAX_RUN_JOBS", 2)
+    workflow = "on: push\n" + JOB.format("ci/deploy.sh") + SECOND_JOB + SECOND_JOB.replace("test:", "lint:")
+    return create_clone(tmp_path / "app", monkeypatch, {f"{FOLDER}large.yml": workflow, **TEXTS})
+
+
+def test_only_the_scripts_of_a_refused_workflow_do_not_pass(refused, capfd):
+    for path in ("README.md", "src/app.js", "other/deploy.sh"):
+        (refused / path).write_text("changed\n")
+    code, output = check(capfd, "--base", "HEAD")
+    assert (code, output.out.startswith("No differences.")) == (0, True)
+    (refused / "ci/lib.sh").write_text("fly deploy\n")
+    code, output = check(capfd, "--base", "HEAD")
+    assert (code, "cannot evaluate ci/lib.sh" in output.out) == (3, True)
+
+
+def test_moving_a_deployment_to_a_refused_workflow_fixes_nothing(refused, capfd):
+    for name in "abcde":
+        (refused / FOLDER / f"{name}.yml").unlink()
+    edit(refused / FOLDER / "large.yml", "pytest", "./scripts/deploy.sh")
+    code, output = check(capfd, "--base", "HEAD")
+    assert (code, "fixed" in output.out.lower()) == (3, False)
+
+
+@pytest.mark.helm
+@pytest.mark.skipif(render.find_sdk() is None, reason="needs the extra `helm`")
+@pytest.mark.parametrize("image", [DIGEST, ":latest"])
+def test_only_the_values_of_a_missing_dependency_do_not_pass(tmp_path, monkeypatch, capfd, image):
+    texts = {
+        "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 2.0.0\ndependencies: [{name: api, version: 1.0.0}]\n",
+        "chart/values-prod.yaml": "api: {tag: old}\nreplicas: 1\n",
+        "chart/templates/web.yaml": WEB.replace(DIGEST, image),
+        f"{FOLDER}b.yml": "on: push\n" + JOB.format("helm upgrade shop chart -n prod -f chart/values-prod.yaml"),
+    }
+    chart = create_clone(tmp_path / "app", monkeypatch, texts) / "chart"
+    edit(chart / "values-prod.yaml", "1", "2")
+    edit(chart / "Chart.yaml", "2.0.0", "2.0.1")
+    assert check(capfd, "--base", "HEAD")[0] == 0
+    edit(chart / "values-prod.yaml", "old", "latest")
+    code, output = check(capfd, "--base", "HEAD")
+    assert (code, "chart/values-prod.yaml" in output.out) == (3, True)
