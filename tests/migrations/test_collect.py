@@ -179,4 +179,4 @@ def test_a_picture_in_an_insert_takes_no_longer_than_other_text(collect):
 
 
 def test_each_language_with_a_marker_is_searched():
-    assert code_markers._MARKERS.keys() == presence.CODE_EXTENSIONS
+    assert code_markers._MARKERS.keys() == set(presence.LANGUAGES.values())

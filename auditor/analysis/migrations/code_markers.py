@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.analysis.migrations.presence import is_test
+from auditor.analysis.migrations.presence import LANGUAGES, is_test
 from auditor.readers.text.regex import compile_lazily
 
 BUILDER_SUFFIXES = (".cjs", ".cs", ".exs", ".js", ".mjs", ".php", ".ts")
@@ -18,28 +18,21 @@ _JVM = compile_lazily(
     rb"|@Change(?:Unit|Set)\s*\("  # Mongock, Mongobee
 )
 _MARKERS = {
-    "cs": (
-        "C#",
-        compile_lazily(
-            rb"[\[,][ \t]*(?:FluentMigrator\.)?\w{0,40}Migration(?:Attribute)?\("
-            rb"|\bUp\(\s*MigrationBuilder\b"  # Entity Framework
-        ),
+    "C#": compile_lazily(
+        rb"[\[,][ \t]*(?:FluentMigrator\.)?\w{0,40}Migration(?:Attribute)?\("
+        rb"|\bUp\(\s*MigrationBuilder\b"  # Entity Framework
     ),
-    "exs": ("Elixir", compile_lazily(rb"\buse\s+Ecto\.Migration\b")),
-    "go": (
-        "Go",
-        compile_lazily(
-            rb"\b(?:gormigrate|xormigrate|migrate|darwin)\.Migration\s*\{"
-            rb"|\b[mM]igrations\.(?:Must)?Register(?:Tx)?\("  # Bun, go-pg
-            rb"|\.Migrator\(\)\s*\.(?:Drop|Rename|Alter)(?:Column|Table)\("  # GORM
-            rb"|\bgoose\.Add\w*Migration"
-        ),
+    "Elixir": compile_lazily(rb"\buse\s+Ecto\.Migration\b"),
+    "Go": compile_lazily(
+        rb"\b(?:gormigrate|xormigrate|migrate|darwin)\.Migration\s*\{"
+        rb"|\b[mM]igrations\.(?:Must)?Register(?:Tx)?\("  # Bun, go-pg
+        rb"|\.Migrator\(\)\s*\.(?:Drop|Rename|Alter)(?:Column|Table)\("  # GORM
+        rb"|\bgoose\.Add\w*Migration"
     ),
-    "java": ("Java", _JVM),
-    "kt": ("Java", _JVM),
-    "php": ("PHP", compile_lazily(rb"\bextends\s+(?:Abstract)?Migration\b")),  # Doctrine, Phinx, Laravel
-    "rs": ("Rust", compile_lazily(rb"\bimpl\s+MigrationTrait\s+for\b")),  # SeaORM
-    **dict.fromkeys(("cjs", "js", "mjs", "ts"), ("JavaScript", _SCRIPT)),
+    "Java": _JVM,
+    "PHP": compile_lazily(rb"\bextends\s+(?:Abstract)?Migration\b"),  # Doctrine, Phinx, Laravel
+    "Rust": compile_lazily(rb"\bimpl\s+MigrationTrait\s+for\b"),  # SeaORM
+    "JavaScript": _SCRIPT,
 }
 
 
@@ -52,5 +45,5 @@ def may_use_builder(path: str) -> bool:
 
 def marked_language(path: str, data: bytes) -> str:
     """Return the language of a source file that defines migrations, "" for other files."""
-    language, marker = _MARKERS.get(path.rpartition(".")[2], ("", None))
-    return language if marker is not None and marker.search(data) is not None else ""
+    language = LANGUAGES.get(path.rpartition(".")[2], "")
+    return language if language and _MARKERS[language].search(data) else ""

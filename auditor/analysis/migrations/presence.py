@@ -20,8 +20,9 @@ _DATABASE_CODE = compile_lazily(
 _TESTS = ("_test.go", ".d.ts", ".test.ts", ".spec.ts", ".test.js", ".spec.js", "Test.java", "Test.kt", "Test.php")
 
 HOMES = frozenset({"migrations", "migration", "migrate"})
-CODE_EXTENSIONS = frozenset({"cjs", "cs", "exs", "go", "java", "js", "kt", "mjs", "php", "rs", "ts"})
-"""The languages in which `code_markers.py` recognizes migrations."""
+LANGUAGES = {"cs": "C#", "exs": "Elixir", "go": "Go", "java": "Java", "kt": "Java", "php": "PHP", "rs": "Rust"}
+"""Extension -> the language in which `code_markers.py` recognizes migrations."""
+LANGUAGES |= dict.fromkeys(("cjs", "js", "mjs", "ts"), "JavaScript")
 _LOG_MARKS = ("changelog", "liquibase", "migrat", "/db/", "/database/", "/sql/")
 _ENDINGS = (".sql", ".xml", "_journal.json", "atlas.sum", "sqitch.plan")
 
@@ -59,7 +60,7 @@ def is_test(path: str) -> bool:
 def may_be_migration(path: str) -> bool:
     """Return whether a source file is in a folder, or has a name, that mentions migrations or the database."""
     return (
-        path.rpartition(".")[2] in CODE_EXTENSIONS
+        path.rpartition(".")[2] in LANGUAGES
         and (mentions_migrations(path) or _DATABASE_CODE.search(f"/{path}") is not None)
         and not (path.endswith(".Designer.cs") or is_test(path))
     )
