@@ -86,9 +86,7 @@ class Tree:
         self._submodules: dict[Path, str] | None = None
         self._has_git = cache(lambda folder: lexists(folder / ".git"))
         self._tests: set[Path] = set()
-        self._is_excluded = cache(self._has_excluded_name)
         self._unused_folders = {"": ""}
-        self._environments: dict[Path, bool] = {}
         self._test_data: dict[Path, set[str]] = {}
 
     def relative(self, path: Path) -> str:
@@ -133,7 +131,7 @@ class Tree:
         folder, _, name = self.relative_path(path).rpartition("/")
         return path in self.used or not (
             name in NOT_LIVE
-            or self._is_excluded(folder)
+            or self.find_unused_folder(folder)
             or (self._tests and not self._tests.isdisjoint(parents_of(path)))
             or (self._test_data and any(fnmatch(path.name, name) for name in self._test_data.get(path.parent, ())))
         )
@@ -148,31 +146,25 @@ class Tree:
         """Return the outermost folder with examples, tests or an archive in a relative path, "" if there is none."""
         if folder not in self._unused_folders:
             outer = self.find_unused_folder(folder.rpartition("/")[0])
-            self._unused_folders[folder] = outer or (folder if self._is_excluded(folder) else "")
+            self._unused_folders[folder] = outer or (folder if self._has_excluded_name(folder) else "")
         return self._unused_folders[folder]
 
     def _has_excluded_name(self, folder: str) -> bool:
-        """Return whether the relative path of a folder names dependencies, examples, tests or an archive."""
-        parts = folder.split("/")
-        return is_in_dependencies(self.root, folder) or any(
-            part.lstrip("._").lower() in ARCHIVES
-            or (part in NOT_LIVE and not (part == "test" and self._is_environment(self.root.joinpath(*parts[:depth]))))
-            for depth, part in enumerate(parts, 1)
-        )
+        """Return whether the last part of a relative path names dependencies, examples, tests or an archive."""
+        name = folder.rpartition("/")[2]
+        if name == "test":
+            return not self._is_environment(self.root / folder)
+        return name in NOT_LIVE or name.lstrip("._").lower() in ARCHIVES or is_in_dependencies(self.root, folder)
 
     def _is_environment(self, folder: Path) -> bool:
         """Return whether a folder `test` is an environment, because production has a folder beside it, or because it is
         an overlay of the base beside it."""
-        if folder not in self._environments:
-            try:
-                others = [other.name for other in folder.parent.iterdir() if other.is_dir()]
-            except OSError:
-                others = []
-            is_overlay = "base" in others or folder.parent.name == "overlays"
-            self._environments[folder] = any(map(names_production, others)) or (
-                is_overlay and (folder / "kustomization.yaml").is_file()
-            )
-        return self._environments[folder]
+        try:
+            others = [other.name for other in folder.parent.iterdir() if other.is_dir()]
+        except OSError:
+            others = []
+        is_overlay = "base" in others or folder.parent.name == "overlays"
+        return any(map(names_production, others)) or (is_overlay and (folder / "kustomization.yaml").is_file())
 
     def add_test(self, test: Path, data_files: Iterable[str]) -> None:
         """Exclude a test: its folder, the parent folders that are named after tests, and the files that it compares a

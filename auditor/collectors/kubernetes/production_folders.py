@@ -90,7 +90,6 @@ class ProductionFolders:
         self._kustomizations_in: dict[Path, list[Path]] = {}
         for path in sorted(kustomizations, key=lambda path: KUSTOMIZATIONS.index(path.name)):
             self._kustomizations_in.setdefault(parents_of(path)[0], []).append(path)
-        self._listed: dict[Path, list[Path]] = {}
         self._documents: dict[Path, list[Node]] = {}
         self._deliveries: dict[Path, list[_Delivery]] = {}
 
@@ -150,10 +149,8 @@ class ProductionFolders:
         return seen
 
     def _listed_by(self, kustomization: Path) -> list[Path]:
-        if kustomization not in self._listed:
-            targets = listed_files({kustomization: self._kustomizations[kustomization]}, [kustomization])
-            self._listed[kustomization] = [file for target in targets for file in self._contents(target)]
-        return self._listed[kustomization]
+        targets = listed_files({kustomization: self._kustomizations[kustomization]}, [kustomization])
+        return [file for target in targets for file in self._contents(target)]
 
     def _namespaces(self, roots: Iterable[_Entry]) -> set[str]:
         names = {name for entry in self._follow(roots) for name in self._used_namespaces(entry)}

@@ -7,7 +7,7 @@ applications above it. Each of these branches gets all inputs of the application
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import cache, partial
+from functools import partial
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -35,7 +35,7 @@ def deployed_branch_facts(
     production = context.scope.production.namespaces
     in_use = sorted({workload.namespace for workload in workloads if matches_any(production, workload.namespace)})
     owner = ownership.owner or context.scope.organization
-    origins = Origins(context, cache(partial(is_own_image, owner=owner, patterns=ownership.patterns)))
+    origins = Origins(context, partial(is_own_image, owner=owner, patterns=ownership.patterns))
     reader = Applications(manifests, origins)
     images = Images(manifests, reader, origins)
     contents = Contents(manifests, origins, images)
