@@ -4,7 +4,6 @@ that they were evaluated."""
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import lru_cache
 from pathlib import Path
 
 from auditor.analysis.production.names import names_production
@@ -14,6 +13,7 @@ from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
 from auditor.readers.text.globs import matches_pieces
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.unchanged_folder import ListedFile
 
 COMPOSE = "Docker Compose"
@@ -163,7 +163,7 @@ def _products_of(file: ListedFile, root: Path) -> Iterator[str]:
         yield from _products_in(file, known)
 
 
-@lru_cache(maxsize=1)  # the files of a folder follow each other
+@cache_by_text
 def _is_unused(folder: str) -> bool:
     return any(part.lstrip("._").lower() in _UNUSED_FOLDERS for part in folder.split("/"))
 

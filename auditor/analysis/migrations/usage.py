@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
-from functools import lru_cache
 
 from msgspec import Struct
 
@@ -26,6 +25,7 @@ from auditor.analysis.migrations.releases import Release, Releases, TooLarge
 from auditor.analysis.migrations.steps import Step
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_arguments
 
 NOT_SEARCHED = "the code was not searched"
 MAX_FILES = 20_000
@@ -338,7 +338,7 @@ def _separate_words(name: str, step: Step) -> str:
     return _snake_case_names(step.document.data).get(name, name) if step.converted else name
 
 
-@lru_cache(maxsize=1)
+@cache_by_arguments
 def _snake_case_names(data: bytes) -> dict[str, str]:
     """Return the snake case of each name in camel case in a file, by the name in lower case."""
     words = dict.fromkeys(re.findall(r"\w+", data.decode(errors="replace")))

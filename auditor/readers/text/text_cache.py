@@ -86,5 +86,6 @@ def cache_by_arguments(function: Function) -> Function:
 
 
 def _measure(value: object) -> int:
-    """Return the bytes of a value. It includes the items of tuples and sets, but not the attributes of objects."""
+    """Return the bytes of a value. It includes the items of tuples, sets and dictionaries, but no attributes."""
+    value = tuple(value.items()) if isinstance(value, dict) else value
     return sys.getsizeof(value) + (sum(map(_measure, value)) if isinstance(value, tuple | set | frozenset) else 0)
