@@ -24,14 +24,13 @@ from auditor.readers.filter_patterns import selects_tag
 from auditor.readers.git.checkout import find_branch, find_default_branch
 from auditor.readers.git.tags import list_tags
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.regex import compile_lazily
 
 MAX_OBJECT = MAX_DUMP
 MAX_READS = 200_000
-MAX_ENTRIES = 40_000
-"""Maximum number of entries of folders that are kept in memory."""
-_BASES = 16 * 1024 * 1024
-"""Maximum size in bytes of the cache for objects on which deltas are based."""
+_CACHE_BYTES = 16 * 1024 * 1024
+"""Maximum size of each cache: for folders, and for objects on which deltas are based."""
 _MAPPED = 1000
 """Number of objects after which the memory pages of packs are released."""
 _COMMIT, _TREE, _BLOB, _TAG = 1, 2, 3, 4
@@ -194,8 +193,7 @@ class Releases:
         self.root, self.prefix, self.names, self.now, self.since = root, prefix, names, now, since
         self.untagged = self.of_components = False
         self._tag_filters, self._is_tag_deployed = tag_filters, False
-        self._trees: dict[str, dict[str, tuple[str, bool]]] = {}
-        self._entries = 0
+        self._trees = Memo(_CACHE_BYTES)
         self._folders: dict[tuple[str, str], str] = {}
         self._reads = 0
         self._store: Any = None
@@ -434,25 +432,22 @@ class Releases:
 
         Entries that are neither files nor folders are left out. Raises Unreadable.
         """
+        return self._trees.evaluate(identity, {}, lambda _: self._read_tree(identity))
+
+    def _read_tree(self, identity: str) -> tuple[dict[str, tuple[str, bool]], int]:
         from dulwich.objects import parse_tree
 
-        children = self._trees.pop(identity, None)
-        if children is None:
-            data = self._object(identity, _TREE)[1]
-            try:
-                entries = list(parse_tree(data, 20))
-            except Exception as error:  # dulwich raises various errors for a damaged repository
-                raise Unreadable(f"the object {identity[:12]} cannot be read: {type(error).__name__}") from None
-            children = {
-                name.decode("utf-8", "replace"): (sha.decode(), mode & 0o170000 == 0o040000)
-                for name, mode, sha in entries
-                if mode & 0o170000 in {0o040000, 0o100000}
-            }
-            self._entries += len(children)
-            while self._trees and self._entries > MAX_ENTRIES:
-                self._entries -= len(self._trees.pop(next(iter(self._trees))))  # the least recently used folder
-        self._trees[identity] = children
-        return children
+        data = self._object(identity, _TREE)[1]
+        try:
+            entries = list(parse_tree(data, 20))
+        except Exception as error:  # dulwich raises various errors for a damaged repository
+            raise Unreadable(f"the object {identity[:12]} cannot be read: {type(error).__name__}") from None
+        children = {
+            name.decode("utf-8", "replace"): (sha.decode(), mode & 0o170000 == 0o040000)
+            for name, mode, sha in entries
+            if mode & 0o170000 in {0o040000, 0o100000}
+        }
+        return children, 300 * len(children)  # approximate bytes
 
     def _root(self, identity: str) -> tuple[str, int]:
         """Return the tree that a tag refers to, directly or through other tags, and its commit time. Raises
@@ -482,7 +477,7 @@ class Releases:
     def _open(self, objects: Path) -> Any:
         from dulwich.object_store import DiskObjectStore
 
-        return DiskObjectStore(objects, loose_object_size_limit=MAX_OBJECT, pack_delta_cache_size=_BASES)
+        return DiskObjectStore(objects, loose_object_size_limit=MAX_OBJECT, pack_delta_cache_size=_CACHE_BYTES)
 
     def _object(self, identity: str, kind: int = 0) -> tuple[int, bytes]:
         """Return the kind and content of an object. Raises Unreadable, also if the object is not of the expected

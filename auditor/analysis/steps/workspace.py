@@ -14,10 +14,10 @@ from msgspec import Struct, field
 from auditor.evidence.context import CollectContext
 from auditor.model.place import At
 from auditor.readers.folders import walk_names
-from auditor.readers.shell.memo import Memo
 from auditor.readers.shell.state import Script
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import PRUNED, Unreadable
+from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.unchanged_folder import ListedFile
 from auditor.readers.text.word_lists import WordLists

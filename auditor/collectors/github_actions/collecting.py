@@ -37,11 +37,11 @@ from auditor.model.evidence import Assumed
 from auditor.model.facts import pipelines as facts
 from auditor.model.gap import gap_at
 from auditor.model.record import Remark
-from auditor.readers.shell.memo import Memo
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable, announce
 from auditor.readers.text.located import Diagnostic
+from auditor.readers.text.recent_results import Memo
 from auditor.words import sentence
 
 HINT = "Correct `sources.github_actions.path`, or remove the source."

@@ -19,8 +19,8 @@ from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFil
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
 from auditor.evidence.other_side import CollectorRun
-from auditor.readers.shell.memo import Memo
 from auditor.readers.text import files, memo
+from auditor.readers.text.recent_results import Memo
 
 Analyze = Callable[[Mapping[str, AnalyzedWorkflow], Memo | None], Analysis]
 """Analyzes the workflows of a folder, except the given ones. Both sides can share the cache of scripts."""

@@ -15,6 +15,7 @@ from auditor.readers.git.commits import FILE, Parents
 from auditor.readers.git.history import History
 from auditor.readers.git.repository import git_info
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.redact import remove_secrets
 
 MAX_STEPS = 200_000
@@ -41,7 +42,7 @@ class Blame(History):
         """URL of the repository. Empty if it has no remote."""
         self._boundary = {commit.decode() for commit in Parents(self).shallows}
         self._commits: dict[str, tuple[str, list[str]]] = {}
-        self._trees: dict[str, dict[str, tuple[int, str]]] = {}
+        self._trees = Memo()
         self._steps = 0
         self._chain: list[str] = []
         """The first parents of the newer commit, as far as they were read when the index was built."""
@@ -155,13 +156,13 @@ class Blame(History):
         return entries
 
     def _tree(self, identity: str) -> dict[str, tuple[int, str]]:
-        if identity not in self._trees:
-            from dulwich.objects import Tree
+        return self._trees.evaluate(identity, {}, lambda _: self._read_entries(identity))
 
-            tree = self._read_object(identity)
-            entries = tree.items() if isinstance(tree, Tree) else []
-            self._trees[identity] = {os.fsdecode(item.path): (item.mode, item.sha.decode()) for item in entries}
-        return self._trees[identity]
+    def _read_entries(self, identity: str) -> tuple[dict[str, tuple[int, str]], int]:
+        tree = self._read_object(identity)
+        items = tree.items() if tree.type_name == b"tree" else []
+        entries = {os.fsdecode(item.path): (item.mode, item.sha.decode()) for item in items}
+        return entries, 300 * len(entries)  # approximate bytes
 
     def _content(self, blob: str) -> bytes:
         return self.content(blob) if blob else b""

@@ -20,7 +20,6 @@ from auditor.readers.shell.expand import (
     expand_array,
     expand_word,
 )
-from auditor.readers.shell.memo import Readers
 from auditor.readers.shell.parse import parse
 from auditor.readers.shell.state import BACKGROUND, MAX_COMMANDS, MAX_LEVEL, MAX_VALUE, Command, Context, Options, State
 from auditor.readers.shell.tree import (
@@ -40,6 +39,7 @@ from auditor.readers.shell.tree import (
 )
 from auditor.readers.shell.unread_output import ends_successfully, tests_unread_program
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.recent_results import Readers
 from auditor.readers.text.regex import compile_lazily
 
 MAX_TESTS = 6

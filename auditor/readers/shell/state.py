@@ -15,8 +15,8 @@ from msgspec.structs import replace
 
 from auditor.model.place import At
 from auditor.readers.inputs import identify
-from auditor.readers.shell.memo import Memo
 from auditor.readers.shell.tree import Item, Word
+from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.references import split_words
 
 MAX_VALUE = 4096

@@ -17,9 +17,10 @@ from auditor.collectors.github_actions import (
     secrets,
 )
 from auditor.model.place import At
-from auditor.readers.shell import memo, run
+from auditor.readers.shell import run
 from auditor.readers.shell.runners import makefile
 from auditor.readers.shell.state import Repository, Script, State
+from auditor.readers.text import recent_results
 
 PUSH = "on: {push: {branches: [main]}}\njobs:\n"
 DEPLOY = "helm upgrade app ./chart -n production"
@@ -211,9 +212,9 @@ def test_a_script_is_evaluated_again_if_the_variable_with_its_folder_differs():
 
 
 def test_the_results_that_were_not_used_for_the_longest_time_are_removed_at_the_limit():
-    results, computed = memo.Memo(), []
+    results, computed = recent_results.Memo(), []
     for key in "abacab":
-        results.evaluate(key, {}, lambda _, key=key: (computed.append(key), memo.MAX_BYTES * 2 // 5))
+        results.evaluate(key, {}, lambda _, key=key: (computed.append(key), recent_results.MAX_BYTES * 2 // 5))
     assert computed == ["a", "b", "c", "b"]
 
 

@@ -7,7 +7,6 @@ from collections.abc import Callable, Mapping, Sequence
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.readers.shell.memo import Readers
 from auditor.readers.shell.runners.make_functions import match_pattern
 from auditor.readers.shell.runners.make_parsing import Line, Makefile, Rule, is_file_name
 from auditor.readers.shell.runners.make_recipes import RecipeCommand, concatenate, list_commands
@@ -22,6 +21,7 @@ from auditor.readers.shell.runners.make_variables import (
 )
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, excerpt, join, quote, split_all_options, values_of
 from auditor.readers.shell.state import Script
+from auditor.readers.text.recent_results import Readers
 from auditor.readers.text.regex import compile_lazily
 
 NAMES = ("GNUmakefile", "makefile", "Makefile")

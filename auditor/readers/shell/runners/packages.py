@@ -11,9 +11,9 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.readers.shell.memo import Readers
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, join
 from auditor.readers.shell.state import Script
+from auditor.readers.text.recent_results import Readers
 from auditor.readers.text.yaml import TextError, parse
 
 MAX_DEPTH = 3

@@ -1,4 +1,4 @@
-"""Reuse the evaluation of a script or Makefile while everything that it has read is the same.
+"""Reuse a result, such as the evaluation of a script, while everything that it has read is the same.
 
 Events, matrix values and callers of a workflow repeat the same scripts, and most of them do not read what differs.
 """
@@ -12,7 +12,7 @@ from typing import Any, TypeVar, cast
 from msgspec import Struct
 
 MAX_BYTES = 64 * 1024 * 1024
-"""Approximate memory for the results. They are not in the cache of `text/memo.py`, from which they would displace files."""
+"""Approximate memory for the results. They are not in the cache of `memo.py`, from which they would displace files."""
 MAX_RESULTS = 64
 """Results for one key."""
 _ENTRY_BYTES, _READ_BYTES = 1000, 300
@@ -29,8 +29,9 @@ class _Entry(Struct, frozen=True):
 
 
 class Memo(Struct):
-    """The results for one repository. If it is full, those that were not used for the longest time are removed."""
+    """The results of one owner. If it is full, those that were not used for the longest time are removed."""
 
+    limit: int = MAX_BYTES
     _entries: dict[Hashable, list[_Entry]] = {}
     _size: int = 0
 
@@ -61,5 +62,5 @@ class Memo(Struct):
     def _add(self, key: Hashable, entry: _Entry) -> None:
         entries = self._entries[key] = [entry, *self._entries.pop(key, ())]
         self._size += entry.size - (entries.pop().size if len(entries) > MAX_RESULTS else 0)
-        while self._size > MAX_BYTES:
+        while self._size > max(self.limit, entry.size):
             self._size -= sum(each.size for each in self._entries.pop(next(iter(self._entries))))
