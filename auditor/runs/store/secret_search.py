@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
-from functools import cache
 
 import msgspec
 from msgspec import Struct
@@ -33,7 +33,7 @@ class SecretLocation(Struct, frozen=True):
 def find_recognized(store: Store, progress: Callable[[str], None]) -> list[SecretLocation]:
     """Return the secrets that this version would have redacted. Raises StoreError."""
     runs: dict[str, list[int]] = defaultdict(list)
-    has_secret = cache(lambda text: bool(redact.find_secrets(text)))
+    has_secret: dict[bytes, bool] = {}
     for run in _remaining_runs(store, progress):
         evidence = store.evidence(run)
         found = [*_find_in_evidence(evidence)]
@@ -42,7 +42,10 @@ def find_recognized(store: Store, progress: Callable[[str], None]) -> list[Secre
             for name, text in store.configuration(run).items()
             if redact_configuration(text, evidence.scope) != text
         )
-        found += (answer.request for answer in store.answers(run) if has_secret(answer.body.decode(errors="replace")))
+        for answer in store.answers(run):
+            if (digest := hashlib.sha256(answer.body).digest()) not in has_secret:
+                has_secret[digest] = bool(redact.find_secrets(answer.body.decode(errors="replace")))
+            found += [answer.request] if has_secret[digest] else []
         for location in dict.fromkeys(map(redact.remove_secrets, found)):
             runs[location].append(run.number)
     return [SecretLocation(location, numbers) for location, numbers in sorted(runs.items(), key=_by_line)]
