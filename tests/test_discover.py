@@ -446,11 +446,20 @@ APPLICATION = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {n
 @pytest.mark.parametrize("live", [{}, {"k/d.yaml": DEPLOYMENT, "c/Chart.yaml": "name: c\n"}])
 def test_tests_and_dependencies_are_not_opened(tmp_path: Path, live: dict[str, str]) -> None:
     unused = {"tests/a/policy.yaml": POLICY, "tests/b.json": "{}", "old/a.tf": FEDERATED, "node_modules/p.yaml": POLICY}
+    unused["tests/run.sh"] = "helm install a c"
     opened: set[Path] = set()
     with files.watch_reading(lambda path, _: opened.add(Path(path))):
         result = discover.DiscoveryResult(tree(tmp_path, **live, **unused))
     assert opened.isdisjoint(tmp_path / name for name in unused)
     assert result.left_out == {"kubernetes": [tmp_path / "tests"], "terraform": [tmp_path / "old"]}
+
+
+@pytest.mark.parametrize(("script", "unused"), [("make", ["spare"]), ('helm install a "$CHART"', [])])
+def test_a_script_among_tests_keeps_a_chart_in_use(tmp_path: Path, script: str, unused: list[str]) -> None:
+    texts = {f"c/{name}/Chart.yaml": "name: c\n" for name in ("a", "b", "spare")} | {"tests/run.sh": script}
+    texts |= {f"{name}.yaml": APPLICATION % f"c/{name}" for name in "ab"}
+    charts = discover.DiscoveryResult(tree(tmp_path, **texts)).by_collector["helm"]
+    assert [chart.name for chart in charts._unused] == unused
 
 
 def test_references_lead_from_one_skipped_folder_to_the_next(tmp_path: Path) -> None:

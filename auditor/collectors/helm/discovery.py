@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable
+from functools import cached_property
 from pathlib import Path
 
 from auditor.analysis.kubernetes.data_files import is_json_data
@@ -31,6 +32,11 @@ from auditor.words import and_more
 def _is_helmfile(file: File) -> bool:
     """Return whether a file is a helmfile that is a template."""
     return file.suffix == ".gotmpl" and (file.name.startswith("helmfile") or is_helmfile(file.data or b""))
+
+
+def _read_commands(files: Iterable[File]) -> list[ChartCommand]:
+    scripts = filter(is_script, files)
+    return [command for file in scripts for command in find_commands(file.data_unless_plain_workflow, file.path)]
 
 
 class Charts(Discovery):
@@ -106,10 +112,6 @@ class Charts(Discovery):
         """Return the repository of a path. Its files deploy only its own charts."""
         return self.tree.repository_of(path)
 
-    def _commands_for(self, chart: Path) -> list[ChartCommand]:
-        root = self._root(chart)
-        return [command for command in self._commands if self._root(command.file) == root]
-
     def _add_terraform(self, file: File) -> None:
         """Add the charts that a Terraform file deploys."""
         from auditor.collectors.helm.terraform_charts import find_terraform_charts
@@ -181,8 +183,8 @@ class Charts(Discovery):
             if self.tree.in_use(path) and not any(path.is_relative_to(chart) for chart in self.found)
         }
         super().settle()
-        for file in filter(is_script, self._others if self.found else ()):
-            self._commands += find_commands(file.data_unless_plain_workflow, file.path)
+        if self.found:
+            self._commands = _read_commands(file for file in self._others if not file.skipped_folder)
         for root in sorted({self._root(chart) for chart in self.found}):
             self._remove_unused(root)
         self.tree.mentions.add_deliveries(delivery.namespace for delivery in self._deliveries if delivery.production)
@@ -201,19 +203,22 @@ class Charts(Discovery):
             if self.tree.in_use(path) and self._root(path) == root
         }
         deliveries = [delivery for delivery in self._deliveries if self._root(delivery.declared_in) == root]
-        commands = [command for command in self._commands if self._root(command.file) == root]
         deployed = {delivery.folder for delivery in deliveries if delivery.production is not False}
-        is_any_chart = any(not command.chart.strip("*/.") for command in commands)
-        charts = [
-            chart
-            for chart in self.found
-            if self._root(chart) == root
-            and chart not in deployed
-            and not is_any_chart
-            and not build_deliveries(chart, commands, root)
-        ]
-        self._unused |= find_unused_charts(charts, deliveries, helmfiles, root)
+        charts = [chart for chart in self.found if self._root(chart) == root and chart not in deployed]
+        if unused := find_unused_charts(self._not_deployed(charts, self._commands, root), deliveries, helmfiles, root):
+            # A script among tests can also deploy a chart, which must then be evaluated.
+            self._unused.update(self._not_deployed(unused, self._skipped_commands, root))
         self._deliveries = [delivery for delivery in self._deliveries if delivery.folder not in self._unused]
+
+    @cached_property
+    def _skipped_commands(self) -> list[ChartCommand]:
+        return _read_commands(file for file in self._others if file.skipped_folder)
+
+    def _not_deployed(self, charts: Iterable[Path], commands: list[ChartCommand], root: Path) -> list[Path]:
+        """Return the charts of a repository that none of the commands can deploy to production."""
+        commands = [command for command in commands if self._root(command.file) == root]
+        is_any_chart = any(not command.chart.strip("*/.") for command in commands)
+        return [chart for chart in charts if not is_any_chart and not build_deliveries(chart, commands, root)]
 
     def production_deliveries(self, chart: Path) -> list[Delivery]:
         """Return the production deployments of a chart. If no name indicates production, return the deployments without
@@ -221,8 +226,11 @@ class Charts(Discovery):
         chart."""
         deliveries = [delivery for delivery in self._deliveries if delivery.folder == chart]
         if not deliveries:
-            commands = [command for command in self._commands_for(chart) if self.tree.in_use(command.file)]
-            from_commands = build_deliveries(chart, commands, self._root(chart))
+            root = self._root(chart)
+            commands = [
+                item for item in self._commands if self._root(item.file) == root and self.tree.in_use(item.file)
+            ]
+            from_commands = build_deliveries(chart, commands, root)
             return [delivery for delivery in from_commands if delivery.production] or from_commands
         production = [delivery for delivery in deliveries if delivery.production]
         others = [delivery for delivery in deliveries if delivery.production is None]
