@@ -17,7 +17,7 @@ from pathlib import Path
 from auditor.analysis.production.mentions import Mentions
 from auditor.analysis.production.names import names_production
 from auditor.model.evidence import Assumed
-from auditor.readers.folders import is_below, parents_of
+from auditor.readers.folders import is_below, is_in_dependencies, parents_of
 from auditor.readers.git.missing import submodule_names
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
@@ -40,8 +40,6 @@ ARCHIVES = frozenset(
     )
 )
 """Folders with outdated files, also with a leading dot or `_`. They are omitted in the same way."""
-_PACKAGE_FILES = ("go.mod", "go.work", "composer.json", "Gemfile", "Cargo.toml")
-"""Beside one of these files, a folder `vendor` contains dependencies. Elsewhere, it can be the name of a service."""
 WORKFLOW_MARKS = compile_lazily(rb"helm|apiVersion:|\0")
 """Matches workflows that may deploy a chart or contain a manifest, and files in UTF-16."""
 _DEPLOYMENTS = compile_lazily(
@@ -54,12 +52,6 @@ _OWNER = compile_lazily(r" (?:\w{1,20}://|\w{1,40}@)[^/: ]{1,200}[:/][^/ ]{1,200
 _SETTING = compile_lazily(rb"[\w\"'][ \t]*[:={]")
 """A key with a value, which shows that a file is text although it has no valid encoding."""
 _TEST_FOLDER = compile_lazily(r"(?i)(?<![a-z])tests?(?![a-z])")
-
-
-def is_in_dependencies(root: Path, folder: str) -> bool:
-    """Return whether a package manager fills a folder, or one of its parents. `folder` is relative to `root`."""
-    parent, found, _ = f"/{folder}/".partition("/vendor/")
-    return bool(found) and any(lexists(f"{root}{parent}/{name}") for name in _PACKAGE_FILES)
 
 
 class Tree:

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from auditor.analysis.production.names import names_production
-from auditor.discovery.base import ARCHIVES, NOT_LIVE, is_in_dependencies
-from auditor.readers.folders import walk_names
+from auditor.discovery.base import ARCHIVES, NOT_LIVE
+from auditor.readers.folders import is_in_dependencies, walk_names
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
 from auditor.readers.text.globs import matches_pieces

@@ -16,6 +16,8 @@ from auditor.readers.text.files import MAX_ENTRIES, MAX_LEVELS, PRUNED, describe
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.unchanged_folder import ListedFile
 
+_PACKAGE_FILES = ("go.mod", "go.work", "composer.json", "Gemfile", "Cargo.toml")
+"""Beside one of these files, a folder `vendor` contains dependencies. Elsewhere, it can be the name of a service."""
 MAX_SHARED = 50_000
 """The number of files up to which `list_once` keeps a listing."""
 _NAME = attrgetter("name")
@@ -131,3 +133,9 @@ def is_below(path: Path, folder: Path) -> bool:
     if not start:
         return bool(path.parts) and not path.anchor
     return len(path.parts) > len(start) and path.parts[: len(start)] == start
+
+
+def is_in_dependencies(root: Path, folder: str) -> bool:
+    """Return whether a package manager fills a folder, or one of its parents. `folder` is relative to `root`."""
+    parent, found, _ = f"/{folder}/".partition("/vendor/")
+    return bool(found) and any(os.path.lexists(f"{root}{parent}/{name}") for name in _PACKAGE_FILES)

@@ -9,6 +9,7 @@ from auditor.analysis.migrations.presence import may_document_policies
 from auditor.analysis.migrations.repository_reader import HINT_READABLE, RepositoryReader, describe_read_error
 from auditor.model import Fact, Gap
 from auditor.model.facts.migrations import MigrationContract
+from auditor.readers.folders import is_in_dependencies
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
@@ -148,6 +149,8 @@ def _is_requirement(line: str, match: re.Match[str]) -> bool:
 def read_contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield a fact for each file that documents migration policies, and a gap for each unread document."""
     for path in dict.fromkeys(filter(may_document_policies, paths)):
+        if is_in_dependencies(reader.place.root, path):
+            continue
         identity = reader.identify(path)
         try:
             data = reader.peek(path)

@@ -8,9 +8,11 @@ from auditor.readers.text.regex import compile_lazily
 
 _DOCUMENT_SUFFIXES = (".md", ".markdown", ".rst", ".adoc", ".txt")
 _DOCUMENT = compile_lazily(
-    r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)|(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
+    r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)"
+    r"|(?!(?:(?!docs?/|documentation/)[^/]+/)*(?:tests?|testdata|fixtures)/)"  # these folders describe tests
+    r"(?:(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
     r"|[^/]*migration[^/]*\.(?:md|markdown|rst|adoc|txt)"
-    r"|.+/(?:README|MIGRATIONS?|[^/]*migration[^/]*)\.(?:md|markdown|rst)",
+    r"|.+/(?:README|MIGRATIONS?|[^/]*migration[^/]*)\.(?:md|markdown|rst))",
     re.IGNORECASE,
 )
 _DATABASE_CODE = compile_lazily(
