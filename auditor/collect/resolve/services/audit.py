@@ -61,10 +61,14 @@ class Audit:
 
     def select(self, kind: str, prefix: str) -> Iterator[tuple[str, Any]]:
         """Yield the facts whose ID starts with `prefix`."""
+        read = self.get_job if kind == "job" else self.facts[kind].__getitem__
+        return ((identity, read(identity)) for identity in self.list_ids(kind, prefix))
+
+    def list_ids(self, kind: str, prefix: str) -> list[str]:
+        """Return the IDs that start with `prefix`."""
         if kind not in self._ids:
             self._ids[kind] = sorted(self.facts[kind])
-        read = self.get_job if kind == "job" else self.facts[kind].__getitem__
-        return ((identity, read(identity)) for identity in _starting_with(self._ids[kind], prefix))
+        return _starting_with(self._ids[kind], prefix)
 
     def open_jobs(self, repository: str) -> dict[str, Job]:
         """Return the jobs of a repository. Until the next call, other lookups do not decode them again."""

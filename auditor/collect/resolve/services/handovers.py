@@ -17,6 +17,7 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts import pipelines
 from auditor.model.facts.actions import Commit, Dispatch, Touch
 from auditor.model.place import At
+from auditor.readers.text.recent_results import Memo
 
 _SKIP_REVIEW = frozenset({"pull request", "approvals"})
 
@@ -26,12 +27,19 @@ class Handovers:
 
     def __init__(self, audit: Audit, accounts: Accounts) -> None:
         self._audit, self._accounts = audit, accounts
-        self._repositories = lru_cache(1024)(lambda name, at: Repository(audit, accounts, name, at, f" in {name}"))
+        self._repositories = Memo(32 * 1024 * 1024)
         self._jobs = lru_cache(16)(lambda name: dict(audit.select("job", f"{name}#")))
 
     def other(self, name: str, at: At) -> Repository:
         """Return a repository that several services can share. `at`: where this service refers to it."""
-        return self._repositories(name, at)
+        return self._repositories.evaluate((name, at), {}, lambda _: self._read(name, at))
+
+    def _read(self, name: str, at: At) -> tuple[Repository, int]:
+        """Return a repository, and the approximate bytes that it needs with its decoded facts."""
+        hosted = self._audit.hosted_name(name)
+        prefixes = {"pipeline": f"{name}#", "branch": f"{hosted}@", "environment": hosted + ENVIRONMENTS}
+        facts = sum(len(self._audit.list_ids(kind, prefix)) for kind, prefix in prefixes.items())
+        return Repository(self._audit, self._accounts, name, at, f" in {name}"), 30_000 + 2000 * facts
 
     def find_review(self, item: SelectedJob) -> tuple[Gate, ...]:
         """Return the review of the pull request with which a job changes production, if it has no other changes.
