@@ -184,7 +184,8 @@ def join_evidence(tree: Tree, head: Mapping[str, Any], read: Read) -> Evidence:
             if kind not in documents.PACKED:
                 raise msgspec.ValidationError(f"unknown fact type `{kind}`")
             facts = maps[name] if kind == name else live.setdefault(kind, PackedRecords(KINDS[kind]))
-            for identity, record in _decoder(kind).decode(records).items():
+            record_type: Any = documents.PACKED[kind]
+            for identity, record in msgspec.json.decode(records, type=dict[str, record_type]).items():
                 facts.add(identity, upgrade_fact(record))
     evidence = msgspec.json.decode(encode(fields | {"sources": {}, "gaps": []}), type=Evidence)
     return msgspec.structs.replace(evidence, gaps=_restore_order(tree, "gaps", gaps), live=Facts(**live), **maps)
@@ -228,13 +229,6 @@ def join_report(
         gaps=[msgspec.json.decode(gap, type=Gap) for gap in encoded_gaps],
         results=_restore_order(tree, "results", results_by_part),
     )
-
-
-@cache
-def _decoder(name: str) -> msgspec.json.Decoder[dict[str, Any]]:
-    """Return the decoder for facts of one type, by ID."""
-    kind: Any = documents.PACKED[name]
-    return msgspec.json.Decoder(dict[str, kind])
 
 
 def _read_parts(tree: Tree, head: Mapping[str, Any], read: Read) -> tuple[dict[str, Any], Iterator[_Records]]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cache
 from itertools import groupby
 from typing import Any, TypeVar
 
@@ -49,13 +48,6 @@ def _escape_strings(value: Any) -> Any:
     if isinstance(value, dict):
         return {_escape_strings(key): _escape_strings(item) for key, item in value.items()}
     return value
-
-
-@cache
-def _decoder(kind: type[R]) -> msgspec.json.Decoder[R]:
-    """Return the decoder of a record type. It is created on first use, because most repositories need only a few
-    types."""
-    return msgspec.json.Decoder(kind)
 
 
 class PackedRecords(Mapping[str, R]):
@@ -216,7 +208,7 @@ class PackedRecords(Mapping[str, R]):
                 by_block[number] = self._find_marks(number, marks)
             for mark in by_block[number]:
                 if (data := bytes(self.raw_json(identity))).rfind(mark) >= 0:
-                    yield identity, _decoder(self._kind).decode(data)
+                    yield identity, msgspec.json.decode(data, type=self._kind)
                     break
 
     def _find_marks(self, number: int, marks: list[bytes]) -> list[bytes]:
@@ -240,8 +232,7 @@ class PackedRecords(Mapping[str, R]):
         yield b"".join([*part, b"}"])
 
     def __getitem__(self, identity: str) -> R:
-        record: R = _decoder(self._kind).decode(self.raw_json(identity))
-        return record
+        return msgspec.json.decode(self.raw_json(identity), type=self._kind)
 
     def __contains__(self, identity: object) -> bool:
         return identity in self._block_of
