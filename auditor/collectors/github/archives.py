@@ -27,7 +27,7 @@ from auditor.evidence.context import CollectContext
 from auditor.readers.http.client import Client
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import StoredResponse
-from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, MAX_LEVELS, OMITTED_SIZE, Unreadable
+from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, MAX_LEVELS, OMITTED_SIZE, Unreadable, create_sparse_file
 
 MAX_TOTAL = 2 * 1024**3
 """The maximum size of an unpacked archive in bytes."""
@@ -118,7 +118,7 @@ def _unpack_and_compare(data: bytes, file_hashes: dict[str, str], folder: Path) 
             if not _matches_git(file, file_hash):
                 file.parent.mkdir(parents=True, exist_ok=True)
                 file.unlink(missing_ok=True)
-                _write_placeholder(file, OMITTED_SIZE)
+                create_sparse_file(file, OMITTED_SIZE)
     except (OSError, ValueError) as error:
         raise Unreadable(
             f"the downloaded archive does not match the file list from GitHub ({type(error).__name__})", _HINT_CLONE
@@ -187,15 +187,9 @@ def _extract_member(tar: tarfile.TarFile, member: tarfile.TarInfo, folder: Path)
     if member.isreg() and member.size > MAX_BYTES:
         safe = tarfile.data_filter(member, str(folder))
         (folder / safe.name).parent.mkdir(parents=True, exist_ok=True)
-        _write_placeholder(folder / safe.name, member.size)
+        create_sparse_file(folder / safe.name, member.size)
         return
     try:
         tar.extract(member, folder, filter="data")
     except (tarfile.AbsoluteLinkError, tarfile.LinkOutsideDestinationError):
         (folder / member.name).symlink_to(__file__)  # a link to another outside file, which is not read either
-
-
-def _write_placeholder(path: Path, size: int) -> None:
-    """Create a sparse file with this size."""
-    with path.open("xb") as file:
-        file.truncate(size)

@@ -21,7 +21,7 @@ from msgspec import Struct
 
 from auditor.model.record import group_by
 from auditor.readers.git.commits import FILE, FOLDER, LINK, SUBMODULE, Commits, Entry, Files
-from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, PLACEHOLDER, PRUNED, Unreadable, read
+from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, PLACEHOLDER, PRUNED, Unreadable, create_sparse_file, read
 
 if TYPE_CHECKING:
     from dulwich.ignore import IgnoreFilterManager
@@ -237,7 +237,7 @@ def _copy_file(source: str, target: str, folder: Path, indexed: str) -> Entry | 
         if not stat.S_ISREG(state.st_mode):
             return None
         if state.st_size > MAX_BYTES:
-            _create_sparse_file(Path(target), state.st_size)
+            create_sparse_file(Path(target), state.st_size)
             with Path(source).open("rb") as file:
                 start = hashlib.sha1(b"blob %d\0" % state.st_size, usedforsecurity=False)
                 return Entry(FILE, hashlib.file_digest(file, lambda: start).hexdigest())
@@ -272,12 +272,6 @@ def hash_blob(data: bytes) -> str:
     digest = hashlib.sha1(b"blob %d\0" % len(data), usedforsecurity=False)
     digest.update(data)
     return digest.hexdigest()
-
-
-def _create_sparse_file(path: Path, size: int) -> None:
-    """Create a sparse file of this size."""
-    with path.open("xb") as file:
-        file.truncate(size)
 
 
 def _create_hard_link(source: str, target: str) -> bool:
@@ -320,7 +314,7 @@ def _write_entry(path: Path, kind: int, data: bytes, folder: Path) -> None:
         is_inside = not target.startswith("/") and Path(os.path.normpath(path.parent / target)).is_relative_to(folder)
         path.symlink_to(target if is_inside else __file__)
     elif len(data) > MAX_BYTES:
-        _create_sparse_file(path, len(data))
+        create_sparse_file(path, len(data))
     else:
         with path.open("xb") as file:
             file.write(data)

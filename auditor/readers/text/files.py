@@ -296,3 +296,9 @@ def escape_undecodable(text: str) -> str:
 
 def _escape_surrogate(code: int) -> str:
     return f"\\x{code - 0xDC00:02x}" if 0xDC80 <= code <= 0xDCFF else f"\\u{code:04x}"
+
+
+def create_sparse_file(path: Path, size: int) -> None:
+    """Create a file of this size that needs no space."""
+    with path.open("xb") as file:
+        file.truncate(size)
