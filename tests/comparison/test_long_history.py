@@ -18,7 +18,7 @@ def test_each_of_many_files_has_its_commit_behind_many_other_commits(tmp_path, m
     git(tmp_path, "init", "-qb", "main")
     subprocess.run(["git", "fast-import", "--quiet"], cwd=tmp_path, input=stream.encode(), check=True)
     monkeypatch.setattr(blame, "MAX_STEPS", 6 * len(commits))
-    monkeypatch.setattr(blame, "Memo", lambda memo=blame.Memo: memo(100_000))
+    monkeypatch.setattr(blame, "Memo", lambda memo=blame.Memo: memo(10_000))
     with closing(blame.Blame(tmp_path)) as history:
         assert [history.find(file, bytes, b"old", b"new").title for file in files] == files
         assert sum(len(entry.result) for (entry,) in history._trees._entries.values()) < 400

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import stat
+import sys
 from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
@@ -43,6 +44,8 @@ class Blame(History):
         self._boundary = {commit.decode() for commit in Parents(self).shallows}
         self._commits: dict[str, tuple[str, list[str]]] = {}
         self._trees = Memo()
+        self._values: dict[tuple[int, str], tuple[int, str]] = {}
+        """Modes and hashes. The versions of a folder share them, and also the names."""
         self._steps = 0
         self._chain: list[str] = []
         """The first parents of the newer commit, as far as they were read when the index was built."""
@@ -161,8 +164,9 @@ class Blame(History):
     def _read_entries(self, identity: str) -> tuple[dict[str, tuple[int, str]], int]:
         tree = self._read_object(identity)
         items = tree.items() if tree.type_name == b"tree" else []
-        entries = {os.fsdecode(item.path): (item.mode, item.sha.decode()) for item in items}
-        return entries, 300 * len(entries)  # approximate bytes
+        pairs = ((os.fsdecode(item.path), (item.mode, item.sha.decode())) for item in items)
+        entries = {sys.intern(name): self._values.setdefault(value, value) for name, value in pairs}
+        return entries, sys.getsizeof(entries)
 
     def _content(self, blob: str) -> bytes:
         return self.content(blob) if blob else b""
