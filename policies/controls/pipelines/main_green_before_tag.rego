@@ -391,7 +391,7 @@ _run_checks[pipeline] := [fix, example] if {
 	all := {cut.job | some cut in cuts}
 	names := {job.name | some job in all}
 	first := {job.name | some job in all; count(_earlier_names(job) & names) == 0}
-	jobs := [job | some name in sort(first); some job in all; job.name == name]
+	jobs := [pair[1] | some pair in {[job.name, job] | some job in all; job.name in first}]
 	fix := sprintf("Before %v, verify that pipeline `%v` succeeded for the commit of this run.", [
 		data.lib.words.code(first), main,
 	])
