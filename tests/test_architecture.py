@@ -168,7 +168,7 @@ NO_SOURCES = {
 }
 IMPORTS = {
     "analysis": "",
-    "analysis.helm_values": "workflow gocdnext chart",
+    "analysis.helm_values": "chart",
     "analysis.kinds": "all",
     "analysis.kubernetes": "manifests chart",
     "analysis.kubernetes.(helm_release|helmfile.*|partial_templates|template_syntax)": "",
@@ -178,6 +178,7 @@ IMPORTS = {
     "analysis.migrations.(documents|repository_reader)": "migrations documents",
     "analysis.oidc_subjects": "terraform",
     "analysis.(people|steps)": "workflow gocdnext",
+    "analysis.steps.commands.helm.*": "",
     "analysis.(__init__|production)": "all",
     "analysis.rollouts.(__init__|past_runs)": "manifests chart",
     "collect.resolve": "workflow gocdnext",

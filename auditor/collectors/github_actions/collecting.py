@@ -12,7 +12,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.production.decision import decide
-from auditor.analysis.steps.commands import helm_settings
+from auditor.analysis.steps.commands import values_reader
 from auditor.analysis.steps.repository_images import find_pushed_images
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_actions, repository_folder
@@ -272,7 +272,7 @@ def _repository(files: WorkflowFiles, config: Config, others: OtherRepositories,
         scope=context.scope,
         workspace=workspace,
         find_action=find_action,
-        read_values=helm_settings.values_reader(workspace),
+        read_values=values_reader(workspace),
         locked=files.locked_actions,
         others=others,
         declared_actions=config.actions,

@@ -10,7 +10,7 @@ from msgspec import UNSET
 
 from auditor.analysis.production.decision import decide
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.commands import helm_settings
+from auditor.analysis.steps.commands import values_reader
 from auditor.analysis.steps.workspace import Workspace
 from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
@@ -106,7 +106,7 @@ def _collect_folder(
             workspace,
             others=pipelines,
         )
-        pipeline_context.read_values = helm_settings.values_reader(Workspace(roots_of_values, context))
+        pipeline_context.read_values = values_reader(Workspace(roots_of_values, context))
         analyzed.append((pipeline_context, analyze_jobs(pipeline_context)))
     workspace.memo.clear()  # its results refer to the workspace, so only the garbage collector would free them
     yield from decide([job for _, jobs in analyzed for job in jobs.values()], context.scope)

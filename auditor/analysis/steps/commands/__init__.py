@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from functools import cache
 from importlib import import_module
 from itertools import filterfalse
+from typing import Any
 
 from msgspec.structs import replace
 
@@ -41,8 +43,10 @@ from auditor.analysis.steps.github_writes import is_auto_release, record_github_
 from auditor.analysis.steps.implied_images import note_script_images
 from auditor.analysis.steps.inputs.verifications import record_image_verification
 from auditor.analysis.steps.manifest_edits import record_image_edit, record_manifest_command
+from auditor.analysis.steps.manifests import TemplateImages
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.run_checks import record_run_check
+from auditor.analysis.steps.workspace import Workspace
 from auditor.readers.shell import powershell
 from auditor.readers.shell.expand import certain_values
 from auditor.readers.shell.runners import RUNNERS
@@ -57,16 +61,18 @@ _LISTS = WordLists(__file__, "programs.yaml")
 Handler = Callable[[Command, JobContext], None]
 
 
-def _load_lazily(module: str, function: str) -> Handler:
-    """Return a handler that imports its module on first use, because most repositories do not use the tool."""
-
-    def run(command: Command, context: JobContext) -> None:
-        getattr(import_module(f"{__name__}.{module}"), function)(command, context)
-
-    return run
+def _load_lazily(module: str, function: str) -> Callable[..., Any]:
+    """Return a function that imports its module on first use, because most repositories do not use the tool."""
+    return lambda *arguments: getattr(import_module(f"{__name__}.{module}"), function)(*arguments)
 
 
-run_cloud_client = _load_lazily("remote", "cloud")
+def values_reader(workspace: Workspace) -> Callable[[str], dict[str, str] | None]:
+    """Return `helm_settings.read_values_file` for a repository. It reads each file once."""
+    return cache(lambda name: _load_lazily("helm_settings", "read_values_file")(name, workspace))
+
+
+template_images: TemplateImages = _load_lazily("helm_images", "template_images")
+run_cloud_client: Handler = _load_lazily("remote", "cloud")
 TOOLS: dict[str, Handler] = {
     **dict.fromkeys(("helm", "helm3"), _load_lazily("helm", "helm")),
     **dict.fromkeys(("kubectl", "oc", "k3s", "kubecolor"), _load_lazily("cluster", "kubectl")),

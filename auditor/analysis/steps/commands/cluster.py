@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.steps import manifests, options
-from auditor.analysis.steps.commands import helm_images, kube_contexts, migration_jobs, smoke_tests, waiting
+from auditor.analysis.steps.commands import kube_contexts, migration_jobs, smoke_tests, template_images, waiting
 from auditor.analysis.steps.commands.cluster_options import ALIASES, CONNECTION, HELM
 from auditor.analysis.steps.commands.generated_manifests import find_generator
 from auditor.analysis.steps.context import JobContext
@@ -248,7 +248,7 @@ def _effect_and_images(
     if verb in {"apply", "replace"} or (verb == "create" and arguments.has("-f", "--filename", "-k", "--kustomize")):
         migration_jobs.record_jobs(arguments.all("-f", "--filename"), command, context)
         try:
-            effect_and_images = manifests.applied_images(arguments, command, context, helm_images.template_images)
+            effect_and_images = manifests.applied_images(arguments, command, context, template_images)
         except Unreadable as trouble:
             context.mark_unknown(("touches",), trouble.reason, command.at)
             return "deploy", []

@@ -5,9 +5,8 @@ Only values that cannot be secrets are kept: true, false, small numbers, and nam
 
 from __future__ import annotations
 
-import functools
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 from auditor.analysis.helm_values import PUBLIC_VALUES
 from auditor.analysis.steps.context import JobContext
@@ -28,13 +27,8 @@ def is_public_value(value: str) -> bool:
     return value.lower() in PUBLIC_VALUES or _NUMBER.fullmatch(value) is not None
 
 
-def values_reader(workspace: Workspace) -> Callable[[str], dict[str, str] | None]:
-    """Return a function that reads the public values of a values file by their dotted keys. It returns None if the
-    file cannot be read."""
-    return functools.cache(lambda name: _read_values_file(name, workspace))
-
-
-def _read_values_file(name: str, workspace: Workspace) -> dict[str, str] | None:
+def read_values_file(name: str, workspace: Workspace) -> dict[str, str] | None:
+    """Return the public values of a values file by their dotted keys, None if the file cannot be read."""
     relative = workspace.relative_path(name, "$*?\n\0:")
     for root in workspace.roots if relative else ():
         try:
