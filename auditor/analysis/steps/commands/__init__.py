@@ -63,7 +63,11 @@ Handler = Callable[[Command, JobContext], None]
 
 def _load_lazily(module: str, function: str) -> Callable[..., Any]:
     """Return a function that imports its module on first use, because most repositories do not use the tool."""
-    return lambda *arguments: getattr(import_module(f"{__name__}.{module}"), function)(*arguments)
+
+    def run(*arguments: object) -> object:
+        return getattr(import_module(f"{__name__}.{module}"), function)(*arguments)
+
+    return run
 
 
 def values_reader(workspace: Workspace) -> Callable[[str], dict[str, str] | None]:

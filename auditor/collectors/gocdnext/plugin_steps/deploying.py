@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands import cluster, interpret, migrations, timeouts
-from auditor.analysis.steps.commands import helm as helms
+from auditor.analysis.steps.commands import TOOLS, cluster, interpret, migrations, timeouts
 from auditor.analysis.steps.commands.wrangler import pages_environment
 from auditor.analysis.steps.deployments import record_touch
 from auditor.collectors.gocdnext.plugin_steps.step import Step
@@ -19,7 +18,7 @@ def _cluster_options(step: Step) -> list[str]:
 
 
 def helm(step: Step) -> None:
-    helms.helm(step.split_command("helm", _cluster_options(step)), step.context)
+    TOOLS["helm"](step.split_command("helm", _cluster_options(step)), step.context)
 
 
 def kubectl(step: Step) -> None:
