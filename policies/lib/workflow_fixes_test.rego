@@ -288,3 +288,10 @@ test_release_tags_follow_the_signature if {
 	example := _sign({}, fields).example with input as doc
 	regex.match(`(?s):\$\{\{ github.sha.*cosign sign.*--tag "[^"]+:FILL_IN_TAG".*--tag "[^"]+:v1"`, example)
 }
+
+test_a_release_with_unknown_publications_is_signed_after_the_push if {
+	job := _job({"publishes": null, "touches": [], "builds": [_build({})]})
+	releases := {job.pipeline: {}}
+	order := data.lib.workflow_images._order(job, _build({}), "sign") with data.lib.pipelines.release as releases
+	order.when == "after the push"
+}
