@@ -290,8 +290,7 @@ test_release_tags_follow_the_signature if {
 }
 
 test_a_release_with_unknown_publications_is_signed_after_the_push if {
-	job := _job({"publishes": null, "touches": [], "builds": [_build({})]})
-	releases := {job.pipeline: {}}
-	order := data.lib.workflow_images._order(job, _build({}), "sign") with data.lib.pipelines.release as releases
+	doc := data.lib.github_sample_test.deploying({"publishes": null, "touches": [], "tag_creations": [{}]})
+	order := data.lib.workflow_images._order(doc.job[_id], _build({}), "sign") with input as doc
 	order.when == "after the push"
 }

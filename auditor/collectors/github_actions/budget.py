@@ -73,7 +73,7 @@ class Budget(Struct, eq=False):
         later_operations = self._later_operations.add(name, operations)
         later_deployments = self._later_deployments.add(name, self._step_deployments)
         self._step_deployments = 0
-        if self.operations - self._text_operations > MAX_OPERATIONS // 12:
+        if self.operations > MAX_OPERATIONS // 10:
             self._check(later_operations, later_deployments)
 
     def evaluate(self, commands: int) -> None:

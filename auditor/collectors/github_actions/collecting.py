@@ -117,8 +117,8 @@ def _analyze_files(
         source = context.mention(path, status=reason).source
         text = sentence(f"{context.uri(path)} could not be read: {reason}")
         yield from _file_gaps(context.fact_id(path), text, source, READABLE)
-    for document, reason in files.oversized:
-        yield from _limit_gaps(files, document, reason, context)
+    for path, reason in files.oversized.items():
+        yield from _limit_gaps(path, context.mention(path, status=reason).source, reason, context)
     workflows = {file.workflow.path: file.workflow for _, file in files.parsed if file.workflow is not None}
     by_name: dict[str, list[Workflow]] = {}
     for each in workflows.values():
@@ -151,7 +151,7 @@ def _analyze_files(
             analysis.operations += MAX_OPERATIONS
             repository.analyzed.pop(workflow.path, None)
             repository.finished.pop(workflow.path, None)
-            yield from _limit_gaps(files, document, str(error), context)
+            yield from _limit_gaps(files.root / workflow.path, document.at().source, str(error), context)
             continue
         analysis.add(workflow.path, result)
         yield from _file_facts(file, file_id, result.pipelines[0][0] if result.pipelines else "", document)
@@ -298,11 +298,10 @@ def _pipeline_id(repository: str, file_name: str, pipeline: Pipeline) -> str:
     return f"{repository}#{file_name} ({pipeline.label})" if pipeline.label else f"{repository}#{file_name}"
 
 
-def _limit_gaps(files: WorkflowFiles, document: Document, reason: str, context: CollectContext) -> Iterator[Gap]:
+def _limit_gaps(path: Path, source: str, reason: str, context: CollectContext) -> Iterator[Gap]:
     """Return the gaps for a workflow that exceeds a limit."""
-    identity = context.fact_id(files.root / files.folder / document.uri.rsplit("/", 1)[-1])
-    text = f"{document.uri} was not evaluated, because {reason}."
-    return _file_gaps(identity, text, document.at().source, "Divide the workflow into separately triggered workflows.")
+    text = f"{context.uri(path)} was not evaluated, because {reason}."
+    return _file_gaps(context.fact_id(path), text, source, "Divide the workflow into separately triggered workflows.")
 
 
 def _file_gaps(identity: str, reason: str, source: str, hint: str) -> Iterator[Gap]:

@@ -2,28 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
 
 from auditor.collectors.github_actions.budget import MAX_RUN_BYTES
 from auditor.collectors.github_actions.expand import MAX_LEVELS
+from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 
-_CALL = compile_lazily(rb"""(?m)^[ \t]+uses:[ \t]*["']?[.$]/\.github/workflows/([\w.-]+)""")
+MAX_BYTES = 512_000
+"""GitHub starts no run of a larger file."""
+_CALL = compile_lazily(rb"""\n[ \t]+uses:[ \t]*["']?[.$]/\.github/workflows/([\w.-]+)""")
 
 
-def find_oversized(texts: Mapping[str, bytes]) -> dict[str, str]:
-    """Return the reason for each file that only such workflows need. Keys are file names. A call in an unusual syntax
-    is not found, so the other limits apply to it after parsing."""
-    if sum(map(len, texts.values())) <= MAX_RUN_BYTES:
+def find_oversized(paths: Sequence[Path], root: Path) -> dict[Path, str]:
+    """Return the reason for each file that only such workflows need. A call in an unusual syntax is not found, so the
+    other limits apply to it after parsing."""
+    if len(paths) * MAX_BYTES <= MAX_RUN_BYTES or sum(path.lstat().st_size for path in paths) <= MAX_RUN_BYTES:
         return {}
-    calls = {name: texts.keys() & {path.decode() for path in _CALL.findall(text)} for name, text in texts.items()}
+    sizes, calls = dict[str, int](), dict[str, set[str]]()
+    for path in paths:
+        with suppress(files.Unreadable):  # `read_workflows` reports it
+            data = files.read(path, root=root, limit=MAX_BYTES)
+            sizes[path.name], calls[path.name] = len(data), {name.decode() for name in _CALL.findall(data)}
     reasons, needed = dict[str, str](), set[str]()
-    for first in sorted(set(texts).difference(*calls.values())):
+    for first in sorted(set(calls).difference(*calls.values())):
         names = {first}
         for _ in range(MAX_LEVELS):
-            names = names.union(*(calls[name] for name in names))
-        if sum(len(texts[name]) for name in names) > MAX_RUN_BYTES:
+            names |= {called for name in names for called in calls[name] if called in calls}
+        if sum(sizes[name] for name in names) > MAX_RUN_BYTES:
             reasons |= dict.fromkeys(names, f"{first} and its called workflows have more than {MAX_RUN_BYTES:,} bytes")
         else:
             needed |= names
-    return {name: reason for name, reason in reasons.items() if name not in needed}
+    return {path: reasons[path.name] for path in paths if path.name in reasons and path.name not in needed}

@@ -12,15 +12,13 @@ from auditor.collectors.github_actions.parsing.check_calls import check_calls
 from auditor.collectors.github_actions.parsing.decode import decode
 from auditor.collectors.github_actions.parsing.lockfile import NAME as LOCKFILE
 from auditor.collectors.github_actions.parsing.lockfile import Lockfile, parse_lockfile
-from auditor.collectors.github_actions.parsing.oversized import find_oversized
+from auditor.collectors.github_actions.parsing.oversized import MAX_BYTES, find_oversized
 from auditor.collectors.github_actions.workflow import WorkflowFile
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.readers.text.document import Document
-from auditor.readers.text.files import Unreadable, announce
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Diagnostic
 
-MAX_BYTES = 512_000
-"""GitHub starts no run of a larger file."""
 GENERATED = ".lock.yml"
 """Suffix of the workflows that GitHub Agentic Workflows generates from a Markdown file."""
 
@@ -37,7 +35,7 @@ class WorkflowFiles(Struct):
     """The workflow files with their content."""
     unreadable: list[tuple[Path, str]] = []
     """Files that could not be read, with the reason."""
-    oversized: list[tuple[Document, str]] = []
+    oversized: dict[Path, str] = {}
     """Files that are not parsed because of a limit, with the reason."""
     lockfile: Lockfile | None = None
 
@@ -56,45 +54,34 @@ def read_workflows(path: Path, context: CollectContext) -> WorkflowFiles:
         files.unreadable.append((path, (error.strerror or str(error)).lower()))
         return files
     names = {entry.name for entry in entries}
-    documents: dict[str, tuple[Document, WorkflowFile | None]] = {}
+    files.oversized = find_oversized([entry for entry in entries if entry.suffix in SUFFIXES], root)
+    by_path: dict[str, WorkflowFile] = {}
     for entry in entries:
         try:
             if entry.name == LOCKFILE:
                 files.lockfile = parse_lockfile(context.document(entry, within=root))
-            elif entry.suffix in SUFFIXES and not entry.is_dir():
-                documents[entry.name] = _read_workflow(entry, root, context)
+            elif entry.suffix in SUFFIXES and not entry.is_dir() and entry not in files.oversized:
+                document, file = _read_workflow(entry, f"{files.folder}/{entry.name}", root, context)
+                source = entry.name.removesuffix(GENERATED) + ".md"
+                file.generated_from = source if entry.name.endswith(GENERATED) and source in names else ""
+                files.parsed.append((document, file))
+                by_path[f"{files.folder}/{entry.name}"] = file
         except Unreadable as error:
             files.unreadable.append((entry, error.reason))
-    oversized = find_oversized({name: document.data for name, (document, _) in documents.items()})
-    by_path: dict[str, WorkflowFile] = {}
-    for name, (document, rejected) in documents.items():
-        if name in oversized:
-            files.oversized.append((document, oversized[name]))
-            continue
-        announce(path / name)
-        try:
-            file = by_path[f"{files.folder}/{name}"] = rejected or decode(document, f"{files.folder}/{name}")
-        except Unreadable as error:
-            files.unreadable.append((path / name, error.reason))
-            continue
-        source = name.removesuffix(GENERATED) + ".md"
-        file.generated_from = source if name.endswith(GENERATED) and source in names else ""
-        files.parsed.append((document, file))
-    files.unreadable.sort()
-    unread = [*(entry.name for entry, _ in files.unreadable), *oversized]
-    check_calls(by_path, {f"{files.folder}/{name}" for name in unread})
+    check_calls(by_path, {path.relative_to(root).as_posix() for path in dict(files.unreadable) | files.oversized})
     return files
 
 
-def _read_workflow(entry: Path, root: Path, context: CollectContext) -> tuple[Document, WorkflowFile | None]:
-    """Read one file. A file that GitHub rejects because of its type or size is not opened, and already has its result."""
+def _read_workflow(entry: Path, path: str, root: Path, context: CollectContext) -> tuple[Document, WorkflowFile]:
+    """Read one file. A file that GitHub rejects because of its type or size is not opened."""
     problem = ""
     if entry.is_symlink():
         problem = "the file is a symbolic link, which GitHub does not follow"
     elif entry.stat().st_size > MAX_BYTES:
         problem = f"the file is larger than {MAX_BYTES // 1024} KB, so GitHub starts no run"
     if not problem:
-        return context.document(entry, within=root), None
+        document = context.document(entry, within=root)
+        return document, decode(document, path)
     at = context.mention(entry, status=problem)
     return Document(at.source, context.uri(entry), b""), WorkflowFile(
         workflow=None, refused=[Diagnostic("invalid", problem, at)]
