@@ -87,3 +87,18 @@ def test_only_the_values_of_a_missing_dependency_do_not_pass(tmp_path, monkeypat
     edit(chart / "values-prod.yaml", "old", "latest")
     code, output = check(capfd, "--base", "HEAD")
     assert (code, "chart/values-prod.yaml" in output.out) == (3, True)
+    assert "dependency `api`" in " ".join(output.out.split())
+
+
+def test_the_files_that_an_unrendered_chart_uses(tmp_path):
+    used = {"app/files/a.yaml", "app/env/values-eu-prd.yaml", "lib/templates/_a.tpl"}
+    unused = {"app/env/values-dev.yaml", "app/charts/.gitkeep", "lib/README.md", "other/values-prod.yaml"}
+    texts = dict.fromkeys(used | unused, "a: 1") | {"app/Chart.yaml": "dependencies: [{repository: 'file://../lib'}]"}
+    side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
+    assert References(side, side, used | unused).find_for_chart("app", [], only_dependencies=False) == used
+
+
+def test_a_lock_file_is_no_input_of_a_pipeline(tmp_path):
+    texts = {"a.yml": "cache-dependency-path: package-lock.json", "package-lock.json": "{}"}
+    side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
+    assert not References(side, side, {"package-lock.json"}).find_for_pipeline("a.yml")

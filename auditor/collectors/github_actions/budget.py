@@ -50,8 +50,8 @@ class Budget(Struct, eq=False):
     _text_operations: int = 0
     _planned_steps: int = 0
     _step_deployments: int = 0
-    _later_operations: Forecast = field(default_factory=lambda: Forecast(usual=6 * STEP))
-    _later_deployments: Forecast = field(default_factory=lambda: Forecast(usual=1))
+    _later_operations: Forecast = field(default_factory=Forecast)
+    _later_deployments: Forecast = field(default_factory=Forecast)
 
     def count_scripts(self, steps: Iterable[Step]) -> None:
         """Count the parsing of all different scripts in advance. Raises TooLargeError."""
@@ -60,9 +60,10 @@ class Budget(Struct, eq=False):
 
     def plan(self, steps: Iterable[Step], count: int) -> None:
         """Record how often the steps of a job are to be evaluated. Raises TooLargeError."""
-        for name in map(_name_step, steps):
+        for step in steps:
+            name = _name_step(step)
             self._planned_steps += count
-            self._later_operations.plan(name, count)
+            self._later_operations.plan(name, count, _weigh_step(step))
             self._later_deployments.plan(name, count)
         self._check(STEP * self._planned_steps)
 
@@ -70,7 +71,7 @@ class Budget(Struct, eq=False):
         """Estimate the remaining work from that for a step. Raises TooLargeError if a total exceeds its limit. Early
         estimates do not count, because they are too high if results can be reused."""
         name = _name_step(step)
-        later_operations = self._later_operations.add(name, operations)
+        later_operations = self._later_operations.add(name, operations, _weigh_step(step))
         later_deployments = self._later_deployments.add(name, self._step_deployments)
         self._step_deployments = 0
         if self.operations > MAX_OPERATIONS // 10:
@@ -111,6 +112,11 @@ class Budget(Struct, eq=False):
                 f"its jobs, commands and expressions need more than {MAX_OPERATIONS:,} operations "
                 "for all events and matrix values"
             )
+
+
+def _weigh_step(step: Step) -> int:
+    """Return the most operations that a usual step of this size needs."""
+    return 2 * STEP + (len(step.run.text) // 2 if step.run is not None else 0)
 
 
 def _name_step(step: Step) -> str:

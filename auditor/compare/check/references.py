@@ -12,6 +12,7 @@ from functools import cached_property
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.names import nodes
+from auditor.analysis.production.names import names_production
 from auditor.compare.check.missing_files import CODE_OR_DOCUMENT
 from auditor.model.record import group_by
 from auditor.readers.git.commits import LINK
@@ -44,6 +45,7 @@ _TASK_FILES = {
 _ANY_SCRIPT = " ".join([*(f"*{suffix}" for suffix in _SCRIPTS), *_ACTIONS, "workflows/*.y*ml", *RUNNERS])
 """Replaces the text of a file that cannot be read."""
 _DEPENDENCY_LISTS = ("Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock")
+_LOCK_FILES = ("-lock.json", "-lock.yaml", ".lock", "go.sum")
 _COMMENT = compile_lazily(r"(?m)^[ \t]*#.*")
 _VARIABLE = compile_lazily(r"\$(?:\{\{[^{}\n]*\}\}|\{[^{}\n]*\}|\(\w+\)|\w+)")
 _WORD = compile_lazily(r"[\w.*/+-]+")
@@ -73,16 +75,24 @@ class References(Struct, frozen=True, dict=True):
         """Return the changed files that affect what a chart renders. `values`: its further values files."""
         lists = {posixpath.join(folder, name) for name in _DEPENDENCY_LISTS}
         settings = self.changed & {*lists, *values, posixpath.join(folder, "values.yaml")}
-        subfolders = ["charts/"] if only_dependencies else ["charts/", "templates/"]
+        settings |= {path for path in self.changed if _is_production_values(path, folder)}
+        subfolders = ["charts/"] if only_dependencies else ["charts/", "files/", "templates/"]
         starts = tuple(posixpath.join(folder, name) for name in subfolders)
-        if only_dependencies and settings:
-            declared = (part for path in lists for part in _read_keys(self.new, path, ["dependencies"]) or ())
-            texts = [node.text for part in declared if part is not None for node in nodes(part)]
+        declared = (part for path in lists for part in _read_keys(self.new, path, ["dependencies"]) or ())
+        texts = [node.text for part in declared if part is not None for node in nodes(part)]
+        if not only_dependencies:
+            local = (
+                posixpath.join(folder, text.removeprefix("file://")) for text in texts if text.startswith("file://")
+            )
+            starts += tuple(
+                f"{posixpath.normpath(path)}/{name}" for path in local for name in (*subfolders, "values.yaml")
+            )
+        elif settings:
             texts += [path.removeprefix(starts[0]) for path in self.new.files if path.startswith(starts)]
             names = {word.split("/")[0].split(".")[0] for text in texts for word in _WORD.findall(text)}
             keys = [*names, "global", "tags"]  # with the aliases and conditions
             settings = {path for path in settings if self._differs(path, ["dependencies"] if path in lists else keys)}
-        return settings | {path for path in self.changed if path.startswith(starts)}
+        return settings | {path for path in self.changed if path.startswith(starts) and "/.git" not in path}
 
     @cached_property
     def _by_name(self) -> dict[str, list[str]]:
@@ -93,6 +103,7 @@ class References(Struct, frozen=True, dict=True):
         folder, _, last = name.rpartition("/")
         is_pattern = "*" in last or "[" in last
         matches = [each for each in self._by_name if fnmatchcase(each, last)] if is_pattern else [last]
+        matches = [match for match in matches if not match.endswith(_LOCK_FILES)]
         for path in (path for match in matches for path in self._by_name.get(match, ())):
             if (CODE_OR_DOCUMENT.search(path) and not is_run) or (last == "*" and not _is_script(path)):
                 continue
@@ -106,7 +117,7 @@ class References(Struct, frozen=True, dict=True):
         file, entry = self.new.folder / path, self.new.files.get(path)
         if entry is not None and entry.kind == LINK and file.is_symlink():
             return f"run {file.readlink()}"
-        if CODE_OR_DOCUMENT.search(path) or path.endswith("-lock.yaml"):
+        if CODE_OR_DOCUMENT.search(path):
             return ""
         if (data := _read(self.new, path)) is None:
             return _ANY_SCRIPT if _is_script(path) or path.endswith(_YAML) else ""
@@ -153,6 +164,14 @@ def _is_specific(name: str) -> bool:
 def _is_script(path: str) -> bool:
     name = posixpath.basename(path)
     return name.endswith(_SCRIPTS) or not ("." in name or name.isupper() or name in {"Containerfile", "Dockerfile"})
+
+
+def _is_production_values(path: str, chart: str) -> bool:
+    """Return whether a file in the folder of a chart is named like values for production."""
+    relative = posixpath.relpath(f"/{path}", f"/{chart}")
+    return (
+        not relative.startswith("../") and "values" in relative and path.endswith(_YAML) and names_production(relative)
+    )
 
 
 def _is_package(path: str) -> bool:

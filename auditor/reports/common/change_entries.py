@@ -274,7 +274,7 @@ def _describe_path(path: ProductionPath) -> str:
 
 def _summarize_losses(report: Report, differences: list[Difference], results: Mapping[Key, Result]) -> Summary:
     """Return the summary of results that are unknown or no longer evaluated."""
-    first = differences[0]
+    first = next((one for one in differences if one.after != "fail"), differences[0])  # a finding names no gap
     result = results.get(first.key)
     reasons = changes.causes(report, result) if result is not None else []
     names = [

@@ -362,8 +362,21 @@ def test_only_the_files_of_an_oversized_workflow_are_not_parsed(collect_jobs, mo
 
     monkeypatch.setattr(oversized, "MAX_RUN_BYTES", 1000)
     head = "on: workflow_call\njobs:\n"
-    files = {"huge": PUSH + call("outer", "shared"), "outer": head + call("inner"), "inner": chain(20, head=head)}
-    assert len(collect_jobs(PUSH + call("shared"), shared=chain(2, head=head), **files)) == 2
+    files = {
+        "huge": PUSH + call("outer", "shared", "own"),
+        "outer": head + call("inner"),
+        "inner": chain(20, head=head),
+    }
+    own = chain(1, head="on: [workflow_call, workflow_dispatch]\njobs:\n")
+    assert len(collect_jobs(PUSH + call("shared"), shared=chain(2, head=head), own=own, **files)) == 3
     reasons = {gap.reason for gap in collect_jobs.gaps if gap.kind == "job"}
     cause = "was not evaluated, because huge.yml and its called workflows have more than 1,000 bytes."
     assert reasons == {f".github/workflows/{name}.yml {cause}" for name in files}
+
+
+def test_deployments_are_not_expected_of_other_steps(collect_jobs, monkeypatch):
+    monkeypatch.setattr(budget, "MAX_OPERATIONS", 10_000)
+    monkeypatch.setattr(budget, "MAX_DEPLOYMENTS", 20)
+    monkeypatch.setattr(forecast, "MIN_SAMPLE", 2)
+    others = "".join(job(f"z{index}", script=f"echo {index}") for index in range(50))
+    assert len(collect_jobs(chain(3, script=DEPLOY) + others)) == 53

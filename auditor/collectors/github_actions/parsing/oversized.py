@@ -14,6 +14,7 @@ from auditor.readers.text.regex import compile_lazily
 MAX_BYTES = 512_000
 """GitHub starts no run of a larger file."""
 _CALL = compile_lazily(rb"""\n[ \t]+uses:[ \t]*["']?[.$]/\.github/workflows/([\w.-]+)""")
+_OWN_EVENT = compile_lazily(rb"\b(?:push|pull_request\w*|release|schedule|workflow_run|\w+_dispatch)\b")
 
 
 def find_oversized(paths: Sequence[Path], root: Path) -> dict[Path, str]:
@@ -22,12 +23,15 @@ def find_oversized(paths: Sequence[Path], root: Path) -> dict[Path, str]:
     if len(paths) * MAX_BYTES <= MAX_RUN_BYTES or sum(path.lstat().st_size for path in paths) <= MAX_RUN_BYTES:
         return {}
     sizes, calls = dict[str, int](), dict[str, set[str]]()
+    triggered = set[str]()
     for path in paths:
         with suppress(files.Unreadable):  # `read_workflows` reports it
             data = files.read(path, root=root, limit=MAX_BYTES)
             sizes[path.name], calls[path.name] = len(data), {name.decode() for name in _CALL.findall(data)}
+            if _OWN_EVENT.search(data.partition(b"\njobs:")[0]):
+                triggered.add(path.name)
     reasons, needed = dict[str, str](), set[str]()
-    for first in sorted(set(calls).difference(*calls.values())):
+    for first in sorted(triggered | set(calls).difference(*calls.values())):
         names = {first}
         for _ in range(MAX_LEVELS):
             names |= {called for name in names for called in calls[name] if called in calls}
