@@ -18,7 +18,7 @@ from auditor.collectors.github_actions.checkouts import ReadFile, has_history, o
 from auditor.collectors.github_actions.parsing import lockfile
 from auditor.collectors.github_actions.parsing.actions import FILES, decode_action
 from auditor.collectors.github_actions.parsing.decode import decode
-from auditor.collectors.github_actions.parsing.workflow_files import MAX_BYTES
+from auditor.collectors.github_actions.parsing.oversized import MAX_BYTES
 from auditor.collectors.github_actions.workflow import DEFAULT_REF, Action, Revision, Workflow
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
