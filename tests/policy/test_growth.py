@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from auditor.collect.resolve.services import outsider_credentials
+from auditor.collect.resolve.services import inputs, outsider_credentials
 from auditor.collect.resolve.services.inputs import registries
 from auditor.policy.engine import opa
 from tests import auditing
@@ -81,3 +81,11 @@ def test_paths_are_not_built_for_each_pair_of_jobs(tmp_path, monkeypatch, module
     monkeypatch.setattr(module, function, lambda *arguments: calls.append(1) or original(*arguments))
     collect(tmp_path, lambda names: one_workflow(names, script, head), 20)
     assert 0 < len(calls) <= 100
+
+
+def test_the_search_for_outsiders_omits_the_owners_of_downloads(tmp_path, monkeypatch):
+    searches = set()
+    monkeypatch.setitem(inputs.WRITERS, "download", lambda use: searches.add(use.only_outsiders) or ())
+    script = "curl https://example.com/a.sh | sh && echo ${{ github.event.issue.title }} && " + DEPLOY
+    collect(tmp_path, lambda names: one_workflow(names, script, "on: issues\njobs:\n"), 1)
+    assert searches == {False}

@@ -105,7 +105,8 @@ class OutsiderCredentials:
                 continue
             runs_result = any(each.outsiders for each in job.inputs or ())  # otherwise, that of another job is data
             inputs = [each for each in job.inputs or () if runs_result or each.origin != "job"]
-            for write in list_writes(list_uses(inputs, job, own, self._others, set())):
+            uses = list_uses(inputs, job, own, self._others, set())
+            for write in list_writes(replace(each, only_outsiders=True) for each in uses):
                 if write.actor != "outsider":
                     continue
                 gates = (*write.gates, *((outsiders.list_gates(job, own) or ()) if write.is_visible else ()))

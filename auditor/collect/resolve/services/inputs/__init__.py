@@ -134,9 +134,15 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
         if is_over and use.input.origin != "pinned":
             yield from _list_beyond_limit(use)
             continue
+        if use.only_outsiders and use.input.origin in {"download", "registry"} and not _may_have_outsiders(use):
+            continue
         writes = list(WRITERS[use.input.origin](use))
         yield from outsiders.list_writers(use, writes)
         yield from writes
+
+
+def _may_have_outsiders(use: Use) -> bool:
+    return bool(use.input.outsiders or use.repository.audit.all_gaps("job.inputs.outsiders"))
 
 
 def _list_beyond_limit(use: Use) -> Iterator[Write]:
@@ -145,7 +151,7 @@ def _list_beyond_limit(use: Use) -> Iterator[Write]:
     key = f"unknown {use.job and (use.job.pipeline, use.job.name)} {each.type} {each.origin} {each.fixed}"
     is_first = key not in use.followed
     use.followed.add(key)
-    if is_first or each.outsiders or use.repository.audit.all_gaps("job.inputs.outsiders"):
+    if is_first or _may_have_outsiders(use):
         writes = list(members.list_unknown(use, _TOO_MANY))
         yield from outsiders.list_writers(use, writes)
         yield from writes if is_first else ()

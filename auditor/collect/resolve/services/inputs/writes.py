@@ -49,6 +49,8 @@ class Use(Struct, frozen=True, kw_only=True):
     followed: set[str]
     """IDs of the jobs whose inputs were listed."""
     effort: Effort = field(default_factory=Effort)
+    only_outsiders: bool = False
+    """Whether other writers can be omitted."""
 
     def of_job(self, identity: str, job: pipelines.Job) -> Iterator[Use]:
         """Yield the inputs of another job on the same path."""
