@@ -345,6 +345,7 @@ def test_deployments_are_refused_early(collect_jobs, monkeypatch, scripts):
 def test_one_long_script_is_not_expected_of_other_steps(collect_jobs, tmp_path, monkeypatch):
     (tmp_path / "test.sh").write_text("pytest $1\n" * 600)
     monkeypatch.setattr(budget, "MAX_OPERATIONS", 10_000)
+    monkeypatch.setattr(forecast, "MIN_SAMPLE", 1)
     others = "".join(job(f"j{index}", script=f"tool{index}") for index in range(70))
     assert len(collect_jobs(PUSH + job("a", script="bash test.sh") + others)) == 71
 
