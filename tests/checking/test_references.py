@@ -1,9 +1,13 @@
 """A changed file that an unevaluated pipeline or chart refers to does not pass `auditor check`."""
 
+from pathlib import Path
+from types import SimpleNamespace
+
 import pytest
 
 from auditor.collectors.github_actions import expand
 from auditor.collectors.helm import render
+from auditor.compare.check import unknown_files
 from auditor.compare.check.references import References
 from auditor.readers.git.commits import FILE, Entry
 from auditor.readers.git.trees import Tree
@@ -31,6 +35,7 @@ TEXTS = {
         ("run: other/${{ matrix.name }}.sh", "other/deploy.sh"),
         ("run: other/$NAME", "other/deploy.sh"),
         ("run: python3 -u ci/release.py", "ci/release.py"),
+        ("run: cd ci && ./release.py", "ci/release.py"),
         ("uses: ./ci", "ci/action.yml ci/lib.sh"),
         ("uses: my-org/app/ci@main", "ci/action.yml ci/lib.sh"),
         ("run: make", "Makefile ci/lib.sh"),
@@ -102,3 +107,14 @@ def test_a_lock_file_is_no_input_of_a_pipeline(tmp_path):
     texts = {"a.yml": "cache-dependency-path: package-lock.json", "package-lock.json": "{}"}
     side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
     assert not References(side, side, {"package-lock.json"}).find_for_pipeline("a.yml")
+
+
+@pytest.mark.parametrize(("folder", "parts"), [("a/.gitops", ["templates"]), ("app", ["templates", "charts"])])
+def test_a_changed_template_of_an_unrendered_chart_is_always_unevaluated(tmp_path, folder, parts):
+    template = f"{folder}/templates/a.yaml"
+    old, new = (Tree(tmp_path, {template: Entry(FILE, version)}) for version in "12")
+    gaps = [SimpleNamespace(kind="chart.containers", path=f"c/{part}", source="") for part in parts]
+    chart = SimpleNamespace(production=True, values=[], at=SimpleNamespace(source="s"))
+    sources = {"s": SimpleNamespace(uri=f"{folder}/Chart.yaml")}
+    audit = SimpleNamespace(gaps=gaps, chart={"c": chart}, sources=sources, results=[])
+    assert unknown_files.find(audit, audit, SimpleNamespace(old=old, new=new), Path()).paths == {template: 0}

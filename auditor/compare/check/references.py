@@ -92,7 +92,7 @@ class References(Struct, frozen=True, dict=True):
             names = {word.split("/")[0].split(".")[0] for text in texts for word in _WORD.findall(text)}
             keys = [*names, "global", "tags"]  # with the aliases and conditions
             settings = {path for path in settings if self._differs(path, ["dependencies"] if path in lists else keys)}
-        return settings | {path for path in self.changed if path.startswith(starts) and "/.git" not in path}
+        return settings | {path for path in self.changed if path.startswith(starts) and not path.endswith("/.gitkeep")}
 
     @cached_property
     def _by_name(self) -> dict[str, list[str]]:
@@ -138,7 +138,7 @@ class References(Struct, frozen=True, dict=True):
 
 def _list_names(text: str) -> Iterator[tuple[str, bool]]:
     """Yield each possible name of a file, with `*` for variables, and whether the file is run."""
-    for line in set(_VARIABLE.sub("*", _COMMENT.sub("", text)).replace("\\\n", " ").splitlines()):
+    for line in set(_VARIABLE.sub("*", _COMMENT.sub("", text)).replace("\\\n", " ").replace("&&", "\n").splitlines()):
         previous = ""
         for word in _WORD.findall(line.replace("\\", "/")):
             if word.startswith("-") and previous:  # an option, not an item of a list

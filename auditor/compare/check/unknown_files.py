@@ -38,7 +38,9 @@ def find(evidence: Evidence, report: Report, moves: Moves, subfolder: Path) -> U
     changed = {path for path in old.keys() | new.keys() if old.get(path) != new.get(path)}
     reasons = (reason for result in report.results if result.status == "unknown" for reason in result.reasons)
     in_results = {reason.gap for reason in reasons}
-    inputs = dict(_find_changed_inputs(evidence, moves, changed, subfolder))
+    inputs: dict[str, set[str]] = {}
+    for gap_path, used in _find_changed_inputs(evidence, moves, changed, subfolder):
+        inputs.setdefault(gap_path, set()).update(used)
     found = UnknownFiles()
     for number, gap in enumerate(report.gaps):
         source = report.sources.get(gap.source)

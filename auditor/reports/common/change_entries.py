@@ -255,7 +255,7 @@ def _describe_input_fix(described: str, job: str) -> str:
     """Return the fix for an input, given as in `ProductionPath.input`. Values, caches and runners cannot be pinned."""
     value = described.removesuffix(" as a command")
     if described.startswith("the content of "):
-        return f"Do not run {value}, or write it to `GITHUB_ENV` unchecked."
+        return f"Do not run {value}. Validate it before you write it to `GITHUB_ENV`."
     if value != described:
         value = f"the output of {value}" if value.startswith(("`gh ", "`git ")) else value
         return f'Pass {value} in `env`, and use it only as a quoted argument, such as "$VALUE".'
