@@ -121,7 +121,7 @@ def _remove_input(fix: Fix) -> Edit:
 
     def apply(permissions: Permissions) -> Permissions:
         kept = [job for job in permissions.jobs if not job.input or job.input.fix != fix]
-        return replace(permissions, jobs=tuple(map(change, kept)))
+        return replace(permissions, jobs=tuple(change(job) if job.machines else job for job in kept))
 
     return Edit(fix, apply)
 

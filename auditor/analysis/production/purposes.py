@@ -296,11 +296,17 @@ def stages_of_copy(title: str) -> set[Stage]:
     return stages_of_name(destination.partition(" with ")[0].strip())
 
 
+@cache_by_text
+def _may_name_stage(argument: str) -> bool:
+    return bool(_STAGE_OPTION.fullmatch(argument) or _stages_of_argument(argument))
+
+
 def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
     """Return what the flags, files and hosts in a command indicate."""
     stages: set[Stage] = set()
     previous, is_swap, is_retag = "", False, False
-    for argument in arguments:
+    words = list(arguments)
+    for argument in words if any(map(_may_name_stage, words)) else ():
         option = argument.partition("=")[0]
         is_swap = is_swap or (previous, argument) == ("slot", "swap") or argument in _PROMOTIONS
         is_source_image = is_retag and ":" in argument

@@ -147,7 +147,10 @@ def record_disclosures(state: State, context: JobContext) -> None:
     if not has_secrets and not any("(secrets)" in word or "secrets[" in word or "vars." in word for word in all_words):
         return
     files: Mapping[str, str] = context.actions.files
+    harmless = set[tuple[str, str]]()  # loops repeat most arguments
     for command in state.commands:
+        if command.files != files:
+            harmless.clear()
         files = _note_file_secrets(files, command.files, context)
         if powershell.IN_PROCESS in command.prefix or powershell.is_internal(command.name):
             continue  # no process is started
@@ -161,8 +164,12 @@ def record_disclosures(state: State, context: JobContext) -> None:
             for index, word in enumerate(command.words):
                 if "--build-arg" in word or "--build-arg" in command.words[index - 1]:
                     _check_build_argument(command.words, index, command.locate_argument(word), context)
-                if "$" in word or "$" in getattr(word, "dynamic", ""):
-                    _check_word(word, command.words, index, command.locate_argument(word), context)
+                key = (word, getattr(word, "dynamic", word))
+                if ("$" in word or "$" in key[1]) and key not in harmless:
+                    if _may_disclose(_find_expanded_text(word, context), context):
+                        _check_word(word, command.words, index, command.locate_argument(word), context)
+                    else:
+                        harmless.add(key)
     for words, at in state.started_programs:
         if not words[0].endswith(".ps1"):
             record_arguments(words, at, context)
@@ -222,6 +229,20 @@ def record_arguments(words: list[str], at: At, context: JobContext) -> None:
             _check_word(word, words, index, at, context)
 
 
+def _find_expanded_text(word: str, context: JobContext) -> str:
+    """Return the parts of an argument that variables, commands and expressions replace."""
+    text = str(getattr(word, "dynamic", word))  # in single quotes, `$NAME` is literal text
+    if context.resolves_in_scripts:  # the CI system inserts expressions before the shell reads the quotes
+        return " ".join([text, *(found for found in _EXPRESSION.findall(word[:MAX_WORD]) if found not in text)])
+    return text
+
+
+def _may_disclose(text: str, context: JobContext) -> bool:
+    """Return False if `_check_word` finds no secret in a text, regardless of the command."""
+    has_secret = "vars." in text or context.secrets_in(text) or secrets_in_word(text, context)
+    return bool(has_secret or loaded_secrets.find_fetched_key(text[:MAX_WORD], context))
+
+
 def _check_word(word: str, words: list[str], index: int, at: At, context: JobContext) -> None:
     if words[index - 1] == "--secret-id" and words[0] == "aws":  # in Vault, this ID is a password
         return
@@ -229,9 +250,7 @@ def _check_word(word: str, words: list[str], index: int, at: At, context: JobCon
         return
     if words[0] in {"docker", "podman"} and _is_image_name(words, index):
         return
-    text = str(getattr(word, "dynamic", word))  # in single quotes, `$NAME` is literal text
-    if context.resolves_in_scripts:  # the CI system inserts expressions before the shell reads the quotes
-        text = " ".join([text, *(found for found in _EXPRESSION.findall(word[:MAX_WORD]) if found not in text)])
+    text = _find_expanded_text(word, context)
     secrets = secrets_in_word(text, context) if "$" in text else []
     if "$" in text and "$(" not in text and "/" not in word:  # the use outweighs the name
         secrets += [

@@ -137,6 +137,10 @@ class ActionCall(Struct, frozen=True):
     """The folder of the action on the runner."""
     origin: Revision | None = None
     """The repository of the action, None for that of the job."""
+    values: dict[str, Values] = {}
+    """The inputs that were read. The runner evaluates them once, before the first step."""
+    texts: dict[tuple[str, int], str] = {}
+    """Input and `Lookup.level` -> its filled text."""
 
 
 class Lookup(Struct, frozen=True, kw_only=True):
@@ -256,6 +260,12 @@ class Lookup(Struct, frozen=True, kw_only=True):
         return _find(self.chosen, name) or self.run.dispatch_input(name)
 
     def _input(self, name: str) -> Values:
+        values = {} if self.call is None else self.call.values
+        if name not in values:
+            values[name] = self._evaluate_input(name)
+        return values[name]
+
+    def _evaluate_input(self, name: str) -> Values:
         source = self.input_source(name)
         if source is None:
             return self._dispatch_input(name)
@@ -311,7 +321,8 @@ class Lookup(Struct, frozen=True, kw_only=True):
 
     def enter(self, run: RunContext) -> Lookup:
         """Return the same position in another run."""
-        return replace(self, run=run, call=self.call and replace(self.call, outer=self.call.outer.enter(run)))
+        call = self.call and replace(self.call, outer=self.call.outer.enter(run), values={}, texts={})
+        return replace(self, run=run, call=call)
 
     def descend(self, levels: int) -> Lookup:
         """Return the contexts for an expression that is nested `levels` deeper."""
@@ -377,7 +388,10 @@ class Lookup(Struct, frozen=True, kw_only=True):
         if context == "inputs" and len(rest) == 1:
             source = self.input_source(rest[0])
             if source is not None and source[0] is not None:
-                return replace(source[1], level=self.level + 1).fill(source[0].text)
+                filled, key = {} if self.call is None else self.call.texts, (rest[0], self.level)
+                if key not in filled:
+                    filled[key] = replace(source[1], level=self.level + 1).fill(source[0].text)
+                return filled[key]
         if context == "env" and len(rest) == 1:
             variable = self._variable_source(rest[0])
             if variable is not None:

@@ -79,8 +79,10 @@ def unite(values: Iterable[str]) -> Options:
 
 def merge(paths: list[dict[str, Options]]) -> dict[str, Options]:
     """Return the certain values after one of several branches ran."""
-    merged = {}
-    for name in {name: None for path in paths for name in path}:
+    merged, first = {}, paths[0]
+    for path in paths:
+        merged.update(path)
+    for name in {name for path in paths[1:] for name in merged if path.get(name) is not first.get(name)}:
         missing = (UNSET,) if name.startswith(PRINTED) else UNKNOWN
         values: Options = ()
         for path in paths:
@@ -117,7 +119,9 @@ def evaluate_word(word: Word, state: State) -> Options:
     """Return the values of a word, without splitting it."""
     if len(word.pieces) == 1 and word.pieces[0].index is None:
         return evaluate_piece(word.pieces[0], state)
-    options = _concatenate(evaluate_piece(piece, state) for piece in word.pieces)
+    options = _concatenate([evaluate_piece(piece, state) for piece in word.pieces])
+    if Array not in map(type, options):
+        return options
     separator = state.variables.get("IFS")
     return tuple((ANY if separator else str(value)) if isinstance(value, Array) else value for value in options)
 
@@ -125,7 +129,12 @@ def evaluate_word(word: Word, state: State) -> Options:
 def _concatenate(parts: Iterable[Options]) -> Options:
     options: Options = ("",)
     for part in parts:
-        options = part if options == ("",) else unite(map("".join, itertools.product(options, part)))
+        if options == ("",):
+            options = part
+        elif len(options) == 1 == len(part) and len(text := f"{options[0]}{part[0]}") <= MAX_VALUE:
+            options = (text,)
+        else:
+            options = unite(map("".join, itertools.product(options, part)))
     return options
 
 
@@ -140,7 +149,7 @@ def evaluate_piece(piece: Piece, state: State) -> Options:
     if piece.kind == "other":
         return state.constants.expressions.get(piece.text, UNKNOWN)
     options = evaluate_variable(piece.text, state)
-    if piece.index is not None or any(isinstance(value, Array) for value in options):
+    if piece.index is not None or Array in map(type, options):
         keys = evaluate_word(piece.index, state) if piece.index is not None else ("0",)
         found = (select(value, key) if isinstance(value, Array) else None for value in options for key in keys)
         options = unite(ANY if value is None else value for value in found)

@@ -13,6 +13,7 @@ from auditor.readers.shell.state import MAX_VALUE, MAX_VALUES, Options, State
 from auditor.readers.shell.tree import Piece, Word
 from auditor.readers.text.references import mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_syntax_trees
 
 Substitute = Callable[[Piece], str]
 _DEFAULTS = frozenset({":-", "-", ":=", "="})
@@ -234,16 +235,14 @@ def _split_word(word: Word, chosen: Mapping[str, str], state: State, substitute:
         is_split = not piece.quoted and (piece.kind == "variable" or (piece.kind == "command" and "$(" not in value))
         if is_split and "$" not in value and len(separators := _list_separators(chosen, state)) == 1:
             value = value.replace(separators[0], " ") if len(separators[0]) == 1 else value
-        if not is_split or not _can_split(value):
+        if not is_split or (words := _split_value(value)) is None:
             arguments[-1] += value
             continue
-        parts = split_words(value)
         if value[:1].isspace() and arguments[-1]:
             arguments.append("")
-        for index, part in enumerate(parts):
-            if index:
-                arguments.append("")
-            arguments[-1] += part
+        if words:
+            arguments[-1] += words[0]
+            arguments += words[1:]
     return arguments if arguments != [""] or quoted or not word.pieces else [], " ".join(dynamic)[: MAX_VALUE * 2]
 
 
@@ -251,10 +250,11 @@ def _list_separators(chosen: Mapping[str, str], state: State) -> tuple[str, ...]
     return (chosen["IFS"],) if "IFS" in chosen else state.variables.get("IFS", ())
 
 
-def _can_split(value: str) -> bool:
-    """Return whether a value has whitespace outside of its references, and the end of each reference is known."""
+@cache_syntax_trees
+def _split_value(value: str) -> list[str] | None:
+    """Return the words of a value. None if it has no whitespace outside of its references, or the end of one is unknown."""
     mask = mask_references(value)
-    return bool(set(mask) & set(" \t\n")) and "$(" not in mask and "${{" not in mask
+    return split_words(value) if set(mask) & set(" \t\n") and "$(" not in mask and "${{" not in mask else None
 
 
 def _expand_piece(piece: Piece, chosen: Mapping[str, str], state: State, substitute: Substitute, depth: int) -> str:

@@ -11,7 +11,7 @@ from msgspec import Struct
 
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.text_cache import cache_by_text
+from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 
 DEFAULT_REGISTRY = "docker.io"
 _HUB_NAMES = frozenset({"docker.io", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com"})
@@ -113,6 +113,7 @@ def tag_and_digest(text: str) -> tuple[str, str]:
     return image.tag, image.digest
 
 
+@cache_by_arguments
 def is_first_party(text: str, owner: str) -> bool | None:
     """Return whether an image seems to be published by the owner of a repository, judging by its name. None if unknown.
 

@@ -18,6 +18,7 @@ from auditor.readers.shell.state import Command, Repository, State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_arguments
 
 _STAGE = compile_lazily(r"(?im)^[ \t]*FROM[ \t]+(?:--\S+[ \t]+)*(\S+)(?:[ \t]+AS[ \t]+(\S+))?")
 """The base and the name of a stage."""
@@ -65,8 +66,7 @@ def record_checks(command: Command, context: JobContext, folder: str, file: str,
         return
     try:
         text = context.read_text(file or join_path(folder, "Dockerfile"), command.files) or ""
-        text = _HEREDOC.sub("", _join_lines(text))
-        scripts = [each for each in _list_code_scripts(text, target) if _MAY_CHECK.search(each)][:_MAX_ITEMS]
+        text, scripts = _find_check_scripts(text, str(target))
         values = _read_variables(text, command) if scripts else {}
         found = [each for script in scripts for each in _evaluate(script, folder, values, command, context)]
         found = [each for each in found if _ANY_VALUE not in (*each.words, *list_added_words(each, context))]
@@ -74,9 +74,16 @@ def record_checks(command: Command, context: JobContext, folder: str, file: str,
         return
     why = command.weakness
     kinds = dict.fromkeys(kind for each in found for kind in checks.list_effective_checks(each, context))
-    if _SETTING.search(text):
-        kinds.pop("tests", None)
+    if "tests" in kinds and _SETTING.search(text):
+        del kinds["tests"]
     context.actions.checks += [Check(of=kind, blocks=not why, why=why, at=command.at) for kind in kinds]
+
+
+@cache_by_arguments
+def _find_check_scripts(text: str, target: str) -> tuple[str, tuple[str, ...]]:
+    """Return a Dockerfile with one line for each instruction, and the scripts of a build that may run checks."""
+    text = _HEREDOC.sub("", _join_lines(text))
+    return text, tuple(filter(_MAY_CHECK.search, _list_code_scripts(text, target)))[:_MAX_ITEMS]
 
 
 def list_scripts(text: str, target: str) -> list[str]:

@@ -15,7 +15,7 @@ _STARTS = compile_lazily(
 )
 _ENGINE = compile_lazily(r"mariadb|mssql|mysql|postg")
 _CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
-_PROXY = compile_lazily(r"(?i)proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
+_PROXY = compile_lazily(r"proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
 _SETTING = compile_lazily(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGRES|^PG|MYSQL|JDBC")
 _ADDRESS = compile_lazily(r"(?i)(?:HOST(?:NAME)?|UR[IL]|DSN|STRING)$")
 _LOCAL_HOST = compile_lazily(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
@@ -34,7 +34,7 @@ def note_start(command: Command, context: JobContext) -> None:
     if command.name == "sqlite3":
         current[_SQLITE] = ""
     is_container = command.name in _CONTAINER_TOOLS
-    if _PROXY.search(text if is_container else command.name) or (
+    if _PROXY.search((text if is_container else command.name).lower()) or (
         not is_container and smoke_targets.opens_tunnel(command.words)
     ):
         current[_LOCAL_PORTS] = "elsewhere"
@@ -47,7 +47,7 @@ def _starts_service(command: Command, context: JobContext) -> bool:
     if command.name not in _CONTAINER_TOOLS:
         return False
     images = " ".join(compose.list_started_images(command, context))
-    return _ENGINE.search(images) is not None and _PROXY.search(images) is None
+    return _ENGINE.search(images) is not None and _PROXY.search(images.lower()) is None
 
 
 def note_server(context: JobContext) -> None:

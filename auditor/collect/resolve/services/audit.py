@@ -120,6 +120,11 @@ class Audit:
         paths = dict.fromkeys((*prefixes(identity), ORGANIZATION))
         return tuple(gap for by_path in by_kind for path in paths for gap in by_path.get(path, ()))
 
+    @cached_property
+    def outsider_gaps(self) -> Unread:
+        """The gaps for inputs that outsiders may be able to choose."""
+        return self.all_gaps("job.inputs.outsiders")
+
     def all_gaps(self, *kinds: str) -> Unread:
         """Return all gaps of these kinds."""
         return tuple(gap for kind in kinds for gaps in self._gaps.get(kind, {}).values() for gap in gaps)

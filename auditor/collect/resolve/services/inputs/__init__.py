@@ -28,6 +28,8 @@ _TOO_MANY = (
 )
 _HIDDEN = frozenset({"cache", "runner", "unknown"})
 """Origins whose content no reviewer of a later job sees."""
+_DIRECT = frozenset({"download", "event", "pinned", "registry", "secret", "starter", "unknown", "variable"})
+"""Origins that lead to no other job, and whose entry in `WRITERS` yields no outsiders."""
 _OF_VALUES = frozenset({"event", "starter", "variable"})
 
 
@@ -134,7 +136,7 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
         if is_over and use.input.origin != "pinned":
             yield from _list_beyond_limit(use)
             continue
-        if use.only_outsiders and use.input.origin in {"download", "registry"} and not _may_have_outsiders(use):
+        if use.only_outsiders and use.input.origin in _DIRECT and not _may_have_outsiders(use):
             continue
         writes = list(WRITERS[use.input.origin](use))
         yield from outsiders.list_writers(use, writes)
@@ -142,7 +144,7 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
 
 
 def _may_have_outsiders(use: Use) -> bool:
-    return bool(use.input.outsiders or use.repository.audit.all_gaps("job.inputs.outsiders"))
+    return bool(use.input.outsiders or use.repository.audit.outsider_gaps)
 
 
 def _list_beyond_limit(use: Use) -> Iterator[Write]:

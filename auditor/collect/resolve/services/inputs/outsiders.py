@@ -46,7 +46,7 @@ def list_writers(use: Use, by_members: list[Write]) -> Iterator[Write]:
     each, job, repository = use.input, use.job, use.repository
     if job is None or not by_members or each.origin in {"job", "cache", "runner"}:
         return
-    gaps = () if each.outsiders else repository.audit.all_gaps("job.inputs.outsiders")
+    gaps = () if each.outsiders else repository.audit.outsider_gaps
     place = each.at.source, each.at.line
     doubts = [gap for gap in gaps if (gap.source, gap.line) == place and gap.path.startswith(f"{job.pipeline}/")]
     if not (each.outsiders or doubts):
