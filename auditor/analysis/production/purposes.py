@@ -19,7 +19,7 @@ from auditor.analysis.production.names import (
 )
 from auditor.analysis.production.translations import translate
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.text_cache import cache_by_text
+from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
 Stage = Literal["production", "other"]
@@ -296,17 +296,16 @@ def stages_of_copy(title: str) -> set[Stage]:
     return stages_of_name(destination.partition(" with ")[0].strip())
 
 
-@cache_by_text
-def _may_name_stage(argument: str) -> bool:
-    return bool(_STAGE_OPTION.fullmatch(argument) or _stages_of_argument(argument))
-
-
 def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
     """Return what the flags, files and hosts in a command indicate."""
+    return set(_stages_of_words(*map(str, arguments)))
+
+
+@cache_by_arguments
+def _stages_of_words(*arguments: str) -> set[Stage]:
     stages: set[Stage] = set()
     previous, is_swap, is_retag = "", False, False
-    words = list(arguments)
-    for argument in words if any(map(_may_name_stage, words)) else ():
+    for argument in arguments:
         option = argument.partition("=")[0]
         is_swap = is_swap or (previous, argument) == ("slot", "swap") or argument in _PROMOTIONS
         is_source_image = is_retag and ":" in argument

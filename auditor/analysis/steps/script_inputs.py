@@ -330,6 +330,8 @@ class ScriptInputs(Struct, kw_only=True):
             parts = enumerate(_EXPRESSION.split(piece.text))
             return join(self._find_expression(part) if index % 2 else plain(part) for index, part in parts if part)
         value = self._read(piece.text)
+        if not (piece.operator or piece.argument or piece.index):
+            return value
         argument = self._expand(piece.argument) if piece.argument is not None else EMPTY
         if piece.index is not None:  # it can run commands
             self._expand(piece.index)

@@ -440,6 +440,8 @@ def _measure_global_text(text: str) -> int | None:
 
 def _find(items: Mapping[str, T], name: str) -> T | None:
     """Return an item by its name, without regard to upper and lower case."""
+    if name in items:
+        return items[name]
     name = name.lower()
     for key, item in items.items():
         if key.lower() == name:

@@ -79,10 +79,13 @@ def unite(values: Iterable[str]) -> Options:
 
 def merge(paths: list[dict[str, Options]]) -> dict[str, Options]:
     """Return the certain values after one of several branches ran."""
-    merged, first = {}, paths[0]
-    for path in paths:
-        merged.update(path)
-    for name in {name for path in paths[1:] for name in merged if path.get(name) is not first.get(name)}:
+    first = paths[0]
+    merged, changed = dict(first), set[str]()
+    for path in paths[1:]:
+        if path != first:
+            merged.update(path)
+            changed.update(name for name in merged if path.get(name) is not first.get(name))
+    for name in changed:
         missing = (UNSET,) if name.startswith(PRINTED) else UNKNOWN
         values: Options = ()
         for path in paths:

@@ -114,18 +114,22 @@ def _expand_words(
         else:
             texts, dynamic = _split_word(word, chosen, state, substitute)
             options = constants.evaluate_word(word, state)
+            is_single = constants.single(options) is not None
             for text in texts:
-                is_certain = text in options or (len(texts) > 1 and constants.single(options) is not None)
+                is_certain = text in options or (is_single and len(texts) > 1)
                 certain = (text,) if is_certain and constants.ANY not in "".join(options) else options
                 certain = certain if is_certain or len(texts) == 1 else constants.UNKNOWN
                 arguments.append(create_field(text, word.line, dynamic, certain))
             last = word.pieces[-1] if texts and word.pieces and texts[-1].endswith(("}", ")")) else None
             if last is not None and last.operator in {"%", "%%"} and last.argument is not None:
                 arguments[-1].removed_suffix = last.argument.raw_text()
-            is_list = len(texts) != 1 or any(piece.text == "*" or piece.is_list for piece in word.pieces)
-            if arguments and is_list and constants.single(options) is None:
+            if arguments and not is_single and (len(texts) != 1 or any(map(_is_list, word.pieces))):
                 arguments[-1].has_certain_count = False
     return list(arguments)
+
+
+def _is_list(piece: Piece) -> bool:
+    return piece.text == "*" or piece.is_list
 
 
 def expand_array(

@@ -28,8 +28,6 @@ _TOO_MANY = (
 )
 _HIDDEN = frozenset({"cache", "runner", "unknown"})
 """Origins whose content no reviewer of a later job sees."""
-_DIRECT = frozenset({"download", "event", "pinned", "registry", "secret", "starter", "unknown", "variable"})
-"""Origins that lead to no other job, and whose entry in `WRITERS` yields no outsiders."""
 _OF_VALUES = frozenset({"event", "starter", "variable"})
 
 
@@ -136,15 +134,9 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
         if is_over and use.input.origin != "pinned":
             yield from _list_beyond_limit(use)
             continue
-        if use.only_outsiders and use.input.origin in _DIRECT and not _may_have_outsiders(use):
-            continue
         writes = list(WRITERS[use.input.origin](use))
         yield from outsiders.list_writers(use, writes)
         yield from writes
-
-
-def _may_have_outsiders(use: Use) -> bool:
-    return bool(use.input.outsiders or use.repository.audit.outsider_gaps)
 
 
 def _list_beyond_limit(use: Use) -> Iterator[Write]:
@@ -153,7 +145,7 @@ def _list_beyond_limit(use: Use) -> Iterator[Write]:
     key = f"unknown {use.job and (use.job.pipeline, use.job.name)} {each.type} {each.origin} {each.fixed}"
     is_first = key not in use.followed
     use.followed.add(key)
-    if is_first or _may_have_outsiders(use):
+    if is_first or each.outsiders or use.repository.audit.outsider_gaps:
         writes = list(members.list_unknown(use, _TOO_MANY))
         yield from outsiders.list_writers(use, writes)
         yield from writes if is_first else ()

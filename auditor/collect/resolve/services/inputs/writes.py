@@ -22,6 +22,8 @@ _LONGEST_IMAGE = 200
 """Characters of an image in a message. Registries and expressions make the names longer than others."""
 _DERIVED_TAG = compile_lazily(r":[^:/${]*\{\{[a-z_]+\}\}[^:/]*$")
 """A tag such as `{{version}}`, which stands for the tags that a tool derives, and may not be in the files."""
+_DIRECT = frozenset({"download", "event", "pinned", "registry", "secret", "starter", "unknown", "variable"})
+"""Origins that lead to no other job, and whose entry in `WRITERS` yields no outsiders."""
 _TYPES: dict[InputType, str] = {
     "code": "the code of `{}`",
     "workflow": "the workflow `{}`",
@@ -56,7 +58,10 @@ class Use(Struct, frozen=True, kw_only=True):
         """Yield the inputs of another job on the same path."""
         self.followed.add(identity)
         repository = self.find_repository(identity.partition("#")[0])
-        return (replace(self, input=each, job=job, repository=repository) for each in job.inputs or ())
+        inputs = job.inputs or ()
+        if self.only_outsiders and not repository.audit.outsider_gaps:
+            inputs = [each for each in inputs if each.outsiders or each.origin not in _DIRECT]
+        return (replace(self, input=each, job=job, repository=repository) for each in inputs)
 
     def find_repository(self, written: str) -> Repository:
         """Return the repository with this name, which may not be audited. "" stands for that of the job."""
