@@ -3,6 +3,7 @@ namespaces."""
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
@@ -225,16 +226,24 @@ class Manifests(Discovery):
             self._plain.add(file.path)
         if is_manifest or file.path in self._plain:
             return True
-        fetches_charts = may_fetch_charts(data)
-        if fetches_charts or (file.name in KUSTOMIZATIONS and _REMOTE.search(data)):
+        fetches = may_fetch_charts(data) or (file.name in KUSTOMIZATIONS and self._has_outside_base(file.path, data))
+        if fetches:
             self._fetching.append(file.path)
         if applies_folders(data):
             self._applying.append(file.path)
-        if fetches_charts or file.path in self._applying[-1:]:
+        if fetches or file.path in self._applying[-1:]:
             self._installing.append(file.path)
         else:
             self._undecided.append(file)
         return False
+
+    def _has_outside_base(self, path: Path, data: bytes) -> bool:
+        """Return whether a kustomization lists a remote base or chart. In production, a missing base also counts, such
+        as one that a pipeline downloads."""
+        if _REMOTE.search(data) or (b"helmCharts:" in data and b"://" in data):
+            return True
+        names = (*self.tree.relative(path.parent).split("/"), *namespaces_in_file(data, kustomization=True))
+        return any(map(names_production, names)) and not all(map(os.path.exists, listed_files({path: data}, [path])))
 
     def leads_to(self) -> Iterable[Path]:
         """Return the files and folders that kustomizations list."""

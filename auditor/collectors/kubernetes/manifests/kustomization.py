@@ -74,9 +74,12 @@ def read_kustomization(path: Path, document: Document, nodes: list[Node], contex
     kustomization = Kustomization(patches=files.patches, inputs=files.inputs)
     for node in nodes:
         kustomization.component = kustomization.component or node.text_at("kind") == "Component"
-        kustomization.listed += _local_paths(path, _entries(node, "resources", "bases"), context, kustomization)
+        # Without a remote, the owner is unknown. A base whose images are replaced can be the team's own.
+        may_be_own = node.get("images") is not None and not context.place_of(path).remote
+        entries = _entries(node, "resources", "bases")
+        kustomization.listed += _local_paths(path, entries, context, kustomization, is_related=may_be_own)
         kustomization.components += _local_paths(
-            path, _entries(node, "components"), context, kustomization, changing=True
+            path, _entries(node, "components"), context, kustomization, is_related=True
         )
         kustomization.defines_schema = kustomization.defines_schema or node.get(SCHEMA) is not None
         for generated in read_generators(node, files):
@@ -108,10 +111,10 @@ def _local_paths(
     context: CollectContext,
     kustomization: Kustomization,
     *,
-    changing: bool = False,
+    is_related: bool = False,
 ) -> Iterator[Path]:
-    """Return the listed files and folders that can be read. Others are recorded as unknown objects or, with `changing`,
-    as unknown changes."""
+    """Return the listed files and folders that can be read. Others are recorded as unknown objects. `is_related`:
+    whether remote content affects the results regardless of its publisher."""
     for item in entries:
         if item.kind != "scalar":
             continue
@@ -132,7 +135,7 @@ def _local_paths(
                     f"the kustomization fetches {item.text}",
                     item.line,
                     adds_objects=True,
-                    unrelated=not changing and _is_unrelated(item.text, path, context),
+                    unrelated=not is_related and _is_unrelated(item.text, path, context),
                 )
             )
         elif not is_inside(target, context.root):

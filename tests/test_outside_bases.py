@@ -1,0 +1,50 @@
+"""An overlay whose base is not in the repository keeps the other workloads from passing for all of production."""
+
+import pytest
+
+from tests import auditing
+from tests.test_images_of_any_tool import write_files
+from tests.test_missing_results import clone
+
+PINNED = f"""apiVersion: apps/v1
+kind: Deployment
+metadata: {{name: web, namespace: production}}
+spec: {{template: {{spec: {{containers: [{{name: web, image: "ghcr.io/acme/web@sha256:{"1" * 64}"}}]}}}}}}
+"""
+
+
+def list_statuses(root, folder, text, control, remote="https://github.com/acme/shop.git"):
+    write_files(root, {"web/app.yaml": PINNED, f"{folder}/kustomization.yaml": text})
+    clone(root, remote)
+    return {result.status for result in auditing.audit(root).results if result.control == control}
+
+
+@pytest.mark.parametrize(
+    ("folder", "text", "expected"),
+    [
+        ("pay/production", "resources: ['https://github.com/acme/pay//k8s?ref=v1']", {"pass", "unknown"}),
+        ("pay/production", "resources: [../base]", {"pass", "unknown"}),
+        ("pay/eu", "namespace: production\nresources: [../base]", {"pass", "unknown"}),
+        ("pay/staging", "resources: [../base]", {"pass"}),
+        ("pay/staging", "namespace: staging\nresources: ['https://github.com/acme/pay//k8s?ref=v1']", {"pass"}),
+        ("dns", "resources: ['https://github.com/other/dns//k8s?ref=v1']", {"pass"}),
+    ],
+)
+def test_the_workloads_of_an_unread_base_are_unknown(tmp_path, folder, text, expected):
+    assert list_statuses(tmp_path, folder, text, "digests.workloads_by_digest") == expected
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "resources: ['https://github.com/other/dns//k8s?ref=main']",
+        "helmCharts:\n- name: dns\n  repo: https://charts.example.com\n",
+    ],
+)
+def test_mutable_content_fails_beside_other_manifests(tmp_path, text):
+    assert list_statuses(tmp_path, "dns", text, "digests.versions_fixed") == {"fail"}
+
+
+def test_a_base_with_replaced_images_can_belong_to_an_unknown_owner(tmp_path):
+    text = "resources: ['https://github.com/acme/pay//k8s?ref=v1']\nimages: [{name: pay, newTag: latest}]"
+    assert list_statuses(tmp_path, "production", text, "rollouts.canary_steps", "") == {"unknown"}
