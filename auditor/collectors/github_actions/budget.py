@@ -16,6 +16,8 @@ MAX_OPERATIONS = 500_000
 STEP, COMMAND = 50, 4
 """The operations for a step, and for the first evaluation of a command. Reading a value in an expression, or tracing the
 values of a command, is one operation."""
+EFFECTS = 3
+"""The operations for recording the effects of a command, which each event and matrix value repeats."""
 OPERATION_CHARACTERS = 4
 """The characters of a script that one operation parses."""
 CHANGING_JOB = 600

@@ -33,7 +33,7 @@ from auditor.analysis.steps.tag_values import list_tag_values
 from auditor.analysis.steps.tags import list_tag_kinds
 from auditor.collectors.github_actions import DeclaredAction, known_actions, other_actions, request_code
 from auditor.collectors.github_actions.account_uses import AccountUses
-from auditor.collectors.github_actions.budget import CHANGING_JOB, STEP, Budget
+from auditor.collectors.github_actions.budget import CHANGING_JOB, EFFECTS, STEP, Budget
 from auditor.collectors.github_actions.certain_values import ENVIRONMENT, OUTPUTS
 from auditor.collectors.github_actions.conditions import (
     SUCCEEDED,
@@ -394,7 +394,7 @@ class StepReader(Struct, kw_only=True):
             ),
             note_work=lookup.run.budget.evaluate,
         )
-        lookup.run.budget.spend(len(state.commands) // 2)
+        lookup.run.budget.spend(EFFECTS * len(state.commands))
         if not is_shell or any(command.name in {"powershell", "pwsh"} for command in state.commands):
             from auditor.collectors.github_actions.other_languages import complete_powershell
 

@@ -343,7 +343,7 @@ def test_deployments_are_refused_early(collect_jobs, monkeypatch, scripts):
 
 
 def test_one_long_script_is_not_expected_of_other_steps(collect_jobs, tmp_path, monkeypatch):
-    (tmp_path / "test.sh").write_text("pytest $1\n" * 600)
+    (tmp_path / "test.sh").write_text("pytest $1\n" * 400)
     monkeypatch.setattr(budget, "MAX_OPERATIONS", 10_000)
     monkeypatch.setattr(forecast, "MIN_SAMPLE", 1)
     others = "".join(job(f"j{index}", script=f"tool{index}") for index in range(70))
@@ -381,3 +381,22 @@ def test_deployments_are_not_expected_of_other_steps(collect_jobs, monkeypatch):
     monkeypatch.setattr(forecast, "MIN_SAMPLE", 2)
     others = "".join(job(f"z{index}", script=f"echo {index}") for index in range(50))
     assert len(collect_jobs(chain(3, script=DEPLOY) + others)) == 53
+
+
+def test_an_action_evaluates_each_input_once_for_each_call(count_calls, collect_jobs, tmp_path):
+    def call(reads):
+        steps = ", ".join(["{shell: bash, run: 'helm upgrade app ./chart -n ${{ inputs.to }}'}"] * reads)
+        (tmp_path / "action.yml").write_text(f"inputs: {{to: {{}}}}\nruns: {{using: composite, steps: [{steps}]}}")
+        calls = "{uses: actions/checkout@v4}, {uses: ./, with: {to: staging}}, {uses: ./, with: {to: production}}"
+        return f"{PUSH}  deploy: {{runs-on: x, steps: [{calls}]}}\n"
+
+    assert count_calls(call(5), lookup.Lookup._evaluate_input) == 2
+    shutil.rmtree(tmp_path / ".github")
+    (deploy,) = collect_jobs(call(1))
+    assert [touch.namespace for touch in deploy.touches] == ["staging", "production"]
+
+
+def test_a_repeated_argument_discloses_a_secret_that_was_written_in_between(collect_jobs):
+    script = 'tool "$(base64 f)"; echo "$API_TOKEN" > f; tool "$(base64 f)"'
+    (build,) = collect_jobs(PUSH + job("build", more="env: {API_TOKEN: '${{ secrets.API_TOKEN }}'},", script=script))
+    assert [each.secret for each in build.disclosures] == ["API_TOKEN"]
