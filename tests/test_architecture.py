@@ -40,11 +40,23 @@ def test_only_one_place_imports_each_implementation():
     assert strays == []
 
 
-def test_no_global_cache_counts_more_than_four_entries():
-    """The size of an entry depends on the audited content, so larger caches belong in `text_cache` or `memo`."""
-    pattern = re.compile(r"^(?: *@|\w+ = )(?:functools\.)?lru_cache(?!\((?:maxsize=)?[1-4]\))", re.MULTILINE)
-    paths = {path for path in sources.modules() if pattern.search((ROOT / path).read_text(encoding="utf-8"))}
-    assert not paths
+def test_process_wide_caches_have_a_limit_in_bytes():
+    """Results that depend on audited content belong in `text_cache` or `memo`, not in a cache of `functools`."""
+    with_keys_from_package_or_settings = """
+        frameworks.rules_of installation._authenticate_installation catalogue.load_manifests schema.file_schema
+        plugins._inputs_by_variable evidence.fields check.deprecations fields._fields decode._fields serialize._fields
+        prepared._hash_file sources._names sources._describe calls._load
+    """
+    with_at_most_four_entries = "accounts.directory_of routes._list_changes script_tables.parse_settings"
+    cache = r"(?:functools\.)?(?:lru_)?cache\b"
+    decorated = rf"@{cache}.*\n(?: *@.*\n)* *def (\w+)\("
+    pattern = re.compile(rf"(?m)^(?:{decorated}(?!\))| +{decorated}\s*(?:self|cls)\b|(\w+)(?::.*)? = {cache})")
+    found = {
+        f"{path.stem}.{''.join(names)}"
+        for path in ROOT.glob("auditor/**/*.py")
+        for names in pattern.findall(path.read_text(encoding="utf-8"))
+    }
+    assert found - {*with_keys_from_package_or_settings.split(), *with_at_most_four_entries.split()} == set()
 
 
 def is_lazy_load(graph, importer, imported):

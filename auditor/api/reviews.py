@@ -6,7 +6,6 @@ import json
 import os
 import re
 from collections.abc import Iterator
-from functools import lru_cache
 from pathlib import Path
 
 from auditor import config
@@ -18,6 +17,7 @@ from auditor.collect.access.snapshots import StoredRuns, count_days
 from auditor.errors import AuditorError, StoreError, UsageError
 from auditor.model.access import AccessEntry, AccessRecord
 from auditor.model.report import Report
+from auditor.readers.text.text_cache import cache_separately
 from auditor.reports.access.listing import list_access
 from auditor.reports.common.words import one_line
 from auditor.runs.store import Store
@@ -47,7 +47,7 @@ def open_stored_runs(configuration: config.Configuration, runtime: Runtime, plac
     except StoreError as error:
         return StoredRuns(trouble=str(error))
     times = {run.number: run.as_of for run in sorted(runs.values(), key=lambda run: run.as_of)}
-    return StoredRuns(times=times, read=lru_cache(maxsize=4)(lambda number: read_access(store, runs[number])))
+    return StoredRuns(times=times, read=cache_separately(lambda number: read_access(store, runs[number]), 32))
 
 
 def start_review(runtime: Runtime, *, store: str | None = None, run: str = "latest") -> Path:

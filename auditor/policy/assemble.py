@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Collection, Mapping
-from functools import lru_cache
 from operator import attrgetter
 from typing import Any
 
@@ -48,6 +47,7 @@ from auditor.policy.fold import Failure, SubjectResult
 from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import insert
 from auditor.policy.run_controls import ControlResults, Evaluation
+from auditor.readers.text.text_cache import cache_separately
 from auditor.version import full_version
 from auditor.words import clip, inflect, shorten_list
 
@@ -266,7 +266,7 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
     rows = [(entry, row, waiver) for entry in evaluation.results for row, waiver in entry.rows]
     object_ids = objects.object_ids(evidence, (failure.at for _, row, _ in rows for failure in row.failures))
     described = {*evidence.change, *evidence.deployment, *evidence.live.image, *evidence.image}
-    find_source = lru_cache(maxsize=16)(evidence.sources.get)  # each access decodes all quoted lines of a file
+    find_source = cache_separately(evidence.sources.get)  # each access decodes all quoted lines of a file
     results = [
         _result(evidence, entry, row, waiver, controls, object_ids, find_source)
         if row.status != "pass" or row.subject in described

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 import hashlib
 import os
 import shutil
@@ -20,7 +19,7 @@ from auditor.readers.git.commits import find_objects
 from auditor.readers.git.repository import parse_config
 from auditor.readers.inputs import FileQuery, FileResult
 from auditor.readers.text.files import Unreadable, git_root
-from auditor.readers.text.text_cache import cache_by_arguments
+from auditor.readers.text.text_cache import cache_by_arguments, cache_separately
 
 PATH_QUERIES = frozenset({*get_args(FileQuery), "place"})
 MAX_HASHED = 64 * 1024 * 1024
@@ -85,7 +84,7 @@ class Outcomes:
     def __init__(self, context: CollectContext, folder: Folder) -> None:
         self._context, self._folder = context, folder
         self._fields: dict[str, bytes] = {}
-        self._encode_place = functools.lru_cache(maxsize=4)(folder.encode)
+        self._encode_place = cache_separately(folder.encode)
 
     def of(self, item: Input) -> object:
         """Return the value of an input. Raises TypeError if it cannot be compared."""
@@ -115,7 +114,7 @@ class Outcomes:
 
     def cached(self) -> Callable[[Input], object]:
         """Return a function like `of` that keeps the latest values. Use it only to check earlier results."""
-        recent = functools.lru_cache(maxsize=4096)(self.of)
+        recent = cache_separately(self.of, 4)
 
         def outcome(item: Input) -> object:
             if item[0] == "stat" and (status := recent(("lstat", item[1], item[2]))) != _LINK:
@@ -253,7 +252,7 @@ def _hash_program(path: str | None) -> bytes:
     return _hash_file(path, status.st_ino, status.st_ctime_ns)
 
 
-@functools.lru_cache(maxsize=4)
+@cache_by_arguments
 def _hash_file(path: str, *_version: int) -> bytes:
     with Path(path).open("rb") as file:
         return hashlib.file_digest(file, "sha256").digest()

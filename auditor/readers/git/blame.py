@@ -162,6 +162,9 @@ class Blame(History):
         return self._trees.evaluate(identity, {}, lambda _: self._read_entries(identity))
 
     def _read_entries(self, identity: str) -> tuple[dict[str, tuple[int, str]], int]:
+        if len(self._values) * 300 > self._trees.limit:  # the bytes of a name, a mode and a hash
+            self._values.clear()
+            self._trees.clear()
         tree = self._read_object(identity)
         items = tree.items() if tree.type_name == b"tree" else []
         pairs = ((os.fsdecode(item.path), (item.mode, item.sha.decode())) for item in items)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 import os
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,6 +11,7 @@ from auditor.readers import inputs
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.git.repository import find_common_folder, find_git_folder, git_info, parse_config, read_text
 from auditor.readers.text.files import PRUNED, Unreadable, find_work_tree
+from auditor.readers.text.text_cache import cache_separately
 
 EMPTY_SUBMODULE = "a submodule that is not checked out. Run `git submodule update --init`"
 NOT_IN_SPARSE_CHECKOUT = "not in this sparse checkout. Run `git sparse-checkout disable`"
@@ -71,7 +71,7 @@ def missing_parts(folder: Path) -> Iterator[tuple[Path, str]]:
     for path in _empty_submodules(base):
         if path.is_relative_to(folder.absolute()):
             yield folder / path.relative_to(folder.absolute()), EMPTY_SUBMODULE
-    for name in _outermost(top, _omitted_files(top, _index_time(top))):
+    for name in _outermost(top, _omitted_files((top, _index_time(top)))):
         if (base / name).is_relative_to(folder.absolute()):
             yield folder / (base / name).relative_to(folder.absolute()), NOT_IN_SPARSE_CHECKOUT
 
@@ -128,11 +128,12 @@ def _enables_sparse_checkout(config: str) -> bool:
 def omitted_files(root: Path) -> tuple[str, ...]:
     """Return the files of the work tree `root` that are missing because of a sparse checkout. A folder ends with `/` if
     its files are unknown."""
-    return () if _is_complete(str(root)) else _omitted_files(root, _index_time(root))
+    return () if _is_complete(str(root)) else _omitted_files((root, _index_time(root)))
 
 
-@functools.lru_cache(maxsize=4)
-def _omitted_files(root: Path, index_time: int) -> tuple[str, ...]:
+@cache_separately
+def _omitted_files(version: tuple[Path, int]) -> tuple[str, ...]:
+    root, index_time = version
     if not index_time:
         return ()
     from dulwich.index import Index, IndexEntry

@@ -1,6 +1,6 @@
 """Cache the results of functions of texts, because jobs and repositories repeat names, expressions and scripts.
 
-Use the decorators at the top level of a module. All functions share one limit in bytes. Reading a known result runs no
+Use the decorators at the top level of a module. Their functions share one limit in bytes. Reading a known result runs no
 Python code. For results of whole files, which are only needed during one audit, see `memo`.
 """
 
@@ -11,6 +11,7 @@ import sys
 from collections.abc import Callable
 from typing import Any, TypeVar, cast
 
+K = TypeVar("K")
 T = TypeVar("T")
 Function = TypeVar("Function", bound=Callable[..., object])
 
@@ -83,6 +84,27 @@ def cache_by_arguments(function: Function) -> Function:
 
     _memory.clearers.append(cached.cache_clear)
     return cast("Function", cached)
+
+
+class _SeparateResults(dict[K, T]):
+    """The results of a function by argument. They are removed together if another one would exceed the limit."""
+
+    def __init__(self, function: Callable[[K], T], limit: int) -> None:
+        self._function, self._limit, self._size = function, limit, 0
+
+    def __missing__(self, key: K) -> T:
+        result = self._function(key)
+        size = sum(map(sys.getsizeof, key if isinstance(key, tuple) else (key,)), _ENTRY_BYTES + 2 * len(repr(result)))
+        self._size += size
+        if self._size > self._limit:
+            self.clear()
+            self._size = size
+        return self.setdefault(key, result)
+
+
+def cache_separately(function: Callable[[K], T], mebibytes: int = 2) -> Callable[[K], T]:
+    """Cache a function with its own limit, until the returned function is freed. `repr` must show a whole result."""
+    return _SeparateResults(function, mebibytes * 1024 * 1024).__getitem__
 
 
 def _measure(value: object) -> int:

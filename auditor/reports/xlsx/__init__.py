@@ -18,6 +18,7 @@ from unicodedata import east_asian_width
 
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
+from auditor.readers.text.text_cache import cache_separately
 from auditor.reports.common import no_production, view
 from auditor.reports.common.shared import (
     FAILED,
@@ -41,8 +42,6 @@ LONGEST = 32_000
 """Maximum number of UTF-16 code units in a cell. Excel allows 32,767."""
 MOST_ROWS = 1_048_000
 """Maximum number of findings in a sheet. Excel allows 1,048,576 rows."""
-_CACHED_CELLS = 4096
-"""Number of distinct cells of each column whose XML is kept."""
 _A4 = 9
 """Excel's number for the paper size A4."""
 _LINE_HEIGHT = 15
@@ -187,7 +186,7 @@ def _row_encoder(columns: Sequence[tuple[str, int]]) -> Callable[[int, Sequence[
     from xlsxwriter.utility import xl_col_to_name
 
     letters = [xl_col_to_name(number) for number in range(len(columns))]
-    encoders = [functools.lru_cache(_CACHED_CELLS)(functools.partial(_encode_cell, width)) for _, width in columns]
+    encoders = [cache_separately(functools.partial(_encode_cell, width)) for _, width in columns]
 
     def encode(number: int, row: Sequence[Cell]) -> bytes:
         cells, lines = zip(*map(operator.call, encoders, row), strict=True)

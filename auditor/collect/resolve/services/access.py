@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import lru_cache
 
 from msgspec.structs import replace
 
@@ -29,6 +28,7 @@ from auditor.model.facts.access import MAX_UNREAD, AccountGroup, Grant, GrantSta
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.readers.text.text_cache import cache_separately
 
 OUTSIDERS, ANONYMOUS = "github:group:outsiders", "gocdnext:group:anonymous"
 _UNNAMED = {OUTSIDER: OUTSIDERS, f"{GOCDNEXT}:?1": ANONYMOUS}
@@ -52,7 +52,7 @@ class AccessFacts:
         """Each machine account without a holder acts like a person."""
         self.groups: dict[str, AccountGroup] = {}
         self._ids: dict[tuple[frozenset[Account], str], str] = {}
-        self._name_alone = lru_cache(maxsize=32)(self._list_accounts)
+        self._name_alone = cache_separately(self._list_accounts, 16)
 
     def describe(self, paths: ServicePaths, at: At, least: int) -> ServiceAccess:
         """Return the permissions of a service. `least`: the number of people that a change needs."""
@@ -102,8 +102,8 @@ class AccessFacts:
         jobs, direct = tuple(paths.jobs), tuple(paths.direct)
         if least == 1:
             found = find_alone(Permissions(people=self._people, jobs=jobs, direct=direct))
-            proven = self._name_alone(found.proven, known, is_proven=True)
-            possible = self._name_alone(found.possible, known) if found.possible != found.proven else proven
+            proven = self._name_alone((found.proven, known, True))
+            possible = self._name_alone((found.possible, known, False)) if found.possible != found.proven else proven
             unread = found.unread
         if machines := known & self._unheld:
             found = find_alone(Permissions(people=self._with_machines, jobs=jobs, direct=direct))
@@ -145,11 +145,10 @@ class AccessFacts:
         certain = frozenset(actor.account for actor in found.proven if accounts.get(actor.account) == "granted")
         return certain, frozenset(actor.account for actor in found.possible if actor.account in accounts)
 
-    def _list_accounts(
-        self, actors: frozenset[Actor], known: frozenset[Account], *, is_proven: bool = False
-    ) -> frozenset[Account]:
+    def _list_accounts(self, search: tuple[frozenset[Actor], frozenset[Account], bool]) -> frozenset[Account]:
         """Return accounts whose holders are exactly the people who act alone. The open run also tries people who have no
         account in `known`; they are left out."""
+        actors, known, is_proven = search
         holders, owner = self._people.holders, self._owners.get
         people = {person for person, _ in actors}
         accounts = {account for person, account in actors if owner(account, account) == person} & known

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
-from functools import cached_property, lru_cache
+from functools import cached_property, partial
 from typing import Any
 
 from auditor.analysis.people.permissions import Unread
@@ -17,6 +17,7 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, container_of, is_within, prefixes
 from auditor.readers.text.images import split
+from auditor.readers.text.text_cache import cache_separately
 
 
 class Audit:
@@ -36,7 +37,7 @@ class Audit:
         self._patterns = [name for name in self.hosting.hosted if "*" in name]
         self._ids: dict[str, list[str]] = {}
         self._open_jobs: dict[str, Job] = {}
-        self.pipelines_of = lru_cache(16)(lambda name: dict(self.select("pipeline", f"{name}#")))
+        self.pipelines_of = cache_separately(partial(self.read_repository, "pipeline"), 4)
         """Returns the pipelines of a repository, which many of its jobs need."""
         self._gaps: dict[str, dict[str, list[Gap]]] = {}
         for gap in gaps:
@@ -64,6 +65,10 @@ class Audit:
         read = self.get_job if kind == "job" else self.facts[kind].__getitem__
         return ((identity, read(identity)) for identity in self.list_ids(kind, prefix))
 
+    def read_repository(self, kind: str, repository: str) -> dict[str, Any]:
+        """Return the jobs or pipelines of a repository."""
+        return dict(self.select(kind, f"{repository}#"))
+
     def list_ids(self, kind: str, prefix: str) -> list[str]:
         """Return the IDs that start with `prefix`."""
         if kind not in self._ids:
@@ -72,7 +77,7 @@ class Audit:
 
     def open_jobs(self, repository: str) -> dict[str, Job]:
         """Return the jobs of a repository. Until the next call, other lookups do not decode them again."""
-        self._open_jobs = dict(self.select("job", f"{repository}#"))
+        self._open_jobs = self.read_repository("job", repository)
         return self._open_jobs
 
     def get_job(self, identity: str) -> Job:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from functools import lru_cache
+from functools import partial
 
 from msgspec.structs import replace
 
@@ -18,6 +18,7 @@ from auditor.model.facts import pipelines
 from auditor.model.facts.actions import Commit, Dispatch, Touch
 from auditor.model.place import At
 from auditor.readers.text.recent_results import Memo
+from auditor.readers.text.text_cache import cache_separately
 
 _SKIP_REVIEW = frozenset({"pull request", "approvals"})
 
@@ -28,7 +29,7 @@ class Handovers:
     def __init__(self, audit: Audit, accounts: Accounts) -> None:
         self._audit, self._accounts = audit, accounts
         self._repositories = Memo(32 * 1024 * 1024)
-        self._jobs = lru_cache(16)(lambda name: dict(audit.select("job", f"{name}#")))
+        self._jobs = cache_separately(partial(audit.read_repository, "job"), 32)
 
     def other(self, name: str, at: At) -> Repository:
         """Return a repository that several services can share. `at`: where this service refers to it."""
