@@ -705,3 +705,36 @@ def test_deployment_files_of_dependencies_are_not_listed(tmp_path: Path) -> None
 def test_each_evaluated_workload_is_a_source(tmp_path, version, kind, is_found):
     tree(tmp_path, **{"k/a.yaml": f"apiVersion: {version}\nkind: {kind}\nmetadata: {{name: a, namespace: prod}}\n"})
     assert ("kubernetes" in discover.sources(discover.DiscoveryResult(tmp_path))) == is_found
+
+
+@pytest.mark.parametrize(
+    ("folder", "resources", "is_read"),
+    [("tests", "", False), ("vendor", "", False), ("vendor", "../vendor/root.yaml", True), ("hack", "", True)],
+)
+def test_app_of_apps_gets_values_from_tests_only_through_a_reference(
+    tmp_path: Path, folder: str, resources: str, is_read: bool
+) -> None:
+    texts = {
+        "go.mod": "",
+        "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n",
+        "apps/values.yaml": "path: old/a\n",
+        "apps/other.yaml": "path: old/b\n",
+        "apps/templates/a.yaml": APPLICATION % '"{{ .Values.path }}"',
+        "k/kustomization.yaml": f"resources: [{resources}]\n",
+        "old/a/p.yaml": DEPLOYMENT,
+        "old/b/p.yaml": DEPLOYMENT,
+        f"{folder}/root.yaml": APPLICATION % "apps, helm: {valueFiles: [other.yaml]}",
+    }
+    opened: set[Path] = set()
+    with files.watch_reading(lambda path, _: opened.add(Path(path))):
+        used = discover.DiscoveryResult(tree(tmp_path, **texts)).tree.used
+    assert (tmp_path / folder / "root.yaml" in opened) == is_read
+    assert [path.parent.name for path in used if path.name == "p.yaml"] == ["b" if is_read else "a"]
+
+
+@pytest.mark.parametrize("start", ["", DEPLOYMENT])
+def test_a_large_file_is_read_only_if_it_begins_like_a_manifest(tmp_path: Path, start: str) -> None:
+    opened: set[str] = set()
+    with files.watch_reading(lambda path, _: opened.add(Path(path).name)):
+        discover.DiscoveryResult(tree(tmp_path, **{"d.yaml": DEPLOYMENT, "large.yaml": start + "# text\n" * 400_000}))
+    assert ("large.yaml" in opened) == bool(start)

@@ -45,12 +45,11 @@ def read_without_bulk(path: Path, root: Path) -> bytes:
     """Return the objects in a large file without those that make it large: definitions, ConfigMaps and Secrets. Return
     nothing if the file cannot be read, or does not begin like a manifest."""
     try:
-        data = files.read(path, root=root, limit=MAX_BYTES)
-    except files.Unreadable:
+        with path.open("rb") as file:
+            is_manifest = b"apiVersion" in file.read(_BEGINNING)
+        documents = SEPARATOR.split(files.read(path, root=root, limit=MAX_BYTES)) if is_manifest else []
+    except (files.Unreadable, OSError):
         return b""
-    if b"apiVersion" not in data[:_BEGINNING]:
-        return b""
-    documents = SEPARATOR.split(data)
     return b"---".join(text for text in documents if not _BULK.issuperset(TOP_LEVEL_KIND.findall(text) or [b""]))
 
 
