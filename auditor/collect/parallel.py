@@ -22,6 +22,7 @@ from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
 from auditor.readers.http.response_store import ResponseStore
+from auditor.readers.text import memo
 from auditor.workers import Workers
 
 P = TypeVar("P")
@@ -157,7 +158,7 @@ def _read_batch(
     shared: tuple[Callable[[CollectContext, P], R], CollectContext, SharedPaths | None], parts: list[P]
 ) -> list[R]:
     read_part, context, paths = shared
-    with COLLECTING:
+    with COLLECTING, memo.share_caches(512 * 1024):  # repositories have copies of the same small files
         if paths is not None:
             paths.check()
         return [read_part(context, part) for part in parts]
