@@ -28,7 +28,9 @@ PIECE = 32
 
 _as_plain_text = str.__str__  # arguments of commands are subclasses of `str`; other types raise TypeError
 _encode = msgspec.json.Encoder(order="sorted", enc_hook=_as_plain_text).encode
-_raw = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
+_split_block = msgspec.msgpack.Decoder(dict[str, bytes]).decode  # unlike JSON, it need not parse the records
+_MAP = 0x80
+"""The lowest first byte of a map in MessagePack. Compressed data starts with a lower one."""
 
 
 def encode(value: Any) -> bytes:
@@ -65,11 +67,10 @@ class PackedRecords(Mapping[str, R]):
         self._block_of = block_of or {}
         self._sorted = not self._block_of
         self._blocks = blocks or []
-        self._filling: dict[str, msgspec.Raw] = {}
+        self._filling: dict[str, bytes] = {}
         self._size = 0
-        self._opened: dict[int, dict[str, msgspec.Raw]] = {}
-        self._kept: dict[int, dict[str, msgspec.Raw]] = {}
-        self._kept_json: dict[int, bytes] = {}
+        self._opened: dict[int, dict[str, bytes]] = {}
+        self._kept: dict[int, bytes] = {}
         self._digests: dict[int, bytes] = {}
         self._room = 0
 
@@ -93,7 +94,7 @@ class PackedRecords(Mapping[str, R]):
         identity = escape_undecodable(identity)
         if identity in self._block_of:
             raise KeyError(f"duplicate ID {identity}")
-        self._filling[identity] = msgspec.Raw(data)
+        self._filling[identity] = data
         self._block_of[identity] = len(self._blocks)
         self._sorted = False
         self._size += len(identity) + len(data)
@@ -116,9 +117,9 @@ class PackedRecords(Mapping[str, R]):
         return True
 
     def _compress_block(self) -> None:
-        """Finish the current block. It stays plain JSON if `keep_open` allows this."""
+        """Finish the current block. It stays uncompressed if `keep_open` allows this."""
         if self._filling:
-            data = encode(self._filling)
+            data = msgspec.msgpack.encode(self._filling, enc_hook=_as_plain_text, order="sorted")
             has_room = len(data) <= self._room
             self._room -= len(data) if has_room else 0
             is_plain = has_room or len(data) < SMALL_BLOCK
@@ -173,30 +174,27 @@ class PackedRecords(Mapping[str, R]):
 
     def raw_json(self, identity: str) -> msgspec.Raw:
         """Return the canonical JSON of one record. Raises KeyError."""
-        number = self._block_of[identity]
-        if number == len(self._blocks):
-            return self._filling[identity]
-        block = self._kept.get(number) or self._opened.get(number)
-        return (block or self._open(number, self._read_block(number)))[identity]
+        return msgspec.Raw(self._open(self._block_of[identity])[identity])
 
     def _read_block(self, number: int) -> bytes:
-        block = self._blocks[number]
-        return block if block.startswith(b"{") else deflate.decompress(block)
-
-    def _open(self, number: int, data: bytes) -> dict[str, msgspec.Raw]:
-        """Return the records in the JSON of a block, and keep them for further lookups."""
-        block = _raw(data)
-        size = 0 if data is self._blocks[number] else len(data)
-        if size <= self._room:
-            self._room -= size
-            self._kept[number], self._kept_json[number] = block, data  # the records refer to these bytes
+        """Return a decompressed block, and keep it if `keep_open` allows this."""
+        data = self._kept.get(number) or self._blocks[number]
+        if data[0] < _MAP and len(data := deflate.decompress(data)) <= self._room:
+            self._room -= len(data)
+            self._kept[number] = data
             if number in self._digests:  # only `digest` needs the compressed block
                 self._blocks[number] = data
-        else:
+        return data
+
+    def _open(self, number: int, data: bytes = b"") -> dict[str, bytes]:
+        """Return the JSON of each record in a block. `data`: the result of `_read_block`, if it is known."""
+        if number == len(self._blocks):
+            return self._filling
+        if number not in self._opened:
             if len(self._opened) >= OPEN_BLOCKS:
                 del self._opened[next(iter(self._opened))]
-            self._opened[number] = block
-        return block
+            self._opened[number] = _split_block(data or self._read_block(number))
+        return self._opened[number]
 
     def select(self, marks: list[bytes], among: Iterable[str]) -> Iterator[tuple[str, R]]:
         """Yield the records whose JSON contains a mark. Blocks without one are not divided into records. The caller can
@@ -207,7 +205,7 @@ class PackedRecords(Mapping[str, R]):
             if number not in by_block:
                 by_block[number] = self._find_marks(number, marks)
             for mark in by_block[number]:
-                if (data := bytes(self.raw_json(identity))).rfind(mark) >= 0:
+                if (data := self._open(number)[identity]).rfind(mark) >= 0:
                     yield identity, msgspec.json.decode(data, type=self._kind)
                     break
 
@@ -215,9 +213,8 @@ class PackedRecords(Mapping[str, R]):
         """Return the marks that a block may contain."""
         if number == len(self._blocks) or number in self._opened:
             return marks
-        data = self._kept_json.get(number) or self._read_block(number)
-        found = [mark for mark in marks if data.find(mark) >= 0]  # faster than `in` and `rfind`
-        if number not in self._kept and (found or len(data) <= self._room):
+        data = self._read_block(number)
+        if found := [mark for mark in marks if data.find(mark) >= 0]:  # faster than `in` and `rfind`
             self._open(number, data)
         return found
 
@@ -232,7 +229,7 @@ class PackedRecords(Mapping[str, R]):
         yield b"".join([*part, b"}"])
 
     def __getitem__(self, identity: str) -> R:
-        return msgspec.json.decode(self.raw_json(identity), type=self._kind)
+        return msgspec.json.decode(self._open(self._block_of[identity])[identity], type=self._kind)
 
     def __contains__(self, identity: object) -> bool:
         return identity in self._block_of

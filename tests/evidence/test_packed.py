@@ -135,7 +135,7 @@ def test_an_open_block_replaces_the_compressed_one_and_keeps_its_digest():
     made.keep_open(100 * BLOCK)
 
     assert made == plain
-    assert all(block.startswith(b"{") for block in made.blocks()[1])
+    assert all(b"x" * 200 in block for block in made.blocks()[1])
     assert made.digest(made) == digest
     assert all(has_same_record(made, copy, identity) for identity in plain)
 
