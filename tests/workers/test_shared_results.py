@@ -1,0 +1,9 @@
+"""A worker analyzes equal files of several repositories once."""
+
+from auditor.collect import parallel
+from auditor.readers.text import yaml
+
+
+def test_the_parts_of_a_batch_share_parsed_files():
+    first, second = parallel._read_batch((lambda _, text: yaml.parse(text)[0], None, None), ["a: 1", "a: 1"])
+    assert first is second
