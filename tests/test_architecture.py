@@ -47,7 +47,7 @@ def test_process_wide_caches_have_a_limit_in_bytes():
         plugins._inputs_by_variable evidence.fields check.deprecations fields._fields decode._fields serialize._fields
         prepared._hash_file sources._names sources._describe calls._load
     """
-    with_at_most_four_entries = "accounts.directory_of routes._list_changes script_tables.parse_settings"
+    with_at_most_four_entries = "accounts.directory_of routes._list_changes"
     cache = r"(?:functools\.)?(?:lru_)?cache\b"
     decorated = rf"@{cache}.*\n(?: *@.*\n)* *def (\w+)\("
     pattern = re.compile(rf"(?m)^(?:{decorated}(?!\))| +{decorated}\s*(?:self|cls)\b|(\w+)(?::.*)? = {cache})")

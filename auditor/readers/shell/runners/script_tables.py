@@ -14,6 +14,7 @@ import msgspec
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, join, quote, sort_tasks, split_options, values_of
 from auditor.readers.shell.state import Script
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_syntax_trees
 from auditor.readers.text.word_lists import load_table
 
 _FOLDER_OPTIONS = ("--cd", "--cwd", "--directory", "--project", "--root", "--working-dir", "-C", "-d", "-p")
@@ -137,14 +138,24 @@ def _read_definitions(call: Call, runner: _Runner, folder: str, environment: str
     return tasks
 
 
-@functools.lru_cache(maxsize=4)
 def parse_settings(name: str, text: str) -> object:
     """Return the content of a file, None if it is invalid."""
-    try:
-        if ".json" in name:
-            return json.loads(_TRAILING_COMMA.sub(r"\1", _COMMENT.sub(r"\1 ", text.removeprefix("\ufeff"))))
-        import tomllib
+    return _parse_json(text) if ".json" in name else _parse_toml(text)
 
+
+@cache_syntax_trees
+def _parse_json(text: str) -> object:
+    try:
+        return json.loads(_TRAILING_COMMA.sub(r"\1", _COMMENT.sub(r"\1 ", text.removeprefix("\ufeff"))))
+    except (ValueError, RecursionError):
+        return None
+
+
+@cache_syntax_trees
+def _parse_toml(text: str) -> object:
+    import tomllib
+
+    try:
         return tomllib.loads(text)
     except (ValueError, RecursionError):
         return None
