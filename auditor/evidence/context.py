@@ -20,7 +20,7 @@ from auditor.model.configuration import Scope
 from auditor.model.evidence import Period
 from auditor.model.facts.hosting import Change
 from auditor.model.place import At, Source, source_id
-from auditor.readers.http.errors import RequestError
+from auditor.readers.http import errors
 from auditor.readers.http.response_store import ResponseStore, StoredResponse, default_folder
 from auditor.readers.inputs import Moment
 from auditor.readers.text import files
@@ -133,7 +133,7 @@ class HostedBundle(Struct, frozen=True):
     at: At
 
 
-AttestationReader = Callable[[str, str], Iterable[HostedBundle | RequestError]]
+AttestationReader = Callable[[str, str], Iterable["HostedBundle | errors.RequestError"]]
 """Returns the bundles for the name and a digest of an image, and an error for everything that could not be read."""
 
 

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator
 import msgspec
 from msgspec import Struct
 
+from auditor.analysis.production import purposes
 from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.names import is_platform_namespace, names_other_environment, names_production
 from auditor.evidence.compressed import with_entries
@@ -109,15 +110,13 @@ def _list_other_deployments(evidence: Evidence) -> list[str]:
     is_open = any(gap.kind.startswith("job.touches") for gap in evidence.gaps)
     if evidence.service or is_open or production.jobs or production.excluded_jobs:
         return []
-    from auditor.analysis.production.purposes import names_documentation
-
     return sorted(
         identity
         for identity, job in evidence.job.items()
         if any(touch.verb == "deploy" and touch.access and touch.tool != "github-pages" for touch in job.touches or ())
         and job.pipeline in evidence.pipeline
         and any(start.cause != "pull_request" for start in evidence.pipeline[job.pipeline].starts or ())
-        and not names_documentation(identity.partition("#")[2])
+        and not purposes.names_documentation(identity.partition("#")[2])
     )
 
 

@@ -15,14 +15,14 @@ from msgspec import UNSET, Struct, UnsetType, structs
 from auditor.analysis.migrations import MADE, Declaration
 from auditor.analysis.migrations.presence import is_home, may_document_policies, needs_search
 from auditor.collectors import pipeline_folders
-from auditor.collectors.repository import KINDS, Config, Part
+from auditor.collectors.repository import KINDS, Config, Part, renovate
 from auditor.collectors.repository.build_tools import find_build_tools
 from auditor.collectors.repository.content import find_by_content
 from auditor.collectors.repository.dividing import divide
 from auditor.collectors.repository.locations import PATHS
-from auditor.collectors.repository.owners import RepositoryOwners, read_owners
+from auditor.collectors.repository.owners import read_owners
+from auditor.collectors.repository.ownerships import RepositoryOwners
 from auditor.collectors.repository.patterns import PatternError
-from auditor.collectors.repository.renovate import find_automerge
 from auditor.collectors.repository.risk_paths import Hit, find_hits
 from auditor.discovery import unsupported_ci
 from auditor.evidence.collected import Search, gaps_of_searches
@@ -41,6 +41,11 @@ _HINT_READABLE = "Make it readable for the user who runs the audit."
 _NOT_DEPLOYED = compile_lazily(
     r"^(?:docs?|\.github)/|^auditor\.yaml$|(?:^|/)(?:CODEOWNERS|LICENSE|NOTICE|\.gitignore)$|\.(?:md|rst)$"
 )
+_RENOVATE_FILES = (
+    "renovate.json", "renovate.json5", ".github/renovate.json", ".github/renovate.json5", ".renovaterc",
+    ".renovaterc.json", ".renovaterc.json5",
+)  # fmt: skip
+"""Renovate uses the first one that exists."""
 _NEW_FILE = "new.yaml"
 """Stands for a file that a change adds."""
 _HINT_REVIEW = "Review these pipelines manually. To accept the unknown results, use `allow_unknown` in auditor.yaml."
@@ -250,7 +255,8 @@ def _repository_facts(
 
         other_scans = may_scan(repository.root, files, context.products)
     unread = list[Gap]()
-    automerge = find_automerge(repository, context, files, unread)
+    renovate_file = next((repository.root / name for name in _RENOVATE_FILES if name in files), None)
+    automerge = renovate.find_automerge(repository, context, renovate_file, unread) if renovate_file else UNSET
     yield from (*others, *unread)
     yield (
         repository.name,

@@ -1,79 +1,13 @@
-"""Read the CODEOWNERS of a repository, and determine the owners of its files."""
+"""Find the files named CODEOWNERS in a repository."""
 
 from __future__ import annotations
 
-import stat
-from collections.abc import Iterable, Iterator
-from pathlib import Path
-
-from msgspec import UNSET, Struct
-
-from auditor.collectors.repository import codeowners, locations
-from auditor.collectors.repository.codeowners import Match, Note
-from auditor.collectors.repository.foreign_teams import find_foreign_teams
-from auditor.collectors.repository.owner_lookup import OwnerLookup, TooManyComparisons
+from auditor.collectors.repository import locations, owner_file
+from auditor.collectors.repository.ownerships import HINT_READABLE, RepositoryOwners
 from auditor.evidence.context import CollectContext, RepositoryRoot
-from auditor.model import At, Fact, Gap
-from auditor.model.facts.repository import CodeOwners, Ownership
-from auditor.model.gap import gap_at
-from auditor.model.record import Remark
-from auditor.readers.folders import walk
-from auditor.readers.text.document import Document
+from auditor.model import Gap
 from auditor.readers.text.files import Unreadable
 from auditor.words import sentence
-
-_HINT_READABLE = "Make the file readable for the user who runs the audit."
-_HINT_FORK = "Use a team of the repository's owner. For a fork, audit a clone of the original repository."
-
-
-class RepositoryOwners(Struct):
-    """The CODEOWNERS of a repository."""
-
-    location: At
-    """The location of the file, or of the repository if there is none."""
-    document: Document | None = None
-    lookup: OwnerLookup | None = None
-    """None without CODEOWNERS."""
-    error: str = ""
-    """Why the owners of all files are unknown, or ""."""
-    facts: list[tuple[str, Fact] | Gap] = []
-    """Facts and gaps of all files named CODEOWNERS."""
-
-    def ownerships(self, files: Iterable[str]) -> list[Ownership]:
-        """Return one ownership for each distinct set of owners of these files. Paths are relative to the root of the
-        git repository. Raises Unreadable if the owners are unknown."""
-        if self.error:
-            raise Unreadable(self.error)
-        if self.lookup is None:
-            first = next(iter(files), None)
-            return [] if first is None else [Ownership(owners=[], teams=[], example=first, at=self.location)]
-        try:
-            matches = self.lookup.find_distinct(files)
-        except TooManyComparisons as error:
-            raise Unreadable(str(error)) from None
-        for match, example in matches.items():
-            if match is not None and not match.certain:
-                raise Unreadable(
-                    f"line {match.line} of CODEOWNERS has an undocumented meaning and may apply to {example}"
-                )
-        return self._distinct(matches)
-
-    def _distinct(self, matches: dict[Match | None, str]) -> list[Ownership]:
-        by_owners: dict[tuple[bool, tuple[str, ...]], Ownership] = {}
-        for match, example in sorted(matches.items(), key=lambda item: item[0].line if item[0] else 0):
-            owners = list({owner.lower(): owner for owner in reversed(match.owners)}.values())[::-1] if match else []
-            key = (match is None, tuple(sorted(owner.lower() for owner in owners)))
-            at = At(source=self.location.source, line=match.line, column=1) if match else self.location
-            by_owners.setdefault(
-                key,
-                Ownership(owners=owners, teams=[owner for owner in owners if is_team(owner)], example=example, at=at),
-            )
-        return list(by_owners.values())
-
-
-def is_team(owner: str) -> bool:
-    """Return whether the owner is a team (@organization/team)."""
-    return owner.startswith("@") and "/" in owner
 
 
 def read_owners(repository: RepositoryRoot, context: CollectContext) -> RepositoryOwners:
@@ -92,7 +26,7 @@ def read_owners(repository: RepositoryRoot, context: CollectContext) -> Reposito
             kind="code_owners",
             path=repository.name,
             reason=f"The folders that can contain CODEOWNERS could not be read: {error.reason}.",
-            hint=_HINT_READABLE,
+            hint=HINT_READABLE,
         )
         return RepositoryOwners(
             context.mention(root), error="the folders that can contain CODEOWNERS could not be read", facts=[gap]
@@ -101,104 +35,11 @@ def read_owners(repository: RepositoryRoot, context: CollectContext) -> Reposito
     for path, standing in candidates:
         identity = f"{repository.name}/{path}"
         try:
-            owned.facts.append((identity, _read_file(owned, repository, path, standing, context)))
+            owned.facts.append((identity, owner_file.read_file(owned, repository, path, standing, context)))
         except Unreadable as error:
             source = context.mention(root / path, status=error.reason).source
             reason = f"{identity} could not be read: {error.reason}."
-            owned.facts.append(
-                Gap(kind="code_owners", path=identity, reason=reason, source=source, hint=_HINT_READABLE)
-            )
+            owned.facts.append(Gap(kind="code_owners", path=identity, reason=reason, source=source, hint=HINT_READABLE))
             if standing == "in force":
                 owned.error = f"{path} could not be read: {error.reason}"
     return owned
-
-
-def _read_file(
-    owned: RepositoryOwners,
-    repository: RepositoryRoot,
-    path: str,
-    standing: locations.Standing,
-    context: CollectContext,
-) -> CodeOwners:
-    root = repository.codeowners_root
-    absolute = root / path
-    try:
-        status = absolute.lstat()
-    except OSError as error:
-        raise Unreadable((error.strerror or "cannot be read").lower()) from None
-    if stat.S_ISLNK(status.st_mode):
-        raise Unreadable("it is a symbolic link, and GitHub does not document whether it follows such a link")
-    size = status.st_size
-    loaded = size <= codeowners.MAX_BYTES
-    if standing != "in force" or not loaded:
-        at = context.mention(absolute)
-        if standing == "in force":
-            owned.location = at
-        return CodeOwners(at=at, standing=standing, size=size, loaded=loaded)
-    document = context.document(absolute, within=root, limit=codeowners.MAX_BYTES)
-    parsed = codeowners.parse(document.data)
-    owned.location, owned.document, owned.lookup = document.at(), document, OwnerLookup(parsed)
-    invalid = list(_build_remarks(document, parsed.invalid))
-    unspecified = list(_build_remarks(document, parsed.unspecified))
-    garbled = list(_build_remarks(document, parsed.garbled))
-    idle = None
-    try:
-        idle = list(_build_remarks(document, _find_idle_lines(root, parsed) if parsed.suspicious else []))
-    except Unreadable as error:
-        reason = f"Not all files could be compared with the paths in CODEOWNERS: {error.reason}."
-        owned.facts.append(
-            Gap(
-                kind="code_owners.idle",
-                path=f"{repository.name}/{path}",
-                reason=reason,
-                source=document.source,
-                hint=_HINT_READABLE,
-            )
-        )
-    teams, may_be_fork = find_foreign_teams(parsed, repository)
-    foreign = list(_build_remarks(document, teams))
-    if is_unknown := foreign and may_be_fork:
-        reason = f"{foreign[0].message}. It is a valid code owner only in the original repository of a fork."
-        identity = f"{repository.name}/{path}"
-        owned.facts.append(gap_at(foreign[0].at, "code_owners.foreign_teams", identity, reason, hint=_HINT_FORK))
-    return CodeOwners(
-        at=document.at(),
-        standing=standing,
-        size=len(document.data),
-        loaded=True,
-        garbled=garbled,
-        invalid=invalid,
-        unspecified=unspecified,
-        idle=idle,
-        foreign_teams=None if is_unknown else foreign or UNSET,
-    )
-
-
-def _find_idle_lines(root: Path, parsed: codeowners.CodeOwners) -> list[Note]:
-    """Return the suspicious lines that match no file. Raises Unreadable if a folder could not be listed."""
-    lines, paths = {note.line for note in parsed.suspicious}, []
-    for entry in walk(root):
-        if isinstance(entry, tuple):
-            raise Unreadable(f"{entry[0].relative_to(root).as_posix()}: {entry[1]}")
-        paths.append(entry.relative_to(root).as_posix())
-    try:
-        matches = OwnerLookup(
-            codeowners.CodeOwners([rule for rule in parsed.rules if rule.line in lines])
-        ).find_distinct(paths)
-    except TooManyComparisons as error:
-        raise Unreadable(str(error)) from None
-    return [
-        note for note in parsed.suspicious if note.line not in {match.line for match in matches if match is not None}
-    ]
-
-
-_MAX_REMARKS = 200
-
-
-def _build_remarks(document: Document, notes: list[Note]) -> Iterator[Remark]:
-    for note in notes[:_MAX_REMARKS]:
-        yield Remark(message=note.message, at=document.at(line=note.line, column=note.column))
-    if len(notes) > _MAX_REMARKS:
-        yield Remark(
-            message=f"{len(notes) - _MAX_REMARKS} more lines", at=document.at(line=notes[_MAX_REMARKS].line, column=1)
-        )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from msgspec import UNSET, UnsetType
 
 from auditor.evidence.context import CollectContext, RepositoryRoot
@@ -10,28 +12,21 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
-_FILES = (
-    "renovate.json", "renovate.json5", ".github/renovate.json", ".github/renovate.json5", ".renovaterc",
-    ".renovaterc.json", ".renovaterc.json5",
-)  # fmt: skip
-"""Renovate uses the first one that exists."""
 _AUTOMERGE = compile_lazily(r"""\bautomerge["']?\s*:\s*true|:automerge(?!Disabled|Branch|Pr|Require)[A-Z]""")
 
 
 def find_automerge(
-    repository: RepositoryRoot, context: CollectContext, files: list[str], gaps: list[Gap]
+    repository: RepositoryRoot, context: CollectContext, path: Path, gaps: list[Gap]
 ) -> At | UnsetType | None:
     """Return the first line that turns on `automerge`, also with a built-in preset. If the configuration cannot be read,
     add a gap and return None."""
-    for path in (repository.root / name for name in _FILES if name in files):
-        try:
-            document = context.document(path)
-        except Unreadable as error:
-            reason = sentence(f"The configuration of Renovate could not be read: {error.reason}")
-            source = context.mention(path, error.reason).source
-            gaps.append(Gap(kind="repository.renovate_merges", path=repository.name, reason=reason, source=source))
-            return None
-        lines = enumerate(document.data.decode(errors="replace").split("\n"), 1)
-        found = (number for number, line in lines if _AUTOMERGE.search(line) and not line.lstrip().startswith("//"))
-        return next((document.at(line=number) for number in found), UNSET)
-    return UNSET
+    try:
+        document = context.document(path)
+    except Unreadable as error:
+        reason = sentence(f"The configuration of Renovate could not be read: {error.reason}")
+        source = context.mention(path, error.reason).source
+        gaps.append(Gap(kind="repository.renovate_merges", path=repository.name, reason=reason, source=source))
+        return None
+    lines = enumerate(document.data.decode(errors="replace").split("\n"), 1)
+    found = (number for number, line in lines if _AUTOMERGE.search(line) and not line.lstrip().startswith("//"))
+    return next((document.at(line=number) for number in found), UNSET)
