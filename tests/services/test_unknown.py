@@ -24,7 +24,7 @@ def call(name):
 
 
 def test_an_internal_error_makes_only_the_number_unknown(tmp_path, monkeypatch):
-    monkeypatch.setattr("auditor.collect.resolve.services.count_people", lambda _: {}["gate"])
+    monkeypatch.setattr("auditor.collect.resolve.services.counting.count_people", lambda _: {}["gate"])
 
     evidence = collect(tmp_path, workflow(WITH_SECRET))
 

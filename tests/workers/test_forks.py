@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from auditor import evidence, workers
-from auditor.collect.resolve import services
+from auditor.collect.resolve.services import counting
 from auditor.runs.store import Store
 from auditor.workers import Workers, forks
 from tests import auditing, bench_organization
@@ -80,8 +80,8 @@ def test_two_steps_use_the_same_copy_unless_it_fails(copies, failing_step):
 
 
 def test_services_are_counted_if_a_copy_fails_after_finding_their_paths(tmp_path, copies, monkeypatch):
-    folder, main, create = bench_organization.create(tmp_path / "organization", 2), os.getpid(), services.AccessFacts
-    monkeypatch.setattr(services, "AccessFacts", lambda *given: create(*given) if os.getpid() == main else 1 / 0)
+    folder, main, create = bench_organization.create(tmp_path / "organization", 2), os.getpid(), counting.AccessFacts
+    monkeypatch.setattr(counting, "AccessFacts", lambda *given: create(*given) if os.getpid() == main else 1 / 0)
     alone, divided = (auditing.collect(folder, jobs=jobs) for jobs in (1, 2))
     assert copies
     assert len(alone.service) == 2

@@ -22,7 +22,8 @@ if TYPE_CHECKING:
     from auditor.collect.resolve.pull_request_trusts import resolve_pull_request_trusts
     from auditor.collect.resolve.role_exposures import resolve_role_exposures
     from auditor.collect.resolve.server_gates import resolve_server_gates
-    from auditor.collect.resolve.services import Audit, resolve_services
+    from auditor.collect.resolve.services.audit import Audit
+    from auditor.collect.resolve.services.counting import resolve_services
     from auditor.collect.resolve.trusted_branches import resolve_unprotected_branches
     from auditor.collect.resolve.uncertain_scope import mark_uncertain_scope
     from auditor.collect.resolve.unread_attestations import find_unread_attestations
@@ -57,7 +58,7 @@ __all__ = [
 LOOKED_UP = frozenset({"analysis_template", "federation_trust", "hosted_repository", "repository"})
 """Fact types that are looked up in other repositories than the one that refers to them."""
 _MODULES = {
-    "Audit": "services",
+    "Audit": "services.audit",
     "AuditedRepositories": "audited",
     "Hosting": "hosting",
     "connect_charts": "charts",
@@ -77,7 +78,7 @@ _MODULES = {
     "resolve_pull_request_trusts": "pull_request_trusts",
     "resolve_role_exposures": "role_exposures",
     "resolve_server_gates": "server_gates",
-    "resolve_services": "services",
+    "resolve_services": "services.counting",
     "resolve_unprotected_branches": "trusted_branches",
     "sets_images": "images",
 }

@@ -2,60 +2,42 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from fnmatch import fnmatchcase
 
-from msgspec import UNSET
-
-from auditor.analysis.people.permissions import Branch, Job, Unread
+from auditor.analysis.people.permissions import Job, Unread
 from auditor.collect.resolve.services.audit import doubt
+from auditor.collect.resolve.services.bots import RENOVATE, Bots, Uses, bypasses_reviews
 from auditor.collect.resolve.services.key_holders import name_job
 from auditor.collect.resolve.services.machine_accounts import identify, list_grants
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.settings import Apps
-from auditor.model.facts import pipelines
 from auditor.model.facts.machines import AccountUse, BotUpdate, BotUpdates
 from auditor.model.place import At
 
-RENOVATE = "renovate[bot]"
 _APPROVER = "renovate-approve"
 """The Apps whose names start with this approve the pull requests that Renovate merges."""
-_SKIPS = frozenset({"pull request", "approvals"})
-_Uses = list[tuple[pipelines.Job, AccountUse]]
 
 
-def find_bot_updates(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], own: Repository) -> None:
-    """Set `paths.updates` if a job approves or merges bot updates, or if Renovate can merge them."""
-    uses = [(job, use) for job in jobs.values() for use in job.accounts or () if use.bots and not use.repository]
-    branch = own.branches.default
-    bots = {bot for _, use in uses for bot in use.bots} | (
-        {RENOVATE} if _bypasses(f"github:{RENOVATE}", branch) else set()
-    )
-    fact = own.audit.facts["repository"].get(own.name)
-    automerge = fact.renovate_merges if fact is not None else UNSET
-    bots |= set() if automerge is UNSET else {RENOVATE}
-    if not bots or paths.at is None:
-        return
+def add_updates(paths: ServicePaths, bots: Bots, own: Repository) -> None:
+    """Set `paths.updates`."""
+    branch, uses = own.branches.default, bots.uses
     regular = [job for job in paths.jobs if not (job.input or job.needs_edit or job.credential or job.starters)]
     automatic = [job for job in regular if all(gate.unread or not gate.required for gate in job.gates)]
     deployments = [job for job in automatic if job.source.name == branch.name or job.source.type == "branches"]
     updates = []
-    for bot in sorted(bots):
+    for bot in sorted(bots.names):
         steps = [(job, use) for job, use in uses if bot in use.bots]
-        found = [each for job in deployments for each in _list_updates(bot, steps, automerge or None, job, own)]
+        found = [each for job in deployments for each in _list_updates(bot, steps, bots.automerge, job, own)]
         for update, unread in sorted(found, key=lambda each: len(each[1]))[:1]:
             updates.append(update)
             paths.update_gaps += unread
     paths.updates = BotUpdates(unattended=updates, at=uses[0][1].at if uses else branch.at)
 
 
-def _bypasses(account: str, branch: Branch) -> bool:
-    return any(account in each.group.accounts and not _SKIPS.isdisjoint(each.requirements) for each in branch.bypasses)
-
-
 def _list_updates(
-    bot: str, steps: _Uses, automerge: At | None, deployment: Job, own: Repository
+    bot: str, steps: Uses, automerge: At | None, deployment: Job, own: Repository
 ) -> Iterator[tuple[BotUpdate, Unread]]:
     """Yield the ways in which the pull request of a bot is merged for one deployment, with why each is unknown.
     `automerge`: where the configuration of Renovate turns it on."""
@@ -86,13 +68,13 @@ def _list_updates(
         )
 
 
-def _list_reviews(bot: str, steps: _Uses, deployment: Job, own: Repository) -> Iterator[tuple[str, str, Unread]]:
+def _list_reviews(bot: str, steps: Uses, deployment: Job, own: Repository) -> Iterator[tuple[str, str, Unread]]:
     """Yield how a pull request meets or avoids the required reviews, the fix, and why this is unknown."""
     branch = own.branches.default
     mergers = [] if bot != RENOVATE else [(f"github:{bot}", Unread())]
     mergers += [each for _, use in steps if use.action == "merge" for each in _list_accounts(use, "account", own)]
     for account, unread in mergers:
-        if _bypasses(account, branch) or (":?" in account and branch.bypasses):
+        if bypasses_reviews(account, branch) or (":?" in account and branch.bypasses):
             yield (
                 "bypass the required reviews",
                 f"Do not allow the account that merges them to bypass the rules of {branch.name}.",

@@ -10,11 +10,10 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Gate, Job, Unread
 from auditor.collect.resolve.gaps import UNREAD_PIPELINES
-from auditor.collect.resolve.services import clusters, packages
+from auditor.collect.resolve.services import bot_updates, cluster_access, clusters, gitops, packages
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
-from auditor.collect.resolve.services.bot_updates import find_bot_updates
-from auditor.collect.resolve.services.gitops import GitOps
+from auditor.collect.resolve.services.bots import find_bots
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import add_input_paths
 from auditor.collect.resolve.services.inputs.registries import list_uncounted_images
@@ -47,8 +46,13 @@ class PathFinder:
         self._audit = audit
         self.accounts = Accounts(audit)
         self._handovers = Handovers(audit, self.accounts)
-        self._clusters = clusters.Clusters(audit, self.accounts)
-        self._gitops = GitOps(audit, self._handovers)
+        has_clusters = (
+            audit.live["cluster_access"] or audit.live["cluster_user"] or _has_evidence(audit, "cluster_user")
+        )
+        self._clusters = cluster_access.Clusters(audit, self.accounts) if has_clusters else None
+        self._has_gitops = _has_evidence(audit, "deployed_branch")
+        self._deployed = self._gitops.deployed if self._has_gitops else {}
+        self._unread_manifests = self._gitops.unread if self._has_gitops else {}
         self._machines = Machines(audit, self.accounts, self._handovers)
         self._outsiders = OutsiderCredentials(audit, self._handovers, self._machines)
         # Copies of this process would each import the modules of a product again.
@@ -56,6 +60,10 @@ class PathFinder:
             _ = self._gocdnext
         if any(candidates(audit.facts["pipeline"], "product", "GitHub Actions")):
             _ = self._workflows
+
+    @cached_property
+    def _gitops(self) -> gitops.GitOps:
+        return gitops.GitOps(self._audit, self._handovers)
 
     @cached_property
     def _gocdnext(self) -> type[GocdnextJobs]:
@@ -79,10 +87,10 @@ class PathFinder:
         """Return the paths of a repository. It is a service if they have a location."""
         audit, paths = self._audit, ServicePaths(name)
         jobs = audit.open_jobs(name)
-        selected, deployed = select_jobs(jobs, audit), self._gitops.deployed.get(name, [])
+        selected, deployed = select_jobs(jobs, audit), self._deployed.get(name, [])
         if any(item.job.product == "gocdnext" for item in selected):
             selected += self._gocdnext.select_token_holders(name, selected, jobs, audit)
-        unread = (*audit.gaps(name, *UNREAD_PIPELINES), *self._gitops.unread.get(name, ()))
+        unread = (*audit.gaps(name, *UNREAD_PIPELINES), *self._unread_manifests.get(name, ()))
         senders = {identity: job for identity, job in jobs.items() if job.dispatches}
         locations = [*(item.job.at for item in selected if item.changes), *(fact.at for fact in deployed)]
         published = list(packages.select_publishers(jobs, selected, audit, hands_over=bool(deployed or senders)))
@@ -107,21 +115,23 @@ class PathFinder:
         if any(item.changes and item.job.cloud_logins for item in selected):
             for item, owner in self._roles.select_jobs(paths, selected, jobs, repository):
                 self._add_jobs(paths, [(item, ())], owner)
-        self._gitops.add_paths(paths, selected, jobs, repository)
-        unread = (*unread, *self._gitops.unread.get("", ()))
+        if self._has_gitops or any(change.commits for item in selected for change in item.changes):
+            self._gitops.add_paths(paths, selected, jobs, repository)
+        unread = (*unread, *self._unread_manifests.get("", ()))
         if gaps := (*unread, *self._handovers.explain_unread_receivers(senders)):
             source = repository.branches.resolve(ANY_REF)[0]
             paths.add(Job(name=UNREAD_FILES, source=source, trigger=ON_PUSH, unread=gaps, at=repository.at))
         _add_tag_creations(paths, jobs, repository)
         self._machines.add_to(paths, jobs, repository)
-        find_bot_updates(paths, jobs, repository)
+        if (bots := find_bots(jobs, repository)) and paths.at is not None:
+            bot_updates.add_updates(paths, bots, repository)
         self._outsiders.add_to(paths, jobs, published, repository)
         paths.unread = self._explain_possible(name, [*selected, *(item for item, _ in dispatches)], unread)
         if paths.at is not None and paths.namespaces:
-            paths.direct += self._clusters.list_access(paths.namespaces, paths.at)
+            paths.direct += self._clusters.list_access(paths.namespaces, paths.at) if self._clusters else []
             is_cluster = paths.namespaces != {clusters.MAYBE_CLUSTER}
             limit = clusters.NOT_EVALUATED if is_cluster else clusters.TARGET_NOT_EVALUATED
-            paths.not_evaluated.update([] if self._clusters.is_evaluated else [limit])
+            paths.not_evaluated.update([] if self._clusters and self._clusters.is_evaluated else [limit])
         if any(map(self.accounts.has_unheld_account, paths.list_groups())):
             paths.not_evaluated.add(_UNHELD)
         admins = self.accounts.role(repository.branches.repository, "admin", repository.at)
@@ -167,6 +177,11 @@ class PathFinder:
                     paths.at = paths.at or (None if unread else job.at)
                     added.append((sender, gates))
         return added
+
+
+def _has_evidence(audit: Audit, kind: str) -> bool:
+    """Return whether there is a fact or a gap of a type."""
+    return bool(audit.facts[kind] or audit.all_gaps(kind))
 
 
 def _add_tag_creations(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], repository: Repository) -> None:

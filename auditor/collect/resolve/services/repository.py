@@ -8,11 +8,11 @@ from functools import cached_property
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Job
+from auditor.collect.resolve.services import code_owners
+from auditor.collect.resolve.services import environments as hosted_environments
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.branches import Branches
-from auditor.collect.resolve.services.code_owners import FileOwners, RepositoryOwners
-from auditor.collect.resolve.services.environments import Environments
 from auditor.collect.resolve.services.settings import Settings
 from auditor.model.facts import pipelines as facts
 from auditor.model.place import At
@@ -24,11 +24,14 @@ class Repository:
     def __init__(self, audit: Audit, accounts: Accounts, name: str, at: At, label: str = "") -> None:
         self.audit, self.accounts, self.name, self.at = audit, accounts, name, at
         self.branches = Branches(audit, accounts, name, at, label)
-        self.owners = RepositoryOwners(audit, accounts, name, self.branches)
 
     @cached_property
-    def environments(self) -> Environments:
-        return Environments(self.audit, self.accounts, self.branches)
+    def owners(self) -> code_owners.RepositoryOwners:
+        return code_owners.RepositoryOwners(self.audit, self.accounts, self.name, self.branches)
+
+    @cached_property
+    def environments(self) -> hosted_environments.Environments:
+        return hosted_environments.Environments(self.audit, self.accounts, self.branches)
 
     @cached_property
     def settings(self) -> Settings:
@@ -50,7 +53,7 @@ class Repository:
         if not any(branch.code_owner_review for branch in branches):
             yield job
             return
-        content, definition = self.owners.of(""), self.owners.of(folder) if folder else FileOwners()
+        content, definition = self.owners.of(""), self.owners.of(folder) if folder else code_owners.FileOwners()
         yield replace(job, owners=content.owners, definition_owners=definition.owners)
         if (unread := (*content.unread, *definition.unread)) and any(map(_depends_on_owners, branches)):
             yield replace(

@@ -1,0 +1,157 @@
+"""Count the people for each service, and convert the results to facts."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Iterator, Sequence
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from auditor.analysis.people import controls, count_people
+from auditor.analysis.people.permissions import People, Permissions, Unread
+from auditor.collect.resolve.services.access import AccessFacts
+from auditor.collect.resolve.services.access_accounts import AccountFacts
+from auditor.collect.resolve.services.audit import Audit, doubt
+from auditor.collect.resolve.services.paths import PathFinder
+from auditor.collect.resolve.services.service_paths import WORKFLOWS, ServicePaths
+from auditor.model.facts.access import AccountGroup, ServiceAccess
+from auditor.model.facts.services import ProductionPath, ProvenFix, Service
+from auditor.model.gap import Gap
+from auditor.model.place import At
+from auditor.model.record import Fact
+from auditor.words import join_quoted
+from auditor.workers import Workers
+
+MAX_GAPS = 10
+"""Reasons that are kept for one service."""
+
+_NO_PATH = doubt(
+    "The service has a deployment, but no person can complete it with the permissions that were read.",
+    "Check that the token has the permission `Members: read` for the organization, and that each rule and approval "
+    "gate has enough approvers. Add the holders of Apps and machine accounts to `scope.people`.",
+)
+
+_Item = tuple[str, Fact] | Gap
+
+log = logging.getLogger("auditor")
+
+
+def resolve_services(audit: Audit, workers: Workers | None = None) -> Iterator[_Item]:
+    """Yield a fact for each repository that changes production, and a gap for each one that may do so. Without
+    GitHub, no other evidence could prove that a service passes, so the gaps do not affect the exit code."""
+    for item in _count_services(audit, workers or Workers(1)):
+        yield replace(item, unconfigured=True) if isinstance(item, Gap) and not audit.hosting.hosted else item
+
+
+def _count_services(audit: Audit, workers: Workers) -> Iterator[_Item]:
+    finder, names = PathFinder(audit), audit.repositories_in_scope()
+    found: dict[str, ServicePaths] = {}
+
+    def find(part: Sequence[str]) -> People:
+        found.update((name, finder.find(name)) for name in part if name not in found)
+        return finder.accounts.people()
+
+    def combine(parts: list[People]) -> People:
+        for people in parts:
+            finder.accounts.add_people(people)
+        return finder.accounts.people()  # it is complete only after all groups were created
+
+    def count(part: Sequence[str], people: People) -> list[_Item]:
+        find(part)  # again only if another process has failed
+        access = AccessFacts(audit, people)
+        items = [item for name in part for item in _count_service(audit, people, found.pop(name), access)]
+        return [*items, *access.groups.items()]
+
+    groups, holders, unknown = dict[str, AccountGroup](), dict[str, ServiceAccess](), set[str]()
+    for item in workers.divide_twice(find, combine, count, names):
+        if isinstance(item, Gap):
+            unknown.update([item.path] if item.kind == "service" else ())
+        elif isinstance(item[1], ServiceAccess):
+            holders[item[0]] = item[1]
+        elif isinstance(item[1], AccountGroup) and groups.setdefault(item[0], item[1]) is not item[1]:
+            continue  # another process has created the same group
+        yield item
+    yield from AccountFacts(audit, finder.accounts, holders, groups, unknown).list_facts()
+    for gap in audit.gaps_outside_repositories("job"):
+        yield from _copy_gaps((gap,), "service", gap.path)
+
+
+def _count_service(audit: Audit, people: People, paths: ServicePaths, access: AccessFacts) -> Iterator[_Item]:
+    unhosted = audit.explain_unhosted(paths.repository)
+    lacks_github = any(gap.unconfigured for gap in unhosted)
+    # A workflow that was not read can approve, merge or deploy bot updates.
+    gaps = audit.gaps(paths.repository, "pipeline", "job") if paths.at or paths.unread else ()
+    workflows = tuple(gap for gap in gaps if WORKFLOWS in audit.repositories.uri(gap.source))
+    workflows += tuple(gap for gap in paths.unread if gap.kind == "deployed_branch" and paths.at is None)
+    yield from _copy_gaps(workflows, "bot_updates", paths.repository, lacks_github=lacks_github)
+    if paths.at is None:
+        yield from _copy_gaps(paths.unread, "service", paths.repository, lacks_github=lacks_github)
+        return
+    if paths.updates is not None:
+        yield paths.repository, paths.updates
+        yield from _copy_gaps(
+            paths.update_gaps, "bot_updates.unattended.proven", paths.repository, lacks_github=lacks_github
+        )
+    try:
+        count = count_people(Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct)))
+        holders = access.describe(paths, paths.at, count.least)
+    except Exception as error:  # an internal error for one service does not stop the audit
+        log.debug("count the people of %s", paths.repository, exc_info=True)
+        reason = f"Internal error while counting people ({type(error).__name__})."
+        hint = "Run the command again with `-vv` and report the output."
+        yield Gap(kind="service", path=paths.repository, reason=reason, hint=hint)
+        return
+    if not count.has_path:  # a service that is in use has a path, so people or permissions are missing
+        count = replace(count, least=1, unread=_NO_PATH)
+    # Without GitHub, reading it is the next step: no other evidence can prove that the service passes.
+    unread = unhosted if count.unread and lacks_github else count.unread
+    unread = tuple(replace(gap, unconfigured=True) for gap in unread) if paths.is_optional else unread
+    yield from _copy_gaps(unread, "service.exact", paths.repository, lacks_github=lacks_github)
+    yield paths.repository, holders
+    yield (
+        paths.repository,
+        Service(
+            at=paths.at,
+            least=count.least,
+            most=count.most,
+            exact=None if count.unread else True,
+            paths=[_locate_steps(path, paths.at) for path in count.paths],
+            fixes=[_name_pushing_jobs(fix, audit, paths.repository) for fix in count.fixes],
+            not_evaluated=sorted(paths.not_evaluated.union(paths.gate_limits if count.least > 1 else ())),
+            administrators=paths.administrators,
+            triggers=paths.triggers or UNSET,
+        ),
+    )
+
+
+def _name_pushing_jobs(fix: ProvenFix, audit: Audit, repository: str) -> ProvenFix:
+    """Return a fix that requires pull requests with the jobs whose pushes to the default branch it rejects."""
+    name = audit.hosted_name(repository)
+    hosted = audit.facts["hosted_repository"].get(name) if fix.control == controls.PULL_REQUEST else None
+    branch = audit.facts["branch"].get(f"{name}@{hosted.default_branch}") if hosted is not None else None
+    if branch is None or not branch.pushing_jobs:
+        return fix
+    return replace(fix, text=f"{fix.text} {join_quoted(branch.pushing_jobs)} can then not push to `{branch.name}`.")
+
+
+def _locate_steps(path: ProductionPath, service: At) -> ProductionPath:
+    """Return a path without steps that point to another job. A step without a setting of its own, such as a push to a
+    branch whose rules were not read, has the location of the service."""
+    steps = [replace(step, at=path.at) if step.at == service else step for step in path.steps]
+    return replace(path, steps=steps)
+
+
+def _copy_gaps(gaps: Unread, kind: str, path: str, *, lacks_github: bool = False) -> list[Gap]:
+    """Return the gaps for a service, one for each reason. Those that affect the exit code come first.
+
+    `lacks_github`: GitHub is not configured. No gap then affects the exit code, because the number needs its rules.
+    """
+    by_reason = {gap.reason: gap for gap in sorted(gaps, key=lambda gap: not gap.unconfigured)}
+    selected = sorted(by_reason.values(), key=lambda gap: (gap.unconfigured, gap.reason))[:MAX_GAPS]
+    return [
+        replace(
+            gap, kind=kind, path=path, origin="file", unapplied=False, unconfigured=gap.unconfigured or lacks_github
+        )
+        for gap in selected
+    ]
