@@ -20,14 +20,13 @@ from auditor.analysis.steps.remaining_images import add_remaining_images
 from auditor.analysis.steps.repository_images import find_pushed_images
 from auditor.analysis.steps.scripts import note_missing_outputs, run_script
 from auditor.analysis.steps.unknown_effects import may_deploy
-from auditor.collectors.gocdnext import Version
+from auditor.collectors.gocdnext import Version, plugin_steps
 from auditor.collectors.gocdnext.context import PipelineContext, job_context, script_constants
 from auditor.collectors.gocdnext.credentials import find_authentication, is_secret_used, record_leaked_inputs
 from auditor.collectors.gocdnext.graph import sort_by_needs
 from auditor.collectors.gocdnext.job_inputs import list_job_inputs
 from auditor.collectors.gocdnext.markers import TOOL, record_markers
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
-from auditor.collectors.gocdnext.plugin_steps import run_plugin
 from auditor.collectors.gocdnext.plugins import plugin_of
 from auditor.collectors.gocdnext.value_inputs import record_value_inputs
 from auditor.model.facts import pipelines as facts
@@ -184,7 +183,7 @@ def _analyze_plugin(plugin: Plugin, context: JobContext, pipeline_context: Pipel
     cells = list(itertools.islice(itertools.product(*matrix_values.values()), MAX_MATRIX_CELLS + 1))
     for cell in cells if len(cells) <= MAX_MATRIX_CELLS else [()]:
         context.variables = variables | {name: (value,) for name, value in zip(matrix_values, cell, strict=False)}
-        run_plugin(plugin, context, pipeline_context)
+        plugin_steps.run_plugin(plugin, context, pipeline_context)
     remove_duplicates(context.actions)
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from auditor.collectors.terraform import KINDS, Config, aws, azure, claims, gcp, issuers, modules
+from auditor.collectors.terraform import KINDS, Config, aws, azure, claims, gcp, issuers, modules, published_modules
 from auditor.collectors.terraform.accepted import list_accepted, list_alternatives
 from auditor.collectors.terraform.entries import Entry, merge_roles, name_instances
 from auditor.collectors.terraform.formulas import Formula, find_requirements, is_always_true
@@ -17,7 +17,6 @@ from auditor.collectors.terraform.inputs import Inputs
 from auditor.collectors.terraform.instances import ModuleCall, list_module_calls
 from auditor.collectors.terraform.modules import Folder
 from auditor.collectors.terraform.permissions import Permissions
-from auditor.collectors.terraform.published_modules import add_resources, is_supported
 from auditor.collectors.terraform.roles import find_role
 from auditor.collectors.terraform.trust import Trust
 from auditor.collectors.terraform.values import Unknown, Values
@@ -31,6 +30,8 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 _NO_CONDITION = "There is no condition, so any token from the issuer can assume the role."
+_CLOUDS = {"google_": gcp, "aws_": aws, "azure": azure}
+"""Prefix of the types of resources -> the module that finds their trust policies."""
 _MAY_TRUST = compile_lazily(r"aws_iam_role|google_\w*iam_\w+|azure\w+_federated_identity_credential")
 """The types of resources that can be a trust policy."""
 
@@ -81,7 +82,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
 
 def _may_have_trusts(folder: Folder) -> bool:
     return any(_MAY_TRUST.fullmatch(resource.type) for resource in folder.resources.values()) or any(
-        is_supported(modules.source_of(call)) for call in folder.calls
+        published_modules.is_supported(modules.source_of(call)) for call in folder.calls
     )
 
 
@@ -92,7 +93,7 @@ def _find_unread_modules(folder: Folder, folders: dict[Path, Folder], context: C
         name = modules.source_of(call)
         is_read = name.startswith(".") and (folder.path / name).resolve() in {path.resolve() for path in folders}
         arguments = (repr(Values(folder).evaluate(value)) for value in call.body.attributes.values())
-        if is_read or is_supported(name):
+        if is_read or published_modules.is_supported(name):
             continue
         if suggests_federation(name, call.name) or any(names_federated_identity(text.encode()) for text in arguments):
             at = call.at(call.body.line, call.body.column)
@@ -110,14 +111,20 @@ def _find_unread_modules(folder: Folder, folders: dict[Path, Folder], context: C
             )
 
 
+def _find_trusts(folder: Folder) -> Iterator[Trust]:
+    for prefix, cloud in _CLOUDS.items():
+        if any(resource.type.startswith(prefix) for resource in folder.resources.values()):
+            yield from cloud.find_trusts(folder)
+
+
 def _list_entries(calls: list[ModuleCall], config: Config, incomplete: str, context: CollectContext) -> list[Entry]:
     """Return the trust policies of a folder. If they differ between its calls, return those of each call."""
-    calls = [call._replace(folder=add_resources(call.folder)) for call in calls]
-    roots = [Path(os.path.relpath(call.root, context.place_of(call.root).root)).as_posix() for call in calls]
-    trusts_by_call = [
-        [*gcp.find_trusts(call.folder), *aws.find_trusts(call.folder), *azure.find_trusts(call.folder)]
+    calls = [
+        call._replace(folder=published_modules.add_resources(call.folder)) if call.folder.calls else call
         for call in calls
     ]
+    roots = [Path(os.path.relpath(call.root, context.place_of(call.root).root)).as_posix() for call in calls]
+    trusts_by_call = [list(_find_trusts(call.folder)) for call in calls]
     for call, root, trusts in zip(calls, roots, trusts_by_call, strict=True):
         if not trusts:
             continue
