@@ -2,16 +2,17 @@
 
 import pytest
 
+from auditor.analysis.kubernetes.installation import _FETCHING
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, TEST_GROUPS, TESTS
 from auditor.collect.discover import DiscoveryResult, sources
-from auditor.collectors.helm import gitops, kustomize_charts
+from auditor.collectors.helm import deliveries, kustomize_charts
 from auditor.collectors.kubernetes import discovery
 from auditor.discovery import base
 from auditor.readers import folders
 from tests import auditing
 
 MANIFEST_MARKS = (*discovery._ENGINE_MARKS, *discovery._TARGETS, *map(str.encode, TEST_GROUPS), b"releases:")
-CHART_MARKS = (*gitops._API_GROUPS, *kustomize_charts._CHART_KEYS, b"releases:")
+CHART_MARKS = (*deliveries._API_GROUPS, *kustomize_charts._CHART_KEYS, b"releases:")
 
 
 @pytest.mark.parametrize(
@@ -25,6 +26,24 @@ CHART_MARKS = (*gitops._API_GROUPS, *kustomize_charts._CHART_KEYS, b"releases:")
 def test_each_mark_loads_its_discovery(tmp_path, collector, name, data):
     (tmp_path / name).write_bytes(data)
     assert not isinstance(DiscoveryResult(tmp_path).by_collector[collector], base.Presence)
+
+
+@pytest.mark.parametrize(
+    ("name", "data", "is_loaded"),
+    [
+        ("web/templates/a.yaml", b"namespace: {{ .Release.Namespace }}\nlivenessProbe: {}", False),
+        ("web/templates/a.yaml", b"metadata: {namespace: prod}", True),
+        *(("web/templates/a.yaml", mark, True) for mark in (*MANIFEST_MARKS, *deliveries._API_GROUPS, *_FETCHING)),
+        ("web/templates/a.yaml", b"kind: 'HelmRelease'", True),
+        ("web2/a.yaml", b"", True),
+        ("tests/helmfile.lock", b"", True),
+    ],
+)
+def test_ordinary_templates_do_not_load_the_discovery_of_manifests(tmp_path, name, data, is_loaded):
+    for path, text in {"web/Chart.yaml": b"name: web", name: b"apiVersion: v1\nkind: Pod\n" + data}.items():
+        (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / path).write_bytes(text)
+    assert isinstance(DiscoveryResult(tmp_path).by_collector["kubernetes"], discovery.Manifests) == is_loaded
 
 
 def test_limits_of_memory_do_not_change_the_sources(monkeypatch):

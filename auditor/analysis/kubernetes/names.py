@@ -157,3 +157,7 @@ def folder_contents(folder: Path) -> list[Path]:
         return [folder, *kustomizations, *([] if any(file.is_file() for file in kustomizations) else folder.iterdir())]
     except OSError:  # the folder does not exist or cannot be listed
         return [folder, *kustomizations]
+
+
+def is_kustomization(path: Path) -> bool:
+    return path.name in KUSTOMIZATIONS

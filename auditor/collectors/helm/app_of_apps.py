@@ -8,7 +8,8 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from auditor.analysis.production.names import names_production
-from auditor.collectors.helm.gitops import Delivery, find_deliveries
+from auditor.collectors.helm import gitops
+from auditor.collectors.helm.deliveries import Delivery
 from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
@@ -38,7 +39,7 @@ def find_rendered_deliveries(
         try:
             rendered = list(_render_templates(chart, installation, root))
             deliveries = [
-                _fill_environment(item) for path, data in rendered for item in find_deliveries(data, path, root)
+                _fill_environment(item) for path, data in rendered for item in gitops.find_deliveries(data, path, root)
             ]
         except (files.Unreadable, RenderError, TextError):
             continue

@@ -20,7 +20,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.names import names_other_environment, names_production
 from auditor.collectors.helm import PLACEHOLDER_DIGEST
 from auditor.collectors.helm.defaults import NOT_VALUES, has_image_name, is_production_name
-from auditor.collectors.helm.gitops import Delivery
+from auditor.collectors.helm.deliveries import Delivery
 from auditor.collectors.helm.value_entries import POST_RENDERED, UNREAD_VALUES
 from auditor.discovery.base import File
 from auditor.readers.text import redact

@@ -14,7 +14,8 @@ from pathlib import Path
 
 from auditor.analysis.production.first_party import official_images
 from auditor.analysis.production.names import ends_with_other_environment, names_production
-from auditor.collectors.helm.gitops import CHART_FILE, EXTERNAL_FILE, Delivery, find_override_settings
+from auditor.collectors.helm import gitops
+from auditor.collectors.helm.deliveries import CHART_FILE, EXTERNAL_FILE, Delivery
 from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
@@ -53,11 +54,12 @@ def default_entries(
     if not deliveries:
         values_files = find_production_values(chart, root)
         names = [relpath(file, base) for file in values_files]
+        overrides = gitops.find_override_settings(chart) if any(chart.glob(".argocd-source*")) else {}
         defaults: dict[str, object] = {
             "values": names if len(names) < 2 else [ONE_OF + ", ".join(names)],
             "values_assumed": len(names) == 1,
             "production": _default_production(chart, unread, root, is_unused=is_unused),
-            "set": _rollout_switch(chart, values_files) | find_override_settings(chart),
+            "set": _rollout_switch(chart, values_files) | overrides,
         }
         return [{"path": path} | {key: value for key, value in defaults.items() if value}]
     entries: list[dict[str, object]] = []

@@ -12,12 +12,11 @@ from pathlib import Path
 from auditor.analysis.kubernetes.data_files import is_json_data
 from auditor.analysis.kubernetes.installation import is_helmfile
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, folder_contents
-from auditor.collectors.helm import VARIABLES
+from auditor.collectors.helm import VARIABLES, gitops, kustomize_charts
 from auditor.collectors.helm.app_of_apps import find_rendered_deliveries, renders_deployments
 from auditor.collectors.helm.command_charts import ChartCommand, build_deliveries, find_commands, is_script
 from auditor.collectors.helm.defaults import default_entries
-from auditor.collectors.helm.gitops import CHART_FILE, Delivery, find_deliveries
-from auditor.collectors.helm.kustomize_charts import find_kustomize_charts
+from auditor.collectors.helm.deliveries import CHART_FILE, Delivery, may_declare_deliveries
 from auditor.collectors.helm.unused_charts import HelmfileListing, find_unused_charts
 from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
@@ -97,8 +96,10 @@ class Charts(Discovery):
             if is_json_data(path.name, data):
                 return
             root = self._root(path)
-            for find in (find_deliveries, find_kustomize_charts):
-                self._deliveries += find(data, path, root)
+            if may_declare_deliveries(data):
+                self._deliveries += gitops.find_deliveries(data, path, root)
+            if b"helmChart" in data or b"HelmChart" in data:
+                self._deliveries += kustomize_charts.find_kustomize_charts(data, path, root)
             if is_helmfile(data):
                 from auditor.collectors.helm.helmfile_charts import find_helmfile_charts, list_helmfile_charts
 

@@ -10,9 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from os.path import normpath
 from pathlib import Path
 
-from msgspec import Struct
-
-from auditor.analysis.kubernetes.applications_in_values import applications_in_document, has_applications
+from auditor.analysis.kubernetes.applications_in_values import applications_in_document
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.names import nodes
@@ -24,51 +22,24 @@ from auditor.analysis.production.names import (
     names_other_environment,
     names_production,
 )
+from auditor.collectors.helm.deliveries import CHART_FILE, EXTERNAL_FILE, Delivery, may_declare_deliveries
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files, redact
 from auditor.readers.text.document import Document
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, parse, text_of
 
-CHART_FILE = "Chart.yaml"
 MAX_PARAMETERS = 200
 """Maximum number of parameter sets of one ApplicationSet."""
-_API_GROUPS = (b"argoproj.io/", b"toolkit.fluxcd.io/")
 _NO_FILE = Document("", "", b"")
 _EXPRESSION = compile_lazily(r"\{\{.*?\}\}")
 _GENERATED_PATH = compile_lazily(r"\{\{ *\.?path(?:\.path)? *\}\}")
-EXTERNAL_FILE = compile_lazily(r"\$|\w+://")
-"""Matches the beginning of a values file in another repository or on a server."""
-
-
-class Delivery(Struct, frozen=True):
-    """How a folder is deployed. It may contain a chart."""
-
-    folder: Path
-    repository: Path
-    """The folder that `values` is relative to."""
-    values: list[str]
-    """The values files."""
-    settings: dict[str, str]
-    """Values as with `--set`."""
-    release: str
-    """Empty if unknown."""
-    namespace: str
-    """Empty if unknown."""
-    declared_in: Path
-    """The file that declares the deployment."""
-    production: bool | None
-    """Whether names indicate production; None if no name indicates an environment."""
-    patterns: list[str] = []
-    """Globs for the folders that an ApplicationSet can deploy, if its path contains expressions."""
-    is_recursive: bool = False
-    """Whether all subfolders are deployed if the folder has neither a kustomization nor a chart."""
 
 
 def find_deliveries(data: bytes, path: Path, root: Path) -> Iterator[Delivery]:
     """Yield the deployments that the objects of a file declare. Templates and external charts are ignored. Raises
     TextError for invalid YAML."""
-    if not any(mark in data for mark in _API_GROUPS) and not has_applications(data):
+    if not may_declare_deliveries(data):
         return
     try:
         documents = parse_manifest(data)

@@ -12,7 +12,8 @@ from auditor.analysis.kubernetes.installation import is_helmfile
 from auditor.analysis.kubernetes.releases import FILE, Layer, Release, releases
 from auditor.analysis.kubernetes.values import is_open
 from auditor.collectors.helm.defaults import folder_names, is_production_name
-from auditor.collectors.helm.gitops import CHART_FILE, Delivery, flatten_settings, layer_settings
+from auditor.collectors.helm.deliveries import CHART_FILE, Delivery
+from auditor.collectors.helm.gitops import flatten_settings, layer_settings
 from auditor.collectors.helm.unused_charts import HelmfileListing
 from auditor.collectors.helm.value_entries import UNREAD_VALUES
 from auditor.readers.text import files

@@ -11,7 +11,8 @@ from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.releases import releases
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.helm.defaults import folder_names, is_production_name
-from auditor.collectors.helm.gitops import CHART_FILE, Delivery, flatten_settings, layer_settings
+from auditor.collectors.helm.deliveries import CHART_FILE, Delivery
+from auditor.collectors.helm.gitops import flatten_settings, layer_settings
 from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE
 from auditor.readers.text import files
 from auditor.readers.text.document import Document

@@ -9,7 +9,7 @@ from pathlib import Path
 from auditor.analysis.kubernetes import helm_release
 from auditor.analysis.kubernetes.installation import HELM_RELEASE
 from auditor.analysis.kubernetes.releases import releases
-from auditor.collectors.helm.gitops import CHART_FILE, Delivery
+from auditor.collectors.helm.deliveries import CHART_FILE, Delivery
 from auditor.collectors.helm.helmfile_charts import build_delivery
 from auditor.readers.text.document import Document
 

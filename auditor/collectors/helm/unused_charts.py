@@ -10,7 +10,7 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor.collectors.helm.defaults import find_production_values
-from auditor.collectors.helm.gitops import Delivery
+from auditor.collectors.helm.deliveries import Delivery
 from auditor.discovery.references import find_unreferenced
 from auditor.readers.git.repository import git_info
 from auditor.readers.text.files import git_root

@@ -6,17 +6,17 @@ Only in the first case does a missing policy mean that the cluster has none.
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterable
 from pathlib import PurePosixPath
 
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.installation import controller_of_chart
+from auditor.analysis.kubernetes import releases
+from auditor.analysis.kubernetes.installation import CHARTS, controller_of_chart
 from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
-from auditor.analysis.kubernetes.releases import releases
 from auditor.analysis.kubernetes.values import items
 from auditor.analysis.production.names import is_platform_namespace
-from auditor.collectors.kubernetes.engines import is_any_controller
-from auditor.collectors.kubernetes.manifests.kustomization import configures_controller
+from auditor.collectors.kubernetes.engines import configures_controller, is_any_controller
 from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS, find_kind
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.remotes import remote_name
@@ -75,14 +75,14 @@ def manages_cluster(manifests: Manifests) -> bool:
     A Namespace or a single Application is not enough, because it can belong to one application.
     """
     applications = [obj for obj in manifests.objects if obj.is_a(_ARGO, "Application", "ApplicationSet")]
-    targets = {release.namespace for obj in manifests.objects for release in releases(obj, manifests.objects)}
+    targets = {release.namespace for obj in manifests.objects for release in _list_releases(obj, manifests)}
     return (
         sum(map(is_platform_namespace, targets)) >= _MIN_PLATFORM_NAMESPACES
         or any(
             _belongs_to_controller(obj)
             or (obj.is_a(_FLUX, "Kustomization") and obj.namespace == "flux-system")
             or obj.is_a(_ARGO, "AppProject")
-            or any(_GITOPS_CHART.search(release.chart) for release in releases(obj, manifests.objects))
+            or any(_GITOPS_CHART.search(release.chart) for release in _list_releases(obj, manifests))
             for obj in manifests.objects
         )
         or _deploys_other(applications)
@@ -111,7 +111,7 @@ def _deploys_other(applications: list[Object]) -> bool:
     return any(
         counts[path] > obj.document.uri.startswith(f"{path}/")
         for obj in applications
-        for path in (release.path.strip("/") for release in releases(obj, []))
+        for path in (release.path.strip("/") for release in releases.releases(obj, []))
     )
 
 
@@ -135,7 +135,7 @@ def unread_deployment(manifests: Manifests, context: CollectContext) -> str:
             addresses = [source.text_at("repoURL") for source in sources if _deploys_folder(source)]
         charts = [
             release.chart
-            for release in releases(obj, manifests.objects)
+            for release in _list_releases(obj, manifests)
             if not release.path
             and not controller_of_chart(release.chart)
             and not _WITHOUT_POLICIES.search(release.chart)
@@ -155,7 +155,7 @@ def _is_one_application(obj: Object, address: str) -> bool:
     """Return whether an Application deploys the repository of one application, which installs no admission controller."""
     namespace = obj.node.text_at("spec", "destination", "namespace")
     names = f"{obj.name} {namespace} {address.rpartition('/')[2]}"
-    paths = " ".join(release.path for release in releases(obj, []))
+    paths = " ".join(release.path for release in releases.releases(obj, []))
     return (
         obj.is_a(_ARGO, "Application")
         and namespace != ""
@@ -183,3 +183,7 @@ def policies_elsewhere(manifests: Manifests, context: CollectContext) -> str:
 def address_of(url: str) -> str:
     """Return a repository address as HOST/OWNER/NAME in lower case."""
     return (remote_name(url) or url).lower()
+
+
+def _list_releases(obj: Object, manifests: Manifests) -> Iterable[releases.Release]:
+    return releases.releases(obj, manifests.objects) if obj.kind in CHARTS else ()

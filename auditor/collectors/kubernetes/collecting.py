@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from auditor.analysis import rollouts
+from auditor.analysis.kubernetes import releases
 from auditor.analysis.kubernetes.installation import CHART, CHARTS
 from auditor.analysis.kubernetes.objects import Manifests
-from auditor.analysis.kubernetes.releases import mesh_provider
 from auditor.analysis.production.declared import matches_any
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes import KINDS, WORKLOAD_KINDS, Config, excluded_kinds
@@ -118,7 +118,7 @@ def policy_facts(
         if any(item.kind in rollouts.OBJECTS for item in items):
             from auditor.analysis.rollouts.evaluation import rollout_facts
 
-            yield from rollout_facts(items, hidden, mesh_provider(manifests.objects), manifests.past)
+            yield from rollout_facts(items, hidden, releases.mesh_provider(manifests.objects), manifests.past)
 
 
 def _signer_facts(context: CollectContext) -> Iterator[Yielded]:

@@ -17,7 +17,7 @@ from auditor.collectors.kubernetes.admission.requests import OPERATIONS
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule, Claim
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.engines import KYVERNO
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.patterns.automata import Patterns, Token, TooComplex, search
 from auditor.collectors.kubernetes.patterns.references import RESOLVED, TAPES, WRITTEN, Form, Language, language
 from auditor.model.facts.kubernetes import NearMiss

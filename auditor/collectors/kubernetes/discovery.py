@@ -8,10 +8,10 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
+from auditor.analysis.kubernetes import generators
 from auditor.analysis.kubernetes.applications_in_values import has_applications
 from auditor.analysis.kubernetes.data_files import has_top_level_object, is_audit_log, is_json_data
 from auditor.analysis.kubernetes.definitions import parse_manifest
-from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.installation import (
     CHART,
     applies_folders,
@@ -323,8 +323,8 @@ class Manifests(Discovery):
                     for obj in read_objects(document, Document("", "", b"")):
                         template = obj.node.get("spec", "template", "spec") or obj.node.get("spec") or obj.node
                         namespace = template.get("destination", "namespace") or template.get("targetNamespace")
-                        for parameters in generate_parameters(obj, self.tree.repository_of(path)) or [{}]:
-                            yield fill(text_of(namespace), parameters)
+                        for parameters in generators.generate_parameters(obj, self.tree.repository_of(path)) or [{}]:
+                            yield generators.fill(text_of(namespace), parameters)
 
     def _add_deployed_namespaces(self) -> None:
         live = {path: data for path, data in self._kustomizations.items() if self.tree.in_use(path)}

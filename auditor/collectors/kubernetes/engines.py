@@ -24,6 +24,7 @@ KYVERNO_CONTROLLER = "kyverno-admission-controller"
 KYVERNO_IMAGE_POLICIES = "ivpol."
 """Prefix of the names of Kyverno's webhooks for ImageValidatingPolicies."""
 CONNAISSEUR_NAME = compile_lazily(r"(?i)connaisseur")
+_CONTROLLER_SETTINGS = compile_lazily(r"^(kyverno|config-policy-controller|.{0,40}connaisseur.{0,40})$")
 _IMAGES = {
     KYVERNO: compile_lazily(r"(?:^|/)kyverno/kyverno(?:[:@]|$)"),
     POLICY_CONTROLLER: compile_lazily(r"(?:^|/)policy-controller/policy-controller(?:[:@]|$)"),
@@ -100,3 +101,8 @@ def is_any_controller(group: str, kind: str, name: str, node: Node) -> bool:
 def find_installer(manifests: Manifests, engine: str) -> Object | None:
     """Return the object that installs the chart of a controller with partly unknown values, None if there is none."""
     return next((obj for obj in manifests.objects if obj.installs_controller == engine), None)
+
+
+def configures_controller(name: str) -> bool:
+    """Return whether a ConfigMap or Secret with this name contains settings of an admission controller."""
+    return _CONTROLLER_SETTINGS.match(name) is not None

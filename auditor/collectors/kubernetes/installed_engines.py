@@ -16,7 +16,8 @@ from auditor.collectors.kubernetes.engines import (
     may_belong_to_connaisseur,
     runs_controller_image,
 )
-from auditor.collectors.kubernetes.kyverno.controller import find_kyverno
+from auditor.collectors.kubernetes.kyverno import controller as kyverno_controller
+from auditor.collectors.kubernetes.kyverno.installation import assume_kyverno, configures_kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
 from auditor.collectors.kubernetes.sigstore.kinds import CLUSTER_IMAGE_POLICY
 from auditor.evidence.context import CollectContext
@@ -31,7 +32,10 @@ class Engines:
     """The admission controllers of a cluster, with their settings."""
 
     def __init__(self, manifests: Manifests, context: CollectContext) -> None:
-        self.kyverno = find_kyverno(manifests, default_location(context))
+        if any(map(configures_kyverno, manifests.objects)):
+            self.kyverno = kyverno_controller.find_kyverno(manifests, default_location(context))
+        else:
+            self.kyverno = assume_kyverno(manifests, default_location(context))
         if manifests.live is not None:
             from auditor.collectors.kubernetes.live import webhooks
 

@@ -8,8 +8,8 @@ from os.path import normpath
 from pathlib import Path
 from typing import NamedTuple
 
+from auditor.analysis.kubernetes import generators
 from auditor.analysis.kubernetes.definitions import parse_manifest
-from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, listed_files
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object
@@ -195,9 +195,9 @@ class ProductionFolders:
         elif obj.is_a("argoproj.io", "Application", "ApplicationSet"):
             application = obj.node.get("spec", "template") or obj.node
             sources = [*filter(None, [application.get("spec", "source")]), *application.children("spec", "sources")]
-            for parameters in generate_parameters(obj, repository) or [{}]:
+            for parameters in generators.generate_parameters(obj, repository) or [{}]:
                 namespace, cluster, name = (
-                    fill(application.text_at(*keys), parameters)
+                    generators.fill(application.text_at(*keys), parameters)
                     for keys in (
                         ("spec", "destination", "namespace"),
                         ("spec", "destination", "name"),
@@ -205,10 +205,12 @@ class ProductionFolders:
                     )
                 )
                 for source in sources:
-                    written = fill(source.text_at("path"), parameters)
+                    written = generators.fill(source.text_at("path"), parameters)
                     folder = _folder(repository, written)
                     contents = self._contents(folder) if written and not (folder / CHART).is_file() else []
-                    values = [Path(fill(file, parameters)).stem for file in source.texts_at("helm", "valueFiles")]
+                    values = [
+                        Path(generators.fill(file, parameters)).stem for file in source.texts_at("helm", "valueFiles")
+                    ]
                     names = [path.stem, name, cluster, namespace, *values]
                     yield _Delivery(
                         [_Entry(file, fallback=namespace) for file in contents],

@@ -8,17 +8,17 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from msgspec import Struct
 
+from auditor.analysis.kubernetes import releases
 from auditor.analysis.kubernetes.installation import CHARTS, HELMFILE
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object
-from auditor.analysis.kubernetes.releases import Release, releases
 from auditor.analysis.kubernetes.values import is_open, items
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.first_party import official_images
 from auditor.analysis.production.names import ends_with_other_environment, names_other_environment, names_production
+from auditor.collectors.kubernetes import image_updaters
 from auditor.collectors.kubernetes.cluster_scope import address_of
-from auditor.collectors.kubernetes.image_updaters import updated_images
-from auditor.collectors.kubernetes.manifests.kustomization import exists
+from auditor.collectors.kubernetes.manifests.listed_files import exists
 from auditor.collectors.kubernetes.workloads import ROLES, pod_of
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
@@ -115,7 +115,7 @@ def _target_namespaces(manifests: Manifests) -> dict[str, set[str]]:
     """Return name or address of a chart or repository -> namespaces in which its content is installed."""
     namespaces: dict[str, set[str]] = {}
     for obj in manifests.objects:
-        for release in releases(obj, manifests.objects) if obj.kind in CHARTS else ():
+        for release in releases.releases(obj, manifests.objects) if obj.kind in CHARTS else ():
             if release.namespace and not is_open(release.namespace):
                 is_folder = release.path and obj.group == _ARGO
                 name = address_of(_repository(obj, release.path)) if is_folder else _LOGIN.sub("//", release.chart)
@@ -171,7 +171,7 @@ def _charts(manifests: Manifests, context: CollectContext) -> Iterator[_Use]:
             continue
         if obj.node.get("spec", "chartRef") is not None:  # the referenced object sets the version
             continue
-        for release in releases(obj, manifests.objects):
+        for release in releases.releases(obj, manifests.objects):
             if _is_other_namespace(release.namespace, context.scope) or not release.chart:
                 continue
             if obj.kind == HELMFILE:
@@ -190,7 +190,7 @@ def _charts(manifests: Manifests, context: CollectContext) -> Iterator[_Use]:
                 )
 
 
-def _helmfile_chart(release: Release, context: CollectContext) -> Iterator[_Use]:
+def _helmfile_chart(release: releases.Release, context: CollectContext) -> Iterator[_Use]:
     """Return the chart of a release of helmfile, unless it is a folder. A chart in Git has no `version`."""
     obj, name = release.object, _LOGIN.sub("//", release.chart)
     at = obj.at(obj.node.get("version") or obj.node.get("chart"))
@@ -236,7 +236,7 @@ def _repository(obj: Object, path: str) -> str:
     return "" if is_open(address) else address
 
 
-def _version_location(obj: Object, release: Release) -> At:
+def _version_location(obj: Object, release: releases.Release) -> At:
     """Return the location of the version, or that of the chart if there is none."""
     fields = [pair for node in nodes(obj.node) for pair in node.pairs()]
     for keys, text in ((_VERSIONS, release.version), (_NAMES, release.chart)):
@@ -352,7 +352,7 @@ def _images(manifests: Manifests, workloads: Iterable[Workload], context: Collec
         if at not in locations:
             yield from _image(reference, at)
     for obj in filter(_is_installed, manifests.objects):
-        for release in releases(obj, manifests.objects):
+        for release in releases.releases(obj, manifests.objects) if obj.kind in CHARTS else ():
             if _is_other_namespace(release.namespace, scope):
                 continue
             all_values = [node for how, node in release.layers if how == "values"]
@@ -379,7 +379,9 @@ def _uncertain_images(manifests: Manifests, scope: Scope) -> Iterator[_Use]:
 
 def _updated_images(manifests: Manifests, scope: Scope) -> Iterator[_Use]:
     """Return the images that Argo CD Image Updater replaces."""
-    for name, constraint, namespace, at in updated_images(manifests):
+    if not any(obj.kind == "ImageUpdater" or obj.group == _ARGO for obj in manifests.objects):
+        return
+    for name, constraint, namespace, at in image_updaters.updated_images(manifests):
         if name and not is_open(name) and not _is_other_namespace(namespace, scope):
             versions = f"that matches `{constraint}`" if constraint else "in the registry"
             yield _Use("image", name, at, f"Argo CD Image Updater installs each new version {versions}")

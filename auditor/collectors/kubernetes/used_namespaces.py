@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.definitions import DEFINITION, SEPARATOR
 from auditor.analysis.kubernetes.names import nodes
+from auditor.collectors.kubernetes.namespace_marks import may_name_production_namespace
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, parse
@@ -37,8 +38,6 @@ _DELIVERY_INPUT = frozenset(
 )
 """Keys under which an object that deploys something sets values of charts, or changes objects."""
 
-_PRODUCTION = compile_lazily(rb"(?:pr(?<![a-z]pr)(?:od|d|oduction)|live(?<![a-z]live))(?![a-z])")
-
 
 def namespaces_in_file(data: bytes, *, kustomization: bool = False) -> set[str]:
     """Return the namespaces, including globs, that the documents of a manifest or kustomization use.
@@ -50,7 +49,7 @@ def namespaces_in_file(data: bytes, *, kustomization: bool = False) -> set[str]:
     if b"apiVersion" not in data and not kustomization:
         return names
     for part in SEPARATOR.split(data):
-        if b"amespace" in part and DEFINITION not in part and _mentions_production(part.lower()):
+        if DEFINITION not in part and may_name_production_namespace(part):
             try:
                 documents = parse(part)
             except TextError:
@@ -64,10 +63,6 @@ def namespaces_in_file(data: bytes, *, kustomization: bool = False) -> set[str]:
                 for name in namespaces_in_document(document)
             )
     return names
-
-
-def _mentions_production(text: bytes) -> bool:
-    return (b"prod" in text or b"prd" in text or b"live" in text) and _PRODUCTION.search(text) is not None
 
 
 def namespaces_in_document(document: Node) -> Iterator[str]:

@@ -22,9 +22,9 @@ from auditor.collectors.kubernetes.builtin.readers import workload_policy_reader
 from auditor.collectors.kubernetes.cluster_scope import policies_elsewhere
 from auditor.collectors.kubernetes.default_places import declared_location, default_location
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.exceptions import is_exception, policy_exception
 from auditor.collectors.kubernetes.kyverno.filters import configured_exemptions, default_exemptions, webhook_exemptions
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
 from auditor.collectors.kubernetes.live.active_policies import reasons_from_status
 from auditor.collectors.kubernetes.policy_kinds import find_kind

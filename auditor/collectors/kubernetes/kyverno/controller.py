@@ -7,21 +7,21 @@ import json
 import re
 from collections.abc import Iterator
 
-from msgspec import Struct
-
 from auditor.analysis.kubernetes.objects import Manifests, Object
-from auditor.analysis.kubernetes.values import OPEN, is_open, items
+from auditor.analysis.kubernetes.values import OPEN, items
 from auditor.analysis.production.names import names_other_environment
 from auditor.collectors.kubernetes.engines import KYVERNO, is_kyverno_controller
+from auditor.collectors.kubernetes.kyverno.installation import (
+    SETTINGS,
+    Flags,
+    Kyverno,
+    assume_kyverno,
+)
 from auditor.model.place import At
-from auditor.readers.text.images import DEFAULT_REGISTRY, tag_and_digest
+from auditor.readers.text.images import tag_and_digest
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-ASSUMED_VERSION = (1, 19)
-PER_RULE_ACTIONS = (1, 19)
-"""First version in which each rule has its own action and ImageValidatingPolicies use the settings for digests."""
-SETTINGS = "kyverno"
 _SWITCHES = frozenset({"forceFailurePolicyIgnore", "enablePolicyException"})
 
 _VERSION = compile_lazily(r"^v?([0-9]{1,3})\.([0-9]{1,3})(?:[.+-][A-Za-z0-9.+-]{0,60})?$")
@@ -29,67 +29,6 @@ _VERSION = compile_lazily(r"^v?([0-9]{1,3})\.([0-9]{1,3})(?:[.+-][A-Za-z0-9.+-]{
 VARIABLES = {"FLAG_FORCE_FAILURE_POLICY_IGNORE": "forceFailurePolicyIgnore"}
 """Environment variable -> flag that it sets if the flag is missing."""
 _FLAG = compile_lazily(r"^--?([A-Za-z][A-Za-z0-9]{0,60})(?:=(.*))?$", re.DOTALL)
-
-
-Flags = dict[str, tuple[str, At]]
-"""Name -> (value, location)."""
-
-
-class Kyverno(Struct, frozen=True):
-    """Settings of Kyverno in a cluster."""
-
-    version: tuple[int, int] | None
-    """None if unknown."""
-    version_text: str | None
-    seen: bool
-    """Whether a manifest contains the Deployment."""
-    certain: bool
-    """Whether all settings are known, because no file that could not be read may contain them."""
-    at: At
-    flags: Flags = {}
-    settings: Object | None = None
-    installer: Object | None = None
-    """Object that installs the chart with values that are partly unknown."""
-    lenient: str = ""
-    """Why a running cluster admits requests when Kyverno is unavailable, whatever the policies set. "" if it does
-    not."""
-
-    @property
-    def assumed(self) -> bool:
-        return not self.seen
-
-    def modes(self) -> tuple[bool, ...]:
-        """Return the ways in which actions may be interpreted: True for version 1.19 and later. Both if the version is
-        unknown."""
-        return (True, False) if self.version is None else (self.version >= PER_RULE_ACTIONS,)
-
-    def is_set(self, flag: str, *, default: bool = False) -> bool | None:
-        """Return the value of a Boolean flag. None if a file that could not be read may set it."""
-        value = self.text(flag)
-        if value is None:
-            return None
-        return value.lower() in {"true", "1", "t"} if flag in self.flags else default
-
-    def text(self, flag: str) -> str | None:
-        """Return the value of another flag, "" if it is not set. None if the value is unknown."""
-        if flag in self.flags:
-            return None if is_open(self.flags[flag][0]) else self.flags[flag][0]
-        return "" if self.certain or self.seen else None
-
-    def setting(self, key: str) -> tuple[str, Node] | None:
-        """Return a value of the ConfigMap with its node, None if it is not set."""
-        value = self.settings.node.get("data", key) if self.settings is not None else None
-        return (value.text, value) if value is not None and value.kind == "scalar" and not value.is_null else None
-
-    @property
-    def default_registry(self) -> str:
-        setting = self.setting("defaultRegistry")
-        return setting[0] if setting is not None and setting[0] else DEFAULT_REGISTRY
-
-    @property
-    def adds_registry(self) -> bool:
-        setting = self.setting("enableDefaultRegistryMutation")
-        return setting is None or setting[0].lower() not in {"false", "f", "0"}
 
 
 def find_kyverno(manifests: Manifests, default: At) -> Kyverno:
@@ -101,17 +40,7 @@ def find_kyverno(manifests: Manifests, default: At) -> Kyverno:
     settings = _settings(manifests, deployment)
     installer = next(iter(production_objects([o for o in manifests.objects if o.installs_controller == KYVERNO])), None)
     if deployment is None:
-        complete = manifests.complete and installer is None
-        text = ".".join(map(str, ASSUMED_VERSION)) if complete else None
-        return Kyverno(
-            ASSUMED_VERSION if complete else None,
-            text,
-            seen=False,
-            certain=complete,
-            at=default,
-            settings=settings,
-            installer=installer,
-        )
+        return assume_kyverno(manifests, default, settings, installer)
     image, version, number = _version(deployment)
     same = all(_version(other)[1] == version for other in deployments)
     return Kyverno(

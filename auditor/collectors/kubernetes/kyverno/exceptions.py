@@ -13,7 +13,7 @@ from auditor.collectors.kubernetes.admission.refusals import object_defects
 from auditor.collectors.kubernetes.admission.requests import POD, GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import CEL_GROUP, GROUPS, IMAGE_POLICIES, POLICY_EXCEPTION
 from auditor.collectors.kubernetes.kyverno.match import matches_only_controlled, rule_matches
 from auditor.collectors.kubernetes.kyverno.preconditions import preconditions

@@ -10,11 +10,11 @@ from auditor.collectors.kubernetes.admission.extent import YES, Applicability
 from auditor.collectors.kubernetes.admission.facts import admission_policy, verify_rule
 from auditor.collectors.kubernetes.admission.selectors import requirements
 from auditor.collectors.kubernetes.engines import KYVERNO
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.effective_action import ENFORCING, effective_actions, release
 from auditor.collectors.kubernetes.kyverno.failure_policy import failure_policy, ignore_set_by
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImagePolicy, effective_settings
 from auditor.collectors.kubernetes.kyverno.image_policies.verifying import enforces
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.kyverno.policies import Entry, Override, Policy, Rule
 from auditor.model.facts.kubernetes import VerifyEntry
 from auditor.model.gap import Gap

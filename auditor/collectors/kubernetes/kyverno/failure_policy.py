@@ -6,7 +6,7 @@ from typing import Literal
 
 from msgspec import UNSET, UnsetType
 
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 
 FORCED = "forceFailurePolicyIgnore"
 

@@ -18,7 +18,8 @@ from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_names
 from auditor.collectors.kubernetes.admission.webhooks import some_requests
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno, parse_json
+from auditor.collectors.kubernetes.kyverno.controller import parse_json
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import RULE_POLICIES
 from auditor.collectors.kubernetes.kyverno.match import matches_kind
 from auditor.collectors.kubernetes.patterns.automata import matches

@@ -17,13 +17,13 @@ from auditor.collectors.kubernetes.admission.policy_readers import (
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.kyverno import attestors, kinds, validate_rules, verify_images_rules
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.effective_action import selects_by_labels
 from auditor.collectors.kubernetes.kyverno.exceptions import policy_exception
 from auditor.collectors.kubernetes.kyverno.facts import image_rule_fact, policy_fact, rule_fact
 from auditor.collectors.kubernetes.kyverno.image_policies import attestors as image_policy_attestors
 from auditor.collectors.kubernetes.kyverno.image_policies import verifying as image_policy_rules
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import read_image_policy
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.kyverno.policies import read_policy
 from auditor.collectors.kubernetes.kyverno.refusals import refusals
 from auditor.collectors.kubernetes.kyverno.required_attestations import image_requirements, requirements

@@ -18,9 +18,9 @@ from auditor.collectors.kubernetes.admission.extent import (
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind, Place
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.effective_action import release, validate_rule_rejects
 from auditor.collectors.kubernetes.kyverno.failure_policy import failure_policy
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.kyverno.policies import Policy, Rule
 from auditor.collectors.kubernetes.kyverno.preconditions import preconditions
 from auditor.collectors.kubernetes.kyverno.verify_images_rules import rule_applies

@@ -8,7 +8,7 @@ from auditor.collectors.kubernetes.admission.extent import never
 from auditor.collectors.kubernetes.admission.match_constraints import validating_rule
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule, in_namespace
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import NAMESPACED_VALIDATING_POLICY
 from auditor.collectors.kubernetes.kyverno.validate_rules import rejects_if_unavailable
 from auditor.readers.text.yaml import text_of

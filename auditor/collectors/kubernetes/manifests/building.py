@@ -12,20 +12,12 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.data_files import is_json_stream
 from auditor.analysis.kubernetes.definitions import parse_manifest
-from auditor.analysis.kubernetes.names import possible_paths
+from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, is_kustomization, possible_paths
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
-from auditor.collectors.kubernetes.manifests.changes import Change
+from auditor.collectors.kubernetes.manifests import changes, generated_objects
+from auditor.collectors.kubernetes.manifests import kustomization as kustomize
 from auditor.collectors.kubernetes.manifests.environments import Environments
-from auditor.collectors.kubernetes.manifests.generated_objects import INFLATED
-from auditor.collectors.kubernetes.manifests.kustomization import (
-    NAMES,
-    Kustomization,
-    exists,
-    is_kustomization,
-    read_kustomization,
-    rejected_keys,
-)
-from auditor.collectors.kubernetes.manifests.patches import SCHEMA
+from auditor.collectors.kubernetes.manifests.listed_files import exists
 from auditor.collectors.kubernetes.manifests.unread_file import (
     facts_hidden_by_file,
     facts_hidden_by_text,
@@ -39,10 +31,7 @@ from auditor.readers.text.yaml import Node, TextError, decode, is_template
 MAX_KUSTOMIZATIONS, MAX_NESTED = 20_000, 100
 _ADDING = (b"://", b"git@", b"github.com/", b"enerator", b"helmChart")
 """Texts in a kustomization that fetches, generates or renders objects."""
-_CUSTOM_SCHEMA = Change("the kustomization defines a schema", 0, frozenset(), feature=SCHEMA)
-_HARMLESS = frozenset({"namespace", "commonLabels", "commonAnnotations", SCHEMA})
-"""Features that do not change the settings of an admission controller."""
-Step = tuple[Document, Change]
+Step = tuple[Document, "changes.Change"]
 Steps = tuple[Step, ...]
 Cluster = tuple[str, str]
 """What distinguishes several clusters, such as their common folder, and the name of one of them."""
@@ -127,7 +116,7 @@ class Build(Struct, dict=True):
     """Kustomization -> one way for each time that it is built, with its own changes."""
     lost: dict[Path, Trouble] = {}
     """File or folder -> an invalid kustomization that lists it and may change it in any way."""
-    _loaded: dict[Path, tuple[Document, Kustomization] | None] = {}
+    _loaded: dict[Path, tuple[Document, kustomize.Kustomization] | None] = {}
     _open: list[Path] = []
     _taken: set[tuple[Path, Path, tuple[int, ...]]] = set()
     _visits: int = 0
@@ -151,7 +140,7 @@ class Build(Struct, dict=True):
             if path not in self.done:
                 self.build(path)
 
-    def kustomizations(self) -> Iterator[tuple[Path, Document, Kustomization]]:
+    def kustomizations(self) -> Iterator[tuple[Path, Document, kustomize.Kustomization]]:
         """Yield the kustomizations that were read."""
         yield from ((path, *loaded) for path, loaded in self._loaded.items() if loaded is not None)
 
@@ -169,7 +158,7 @@ class Build(Struct, dict=True):
             yield from [step for step in self._steps(path, []) if isinstance(step, tuple)]
             self._open.pop()
 
-    def _load(self, path: Path) -> tuple[Document, Kustomization] | None:
+    def _load(self, path: Path) -> tuple[Document, kustomize.Kustomization] | None:
         """Return a kustomization, None if it cannot be read. Each is read once."""
         if path not in self._loaded:
             self._loaded[path] = None
@@ -183,10 +172,10 @@ class Build(Struct, dict=True):
                 if all(node.is_null for node in nodes):
                     reason = f"{document.uri} is empty, so kustomize does not build it"
                     self.lost.setdefault(path.parent, Trouble(reason, document.source))
-                kustomization = read_kustomization(path, document, nodes, self.context)
+                kustomization = kustomize.read_kustomization(path, document, nodes, self.context)
                 self._loaded[path] = document, kustomization
                 kustomization.nodes = nodes
-                kustomization.changes += rejected_keys(nodes)
+                kustomization.changes += kustomize.rejected_keys(nodes)
                 self.patches |= kustomization.patches
                 self.subfolders |= {
                     file.parent: path
@@ -201,7 +190,7 @@ class Build(Struct, dict=True):
 
     def _has_rival(self, path: Path) -> bool:
         """Return whether a folder contains several kustomizations, which kustomize rejects. Records the problem."""
-        names = [name for name in NAMES if (path.parent / name).is_file()]
+        names = [name for name in KUSTOMIZATIONS if (path.parent / name).is_file()]
         if len(names) > 1 and path.parent not in self.lost:
             reason = f"{self.context.uri(path.parent)}/ contains several kustomizations, so kustomize builds none: {', '.join(names)}"
             source = self.context.mention(path).source
@@ -262,7 +251,7 @@ class Build(Struct, dict=True):
         aside, root = self._aside(), self._open[0].parent
         after, listed, parts = outer, [], list[Path]()
         if self._defines_schema and not outer:  # kustomize has one schema for the whole build
-            after = ((Document("", "", b""), _CUSTOM_SCHEMA),)
+            after = ((Document("", "", b""), kustomize.CUSTOM_SCHEMA),)
         for step in reversed(list(self._steps(path, parts))):
             if isinstance(step, tuple):
                 after = (step, *after)
@@ -272,7 +261,7 @@ class Build(Struct, dict=True):
             self.uses.setdefault(part, []).append(Way(after, root, aside))
         for step, way in reversed(listed):
             if isinstance(step, Object):
-                altered = any(change.feature not in _HARMLESS for _, change in way)
+                altered = any(change.feature not in kustomize.HARMLESS for _, change in way)
                 self.found.objects.append(replace(step, altered=altered, other_environment=aside))
             elif (inner := self.kustomization_of(step)) is None:
                 self.pending.setdefault(step)
@@ -314,7 +303,8 @@ class Build(Struct, dict=True):
                 )
                 self.found.unread.append(Trouble(reason, document.source, other_environment=self._aside()))
             yield from (
-                Object("", "", INFLATED, "", node.text_at("name"), node, document) for node in kustomization.charts
+                Object("", "", generated_objects.INFLATED, "", node.text_at("name"), node, document)
+                for node in kustomization.charts
             )
             self._open.append(path)
             for folder in kustomization.components:
@@ -340,4 +330,4 @@ def kustomization_of(folder: Path) -> Path | None:
     """Return the kustomization in a folder, None if there is none."""
     if isfile(folder):  # noqa: PTH113 - most entries of kustomizations are files
         return None
-    return next((path for name in NAMES if (path := folder / name).is_file()), None)
+    return next((path for name in KUSTOMIZATIONS if (path := folder / name).is_file()), None)

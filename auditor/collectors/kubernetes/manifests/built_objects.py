@@ -10,10 +10,9 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.kubernetes.objects import Object
 from auditor.collectors.kubernetes.engines import is_any_controller
+from auditor.collectors.kubernetes.manifests import changes, patches
 from auditor.collectors.kubernetes.manifests.building import Step, Way
-from auditor.collectors.kubernetes.manifests.changes import have_different_values
-from auditor.collectors.kubernetes.manifests.patches import UnknownResult
-from auditor.collectors.kubernetes.manifests.selecting import History
+from auditor.collectors.kubernetes.manifests.history import History
 from auditor.collectors.kubernetes.workloads import ROLES, TEMPLATES, is_workload, pod_of
 from auditor.readers.text.images import split
 from auditor.readers.text.yaml import Node
@@ -62,7 +61,7 @@ def follow_way(obj: Object, way: Way) -> WayResult:
     for step in way.steps:
         try:
             changed = step[1].apply(obj, history)
-        except UnknownResult:
+        except patches.UnknownResult:
             end.unfollowed.append(step)
             history.unknown.update(step[1].fields if not step[1].only_images else ())
             continue
@@ -82,7 +81,7 @@ def _differing_changes(ends: list[WayResult]) -> list[Step]:
     first = ends[0].object
     if all(way == ways[0] for way in ways) or (
         first is not None
-        and all(end.object is not None and not have_different_values(first, end.object) for end in ends)
+        and all(end.object is not None and not changes.have_different_values(first, end.object) for end in ends)
     ):
         return []
     return [step for end in ends for step in end.followed if not all(id(step[1]) in way for way in ways)]

@@ -6,13 +6,14 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object
+from auditor.collectors.kubernetes.manifests import substitution as flux_variables
 from auditor.collectors.kubernetes.manifests.evaluated_fields import EvaluatedFields, Field, fields_with_text, is_image
+from auditor.collectors.kubernetes.manifests.history import History
 from auditor.collectors.kubernetes.manifests.images import ImageReplacement
 from auditor.collectors.kubernetes.manifests.patches import UnknownResult, apply_patch, with_node
 from auditor.collectors.kubernetes.manifests.relevance import RELEVANT
 from auditor.collectors.kubernetes.manifests.replacements import Replacement
-from auditor.collectors.kubernetes.manifests.selecting import History, Target
-from auditor.collectors.kubernetes.manifests.substitution import Variables
+from auditor.collectors.kubernetes.manifests.selecting import Target
 from auditor.collectors.kubernetes.workloads import is_application_variable
 from auditor.readers.text.yaml import Node, TextError
 
@@ -63,7 +64,7 @@ class Change(Struct, frozen=True):
     """Replacement for images."""
     variables: frozenset[str] = frozenset()
     """It only affects values that contain one of these texts."""
-    substitution: Variables | None = None
+    substitution: flux_variables.Variables | None = None
     """Variables that Flux replaces."""
 
     def apply(self, obj: Object, history: History) -> Object | None:

@@ -6,8 +6,8 @@ import posixpath
 from collections.abc import Iterator
 from pathlib import Path
 
+from auditor.analysis.kubernetes import releases
 from auditor.analysis.kubernetes.installation import CHART, HELM_RELEASE, has_helmfile_name, is_helmfile
-from auditor.analysis.kubernetes.releases import releases
 from auditor.collectors.kubernetes.manifests.listed_files import exists
 from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS
 from auditor.readers.folders import walk
@@ -50,7 +50,7 @@ def installs_policy_chart(data: bytes, path: Path, root: Path) -> bool:
         objects = list(helm_release.objects(document) if is_terraform else helmfile.objects(document, read))
     except TextError:
         return False
-    paths = {release.possible_path for obj in objects for release in releases(obj, [])} - {""}
+    paths = {release.possible_path for obj in objects for release in releases.releases(obj, [])} - {""}
     folders = [Path(posixpath.normpath((path.parent.absolute() / name).as_posix())) for name in paths]
     return any(
         mark in text

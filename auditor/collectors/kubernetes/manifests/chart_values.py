@@ -8,10 +8,10 @@ from pathlib import Path
 
 from msgspec import Struct
 
+from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.releases import Layer, nested_mapping
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.manifests.kustomization import NAMES
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import build_node, merge_values, parse_embedded, with_source
@@ -102,7 +102,9 @@ class Layers:
     def _from_generator(self, name: str, key: str, folder: Path) -> Node | None:
         """Return the content of a file from which the kustomization in the same folder generates a ConfigMap or
         Secret."""
-        kustomization = next((folder / file_name for file_name in NAMES if (folder / file_name).is_file()), None)
+        kustomization = next(
+            (folder / file_name for file_name in KUSTOMIZATIONS if (folder / file_name).is_file()), None
+        )
         tree = self.file(kustomization) if kustomization is not None else None
         for generator in ("configMapGenerator", "secretGenerator"):
             for entry in items(tree, generator):

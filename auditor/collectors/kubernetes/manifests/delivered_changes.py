@@ -8,30 +8,26 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.applications_in_values import has_applications
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import possible_paths
-from auditor.analysis.kubernetes.objects import WORKLOADS, Object, Trouble
+from auditor.analysis.kubernetes.objects import WORKLOADS, Object
 from auditor.analysis.production.declared import is_other_environment
 from auditor.analysis.production.names import (
-    ends_with_other_environment,
     may_be_product_name,
     names_other_environment,
-    names_production,
+)
+from auditor.collectors.kubernetes.manifests.applied_folders import (
+    BASES,
+    DELIVERING,
+    AppliedFolders,
+    may_deliver,
 )
 from auditor.collectors.kubernetes.manifests.building import Build, Cluster, Step, Steps, Way, kustomization_of
 from auditor.collectors.kubernetes.manifests.built_objects import built_objects
 from auditor.collectors.kubernetes.manifests.changes import Change
-from auditor.collectors.kubernetes.manifests.delivered_folders import (
-    MARKS,
-    UNREAD,
-    Delivery,
-    deliveries,
-    deploys_previews,
-)
+from auditor.collectors.kubernetes.manifests.delivered_folders import UNREAD, Delivery, deliveries, deploys_previews
 from auditor.collectors.kubernetes.manifests.kustomization import read_kustomization
-from auditor.collectors.kubernetes.manifests.set_images import images_of_way
 from auditor.collectors.kubernetes.manifests.substitution import Variables
 from auditor.collectors.kubernetes.manifests.suspension import find_suspension
 from auditor.collectors.kubernetes.manifests.transforming import NAMESPACED
@@ -48,21 +44,14 @@ from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import TextError
 
-_DELIVERING = frozenset({"Kustomization", "Application", "ApplicationSet", "GitRepository"})
-_BASES = frozenset({"base", "bases"})
-_KINDS = tuple(kind.encode() for kind in sorted(_DELIVERING))
 
+class DeliveredFolders(AppliedFolders):
+    """The changes that Argo CD and Flux make to the files of a build. `paths`: the manifests that may contain their
+    objects."""
 
-def _may_deliver(_: Path, data: bytes) -> bool:
-    """Return whether a file may contain objects through which Argo CD or Flux deploy others. See `files.Summary`."""
-    return (any(mark in data for mark in MARKS) and any(kind in data for kind in _KINDS)) or has_applications(data)
-
-
-class AppliedFolders:
-    """The changes that Argo CD and Flux make to the files of a build."""
-
-    def __init__(self, build: Build) -> None:
-        self._build, self._root = build, build.context.root.absolute()
+    def __init__(self, build: Build, paths: list[Path]) -> None:
+        super().__init__(build)
+        self._root = build.context.root.absolute()
         self._of: dict[Path, list[Delivery]] = {}
         self._applying: dict[Path, list[Delivery]] = {}
         self._edits: dict[Delivery, list[Step]] = {}
@@ -74,7 +63,7 @@ class AppliedFolders:
         self._lost: list[tuple[Step, list[Path]]] = []
         """Possible changes to images by files that could not be read, with the affected folders."""
         self._commented: set[Path] = set()
-        delivering = list(self._objects())
+        delivering = list(self._objects(paths))
         if delivering or any(obj.kind == CHART for obj in build.found.objects):
             from auditor.collectors.kubernetes.manifests.chart_objects import add_rendered_objects
 
@@ -95,16 +84,8 @@ class AppliedFolders:
             for folder, folder_deliveries in self._of.items()
             for delivery in folder_deliveries
         )
-        self._build_applied_bases()
+        self.build_applied_bases()
         self._add_unread_policies()
-
-    def _build_applied_bases(self) -> None:
-        """Build the bases that a command applies directly, if otherwise only other environments use them."""
-        build = self._build
-        for path, ways in list(build.uses.items()):
-            is_base = all(way.other_environment for way in ways) and not build.aside(path.parent)
-            if is_base and self._unapplied.is_applied_by_command(path.parent.absolute()):
-                build.build(path)
 
     def _add_unread_policies(self) -> None:
         """Add a gap for each applied folder with policies that are not configured."""
@@ -117,15 +98,14 @@ class AppliedFolders:
             build.context,
         )
 
-    def _objects(self) -> Iterator[Object]:
+    def _objects(self, paths: list[Path]) -> Iterator[Object]:
         """Return the objects through which Argo CD and Flux deploy others."""
         build = self._build
-        files.add_opened({_may_deliver})
-        for path in [path for path in build.pending if path not in build.patches and path not in build.done]:
+        for path in paths:
             data: bytes | None = None
             try:
                 data = files.read(path, root=build.context.root, is_tracked=False)
-                if not _may_deliver(path, data):
+                if not may_deliver(path, data):
                     continue
                 document = build.context.document(path)
                 self._commented |= find_commented_folders(data, build.context.place_of(path).root.absolute())
@@ -134,7 +114,7 @@ class AppliedFolders:
                 self._record_unread(path, data)
                 continue
             for obj in objects:
-                if obj.kind in _DELIVERING:
+                if obj.kind in DELIVERING:
                     yield from (
                         reached for reached, _ in built_objects(obj, build.ways.get(path) or [Way((), path.parent)])
                     )
@@ -176,7 +156,7 @@ class AppliedFolders:
         root = way.root.absolute()
         if way.other_environment or self._is_delivered(root):
             return False
-        is_part = way.root in self._build.components or root.name in _BASES
+        is_part = way.root in self._build.components or root.name in BASES
         environments = self._build.environments
         is_only_production = environments.is_other(root) is False and all(
             environments.is_other(folder) is None for folder in applied
@@ -214,48 +194,12 @@ class AppliedFolders:
             self._suspensions[delivery] = next(filter(None, reasons), "")
         return self._suspensions[delivery]
 
-    def add_kustomizations(self) -> None:
-        """Add the kustomizations that production uses, what they add from sources that cannot be read, and the images
-        that they set in it. One that lists a missing path cannot be built, so it is ignored if nothing applies it."""
-        manifests = self._build.found
-        for path, document, kustomization in list(self._build.kustomizations()):
-            ways = [way for way in self.ways(path) if not way.other_environment]
-            if not ways:
-                continue
-            manifests.kustomizations += [(document, node) for node in kustomization.nodes]
-            self.record_production_file(document, ways)
-            additions = [change for change in kustomization.changes if change.adds_objects]
-            has_custom_fields = any("images" in change.requires for change in kustomization.changes)
-            if has_custom_fields or kustomization.charts or any(change.hides is None for change in additions):
-                manifests.set_images += [image for way in ways for image in images_of_way(way)]
-            is_left_out = all(self._unapplied.is_left_out(way.root.absolute()) for way in ways) if additions else False
-            manifests.unread += [
-                Trouble(f"{document.uri}: {c.reason}", document.source, c.line, hides=c.hides, only_remote=True)
-                for c in additions
-                if not c.unrelated and not (c.lists_missing_path and is_left_out)
-            ]
+    def _is_left_out(self, ways: list[Way]) -> bool:
+        return all(self._unapplied.is_left_out(way.root.absolute()) for way in ways)
 
-    def record_production_file(self, document: Document, ways: list[Way]) -> None:
-        """Record the deployed folders that use a file, and whether one has the name of a production environment."""
-        for way in ways:
-            if way.delivered is not None and not way.other_environment:
-                self._build.found.delivered.setdefault(way.delivered, set()).add(document.uri)
-        if any(not way.other_environment and names_production(way.root.name) for way in ways):
-            self._build.found.production_files.add(document.uri)
-
-    def record_ignored_folders(self, document: Document, ways: Iterable[Way]) -> None:
-        """Record the folders with a file that production does not get, unless a name shows this or they are bases."""
-        context = self._build.context
-        for way in ways:
-            root = way.root.absolute()
-            if way.other_environment and root.name not in _BASES and way.root not in self._build.components:
-                folder = context.uri(way.root)
-                delivered = self._deliveries(root, is_listed=True)
-                is_named = any(map(ends_with_other_environment, folder.split("/")))
-                if not is_named and (
-                    not delivered or (self._build.aside(way.root) and not any(map(self._has_other_names, delivered)))
-                ):
-                    self._build.found.ignored_folders.setdefault(folder, set()).add(document.uri)
+    def _is_explained_by_delivery(self, folder: Path) -> bool:
+        delivered = self._deliveries(folder.absolute(), is_listed=True)
+        return bool(delivered) and (not self._build.aside(folder) or any(map(self._has_other_names, delivered)))
 
     def _apply_deliveries(self, way: Way, *, is_listed: bool) -> Iterator[Way]:
         applicable = self._deliveries(way.root.absolute(), is_listed=is_listed)
@@ -278,11 +222,6 @@ class AppliedFolders:
                 ),
                 clusters=self._cluster_in_path(way.root),
             )
-
-    def _cluster_in_path(self, folder: Path) -> frozenset[Cluster]:
-        """Return the cluster that a folder stands for, nothing if the path names none."""
-        cluster = self._build.environments.cluster_folder(folder)
-        return frozenset() if cluster is None else frozenset({(cluster.parent.as_posix(), cluster.name)})
 
     def _clusters_of(self, delivery: Delivery) -> frozenset[Cluster]:
         """Return the clusters to which a delivery applies a folder: its destination, or the clusters that get the

@@ -24,8 +24,6 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse, text_of
 
 FLUX = "kustomize.toolkit.fluxcd.io"
-MARKS = (b"toolkit.fluxcd.io/", b"argoproj.io/")
-"""Texts in files that may contain objects of Argo CD or Flux."""
 _EXPRESSION = compile_lazily(r"\{\{([^{}]*)\}\}")
 _WHOLE_PATHS = frozenset({"path", "path.path"})
 """Expressions of an ApplicationSet for the path of a generated folder."""

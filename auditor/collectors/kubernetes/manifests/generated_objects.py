@@ -10,6 +10,7 @@ from auditor.analysis.kinds import ADMISSION_KINDS
 from auditor.analysis.kubernetes.installation import CHART, controller_of_chart
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.values import items
+from auditor.collectors.kubernetes.engines import configures_controller
 from auditor.collectors.kubernetes.manifests.changes import Change
 from auditor.collectors.kubernetes.manifests.listed_files import ListedFiles, exists, join
 from auditor.collectors.kubernetes.manifests.selecting import Target
@@ -32,7 +33,6 @@ _DECRYPTING = frozenset({"ksops", "kustomizesops", "sops"})
 """Kinds of generators that decrypt files with objects of any kind."""
 _ENCRYPTED_KIND = compile_lazily(rb"^kind:[ \t\"']*ENC\[.*$", re.MULTILINE)
 _SPEC = compile_lazily(rb"^(?:spec|items|webhooks|rules|subjects):", re.MULTILINE)
-_CONTROLLER_SETTINGS = compile_lazily(r"^(kyverno|config-policy-controller|.{0,40}connaisseur.{0,40})$")
 _DECIDING = compile_lazily(
     "|".join([*(re.escape(f"{group}/") for group in sorted(CONTROLLER_GROUPS)), r"kind\W+\w+AdmissionPolicy"])
 )
@@ -40,11 +40,6 @@ _DECIDING = compile_lazily(
 _DEPLOYING = compile_lazily(r"kind\W+(?:Application|HelmRelease|Kustomization)")
 """Matches a file of a chart that installs further content."""
 _DEPENDENCIES = compile_lazily(r"^dependencies:\s*[-#\[]", re.MULTILINE)
-
-
-def configures_controller(name: str) -> bool:
-    """Return whether a ConfigMap or Secret with this name contains settings of an admission controller."""
-    return _CONTROLLER_SETTINGS.match(name) is not None
 
 
 def owner_of(path: Path, context: CollectContext) -> str:

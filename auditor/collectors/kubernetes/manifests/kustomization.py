@@ -7,14 +7,8 @@ from pathlib import Path
 
 from msgspec import Struct
 
-from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.collectors.kubernetes.manifests.changes import Change
-from auditor.collectors.kubernetes.manifests.generated_objects import (
-    SUGGESTS_POLICIES,
-    configures_controller,
-    owner_of,
-    read_generators,
-)
+from auditor.collectors.kubernetes.manifests.generated_objects import SUGGESTS_POLICIES, owner_of, read_generators
 from auditor.collectors.kubernetes.manifests.listed_files import ListedFiles, exists, join
 from auditor.collectors.kubernetes.manifests.patches import SCHEMA
 from auditor.collectors.kubernetes.manifests.transforming import read_changes
@@ -26,18 +20,10 @@ from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
-__all__ = [
-    "NAMES",
-    "Kustomization",
-    "configures_controller",
-    "exists",
-    "is_kustomization",
-    "read_kustomization",
-    "rejected_keys",
-]
-
-NAMES = KUSTOMIZATIONS
 _KEYS = WordLists(__file__, "transforming.yaml").words("keys")
+CUSTOM_SCHEMA = Change("the kustomization defines a schema", 0, frozenset(), feature=SCHEMA)
+HARMLESS = frozenset({"namespace", "commonLabels", "commonAnnotations", SCHEMA})
+"""Features that do not change the settings of an admission controller."""
 _PUBLISHER = compile_lazily(r"(?:github|githubusercontent|gitlab)\.com[/:]([^/]+)/")
 
 
@@ -62,10 +48,6 @@ class Kustomization(Struct):
     """Changes in the order in which they apply."""
     charts: list[Node] = []
     """Charts of admission controllers."""
-
-
-def is_kustomization(path: Path) -> bool:
-    return path.name in NAMES
 
 
 def read_kustomization(path: Path, document: Document, nodes: list[Node], context: CollectContext) -> Kustomization:

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object
 from auditor.collectors.kubernetes.manifests.evaluated_fields import EvaluatedFields, Field, parse_pointer
-from auditor.collectors.kubernetes.manifests.selecting import History
+from auditor.collectors.kubernetes.manifests.history import History
 from auditor.readers.text.yaml import Node
 
 SCHEMA = "openapi"

@@ -11,7 +11,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
-from auditor.analysis.kubernetes.applications_in_values import applications_of_release
+from auditor.analysis.kubernetes import embedded_applications
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import (
     CHART,
@@ -20,10 +20,18 @@ from auditor.analysis.kubernetes.installation import (
     is_helmfile,
     may_install_controller,
 )
-from auditor.analysis.kubernetes.names import TEST_GROUPS, TESTS
+from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, TEST_GROUPS, TESTS, is_kustomization
 from auditor.analysis.kubernetes.objects import LIST_IT, WORKLOADS, Manifests, Object, Trouble
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.rollouts import OBJECTS, is_supported
+from auditor.collectors.kubernetes.engines import configures_controller
+from auditor.collectors.kubernetes.manifests import (
+    delivered_changes,
+    delivered_folders,
+    replacement_sources,
+    set_images,
+)
+from auditor.collectors.kubernetes.manifests.applied_folders import AppliedFolders, list_possible_deliveries
 from auditor.collectors.kubernetes.manifests.building import Build, Step, Way, parse_file
 from auditor.collectors.kubernetes.manifests.built_objects import built_objects
 from auditor.collectors.kubernetes.manifests.chart_marks import (
@@ -32,9 +40,6 @@ from auditor.collectors.kubernetes.manifests.chart_marks import (
     may_declare_releases,
 )
 from auditor.collectors.kubernetes.manifests.clusters import is_policy
-from auditor.collectors.kubernetes.manifests.delivered_changes import AppliedFolders
-from auditor.collectors.kubernetes.manifests.delivered_folders import deploys_previews
-from auditor.collectors.kubernetes.manifests.kustomization import NAMES, configures_controller, is_kustomization
 from auditor.collectors.kubernetes.manifests.paths import expand
 from auditor.collectors.kubernetes.manifests.relevance import (
     CONTAINERS,
@@ -43,11 +48,9 @@ from auditor.collectors.kubernetes.manifests.relevance import (
     is_evaluated_if_unlisted,
     is_unrelated,
 )
-from auditor.collectors.kubernetes.manifests.replacement_sources import ReplacementSources
-from auditor.collectors.kubernetes.manifests.set_images import images_of_custom_resource
-from auditor.collectors.kubernetes.manifests.skaffold import Skaffold, has_skaffold
-from auditor.collectors.kubernetes.manifests.substitution import is_scaler, undecided_value
+from auditor.collectors.kubernetes.manifests.skaffold_files import Skaffold, has_skaffold
 from auditor.collectors.kubernetes.manifests.unchanged_manifests import Recording, read_side
+from auditor.collectors.kubernetes.manifests.undecided_values import is_scaler, undecided_value
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.collectors.kubernetes.resources import RBAC
 from auditor.evidence.context import CollectContext
@@ -86,7 +89,7 @@ def read_manifests(patterns: list[str], context: CollectContext, cluster: str = 
 def _read_files(patterns: list[str], context: CollectContext, cluster: str, recording: Recording) -> None:
     with recording.track_shared_files():
         build = _build_kustomizations(patterns, context, cluster, recording.manifests)
-        applied, skaffold = AppliedFolders(build), Skaffold(context)
+        applied, skaffold = _find_applied_folders(build), Skaffold(context)
         applied.add_kustomizations()
     for path in build.pending:
         if path in build.inputs and path not in build.ways:
@@ -116,8 +119,18 @@ def _build_kustomizations(patterns: list[str], context: CollectContext, cluster:
         context, manifests, {path: None for path in configured if not _is_below(path, charts)}, cluster=cluster
     )
     build.build_all()
-    ReplacementSources(build).connect()
+    if any(build.kustomizations()):
+        replacement_sources.ReplacementSources(build).connect()
     return build
+
+
+def _find_applied_folders(build: Build) -> AppliedFolders:
+    paths = list_possible_deliveries(build)
+    if paths or any(obj.kind == CHART for obj in build.found.objects):  # a chart can render Applications
+        return delivered_changes.DeliveredFolders(build, paths)
+    applied = AppliedFolders(build)
+    applied.build_applied_bases()
+    return applied
 
 
 def _is_readable(path: Path, context: CollectContext) -> bool:
@@ -159,7 +172,7 @@ def _nearest_kustomization(path: Path, build: Build, applied: AppliedFolders) ->
     this folder. None if a kustomization lists the file, or an invalid one names it."""
     if path in build.ways or build.unknown_changes(path) is not None:
         return None
-    built = [path.parent / name for name in NAMES if path.parent / name in build.done]
+    built = [path.parent / name for name in KUSTOMIZATIONS if path.parent / name in build.done]
     if not built and not applied.delivers([Way((), path.parent)]):
         return build.subfolders.get(path.parent)
     return built[0] if len(built) == 1 else None
@@ -220,7 +233,7 @@ def _add_declared_charts(path: Path, context: CollectContext, manifests: Manifes
             manifests.objects += helm_release.objects(document)
             return
         for release in helmfile.objects(document, lambda name: context.document(Path(normpath(path.parent / name)))):
-            manifests.objects += [release, *applications_of_release(release)]
+            manifests.objects += [release, *embedded_applications.applications_of_release(release)]
     except files.Unreadable as trouble:
         source = context.mention(path, trouble.reason).source
         reason = f"{context.uri(path)} could not be read: {trouble.reason}"
@@ -298,9 +311,10 @@ class _File(Struct, frozen=True):
                 _add_undecided(obj, variable, manifests)
             else:
                 built = obj if applied.delivers(ways) else self.skaffold.with_built_images(obj, path, ways[0].root)
-                built = replace(built, other_environment=True) if deploys_previews(built) else built
+                if built.kind == "ApplicationSet" and delivered_folders.deploys_previews(built):
+                    built = replace(built, other_environment=True)
                 if not built.other_environment and id(built.node) not in unchanged:
-                    manifests.set_images += images_of_custom_resource(built)
+                    manifests.set_images += set_images.images_of_custom_resource(built)
                 suspension = applied.find_suspension(built, ways) if _may_enforce(built) else ""
                 _add_object(built.suspend(suspension), changes, unsure, manifests, build.context.scope)
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.collectors.kubernetes.manifests.evaluated_fields import Field
+from auditor.collectors.kubernetes.manifests.history import History
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import globs
 from auditor.readers.text.regex import compile_lazily
@@ -22,29 +22,6 @@ _MAX_WILDCARDS, _MAX_NAME = 2, 253
 _SELECTORS = {"labelSelector": "labels", "annotationSelector": "annotations"}
 _COMMA = compile_lazily(r",(?![^()]*\))")
 _REQUIREMENT = compile_lazily(r"(!?)\s*([\w./-]+)(?:\s*(==?|!=)\s*([\w.-]*)|\s+(in|notin)\s*\(([^()]*)\))?")
-
-
-class History(Struct):
-    """What happens to an object while kustomize builds it."""
-
-    names: list[str]
-    """Names of the object, from the first to the current one."""
-    namespaces: list[str]
-    """Namespaces of the object, from the first to the current one."""
-    features: frozenset[str] = frozenset()
-    """Keys that the kustomizations use, such as `openapi` and `namePrefix`."""
-    unknown: set[Field] = set()
-    """Fields whose values are unknown."""
-
-    def record(self, obj: Object, new_namespace: str) -> None:
-        """Record the current name and namespace of the object. kustomize also moves objects whose kind it does not
-        know to `new_namespace`."""
-        self.names.append(obj.name)
-        self.namespaces.append(new_namespace or obj.namespace or self.namespaces[-1])
-
-    def is_unknown(self, field: Field) -> bool:
-        """Return whether an unknown change affects a field or a part of it."""
-        return any(field[: len(other)] == other[: len(field)] for other in self.unknown)
 
 
 class Target(Struct, frozen=True):

@@ -1,4 +1,4 @@
-"""Replaces the variables of Flux (`postBuild`), and finds values that depend on variables which could not be read."""
+"""Replaces the variables of Flux (`postBuild`)."""
 
 from __future__ import annotations
 
@@ -10,16 +10,14 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.rollouts import OBJECTS, is_supported
-from auditor.collectors.kubernetes.policy_kinds import find_kind
+from auditor.collectors.kubernetes.manifests.undecided_values import (
+    VARIABLE,
+)
 from auditor.readers.text import scalars
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 _DISABLING = "kustomize.toolkit.fluxcd.io/substitute"
 """Label or annotation that excludes an object if its value is `disabled`."""
-# upstream: drone/envsubst parse/parse.go, since 1.0
-_EXPRESSION = compile_lazily(r"\$\{(\w+)(?:(?::[=?+-]|=)([^{}]*)|(\^\^?|,,?))?\}")
 _CASES: dict[str, Callable[[str], str]] = {
     "": lambda text: text,
     "^^": str.upper,
@@ -29,10 +27,6 @@ _CASES: dict[str, Callable[[str], str]] = {
 }
 _ESCAPED, _MARK = "$${", "\0"
 MAX_NESTED = 5
-_TEXTS = frozenset({"message", "messageExpression", "description", "annotations"})
-"""Keys of a policy that do not affect what it rejects."""
-_PROGRAM_INPUT = frozenset({"template", "job", "args", "command", "env", "query", "annotations"})
-"""Keys of a rollout or analysis whose values are passed to programs, which can have variables of their own."""
 
 
 class Variables(Struct, frozen=True):
@@ -66,7 +60,7 @@ class Variables(Struct, frozen=True):
     def _text(self, text: str) -> str:
         text = text.replace(_ESCAPED, _MARK)
         for _ in range(MAX_NESTED):  # a default can contain another variable
-            replaced = _EXPRESSION.sub(self._value, text)
+            replaced = VARIABLE.sub(self._value, text)
             if replaced == text:
                 break
             text = replaced
@@ -76,21 +70,6 @@ class Variables(Struct, frozen=True):
         name, default, case = expression.groups()
         value = self.values.get(name, "" if self.complete else None)
         return expression[0] if value is None else _CASES[case or ""](value or default or "")
-
-
-def undecided_value(obj: Object) -> Node | None:
-    """Return a value of a policy or rollout that depends on an unknown variable, None if there is none."""
-    is_policy = find_kind(obj.group, obj.kind) is not None
-    spec = obj.node.get("spec")
-    if spec is None or not (is_policy or is_scaler(obj) or (obj.kind in OBJECTS and is_supported(obj.group, obj.kind))):
-        return None
-    excluded_keys = _TEXTS if is_policy else _PROGRAM_INPUT
-    return next((node for node in nodes(spec, but=excluded_keys) if _EXPRESSION.search(node.text)), None)
-
-
-def is_scaler(obj: Object) -> bool:
-    """Return whether an object changes the number of Pods of a Rollout."""
-    return obj.node.text_at("spec", "scaleTargetRef", "kind") == "Rollout"
 
 
 def literals(data: Node | None, *, secret: bool) -> Iterator[tuple[str, str | None]]:

@@ -14,8 +14,8 @@ from operator import ne
 from os.path import normpath
 from pathlib import Path
 
+from auditor.collectors.kubernetes.manifests import delivered_folders
 from auditor.collectors.kubernetes.manifests.building import Build, kustomization_of
-from auditor.collectors.kubernetes.manifests.delivered_folders import FLUX, Delivery
 from auditor.collectors.kubernetes.manifests.named_paths import NamedPaths
 from auditor.discovery.references import find_unreferenced
 from auditor.readers.folders import is_below, parents_of
@@ -44,7 +44,9 @@ def is_replaced(folder: Path, applied: Collection[Path]) -> bool:
 class UnappliedFolders:
     """The evidence that a folder is not deployed. All paths are absolute."""
 
-    def __init__(self, applied: Mapping[Path, Sequence[Delivery]], commented: Collection[Path], build: Build) -> None:
+    def __init__(
+        self, applied: Mapping[Path, Sequence[delivered_folders.Delivery]], commented: Collection[Path], build: Build
+    ) -> None:
         self._applied, self._build, self._context = applied, build, build.context
         self._commented = {
             folder for folder in commented if not any(other == folder or is_below(other, folder) for other in applied)
@@ -56,7 +58,10 @@ class UnappliedFolders:
         self._bootstrapped = {
             self._context.place_of(folder).root.absolute()
             for folder, deliveries in applied.items()
-            if any(item.by.is_a(FLUX, "Kustomization") and item.by.name == "flux-system" for item in deliveries)
+            if any(
+                item.by.is_a(delivered_folders.FLUX, "Kustomization") and item.by.name == "flux-system"
+                for item in deliveries
+            )
         }
 
     def is_unnamed(self, folder: Path) -> bool:

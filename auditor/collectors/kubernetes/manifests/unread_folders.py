@@ -11,11 +11,10 @@ from auditor.analysis.kubernetes.installation import CHART, ENGINES, controller_
 from auditor.analysis.kubernetes.names import TESTS
 from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.releases import releases
-from auditor.collectors.kubernetes.engines import is_any_controller
+from auditor.collectors.kubernetes.engines import configures_controller, is_any_controller
 from auditor.collectors.kubernetes.manifests.building import Build, kustomization_of
 from auditor.collectors.kubernetes.manifests.chart_marks import DELIVERY_MARKS, POLICY_MARKS
 from auditor.collectors.kubernetes.manifests.delivered_folders import Delivery, deliveries
-from auditor.collectors.kubernetes.manifests.kustomization import configures_controller
 from auditor.collectors.kubernetes.manifests.unread_file import facts_hidden_by_file
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.collectors.kubernetes.read_objects import read_objects

@@ -7,9 +7,9 @@ from auditor.collectors.kubernetes.admission.extent import NEVER, SOMETIMES, YES
 from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.exceptions import policy_exception
 from auditor.collectors.kubernetes.kyverno.filters import configured_exemptions, default_exemptions, webhook_exemptions
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.model.place import At
 from tests.collectors.kubernetes.build import PROD, objects_of
 

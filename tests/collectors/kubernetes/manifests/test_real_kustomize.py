@@ -6,7 +6,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from auditor.collectors.kubernetes.manifests.kustomization import is_kustomization
+from auditor.analysis.kubernetes.names import is_kustomization
 from tests import auditing
 from tests.collectors.kubernetes.manifests import real_kustomize
 

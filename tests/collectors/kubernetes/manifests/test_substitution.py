@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.collectors.kubernetes.manifests.substitution import Variables, undecided_value
+from auditor.collectors.kubernetes.manifests.substitution import Variables
+from auditor.collectors.kubernetes.manifests.undecided_values import undecided_value
 from tests.collectors.kubernetes.build import objects_of
 from tests.collectors.kubernetes.manifests.test_environments import read
 

@@ -8,7 +8,6 @@ from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
 from auditor.collectors.kubernetes.admission import refusals as api_server
 from auditor.collectors.kubernetes.kyverno.attestations import PolicyAttestation, policy_attestations
-from auditor.collectors.kubernetes.kyverno.controller import PER_RULE_ACTIONS, Kyverno
 from auditor.collectors.kubernetes.kyverno.image_policies.validations import (
     Demanded,
     Payload,
@@ -18,6 +17,7 @@ from auditor.collectors.kubernetes.kyverno.image_policies.validations import (
     mentions,
     unknown_names,
 )
+from auditor.collectors.kubernetes.kyverno.installation import PER_RULE_ACTIONS, Kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import NAMESPACED_IMAGE_VALIDATING_POLICY
 from auditor.model.place import At
 from auditor.model.record import Remark

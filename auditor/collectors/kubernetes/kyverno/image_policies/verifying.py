@@ -25,10 +25,10 @@ from auditor.collectors.kubernetes.admission.match_constraints import selected_o
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING
 from auditor.collectors.kubernetes.admission.rules import NAMES, PREDICATES, AdmissionRule, Claim, Demand, in_namespace
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
-from auditor.collectors.kubernetes.kyverno.controller import Kyverno
 from auditor.collectors.kubernetes.kyverno.image_policies.filters import includes_all_images, limit_claim
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImagePolicy, effective_settings
 from auditor.collectors.kubernetes.kyverno.image_policies.validations import CATEGORIES, Verification
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.patterns.automata import STAR, Token, TooComplex
 from auditor.collectors.kubernetes.patterns.globs import expand
 from auditor.collectors.kubernetes.patterns.references import WRITTEN

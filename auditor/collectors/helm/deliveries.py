@@ -1,0 +1,44 @@
+"""The deployments of folders and charts, independent of the tool that declares them."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from msgspec import Struct
+
+from auditor.analysis.kubernetes.applications_in_values import has_applications
+from auditor.readers.text.regex import compile_lazily
+
+CHART_FILE = "Chart.yaml"
+_API_GROUPS = (b"argoproj.io/", b"toolkit.fluxcd.io/")
+EXTERNAL_FILE = compile_lazily(r"\$|\w+://")
+"""Matches the beginning of a values file in another repository or on a server."""
+
+
+class Delivery(Struct, frozen=True):
+    """How a folder is deployed. It may contain a chart."""
+
+    folder: Path
+    repository: Path
+    """The folder that `values` is relative to."""
+    values: list[str]
+    """The values files."""
+    settings: dict[str, str]
+    """Values as with `--set`."""
+    release: str
+    """Empty if unknown."""
+    namespace: str
+    """Empty if unknown."""
+    declared_in: Path
+    """The file that declares the deployment."""
+    production: bool | None
+    """Whether names indicate production; None if no name indicates an environment."""
+    patterns: list[str] = []
+    """Globs for the folders that an ApplicationSet can deploy, if its path contains expressions."""
+    is_recursive: bool = False
+    """Whether all subfolders are deployed if the folder has neither a kustomization nor a chart."""
+
+
+def may_declare_deliveries(data: bytes) -> bool:
+    """Return whether a file may contain objects of Argo CD or Flux."""
+    return any(mark in data for mark in _API_GROUPS) or has_applications(data)
