@@ -209,10 +209,21 @@ class File:
         """Return whether the file contains one of these texts. Its beginning counts as a line break."""
         return any(map((b"\n" + (self.data or b"")).__contains__, marks))
 
+    def _track_summary(self) -> bool:
+        """Track only the summary of a kustomization, so that `auditor check` need not search the folder again for a new
+        version of an image. Return False for other files."""
+        if self.name != "kustomization.yaml" or self._is_link or self.owners or not files.is_tracking_opened_files():
+            return False
+        from auditor.analysis.kubernetes.image_versions import summarize_for_discovery
+
+        files.add_opened({summarize_for_discovery})
+        return True
+
     def _read(self) -> bytes | None:
         root = self._tree.root if self._is_link else None  # a walk follows no links to folders
+        path = f"{str(self.folder).rstrip('/')}/{self.name}"
         try:
-            data = files.read(f"{str(self.folder).rstrip('/')}/{self.name}", root=root, limit=MAX_FILE)
+            data = files.read(path, root=root, limit=MAX_FILE, is_tracked=not self._track_summary())
         except files.Unreadable as error:
             if not mark_search(error, self.relative, "sources"):
                 return None
@@ -230,9 +241,9 @@ class File:
         """`data`, but empty for a workflow of the searched folder without WORKFLOW_MARKS. Such a file does not count as
         opened, so that `auditor check` need not search the folder again if it changes."""
         if self.owners and self.relative == f".github/workflows/{self.name}":
-            files.add_opened({WORKFLOW_MARKS})
+            files.add_opened({_is_workflow_with_marks})
             with suppress(files.Unreadable):
-                data = files.read(self.path, root=self._tree.root, limit=MAX_FILE, is_tracked=False)
+                data = files.read(self.path, root=self._tree.root, limit=MAX_FILE, is_tracked=self._is_link)
                 if not WORKFLOW_MARKS.search(data):
                     return b""
         return self.data or b""
@@ -245,6 +256,11 @@ class File:
             return self.path.is_symlink() or self.path.stat().st_size > MAX_FILE
         except OSError:
             return False
+
+
+def _is_workflow_with_marks(path: Path, data: bytes) -> bool:
+    """See `files.Summary`."""
+    return path.parent.name == "workflows" and WORKFLOW_MARKS.search(data) is not None
 
 
 class Discovery:

@@ -2,6 +2,7 @@
 
 import pytest
 
+from auditor.collect import defaults
 from auditor.collectors.kubernetes.manifests.building import Build
 from auditor.readers.text import memo
 from tests.checking.test_check import edit, git
@@ -117,3 +118,35 @@ def test_another_inferred_scope_repeats_the_build(tmp_path, monkeypatch):
     folder = create_clone(tmp_path / "app", monkeypatch, {"k8s/plain.yaml": FILES["k8s/plain.yaml"]})
     edit(folder / "k8s/plain.yaml", "namespace: prod", "namespace: shop-prod")
     assert count_builds(folder, monkeypatch) == 2
+
+
+IMAGES = "images: [{name: ghcr.io/my-org/api, newTag: v1.9}, {name: ghcr.io/my-org/web, newTag: '7'}]\n"
+OVERLAY = "k8s/overlays/prod/kustomization.yaml"
+RELEASE = {
+    OVERLAY: f"namespace: prod\nresources: [../../base]\n{IMAGES}",
+    "k8s/base/kustomization.yaml": "resources: [api.yaml, web.yaml]\n",
+    **{f"k8s/base/{name}.yaml": DEPLOYMENT.replace("NAME", name) for name in ("api", "web")},
+}
+
+
+@pytest.mark.parametrize(
+    ("extra", "change", "searches"),
+    [
+        ("", ("v1.9", "v1.10"), 1),
+        ("", ("'7'", "'3fa9c1e'"), 1),
+        ("", ("v1.9", "connaisseur"), 2),
+        ("", ("v1.9", "["), 2),
+        ("", (": prod", ": prod-2"), 2),
+        ("helmCharts: [{name: a, valuesInline: {newTag: v2}}]\n", ("v2", "v3"), 2),
+        ("---\nimages: [{name: a, newTag: &name prod-2}]\nnamespace: *name\n", ("prod-2", "prod-3"), 2),
+    ],
+)
+def test_a_new_version_number_does_not_repeat_the_discovery(tmp_path, monkeypatch, extra, change, searches):
+    folder = create_clone(tmp_path / "app", monkeypatch, RELEASE | {OVERLAY: RELEASE[OVERLAY] + extra})
+    edit(folder / OVERLAY, *change)
+    calls, search = [], defaults.DiscoveryResult
+    monkeypatch.setattr(defaults, "DiscoveryResult", lambda root: calls.append(root) or search(root))
+    quick = report(folder, "quick")
+    assert len(calls) == searches
+    disable_reuse(monkeypatch)
+    assert quick == report(folder, "whole")

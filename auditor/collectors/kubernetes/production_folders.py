@@ -284,7 +284,9 @@ class ProductionFolders:
     def _parse(self, path: Path) -> list[Node]:
         if path not in self._documents:
             try:
-                texts = self._tree.rendered.get(path) or [files.read(path, root=self._root, limit=MAX_FILE)]
+                texts = self._tree.rendered.get(path) or [
+                    self._kustomizations.get(path) or files.read(path, root=self._root, limit=MAX_FILE)
+                ]
                 self._documents[path] = [node for text in texts for node in parse_manifest(text)]
             except (files.Unreadable, TextError):  # reported when the manifests are read
                 self._documents[path] = []
