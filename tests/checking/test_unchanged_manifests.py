@@ -132,7 +132,7 @@ RELEASE = {
 @pytest.mark.parametrize(
     ("extra", "change", "searches"),
     [
-        ("", ("v1.9", "v1.10"), 1),
+        ("apiVersion: kustomize.config.k8s.io/v1beta1\n", ("v1.9", "v1.10"), 1),
         ("", ("'7'", "'3fa9c1e'"), 1),
         ("", ("v1.9", "connaisseur"), 2),
         ("", ("v1.9", "["), 2),
@@ -150,3 +150,34 @@ def test_a_new_version_number_does_not_repeat_the_discovery(tmp_path, monkeypatc
     assert len(calls) == searches
     disable_reuse(monkeypatch)
     assert quick == report(folder, "whole")
+
+
+COPY_IMAGE = """resources: [../overlays/prod, copy.yaml]
+replacements:
+  - source: {name: api, fieldPath: spec.template.spec.containers.0.image}
+    targets: [{select: {name: copy}, fieldPaths: [spec.template.spec.containers.0.image]}]
+"""
+LATEST = ("v1.9", "latest")
+
+
+@pytest.mark.parametrize(
+    ("texts", "change", "builds"),
+    [
+        ({}, LATEST, 1),
+        ({}, ("'7'", "'main'"), 1),
+        ({"k8s/flux.yaml": FLUX.replace("k8s/shop", "k8s/overlays/prod")}, LATEST, 1),
+        ({"k8s/eu/kustomization.yaml": "resources: [../overlays/prod]\nnamePrefix: eu-\n"}, LATEST, 1),
+        ({}, ("my-org/api", "my-org/other"), 2),
+        ({OVERLAY: f"{{{IMAGES.strip()}, resources: [../../base]}}"}, LATEST, 2),
+        ({"k8s/base/kustomization.yaml": "resources: ['https://example.com/api.yaml']\n"}, LATEST, 2),
+        ({"k8s/base/web.yaml": FLUX}, LATEST, 2),
+        ({"k8s/eu/kustomization.yaml": COPY_IMAGE, "k8s/eu/copy.yaml": FILES["k8s/copy/copy.yaml"]}, LATEST, 2),
+        ({"k8s/zone/kustomization.yaml": "patches: [{path: ../overlays/prod/kustomization.yaml}]\n"}, LATEST, 2),
+    ],
+)
+def test_a_new_tag_repeats_the_build_only_if_it_affects_more_than_the_listed_files(
+    tmp_path, monkeypatch, texts, change, builds
+):
+    folder = create_clone(tmp_path / "app", monkeypatch, RELEASE | {"auditor.yaml": FILES["auditor.yaml"]} | texts)
+    edit(folder / OVERLAY, *change)
+    assert count_builds(folder, monkeypatch) == builds

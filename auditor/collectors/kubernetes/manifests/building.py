@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import cache
 from os.path import isfile, normpath
 from pathlib import Path
@@ -134,6 +134,8 @@ class Build(Struct, dict=True):
     _defines_schema: bool = False
     cluster: str = ""
     _roots: set[Path] = set()
+    read_file: Callable[[Path, CollectContext], Document | None] = lambda _path, _context: None
+    """Reads a kustomization. If it returns None, the context reads the file."""
 
     def __post_init__(self) -> None:
         self.kustomization_of = cache(kustomization_of)
@@ -169,13 +171,13 @@ class Build(Struct, dict=True):
             yield from [step for step in self._steps(path, []) if isinstance(step, tuple)]
             self._open.pop()
 
-    def _load(self, path: Path) -> tuple[Document, Kustomization] | None:
+    def load(self, path: Path) -> tuple[Document, Kustomization] | None:
         """Return a kustomization, None if it cannot be read. Each is read once."""
         if path not in self._loaded:
             self._loaded[path] = None
             if self._has_rival(path):
                 return None
-            contents = parse_file(path, self.context, self.found)
+            contents = parse_file(path, self.context, self.found, self.read_file(path, self.context))
             if contents is None:
                 self._record_unread(path)
             else:
@@ -227,7 +229,7 @@ class Build(Struct, dict=True):
             if folder not in self.lost and folder != path.parent:
                 self.lost[folder] = trouble
                 inner = kustomization_of(folder)
-                loaded = self._load(inner) if inner is not None else None
+                loaded = self.load(inner) if inner is not None else None
                 pending += [*loaded[1].listed, *loaded[1].components] if loaded is not None else []
 
     def unknown_changes(self, path: Path) -> Trouble | None:
@@ -243,7 +245,7 @@ class Build(Struct, dict=True):
         inner: set[Path] = set()
         pending = list(paths)
         while pending:
-            loaded = self._load(pending.pop())
+            loaded = self.load(pending.pop())
             for folder in (*loaded[1].listed, *loaded[1].components) if loaded is not None else ():
                 file = self.kustomization_of(folder)
                 if file is not None and file not in inner:
@@ -300,7 +302,7 @@ class Build(Struct, dict=True):
         self.done.add(path)
         parts.append(path)
         self._visits += 1
-        loaded = self._load(path)
+        loaded = self.load(path)
         if self._visits > MAX_KUSTOMIZATIONS:
             self.found.unread.append(
                 Trouble(f"{self.context.uri(path)} has more than {MAX_KUSTOMIZATIONS} kustomizations")
@@ -319,7 +321,7 @@ class Build(Struct, dict=True):
             self._open.append(path)
             for folder in kustomization.components:
                 inner = self.kustomization_of(folder)
-                part = self._load(inner) if inner is not None else None
+                part = self.load(inner) if inner is not None else None
                 if inner is None or (part is not None and not part[1].component):
                     self.found.unread.append(
                         Trouble(

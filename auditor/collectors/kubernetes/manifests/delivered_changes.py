@@ -74,6 +74,8 @@ class AppliedFolders:
         self._lost: list[tuple[Step, list[Path]]] = []
         """Possible changes to images by files that could not be read, with the affected folders."""
         self._commented: set[Path] = set()
+        self.image_sources: set[str] = set()
+        """Sources whose `images` can also change deliveries, or objects that are not read."""
         delivering = list(self._objects())
         if delivering or any(obj.kind == CHART for obj in build.found.objects):
             from auditor.collectors.kubernetes.manifests.chart_objects import add_rendered_objects
@@ -135,9 +137,13 @@ class AppliedFolders:
                 continue
             for obj in objects:
                 if obj.kind in _DELIVERING:
+                    self._add_image_sources(build.ways.get(path, ()))
                     yield from (
                         reached for reached, _ in built_objects(obj, build.ways.get(path) or [Way((), path.parent)])
                     )
+
+    def _add_image_sources(self, ways: Iterable[Way]) -> None:
+        self.image_sources.update(document.source for way in ways for document, change in way.steps if change.replacing)
 
     def _record_unread(self, path: Path, data: bytes | None) -> None:
         """Record a file that could not be read and may change images. If it cannot be parsed, the paths in its text
@@ -228,6 +234,7 @@ class AppliedFolders:
             has_custom_fields = any("images" in change.requires for change in kustomization.changes)
             if has_custom_fields or kustomization.charts or any(change.hides is None for change in additions):
                 manifests.set_images += [image for way in ways for image in images_of_way(way)]
+                self._add_image_sources(ways)
             is_left_out = all(self._unapplied.is_left_out(way.root.absolute()) for way in ways) if additions else False
             manifests.unread += [
                 Trouble(f"{document.uri}: {c.reason}", document.source, c.line, hides=c.hides, only_remote=True)
@@ -374,6 +381,7 @@ class AppliedFolders:
             file = delivery.folder / "kustomization.yaml"
             edits = read_kustomization(file, document, [delivery.edits], context)
             steps = [step for folder in edits.components for step in self._build.component_steps(folder, file)]
+            self._add_image_sources([Way(tuple(steps), delivery.folder)])
             steps += [(document, change) for change in edits.changes if not change.adds_objects]
             unread_file = delivery.edits.get(UNREAD)
             if unread_file is not None:

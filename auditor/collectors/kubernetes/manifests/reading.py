@@ -85,9 +85,10 @@ def read_manifests(patterns: list[str], context: CollectContext, cluster: str = 
 
 def _read_files(patterns: list[str], context: CollectContext, cluster: str, recording: Recording) -> None:
     with recording.track_shared_files():
-        build = _build_kustomizations(patterns, context, cluster, recording.manifests)
+        build = _build_kustomizations(patterns, context, cluster, recording)
         applied, skaffold = AppliedFolders(build), Skaffold(context)
         applied.add_kustomizations()
+    recording.keep_build(build, applied.image_sources)
     for path in build.pending:
         if path in build.inputs and path not in build.ways:
             with recording.track_shared_files():
@@ -99,7 +100,8 @@ def _read_files(patterns: list[str], context: CollectContext, cluster: str, reco
                 _read_file(path, document, build, applied, skaffold, recording)
 
 
-def _build_kustomizations(patterns: list[str], context: CollectContext, cluster: str, manifests: Manifests) -> Build:
+def _build_kustomizations(patterns: list[str], context: CollectContext, cluster: str, recording: Recording) -> Build:
+    manifests = recording.manifests
     configured: dict[Path, None] = {}
     for pattern in patterns:
         paths = list(expand(pattern, context.root))
@@ -112,9 +114,8 @@ def _build_kustomizations(patterns: list[str], context: CollectContext, cluster:
     charts = _chart_folders(configured)
     for folder in charts:
         _add_chart(folder / CHART, context, manifests)
-    build = Build(
-        context, manifests, {path: None for path in configured if not _is_below(path, charts)}, cluster=cluster
-    )
+    pending = {path: None for path in configured if not _is_below(path, charts)}
+    build = Build(context, manifests, pending, cluster=cluster, read_file=recording.read_kustomization)
     build.build_all()
     ReplacementSources(build).connect()
     return build
@@ -262,7 +263,7 @@ def _read_file(
     if any(obj.kind in WORKLOADS | CHARTS for obj in file_objects):
         applied.record_ignored_folders(contents[0], ways)
     file = _File(path, build, applied, skaffold, ways, kustomization, unsure)
-    with recording.track_objects(path, partial(file.rebuild, file_objects)):
+    with recording.track_objects(path, ways, partial(file.rebuild, file_objects)):
         file.add_objects(file_objects, manifests)
 
 
@@ -304,20 +305,20 @@ class _File(Struct, frozen=True):
                 suspension = applied.find_suspension(built, ways) if _may_enforce(built) else ""
                 _add_object(built.suspend(suspension), changes, unsure, manifests, build.context.scope)
 
-    def rebuild(self, before: list[Object], newer: Document) -> Manifests | None:
+    def rebuild(self, before: list[Object], newer: Document, ways: list[Way]) -> Manifests | None:
         """See `Rebuild`. Policies, replacements and skaffold are excluded, because they can need further files."""
-        has_replacements = any(change.replacement is not None for way in self.ways for _, change in way.steps)
+        has_replacements = any(change.replacement is not None for way in ways for _, change in way.steps)
         if has_replacements or is_helmfile(newer.data) or has_skaffold(self.path):
             return None
         try:
             after = [obj for node in parse_manifest(newer.data) for obj in read_objects(node, newer)]
         except TextError:
             return None
-        built = [result for obj in (*before, *after) for result, _ in built_objects(obj, self.ways)]
+        built = [result for obj in (*before, *after) for result, _ in built_objects(obj, ways)]
         if {obj.kind for obj in before} != {obj.kind for obj in after} or any(map(is_policy, before + after + built)):
             return None
         manifests = Manifests()
-        self.add_objects(after, manifests)
+        replace(self, ways=ways).add_objects(after, manifests)
         return manifests
 
 

@@ -1,7 +1,8 @@
 """Reuse the objects of unchanged manifests for the newer side of a change in `auditor check`.
 
-Only the objects of the edited files are built again. All files are read again if an edited file was also read for
-another purpose, for example as a kustomization, a patch, an Application or a source of variables.
+Only the objects of the edited files are built again, and those for which a kustomization sets new tags or digests. All
+files are read again after other edits of a kustomization, or if an edited file was also read for another purpose, for
+example as a patch, an Application or a source of variables.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from msgspec import Struct
 from msgspec.structs import asdict, replace
 
 from auditor.analysis.kubernetes.objects import Manifests
+from auditor.collectors.kubernetes.manifests.building import Build, Step, Way
 from auditor.collectors.kubernetes.manifests.clusters import ProductionClusters
 from auditor.evidence import other_side
 from auditor.evidence.context import CollectContext
@@ -25,8 +27,8 @@ from auditor.evidence.ledger import SourceLedger
 from auditor.readers.text import files, memo
 from auditor.readers.text.document import Document
 
-Rebuild = Callable[[Document], Manifests | None]
-"""Returns the objects of another version of a file, None if this version can affect other files."""
+Rebuild = Callable[[Document, list[Way]], Manifests | None]
+"""Returns the objects of another version of a file and of its ways, None if this version can affect other files."""
 _LISTS = tuple(name for name, value in asdict(Manifests()).items() if isinstance(value, list))
 _FILE_BYTES = 2_000
 """Memory for the objects of a file, without its text and its parsed YAML."""
@@ -38,7 +40,21 @@ class _Part(Struct, frozen=True):
     """The entries that one file has added to the lists of the manifests."""
 
     rebuild: Rebuild
+    ways: list[Way]
     positions: dict[str, slice]
+
+    def has_changes(self, steps: dict[int, Step]) -> bool:
+        """Return whether one of the changes with these `id`s applies to the file."""
+        return bool(steps) and any(id(change) in steps for way in self.ways for _, change in way.steps)
+
+    def update(self, manifests: Manifests, newer: Document, steps: dict[int, Step]) -> bool:
+        """Replace the entries, and return whether this is possible. `steps`: `id` of a change -> its new version."""
+        ways = [replace(way, steps=tuple(steps.get(id(step[1]), step) for step in way.steps)) for way in self.ways]
+        if (rebuilt := self.rebuild(newer, ways)) is None:
+            return False
+        for field, position in self.positions.items():
+            getattr(manifests, field)[position] = getattr(rebuilt, field)
+        return True
 
 
 class Recording:
@@ -46,9 +62,12 @@ class Recording:
 
     def __init__(self, root: Path, *, is_kept: bool = False) -> None:
         self.manifests, self.clusters = Manifests(), ProductionClusters()
+        self._built: tuple[Build, set[str]] | None = None
         self._root, self._is_kept = root, is_kept
         self._opened: files.Opened = set()
+        self._tracker: files.Opened = set()
         self._sources: dict[Path, str] = {}
+        self._kustomizations: dict[Path, str] = {}
         self._parts: dict[Path, _Part] = {}
 
     @contextmanager
@@ -57,28 +76,42 @@ class Recording:
         if not self._is_kept:
             yield
             return
-        with files.track_opened_files() as opened:
+        with files.track_opened_files() as self._tracker:
             yield
-        self._opened |= opened
+        self._opened |= self._tracker
+
+    def keep_build(self, build: Build, image_sources: set[str]) -> None:
+        """Keep the arguments of `update_versions`."""
+        self._built = (build, image_sources) if self._is_kept else None
+
+    def read_kustomization(self, path: Path, context: CollectContext) -> Document | None:
+        """Return a kustomization without counting it as a shared file, None if it cannot be read."""
+        self._opened |= self._tracker
+        document = self._read(path, context, self._kustomizations)
+        self._tracker.clear()
+        return document
 
     def read_file(self, path: Path, context: CollectContext) -> Document | None:
         """Return a file that is read for its own objects, None if it cannot be read."""
+        return self._read(path, context, self._sources)
+
+    def _read(self, path: Path, context: CollectContext, sources: dict[Path, str]) -> Document | None:
         try:
             document = context.document(path)
         except files.Unreadable:  # reported when the file is parsed
             return None
         if self._is_kept:
-            self._sources[path] = document.source
+            sources[path] = document.source
         return document
 
     @contextmanager
-    def track_objects(self, path: Path, rebuild: Rebuild) -> Iterator[None]:
+    def track_objects(self, path: Path, ways: list[Way], rebuild: Rebuild) -> Iterator[None]:
         """Record that the entries which are added to the manifests within the context belong to one file."""
         starts = {name: len(getattr(self.manifests, name)) for name in _LISTS} if self._is_kept else {}
         yield
         if self._is_kept:
             positions = {name: slice(start, len(getattr(self.manifests, name))) for name, start in starts.items()}
-            self._parts[path] = _Part(rebuild, positions)
+            self._parts[path] = _Part(rebuild, ways, positions)
 
     def measure(self) -> int:
         """Return the approximate memory in bytes."""
@@ -88,23 +121,16 @@ class Recording:
     def update(self, ledger: SourceLedger, touched: other_side.Touched, context: CollectContext) -> Manifests | None:
         """Return the manifests of the newer side and add their sources. Return None if they can differ from the result
         of reading all files. `ledger`: the sources of the older side."""
-        own = set(self._sources.values())
+        own = {*self._sources.values(), *self._kustomizations.values()}
         if touched(self._opened, [source for identity, source in ledger.sources.items() if identity not in own]):
             return None
-        manifests, edited = _copy(self.manifests), dict[str, Path]()
-        for path, identity in reversed(self._sources.items()):  # the positions of earlier files stay valid
-            name, source = self._move(path, context.root), ledger.sources[identity]
-            try:
-                data = files.read(name, root=context.root)
-            except files.Unreadable:
-                return None
-            if hashlib.sha256(data).hexdigest() != source.sha256:
-                part = self._parts.get(path)
-                if part is None or (rebuilt := part.rebuild(Document(identity, source.uri, data))) is None:
-                    return None
-                for field, position in part.positions.items():
-                    getattr(manifests, field)[position] = getattr(rebuilt, field)
-                edited[identity] = Path(name)
+        manifests = _copy(self.manifests)
+        try:
+            edited = self._apply_edits(manifests, ledger, context.root)
+        except files.Unreadable:
+            return None
+        if edited is None:
+            return None
         _add_sources(ledger, edited, context)
         manifests.applied = {
             at: [Path(self._move(folder, context.root)) for folder in folders]
@@ -112,6 +138,32 @@ class Recording:
         }
         manifests.delivered = {Path(self._move(path, context.root)): uris for path, uris in manifests.delivered.items()}
         return manifests
+
+    def _apply_edits(self, manifests: Manifests, ledger: SourceLedger, root: Path) -> dict[str, Path] | None:
+        """Update the manifests, and return the edited files by source, None if it is impossible. Raises Unreadable."""
+        from auditor.collectors.kubernetes.manifests.new_versions import update_versions
+
+        edited, steps = dict[str, Path](), dict[int, Step]()
+
+        def read(path: Path, identity: str) -> Document:
+            name, source = self._move(path, root), ledger.sources[identity]
+            data = files.read(name, root=root)
+            if hashlib.sha256(data).hexdigest() != source.sha256:
+                edited[identity] = Path(name)
+            return Document(identity, source.uri, data)
+
+        for path, identity in self._kustomizations.items():
+            newer = read(path, identity)
+            if identity in edited:
+                if self._built is None or (new_steps := update_versions(*self._built, path, newer, manifests)) is None:
+                    return None
+                steps |= new_steps
+        for path, identity in reversed(self._sources.items()):  # the positions of earlier files stay valid
+            newer, part = read(path, identity), self._parts.get(path)
+            is_affected = identity in edited or (part is not None and part.has_changes(steps))
+            if is_affected and (part is None or not part.update(manifests, newer, steps)):
+                return None
+        return edited
 
     def _move(self, path: Path, root: Path) -> str:
         """Return the same path on the newer side."""
