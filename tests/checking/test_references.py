@@ -8,7 +8,9 @@ import pytest
 from auditor.collectors.github_actions import expand
 from auditor.collectors.helm import render
 from auditor.compare.check import unknown_files
-from auditor.compare.check.references import References
+from auditor.compare.check.changed_files import ChangedFiles
+from auditor.compare.check.chart_inputs import find_chart_inputs
+from auditor.compare.check.pipeline_inputs import PipelineInputs
 from auditor.readers.git.commits import FILE, Entry
 from auditor.readers.git.trees import Tree
 from tests.checking.test_check import check, edit
@@ -47,7 +49,7 @@ TEXTS = {
 def test_the_files_that_a_pipeline_names(tmp_path, text, expected):
     texts = TEXTS | ({"a.yml": text} if text else {})
     side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
-    assert sorted(References(side, side, set(TEXTS)).find_for_pipeline("a.yml")) == expected.split()
+    assert sorted(PipelineInputs(ChangedFiles(side, side, set(TEXTS))).find("a.yml")) == expected.split()
 
 
 @pytest.fixture
@@ -96,17 +98,17 @@ def test_only_the_values_of_a_missing_dependency_do_not_pass(tmp_path, monkeypat
 
 
 def test_the_files_that_an_unrendered_chart_uses(tmp_path):
-    used = {"app/files/a.yaml", "app/env/values-eu-prd.yaml", "lib/templates/_a.tpl"}
+    used = {"app/files/a.yaml", "app/env/prod.yaml", "app/env/values-eu-prd.yaml", "lib/templates/_a.tpl"}
     unused = {"app/env/values-dev.yaml", "app/charts/.gitkeep", "lib/README.md", "other/values-prod.yaml"}
     texts = dict.fromkeys(used | unused, "a: 1") | {"app/Chart.yaml": "dependencies: [{repository: 'file://../lib'}]"}
     side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
-    assert References(side, side, used | unused).find_for_chart("app", [], only_dependencies=False) == used
+    assert find_chart_inputs(ChangedFiles(side, side, used | unused), "app", [], only_dependencies=False) == used
 
 
 def test_a_lock_file_is_no_input_of_a_pipeline(tmp_path):
     texts = {"a.yml": "cache-dependency-path: package-lock.json", "package-lock.json": "{}"}
     side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
-    assert not References(side, side, {"package-lock.json"}).find_for_pipeline("a.yml")
+    assert not PipelineInputs(ChangedFiles(side, side, {"package-lock.json"})).find("a.yml")
 
 
 @pytest.mark.parametrize(("folder", "parts"), [("a/.gitops", ["templates"]), ("app", ["templates", "charts"])])

@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from os.path import relpath
 from pathlib import Path
 
+from auditor.analysis.kubernetes.values_names import SUFFIXES, VALUES_FOLDERS, is_named_like_values
 from auditor.analysis.production.first_party import official_images
 from auditor.analysis.production.names import ends_with_other_environment, names_production
 from auditor.collectors.helm.gitops import CHART_FILE, EXTERNAL_FILE, Delivery, find_override_settings
@@ -20,10 +21,6 @@ from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-_VALUES_FOLDERS = frozenset({"values", "env", "envs", "environment", "environments"})
-"""Folders in or beside a chart that contain a values file for each environment."""
-_SUFFIXES = frozenset({".yaml", ".yml"})
-_PRODUCTION_FILES = frozenset({"prod", "production"})
 _EXAMPLE = compile_lazily(r"(?i)example|sample")
 NOT_VALUES = compile_lazily(r"(?i)(?<![a-z])(?:secrets?|examples?|samples?|templates?|schema|enc)(?![a-z])")
 """Words in file names that show that the file does not contain the values of a deployment."""
@@ -158,11 +155,11 @@ def has_image_name(key: str, values_files: Iterable[Path]) -> bool:
 def _find_values_files(folder: Path) -> Iterator[Path]:
     """Yield the files in a folder whose names, or whose folders' names, indicate values for an environment."""
     for path in _list_folder(folder):
-        if path.suffix in _SUFFIXES and (path.stem in _PRODUCTION_FILES or "values" in path.stem.lower()):
+        if is_named_like_values(path.name):
             yield path
-        elif path.name in _VALUES_FOLDERS:
+        elif path.name in VALUES_FOLDERS:
             for inner in _list_folder(path):
-                yield from [inner] if inner.suffix in _SUFFIXES else filter(Path.is_file, [inner / "values.yaml"])
+                yield from [inner] if inner.suffix in SUFFIXES else filter(Path.is_file, [inner / "values.yaml"])
 
 
 def _environment_name(file: Path) -> str:

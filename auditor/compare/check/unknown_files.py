@@ -66,24 +66,27 @@ def _find_changed_inputs(
     gaps = [gap for gap in evidence.gaps if gap.kind in {"pipeline", "chart", "chart.containers"}]
     if not gaps:
         return
-    from auditor.compare.check.references import References
+    from auditor.compare.check.changed_files import ChangedFiles
+    from auditor.compare.check.chart_inputs import find_chart_inputs
+    from auditor.compare.check.pipeline_inputs import PipelineInputs
 
-    references = References(moves.old, moves.new, changed)
+    change = ChangedFiles(moves.old, moves.new, changed)
+    pipelines = PipelineInputs(change)
     for gap in gaps:
         if gap.kind == "chart.containers":
             identity = gap.path if gap.path in evidence.chart else posixpath.dirname(gap.path)
             if (chart := evidence.chart.get(identity)) is not None and chart.production is not False:
                 folder = posixpath.dirname(_join(subfolder, evidence.sources[chart.at.source].uri))
                 values = [_join(subfolder, name) for name in chart.values]
-                paths = references.find_for_chart(folder, values, only_dependencies=gap.path == f"{identity}/charts")
+                paths = find_chart_inputs(change, folder, values, only_dependencies=gap.path == f"{identity}/charts")
                 yield from ((name, paths) for name in (gap.path, identity, f"{identity}/templates"))
         elif (source := evidence.sources.get(gap.source)) and source.kind == "file" and not gap.unsupported:
             path = _join(subfolder, source.uri)
             if gap.kind == "chart":
                 values = [name for name in changed if name.startswith(posixpath.normpath(f"{path}/values"))]
-                yield gap.path, references.find_for_chart(path.removesuffix("."), values, only_dependencies=False)
+                yield gap.path, find_chart_inputs(change, path.removesuffix("."), values, only_dependencies=False)
             elif posixpath.basename(gap.path) == posixpath.basename(path):
-                yield gap.path, references.find_for_pipeline(path)
+                yield gap.path, pipelines.find(path)
 
 
 def _add_overlays(
