@@ -13,7 +13,7 @@ from auditor.compare.check.chart_inputs import find_chart_inputs
 from auditor.compare.check.pipeline_inputs import PipelineInputs
 from auditor.readers.git.commits import FILE, Entry
 from auditor.readers.git.trees import Tree
-from tests.checking.test_check import check, edit
+from tests.checking.test_check import check, commit, edit
 from tests.checking.test_incomplete_builds import DIGEST, WEB
 from tests.checking.test_shared_work import FOLDER, JOB, create_clone
 from tests.test_discover import tree
@@ -25,6 +25,8 @@ TEXTS = {
     "Makefile": "all:\n\t@ci/lib.sh",
     "package.json": '{"scripts": {"start": "node src/app.js", "a": "ci/lib.sh"}}',
     **dict.fromkeys(["ci/lib.sh", "ci/release.py", "other/deploy.sh", "README.md", "src/app.js"], ""),
+    "env/prod/kustomization.yaml": "resources: [../../k8s]",
+    **dict.fromkeys(["k8s/web/a.yaml", "k8s/README.md", "deno.json"], ""),
 }
 
 
@@ -40,10 +42,17 @@ TEXTS = {
         ("run: cd ci && ./release.py", "ci/release.py"),
         ("uses: ./ci", "ci/action.yml ci/lib.sh"),
         ("uses: my-org/app/ci@main", "ci/action.yml ci/lib.sh"),
+        ("run: kubectl apply -n prod -f k8s/", "k8s/web/a.yaml"),
+        ("run: kubectl apply --filename=./k8s/$NAME", "k8s/web/a.yaml"),
+        ("run: cd k8s && kubectl apply -f .", "k8s/web/a.yaml"),
+        ("env: {DIR: k8s}\nrun: kubectl apply -f $DIR", "k8s/web/a.yaml"),
+        ("run: kubectl apply -k env/prod", "env/prod/kustomization.yaml k8s/web/a.yaml"),
+        ("run: yamllint k8s/ && kubectl get pods", ""),
+        ("run: deno task a", "deno.json"),
         ("run: make", "Makefile ci/lib.sh"),
         ("run: npm run a", "ci/lib.sh"),
         ("paths:\n- README.md\n- src/app.js\n- 'ci/**'\n# ci/lib.sh\nrun: eslint src/app.js $A $A.$B", ""),
-        (None, "Makefile ci/action.yml ci/deploy.sh ci/lib.sh other/deploy.sh"),
+        (None, "Makefile ci/action.yml ci/deploy.sh ci/lib.sh deno.json other/deploy.sh"),
     ],
 )
 def test_the_files_that_a_pipeline_names(tmp_path, text, expected):
@@ -67,6 +76,14 @@ def test_only_the_scripts_of_a_refused_workflow_do_not_pass(refused, capfd):
     (refused / "ci/lib.sh").write_text("fly deploy\n")
     code, output = check(capfd, "--base", "HEAD")
     assert (code, "cannot evaluate ci/lib.sh" in output.out) == (3, True)
+
+
+def test_a_folder_that_a_refused_workflow_applies_does_not_pass(refused, capfd):
+    edit(refused / FOLDER / "large.yml", "pytest", "kubectl apply -f k8s/")
+    commit(refused, "apply a folder")
+    (refused / "k8s/web/a.yaml").write_text("apiVersion: v1\nkind: Service\nmetadata: {name: web}\n")
+    code, output = check(capfd, "--base", "HEAD")
+    assert (code, "cannot evaluate k8s/web/a.yaml" in output.out) == (3, True)
 
 
 def test_moving_a_deployment_to_a_refused_workflow_fixes_nothing(refused, capfd):

@@ -6,8 +6,10 @@ import posixpath
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from functools import cached_property
+from itertools import pairwise
 from pathlib import Path
 
+from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, possible_paths
 from auditor.compare.check.changed_files import ChangedFiles, read_file
 from auditor.compare.check.missing_files import CODE_OR_DOCUMENT
 from auditor.model.record import group_by
@@ -40,6 +42,10 @@ _VARIABLE = compile_lazily(r"\$(?:\{\{[^{}\n]*\}\}|\{[^{}\n]*\}|\(\w+\)|\w+)")
 _WORD = compile_lazily(r"[\w.*/+-]+")
 _INTERPRETER = compile_lazily(r"python[\d.]*|node|deno|bun|tsx|ts-node|ruby|php|run|require|main")
 """Matches the word before source code that is run."""
+_MANIFESTS = (*_YAML, ".json", ".tpl", *KUSTOMIZATIONS)
+_APPLIES_FOLDERS = compile_lazily(r"\b(?:helm|kapp|ko|kubectl|kustomize|oc) |\bmanifests:")
+_UNNAMED_FOLDER = compile_lazily(r"""(?:-[fk]|--filename|--kustomize|build)[ =]+["']?\*| \./?(?!\S)|build *(?:\||$)""")
+"""Matches a command that reads the current folder, or the folder in a variable."""
 
 
 class PipelineInputs:
@@ -51,12 +57,16 @@ class PipelineInputs:
     def find(self, pipeline: str) -> set[str]:
         """Return the changed files that a pipeline names, also through its scripts, actions and called workflows."""
         found, pending, seen = {pipeline}, [pipeline], set[tuple[str, bool]]()
+        folders = set[str]()
         for path in pending:  # grows
-            names = set(_list_names(self._read_commands(path))) - seen
+            lines = _split_commands(self._read_commands(path))
+            folders.update(_list_applied_folders(lines))
+            names = set(_list_names(lines)) - seen
             seen |= names
             targets = {target for name, is_run in names for target in self._find_files(name, is_run=is_run)} - found
             found |= targets
             pending += targets & self._change.new.files.keys()
+        found |= self._find_manifests(folders)
         return {
             path
             for path in found & self._change.changed
@@ -66,6 +76,38 @@ class PipelineInputs:
     @cached_property
     def _by_name(self) -> dict[str, list[str]]:
         return group_by(self._change.old.files.keys() | self._change.new.files.keys(), posixpath.basename)
+
+    @cached_property
+    def _manifests(self) -> dict[str, list[str]]:
+        """Return folder -> the files below it that can be manifests. The root, "", has only its own YAML files."""
+        by_folder: dict[str, list[str]] = {}
+        for path in (path for name, paths in self._by_name.items() if name.endswith(_MANIFESTS) for path in paths):
+            if "/" not in path and path.endswith(_YAML):
+                by_folder.setdefault("", []).append(path)
+            folder = "" if path.endswith(_LOCK_FILES) else path
+            while folder := posixpath.dirname(folder):
+                by_folder.setdefault(folder, []).append(path)
+        return by_folder
+
+    def _find_manifests(self, names: set[str]) -> set[str]:
+        """Return the manifests in the folders with these names, and the files that their kustomizations refer to."""
+        by_name = group_by(self._manifests, posixpath.basename) if names else {}
+        folders = {
+            folder
+            for name in names
+            for folder in (self._manifests if "*" in name else by_name.get(posixpath.basename(name), ()))
+            if all(map(fnmatchcase, folder.split("/")[::-1], name.split("/")[::-1]))
+        }
+        found = {path for folder in folders for path in self._manifests[folder]}
+        pending = list(found)
+        for path in pending:  # grows
+            data = read_file(self._change.new, path) if posixpath.basename(path) in KUSTOMIZATIONS else None
+            for word in possible_paths(data or b""):
+                target = posixpath.normpath(f"{path}/../{word}")
+                added = set(self._manifests.get(target, [target])) - found
+                found |= added
+                pending += added
+        return found
 
     def _find_files(self, name: str, *, is_run: bool) -> Iterator[str]:
         """Yield the files that a name or pattern can stand for, in any working directory and checkout folder."""
@@ -96,14 +138,36 @@ class PipelineInputs:
         return text if _is_script(path) or path.endswith((*_YAML, ".toml", ".ini")) else ""
 
 
-def _list_names(text: str) -> Iterator[tuple[str, bool]]:
+def _split_commands(text: str) -> set[str]:
+    """Return the lines of a text without comments, and with `*` for variables."""
+    return set(_VARIABLE.sub("*", _COMMENT.sub("", text)).replace("\\\n", " ").replace("&&", "\n").splitlines())
+
+
+def _normalize(word: str) -> str:
+    return "/".join(part for part in word.rpartition("../")[2].split("/") if part not in {"", "."})
+
+
+def _list_applied_folders(lines: set[str]) -> Iterator[str]:
+    """Yield each possible name of a folder with manifests that a command applies, "" for the root."""
+    commands = set(filter(_APPLIES_FOLDERS.search, lines))
+    if any(map(_UNNAMED_FOLDER.search, commands)):  # any other line can set the folder
+        commands = lines
+        yield ""
+    for line in commands:
+        for previous, word in pairwise(["", *_WORD.findall(line)]):
+            name = _normalize(word).removesuffix("/**").removesuffix("/*")
+            if previous not in {"-n", "--namespace"} and f"{word}:" not in line and any(map(str.isalnum, name)):
+                yield name
+
+
+def _list_names(lines: set[str]) -> Iterator[tuple[str, bool]]:
     """Yield each possible name of a file, with `*` for variables, and whether the file is run."""
-    for line in set(_VARIABLE.sub("*", _COMMENT.sub("", text)).replace("\\\n", " ").replace("&&", "\n").splitlines()):
+    for line in lines:
         previous = ""
         for word in _WORD.findall(line.replace("\\", "/")):
             if word.startswith("-") and previous:  # an option, not an item of a list
                 continue
-            name = "/".join(part for part in word.rpartition("../")[2].split("/") if part not in {"", "."})
+            name = _normalize(word)
             is_run = bool(_INTERPRETER.fullmatch(posixpath.basename(previous)) if previous else "/" in word)
             if _is_specific(name):
                 yield name, is_run and "*" not in posixpath.basename(name)
