@@ -55,6 +55,8 @@ class AppliedFolders:
 
     def __init__(self, build: Build) -> None:
         self._build = build
+        self.image_sources: set[str] = set()
+        """Sources whose `images` can also change deliveries, or objects that are not read."""
 
     @cached_property
     def _unapplied(self) -> unapplied_folders.UnappliedFolders:
@@ -108,12 +110,16 @@ class AppliedFolders:
             has_custom_fields = any("images" in change.requires for change in kustomization.changes)
             if has_custom_fields or kustomization.charts or any(change.hides is None for change in additions):
                 manifests.set_images += [image for way in ways for image in set_images.images_of_way(way)]
+                self._add_image_sources(ways)
             is_left_out = bool(additions) and self._is_left_out(ways)
             manifests.unread += [
                 Trouble(f"{document.uri}: {c.reason}", document.source, c.line, hides=c.hides, only_remote=True)
                 for c in additions
                 if not c.unrelated and not (c.lists_missing_path and is_left_out)
             ]
+
+    def _add_image_sources(self, ways: Iterable[Way]) -> None:
+        self.image_sources.update(document.source for way in ways for document, change in way.steps if change.replacing)
 
     def record_production_file(self, document: Document, ways: list[Way]) -> None:
         """Record the deployed folders that use a file, and whether one has the name of a production environment."""

@@ -115,6 +115,7 @@ class DeliveredFolders(AppliedFolders):
                 continue
             for obj in objects:
                 if obj.kind in DELIVERING:
+                    self._add_image_sources(build.ways.get(path, ()))
                     yield from (
                         reached for reached, _ in built_objects(obj, build.ways.get(path) or [Way((), path.parent)])
                     )
@@ -313,6 +314,7 @@ class DeliveredFolders(AppliedFolders):
             file = delivery.folder / "kustomization.yaml"
             edits = read_kustomization(file, document, [delivery.edits], context)
             steps = [step for folder in edits.components for step in self._build.component_steps(folder, file)]
+            self._add_image_sources([Way(tuple(steps), delivery.folder)])
             steps += [(document, change) for change in edits.changes if not change.adds_objects]
             unread_file = delivery.edits.get(UNREAD)
             if unread_file is not None:
