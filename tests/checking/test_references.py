@@ -8,10 +8,12 @@ import pytest
 from auditor.collectors.github_actions import expand
 from auditor.collectors.helm import render
 from auditor.compare.check import unknown_files
-from auditor.compare.check.references import References
+from auditor.compare.check.changed_files import ChangedFiles
+from auditor.compare.check.chart_inputs import find_chart_inputs
+from auditor.compare.check.pipeline_inputs import PipelineInputs
 from auditor.readers.git.commits import FILE, Entry
 from auditor.readers.git.trees import Tree
-from tests.checking.test_check import check, edit
+from tests.checking.test_check import check, commit, edit
 from tests.checking.test_incomplete_builds import DIGEST, WEB
 from tests.checking.test_shared_work import FOLDER, JOB, create_clone
 from tests.test_discover import tree
@@ -23,6 +25,8 @@ TEXTS = {
     "Makefile": "all:\n\t@ci/lib.sh",
     "package.json": '{"scripts": {"start": "node src/app.js", "a": "ci/lib.sh"}}',
     **dict.fromkeys(["ci/lib.sh", "ci/release.py", "other/deploy.sh", "README.md", "src/app.js"], ""),
+    "env/prod/kustomization.yaml": "resources: [../../k8s]",
+    **dict.fromkeys(["k8s/web/a.yaml", "k8s/README.md", "deno.json"], ""),
 }
 
 
@@ -38,16 +42,23 @@ TEXTS = {
         ("run: cd ci && ./release.py", "ci/release.py"),
         ("uses: ./ci", "ci/action.yml ci/lib.sh"),
         ("uses: my-org/app/ci@main", "ci/action.yml ci/lib.sh"),
+        ("run: kubectl apply -n prod -f k8s/", "k8s/web/a.yaml"),
+        ("run: kubectl apply --filename=./k8s/$NAME", "k8s/web/a.yaml"),
+        ("run: cd k8s && kubectl apply -f .", "k8s/web/a.yaml"),
+        ("env: {DIR: k8s}\nrun: kubectl apply -f $DIR", "k8s/web/a.yaml"),
+        ("run: kubectl apply -k env/prod", "env/prod/kustomization.yaml k8s/web/a.yaml"),
+        ("run: yamllint k8s/ && kubectl get pods", ""),
+        ("run: deno task a", "deno.json"),
         ("run: make", "Makefile ci/lib.sh"),
         ("run: npm run a", "ci/lib.sh"),
         ("paths:\n- README.md\n- src/app.js\n- 'ci/**'\n# ci/lib.sh\nrun: eslint src/app.js $A $A.$B", ""),
-        (None, "Makefile ci/action.yml ci/deploy.sh ci/lib.sh other/deploy.sh"),
+        (None, "Makefile ci/action.yml ci/deploy.sh ci/lib.sh deno.json other/deploy.sh"),
     ],
 )
 def test_the_files_that_a_pipeline_names(tmp_path, text, expected):
     texts = TEXTS | ({"a.yml": text} if text else {})
     side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
-    assert sorted(References(side, side, set(TEXTS)).find_for_pipeline("a.yml")) == expected.split()
+    assert sorted(PipelineInputs(ChangedFiles(side, side, set(TEXTS))).find("a.yml")) == expected.split()
 
 
 @pytest.fixture
@@ -65,6 +76,14 @@ def test_only_the_scripts_of_a_refused_workflow_do_not_pass(refused, capfd):
     (refused / "ci/lib.sh").write_text("fly deploy\n")
     code, output = check(capfd, "--base", "HEAD")
     assert (code, "cannot evaluate ci/lib.sh" in output.out) == (3, True)
+
+
+def test_a_folder_that_a_refused_workflow_applies_does_not_pass(refused, capfd):
+    edit(refused / FOLDER / "large.yml", "pytest", "kubectl apply -f k8s/")
+    commit(refused, "apply a folder")
+    (refused / "k8s/web/a.yaml").write_text("apiVersion: v1\nkind: Service\nmetadata: {name: web}\n")
+    code, output = check(capfd, "--base", "HEAD")
+    assert (code, "cannot evaluate k8s/web/a.yaml" in output.out) == (3, True)
 
 
 def test_moving_a_deployment_to_a_refused_workflow_fixes_nothing(refused, capfd):
@@ -96,17 +115,17 @@ def test_only_the_values_of_a_missing_dependency_do_not_pass(tmp_path, monkeypat
 
 
 def test_the_files_that_an_unrendered_chart_uses(tmp_path):
-    used = {"app/files/a.yaml", "app/env/values-eu-prd.yaml", "lib/templates/_a.tpl"}
+    used = {"app/files/a.yaml", "app/env/prod.yaml", "app/env/values-eu-prd.yaml", "lib/templates/_a.tpl"}
     unused = {"app/env/values-dev.yaml", "app/charts/.gitkeep", "lib/README.md", "other/values-prod.yaml"}
     texts = dict.fromkeys(used | unused, "a: 1") | {"app/Chart.yaml": "dependencies: [{repository: 'file://../lib'}]"}
     side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
-    assert References(side, side, used | unused).find_for_chart("app", [], only_dependencies=False) == used
+    assert find_chart_inputs(ChangedFiles(side, side, used | unused), "app", [], only_dependencies=False) == used
 
 
 def test_a_lock_file_is_no_input_of_a_pipeline(tmp_path):
     texts = {"a.yml": "cache-dependency-path: package-lock.json", "package-lock.json": "{}"}
     side = Tree(tree(tmp_path / "app", **texts), dict.fromkeys(texts, Entry(FILE, "")))
-    assert not References(side, side, {"package-lock.json"}).find_for_pipeline("a.yml")
+    assert not PipelineInputs(ChangedFiles(side, side, {"package-lock.json"})).find("a.yml")
 
 
 @pytest.mark.parametrize(("folder", "parts"), [("a/.gitops", ["templates"]), ("app", ["templates", "charts"])])
