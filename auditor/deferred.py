@@ -19,7 +19,9 @@ class _DeferredModule:
         vars(self)["__name__"] = name
 
     def __getattr__(self, name: str) -> object:
-        return getattr(import_module(self.__name__), name)
+        if "_module" not in (own := vars(self)):
+            own["_module"] = import_module(self.__name__)
+        return getattr(own["_module"], name)
 
     def __setattr__(self, name: str, value: object) -> None:
         setattr(import_module(self.__name__), name, value)
