@@ -8,6 +8,9 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 from itertools import pairwise
 from pathlib import Path
+from typing import Any
+
+from msgspec import convert
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, possible_paths
 from auditor.compare.check.changed_files import ChangedFiles, read_file
@@ -21,7 +24,7 @@ from auditor.readers.text.word_lists import load_table
 _ACTIONS = ("action.yml", "action.yaml")
 _SCRIPTS = (".sh", ".bash", ".ps1", ".mk", ".just")
 _YAML = (".yaml", ".yml")
-_SCRIPT_TABLES = load_table(Path(script_tables.__file__).with_suffix(".yaml"))
+_SCRIPT_TABLES = convert(load_table(Path(script_tables.__file__).with_suffix(".yaml")), dict[str, Any])
 _TASK_FILES: dict[str, tuple[str, ...]] = {
     "makefile": makefile.NAMES,
     "package_json": ("package.json",),
