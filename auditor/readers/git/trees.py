@@ -21,7 +21,6 @@ from msgspec import Struct
 
 from auditor.model.record import group_by
 from auditor.readers.git.commits import FILE, FOLDER, LINK, SUBMODULE, Commits, Entry, Files
-from auditor.readers.git.index import parse_index
 from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, PLACEHOLDER, PRUNED, Unreadable, create_sparse_file, read
 
 if TYPE_CHECKING:
@@ -179,13 +178,20 @@ class _Index:
     """The files in git's index, with their time, size and content at the last update."""
 
     def __init__(self, commits: Commits) -> None:
-        index = commits.git_folder / "index"
+        from dulwich.index import IndexEntry, read_index_dict_with_version
+
+        index, entries = commits.git_folder / "index", {}
         self._updated = index.stat().st_mtime_ns if index.is_file() else 0
-        entries = parse_index(index.read_bytes()) if self._updated else {}
-        by_name = {os.fsdecode(path): entry for path, entry in entries.items()}
-        self.tracked = set(by_name)
-        self._entries = {path: entry for path, entry in by_name.items() if entry is not None}
-        commits.derive_trees((path, entry.mode, entry.sha) for path, entry in entries.items() if entry is not None)
+        if self._updated:
+            with io.BytesIO(index.read_bytes()) as file:  # the class `Index` rejects a sparse index
+                entries = read_index_dict_with_version(file)[0]
+                if file.read(4) == b"link":
+                    raise Unreadable("the index is split", "Run `git update-index --no-split-index`.")
+        self.tracked = set(map(os.fsdecode, entries))
+        self._entries = {os.fsdecode(path): entry for path, entry in entries.items() if isinstance(entry, IndexEntry)}
+        commits.derive_trees(
+            (path, item.mode, item.sha) for path, item in entries.items() if isinstance(item, IndexEntry)
+        )
 
     def find_id(self, path: str) -> str:
         """Return the hash of a file's content in the index, "" if the file is not tracked."""
@@ -204,14 +210,15 @@ class _Index:
         A file with the same time as the index can have changed after the index was written.
         """
         entry = self._entries.get(path)
-        if entry is None or not 0 < entry.size <= MAX_BYTES:
+        if entry is None or not isinstance(entry.mtime, tuple) or not 0 < entry.size <= MAX_BYTES:
             return None
         try:
             state = os.lstat(source)
         except OSError:
             return None
-        same = stat.S_ISREG(state.st_mode) and state.st_mtime_ns == entry.modified and state.st_size == entry.size
-        is_unchanged = same and entry.modified < self._updated and entry.inode in {0, state.st_ino & 0xFFFFFFFF}
+        modified = entry.mtime[0] * 10**9 + entry.mtime[1]
+        same = stat.S_ISREG(state.st_mode) and state.st_mtime_ns == modified and state.st_size == entry.size
+        is_unchanged = same and modified < self._updated and entry.ino in {0, state.st_ino & 0xFFFFFFFF}
         return Entry(FILE, entry.sha.decode()) if is_unchanged else None
 
 
