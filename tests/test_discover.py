@@ -707,29 +707,20 @@ def test_each_evaluated_workload_is_a_source(tmp_path, version, kind, is_found):
     assert ("kubernetes" in discover.sources(discover.DiscoveryResult(tmp_path))) == is_found
 
 
-@pytest.mark.parametrize(
-    ("folder", "resources", "is_read"),
-    [("tests", "", False), ("vendor", "", False), ("vendor", "../vendor/root.yaml", True), ("hack", "", True)],
-)
-def test_app_of_apps_gets_values_from_tests_only_through_a_reference(
-    tmp_path: Path, folder: str, resources: str, is_read: bool
-) -> None:
+@pytest.mark.parametrize("folder", ["vendor", "hack"])
+def test_app_of_apps_gets_values_from_an_application_that_people_apply_by_hand(tmp_path: Path, folder: str) -> None:
     texts = {
         "go.mod": "",
         "apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n",
         "apps/values.yaml": "path: old/a\n",
         "apps/other.yaml": "path: old/b\n",
         "apps/templates/a.yaml": APPLICATION % '"{{ .Values.path }}"',
-        "k/kustomization.yaml": f"resources: [{resources}]\n",
         "old/a/p.yaml": DEPLOYMENT,
         "old/b/p.yaml": DEPLOYMENT,
         f"{folder}/root.yaml": APPLICATION % "apps, helm: {valueFiles: [other.yaml]}",
     }
-    opened: set[Path] = set()
-    with files.watch_reading(lambda path, _: opened.add(Path(path))):
-        used = discover.DiscoveryResult(tree(tmp_path, **texts)).tree.used
-    assert (tmp_path / folder / "root.yaml" in opened) == is_read
-    assert [path.parent.name for path in used if path.name == "p.yaml"] == ["b" if is_read else "a"]
+    used = discover.DiscoveryResult(tree(tmp_path, **texts)).tree.used
+    assert [path.parent.name for path in used if path.name == "p.yaml"] == ["b"]
 
 
 @pytest.mark.parametrize("start", ["", DEPLOYMENT])

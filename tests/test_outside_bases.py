@@ -2,6 +2,7 @@
 
 import pytest
 
+from auditor.collect.discover import DiscoveryResult
 from tests import auditing
 from tests.test_images_of_any_tool import write_files
 from tests.test_missing_results import clone
@@ -48,3 +49,8 @@ def test_mutable_content_fails_beside_other_manifests(tmp_path, text):
 def test_a_base_with_replaced_images_can_belong_to_an_unknown_owner(tmp_path):
     text = "resources: ['https://github.com/acme/pay//k8s?ref=v1']\nimages: [{name: pay, newTag: latest}]"
     assert list_statuses(tmp_path, "production", text, "rollouts.canary_steps", "") == {"unknown"}
+
+
+def test_a_local_chart_with_an_address_in_a_comment_is_no_remote_content(tmp_path):
+    write_files(tmp_path, {"dns/kustomization.yaml": "helmCharts:\n- name: dns # repo: https://charts.example.com\n"})
+    assert DiscoveryResult(tmp_path).by_collector["kubernetes"].sources() is None

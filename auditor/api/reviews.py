@@ -47,7 +47,7 @@ def open_stored_runs(configuration: config.Configuration, runtime: Runtime, plac
     except StoreError as error:
         return StoredRuns(trouble=str(error))
     times = {run.number: run.as_of for run in sorted(runs.values(), key=lambda run: run.as_of)}
-    return StoredRuns(times=times, read=cache_separately(lambda number: read_access(store, runs[number]), 32))
+    return StoredRuns(times=times, read=cache_separately(lambda number: read_access(store, runs[number]), mebibytes=32))
 
 
 def start_review(runtime: Runtime, *, store: str | None = None, run: str = "latest") -> Path:

@@ -26,21 +26,19 @@ class DiscoveryResult:
     """
 
     def __init__(self, root: Path, base: Path | None = None, *, repository: bool = False) -> None:
-        with mark_searches("sources"):
-            self._search(Tree(root, base or root))
-            if self.tree.installs_from_tests:  # a chart was rendered before its values were known
-                self._search(Tree(root, base or root, installs_from_tests=True))
-        self.tree.require_used_files()
-        if repository:
-            self.tree.repositories.add(root)
-
-    def _search(self, tree: Tree) -> None:
-        self.tree = tree
+        self.tree = Tree(root, base or root)
         self.by_collector: dict[str, Discovery] = {
             collector.name: collector.discover(self.tree)
             for collector in sorted(collectors.load_all().values(), key=_evidence_order)
             if collector.discover is not None
         }
+        with mark_searches("sources"):
+            self._search()
+        self.tree.require_used_files()
+        if repository:
+            self.tree.repositories.add(root)
+
+    def _search(self) -> None:
         files, unlisted = _list_files(self.tree, self.by_collector.values())
         skipped = _skip_unused_folders(self.tree, files)
         discoveries = self.by_collector.values()

@@ -57,7 +57,7 @@ _TEST_FOLDER = compile_lazily(r"(?i)(?<![a-z])tests?(?![a-z])")
 class Tree:
     """A folder in which sources are searched for."""
 
-    def __init__(self, root: Path, base: Path, *, installs_from_tests: bool = False) -> None:
+    def __init__(self, root: Path, base: Path) -> None:
         """Search in `root`. Paths in `sources` are relative to `base`."""
         self.root, self.base = root, base
         self._root_parts = root.parts
@@ -70,8 +70,6 @@ class Tree:
         """Files and folders that other files in use refer to."""
         self.rendered: dict[Path, list[bytes]] = {}
         """Template of a chart -> the objects of Argo CD and Flux that it renders, unless for another environment."""
-        self.installs_from_tests = installs_from_tests
-        """Whether a reference leads to tests or dependencies that install one of these charts."""
         self.assumed_empty: list[Path] = []
         """Files of other tools that a partial clone lacks."""
         self.kept_bytes = 0

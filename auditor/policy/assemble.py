@@ -266,7 +266,7 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
     rows = [(entry, row, waiver) for entry in evaluation.results for row, waiver in entry.rows]
     object_ids = objects.object_ids(evidence, (failure.at for _, row, _ in rows for failure in row.failures))
     described = {*evidence.change, *evidence.deployment, *evidence.live.image, *evidence.image}
-    find_source = cache_separately(evidence.sources.get, 16)  # each access decodes all quoted lines of a file
+    find_source = cache_separately(evidence.sources.get, mebibytes=16)  # each access decodes all quoted lines
     results = [
         _result(evidence, entry, row, waiver, controls, object_ids, find_source)
         if row.status != "pass" or row.subject in described

@@ -56,7 +56,7 @@ def test_a_result_does_not_contain_the_line_of_an_earlier_argument():
 @pytest.mark.parametrize(("key_size", "result_size"), [(400_000, 1), (1, 200_000)])
 def test_a_separate_cache_counts_arguments_and_results(key_size, result_size):
     calls = []
-    cached = text_cache.cache_separately(lambda key: calls.append(key[0]) or {"text": "x" * result_size}, 1)
+    cached = text_cache.cache_separately(lambda key: calls.append(key[0]) or {"text": "x" * result_size}, mebibytes=1)
     for name in "ababccac":
         cached((name, "x" * key_size))
     assert "".join(calls) == "abca"

@@ -114,7 +114,7 @@ class Outcomes:
 
     def cached(self) -> Callable[[Input], object]:
         """Return a function like `of` that keeps the latest values. Use it only to check earlier results."""
-        recent = cache_separately(self.of, 4)
+        recent = cache_separately(self.of, mebibytes=4)
 
         def outcome(item: Input) -> object:
             if item[0] == "stat" and (status := recent(("lstat", item[1], item[2]))) != _LINK:

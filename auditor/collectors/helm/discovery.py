@@ -27,9 +27,6 @@ from auditor.readers.text.flow_style import flow_style
 from auditor.readers.text.yaml import TextError
 from auditor.words import and_more
 
-_TESTS = frozenset({"test", "tests", "testdata", "fixtures", "vendor"})
-"""Unlike `hack` or `examples`, these folders do not contain the Application that people apply by hand."""
-
 
 def _is_helmfile(file: File) -> bool:
     """Return whether a file is a helmfile that is a template."""
@@ -51,7 +48,6 @@ class Charts(Discovery):
         self._commands: list[ChartCommand] = []
         self._templates: set[Path] = set()
         """Templates that create deployments. Those of charts that were rendered are removed."""
-        self._rendered: set[Path] = set()
         self._unread: dict[Path, bytes] = {}
         self._helmfiles: dict[Path, HelmfileListing] = {}
         self._unused: set[Path] = set()
@@ -89,7 +85,6 @@ class Charts(Discovery):
                 self._add_manifest(file.path, data)
             elif not file.passed_over:
                 self._unread[file.path] = b""
-        self.tree.installs_from_tests |= any(item.folder in self._rendered for item in self._deliveries[earlier:])
         if self.found and 0 < earlier < len(self._deliveries):  # restore the order of the walk
             self._deliveries.sort(key=lambda item: (item.declared_in.parent.parts, item.declared_in.name))
 
@@ -135,10 +130,9 @@ class Charts(Discovery):
         """Return the folders that deployments refer to, except charts that are only deployed to other environments."""
         self._read_pending()
         if self.skipped and any(map(self._templates_in_use, self.found)):  # each installation affects their output
-            skipped, self.skipped = self.skipped, []
-            for file in skipped:
-                is_test = file.skipped_folder.rpartition("/")[2] in _TESTS and not self.tree.installs_from_tests
-                (self.skipped.append if is_test else self._add_pending)(file)
+            for file in self.skipped:
+                self._add_pending(file)
+            self.skipped = []
             self._read_pending()
         self._render_app_of_apps()
         return [
@@ -173,7 +167,6 @@ class Charts(Discovery):
         for chart in sorted(self.found):
             if templates := self._templates_in_use(chart):
                 self._templates -= templates
-                self._rendered.add(chart)
                 self._deliveries = [item for item in self._deliveries if item.declared_in not in templates]
                 installations = [item for item in self._deliveries if item.folder == chart]
                 self._deliveries += find_rendered_deliveries(

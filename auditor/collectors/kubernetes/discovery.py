@@ -80,6 +80,7 @@ _REMOTE = compile_lazily(
     re.MULTILINE,
 )
 """Matches a kustomization that lists manifests of another repository."""
+_CHART_REPOSITORY = compile_lazily(rb"""(?m)^[^#\n]*\brepo:[ \t]*["']?\w+://""")
 
 
 class Manifests(Discovery):
@@ -240,7 +241,7 @@ class Manifests(Discovery):
     def _has_outside_base(self, path: Path, data: bytes) -> bool:
         """Return whether a kustomization lists a remote base or chart. In production, a missing base also counts, such
         as one that a pipeline downloads."""
-        if _REMOTE.search(data) or (b"helmCharts:" in data and b"://" in data):
+        if _REMOTE.search(data) or (b"helmCharts:" in data and _CHART_REPOSITORY.search(data)):
             return True
         names = (*self.tree.relative(path.parent).split("/"), *namespaces_in_file(data, kustomization=True))
         return any(map(names_production, names)) and not all(map(os.path.exists, listed_files({path: data}, [path])))

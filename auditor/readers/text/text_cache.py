@@ -102,7 +102,7 @@ class _SeparateResults(dict[K, T]):
         return self.setdefault(key, result)
 
 
-def cache_separately(function: Callable[[K], T], mebibytes: int = 2) -> Callable[[K], T]:
+def cache_separately(function: Callable[[K], T], *, mebibytes: int = 2) -> Callable[[K], T]:
     """Cache a function with its own limit, until the returned function is freed. `repr` must show a whole result."""
     return _SeparateResults(function, mebibytes * 1024 * 1024).__getitem__
 

@@ -52,7 +52,7 @@ class AccessFacts:
         """Each machine account without a holder acts like a person."""
         self.groups: dict[str, AccountGroup] = {}
         self._ids: dict[tuple[frozenset[Account], str], str] = {}
-        self._name_alone = cache_separately(self._list_accounts, 16)
+        self._name_alone = cache_separately(self._list_accounts, mebibytes=16)
 
     def describe(self, paths: ServicePaths, at: At, least: int) -> ServiceAccess:
         """Return the permissions of a service. `least`: the number of people that a change needs."""

@@ -37,7 +37,7 @@ class Audit:
         self._patterns = [name for name in self.hosting.hosted if "*" in name]
         self._ids: dict[str, list[str]] = {}
         self._open_jobs: dict[str, Job] = {}
-        self.pipelines_of = cache_separately(partial(self.read_repository, "pipeline"), 4)
+        self.pipelines_of = cache_separately(partial(self.read_repository, "pipeline"), mebibytes=4)
         """Returns the pipelines of a repository, which many of its jobs need."""
         self._gaps: dict[str, dict[str, list[Gap]]] = {}
         for gap in gaps:

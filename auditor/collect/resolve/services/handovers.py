@@ -29,7 +29,7 @@ class Handovers:
     def __init__(self, audit: Audit, accounts: Accounts) -> None:
         self._audit, self._accounts = audit, accounts
         self._repositories = Memo(32 * 1024 * 1024)
-        self._jobs = cache_separately(partial(audit.read_repository, "job"), 32)
+        self._jobs = cache_separately(partial(audit.read_repository, "job"), mebibytes=32)
 
     def other(self, name: str, at: At) -> Repository:
         """Return a repository that several services can share. `at`: where this service refers to it."""
