@@ -54,3 +54,9 @@ def test_a_base_with_replaced_images_can_belong_to_an_unknown_owner(tmp_path):
 def test_a_local_chart_with_an_address_in_a_comment_is_no_remote_content(tmp_path):
     write_files(tmp_path, {"dns/kustomization.yaml": "helmCharts:\n- name: dns # repo: https://charts.example.com\n"})
     assert DiscoveryResult(tmp_path).by_collector["kubernetes"].sources() is None
+
+
+def test_the_gap_names_the_missing_values_of_a_chart(tmp_path):
+    text = "helmCharts: [{name: dns, repo: 'https://charts.example.com', version: 1.0.0, valuesFile: values.yaml}]"
+    write_files(tmp_path, {"web/app.yaml": PINNED, "dns/kustomization.yaml": text})
+    assert any("with values.yaml, which does not exist" in gap.reason for gap in auditing.audit(tmp_path).gaps)

@@ -62,7 +62,15 @@ def read_generators(node: Node, files: ListedFiles) -> Iterator[Change | Node]:
         else:
             hides = _facts_hidden_by_chart(chart, node.text_at("helmGlobals", "chartHome"), files)
             reason = "the kustomization renders a chart"
-            yield Change(reason, chart.line, adds_objects=True, hides=hides or None, unrelated=hides == frozenset())
+            missing = [name for name in _list_values(chart) if "://" not in name and not exists(join(files.path, name))]
+            yield Change(
+                f"{reason} with {missing[0]}, which does not exist" if missing else reason,
+                chart.line,
+                adds_objects=True,
+                hides=hides or None,
+                unrelated=hides == frozenset(),
+                lists_missing_path=bool(missing),
+            )
     for entry in (*items(node, "configMapGenerator"), *items(node, "secretGenerator")):
         files.inputs.update(join(files.path, name.rpartition("=")[2]) for name in entry.texts_at("files"))
     for entry in items(node, "configMapGenerator"):
@@ -97,14 +105,17 @@ def _facts_hidden_by_encrypted_file(path: Path, files: ListedFiles) -> frozenset
     return frozenset() if kinds == {b"Secret"} else facts_hidden_by_text(data)
 
 
+def _list_values(chart: Node) -> list[str]:
+    return [*chart.texts_at("additionalValuesFiles"), *filter(None, [chart.text_at("valuesFile")])]
+
+
 def _facts_hidden_by_chart(chart: Node, home: str, files: ListedFiles) -> frozenset[str] | None:
     """Return the kinds of fact that the objects of a chart can affect, None for any. The collector `helm` evaluates the
     workloads and rollouts of charts in the repository, including their dependencies."""
     name, repository = (
         chart.text_at(key) or chart.text_at(old_key) for key, old_key in (("name", "chartName"), ("repo", "chartRepo"))
     )
-    names = [*chart.texts_at("additionalValuesFiles"), *filter(None, [chart.text_at("valuesFile")])]
-    values = {path: _read_text(path, files) for path in (join(files.path, values_file) for values_file in names)}
+    values = {path: _read_text(path, files) for path in (join(files.path, file) for file in _list_values(chart))}
     files.inputs.update(values)
     texts = [*values.values(), *(node.text for node in nodes(chart))]
     if any(text is None or _DECIDING.search(text) for text in texts):
