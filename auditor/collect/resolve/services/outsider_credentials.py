@@ -18,7 +18,7 @@ from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import list_writes, outsiders
-from auditor.collect.resolve.services.inputs.writes import Write, describe, list_uses
+from auditor.collect.resolve.services.inputs.writes import Write, describe, list_outsider_inputs, list_uses
 from auditor.collect.resolve.services.key_holders import name_job
 from auditor.collect.resolve.services.machine_accounts import Grant, Identity, find_declared, identify, list_grants
 from auditor.collect.resolve.services.machines import Machines
@@ -104,7 +104,7 @@ class OutsiderCredentials:
             if job.product != "GitHub Actions" or not (job.token_writes or job.secrets or job.all_secrets):
                 continue
             runs_result = any(each.outsiders for each in job.inputs or ())  # otherwise, that of another job is data
-            inputs = [each for each in job.inputs or () if runs_result or each.origin != "job"]
+            inputs = [each for each in list_outsider_inputs(job, own) if runs_result or each.origin != "job"]
             uses = list_uses(inputs, job, own, self._others, set())
             for write in list_writes(replace(each, only_outsiders=True) for each in uses):
                 if write.actor != "outsider":

@@ -58,9 +58,7 @@ class Use(Struct, frozen=True, kw_only=True):
         """Yield the inputs of another job on the same path."""
         self.followed.add(identity)
         repository = self.find_repository(identity.partition("#")[0])
-        inputs = job.inputs or ()
-        if self.only_outsiders and not repository.audit.outsider_gaps:
-            inputs = [each for each in inputs if each.outsiders or each.origin not in _DIRECT]
+        inputs = list_outsider_inputs(job, repository) if self.only_outsiders else job.inputs or ()
         return (replace(self, input=each, job=job, repository=repository) for each in inputs)
 
     def find_repository(self, written: str) -> Repository:
@@ -71,6 +69,12 @@ class Use(Struct, frozen=True, kw_only=True):
     def fix(self, text: str, control: str = "") -> Fix:
         """Return a fix at the location of the input."""
         return Fix(control=control, text=text, at=self.input.at)
+
+
+def list_outsider_inputs(job: pipelines.Job, repository: Repository) -> list[Input]:
+    """Return the inputs of a job through which an outsider may reach it."""
+    has_gaps = bool(repository.audit.outsider_gaps)
+    return [each for each in job.inputs or () if has_gaps or each.outsiders or each.origin not in _DIRECT]
 
 
 def list_uses(
