@@ -60,3 +60,11 @@ def test_the_gap_names_the_missing_values_of_a_chart(tmp_path):
     text = "helmCharts: [{name: dns, repo: 'https://charts.example.com', version: 1.0.0, valuesFile: values.yaml}]"
     write_files(tmp_path, {"web/app.yaml": PINNED, "dns/kustomization.yaml": text})
     assert any("with values.yaml, which does not exist" in gap.reason for gap in auditing.audit(tmp_path).gaps)
+
+
+def test_a_missing_path_in_the_base_of_production_counts(tmp_path):
+    write_files(tmp_path, {"pay/production/kustomization.yaml": "resources: [../base]"})
+    assert list_statuses(tmp_path, "pay/base", "resources: [a.yaml]", "digests.workloads_by_digest") == {
+        "pass",
+        "unknown",
+    }

@@ -53,8 +53,8 @@ def check_edits(folder, capfd, paths, *options):
 
 
 @pytest.mark.parametrize("base", ["../shared", "../shared/api.yaml", "../absent", "https://example.invalid/base"])
-@pytest.mark.parametrize(("own", "reason"), [("", "its Kustomize base"), ("- api.yaml\n", "unknown results")])
-def test_only_the_inputs_of_an_incomplete_build_are_named(create, capfd, base, own, reason):
+@pytest.mark.parametrize("own", ["", "- api.yaml\n"])
+def test_only_the_inputs_of_an_incomplete_build_are_named(create, capfd, base, own):
     workload = {"base/api.yaml": WEB.replace("web", "api")} if own else {}
     folder = create({**OVERLAYS, **workload, "base/kustomization.yaml": f"resources:\n- {base}\n{own}"})
     unrelated = ["README.md", "k8s/web.yaml", "dev/kustomization.yaml"]
@@ -62,7 +62,12 @@ def test_only_the_inputs_of_an_incomplete_build_are_named(create, capfd, base, o
     inputs = ["base/kustomization.yaml", "prod/kustomization.yaml", "scale/patch.yaml"]
     output = check_edits(folder, capfd, inputs)
     assert output.startswith("Cannot evaluate")
-    assert [path for path in inputs if f"{path} ({reason}" not in output] == []
+    assert [path for path in inputs if f"{path} (unknown results" not in output] == []
+
+
+def test_an_overlay_that_does_not_name_production_is_named_if_its_base_is_missing(create, capfd):
+    folder = create({"k8s/web.yaml": WEB, "eu/kustomization.yaml": "resources: [../absent]\n"})
+    assert "eu/kustomization.yaml (its Kustomize base" in check_edits(folder, capfd, ["eu/kustomization.yaml"])
 
 
 @pytest.mark.parametrize("output_format", ["markdown", "html"])

@@ -7,6 +7,7 @@ import os
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from itertools import filterfalse
 from pathlib import Path
 
 from auditor.analysis.kubernetes import generators
@@ -227,7 +228,7 @@ class Manifests(Discovery):
             self._plain.add(file.path)
         if is_manifest or file.path in self._plain:
             return True
-        fetches = may_fetch_charts(data) or (file.name in KUSTOMIZATIONS and self._has_outside_base(file.path, data))
+        fetches = may_fetch_charts(data) or (file.name in KUSTOMIZATIONS and _has_remote_content(data))
         if fetches:
             self._fetching.append(file.path)
         if applies_folders(data):
@@ -238,13 +239,21 @@ class Manifests(Discovery):
             self._undecided.append(file)
         return False
 
-    def _has_outside_base(self, path: Path, data: bytes) -> bool:
-        """Return whether a kustomization lists a remote base or chart. In production, a missing base also counts, such
-        as one that a pipeline downloads."""
-        if _REMOTE.search(data) or (b"helmCharts:" in data and _CHART_REPOSITORY.search(data)):
-            return True
-        names = (*self.tree.relative(path.parent).split("/"), *namespaces_in_file(data, kustomization=True))
-        return any(map(names_production, names)) and not all(map(os.path.exists, listed_files({path: data}, [path])))
+    def _add_incomplete_builds(self) -> None:
+        """Add the kustomizations of production that list a missing path, such as a base that a pipeline downloads."""
+        named = {path for path, names, _ in self._names if any(map(names_production, names))}
+        roots = {
+            path
+            for path in filter(self.tree.in_use, self._kustomizations)
+            if path in named or any(map(names_production, self.tree.relative(path.parent).split("/")))
+        }
+        listed = listed_files(self._kustomizations, roots)
+        missing = set(filterfalse(os.path.exists, listed))
+        for path, data in self._kustomizations.items() if missing else ():
+            is_used = path in roots or path.parent in listed
+            if is_used and path not in self._fetching and missing & listed_files({path: data}, [path]):
+                self._fetching.append(path)
+                self._installing.append(path)
 
     def leads_to(self) -> Iterable[Path]:
         """Return the files and folders that kustomizations list."""
@@ -265,6 +274,7 @@ class Manifests(Discovery):
                     self.tree.add_test(file.path, compared)
 
     def settle(self) -> None:
+        self._add_incomplete_builds()
         if self.skipped:
             self._read_skipped_neighbors()
         self.found = [path for path in self.found if not self._in_chart(path)]
@@ -527,3 +537,8 @@ def _configures(document: Node) -> bool:
     return kind.text == "Namespace" and any(
         mark.decode() in key for key, _ in document.pairs("metadata", "labels") for mark in _ENGINE_MARKS
     )
+
+
+def _has_remote_content(data: bytes) -> bool:
+    """Return whether a kustomization lists a remote base or chart."""
+    return bool(_REMOTE.search(data) or (b"helmCharts:" in data and _CHART_REPOSITORY.search(data)))
