@@ -65,8 +65,10 @@ def test_only_the_inputs_of_an_incomplete_build_are_named(create, capfd, base, o
     assert [path for path in inputs if f"{path} (unknown results" not in output] == []
 
 
-def test_an_overlay_that_does_not_name_production_is_named_if_its_base_is_missing(create, capfd):
-    folder = create({"k8s/web.yaml": WEB, "eu/kustomization.yaml": "resources: [../absent]\n"})
+def test_an_overlay_outside_of_the_sources_is_named_if_its_base_is_missing(create, capfd):
+    settings = "sources: {kubernetes: {cluster: default, manifests: [k8s/]}}\n"
+    overlay = "namespace: prod\nresources: [../absent]\n"
+    folder = create({"auditor.yaml": settings, "k8s/web.yaml": WEB, "eu/kustomization.yaml": overlay})
     assert "eu/kustomization.yaml (its Kustomize base" in check_edits(folder, capfd, ["eu/kustomization.yaml"])
 
 

@@ -54,7 +54,7 @@ class Overlays:
         return _follow(_follow(incomplete, self._overlays), self._inputs)
 
     def find_undiscovered(self) -> set[str]:
-        """Return the production overlays that discovery omits because their base is remote, missing or in an empty
+        """Return the production overlays outside of the sources whose base is remote, missing or in an empty
         submodule. Add the kustomizations between both, and all their patches and components."""
         affected = _follow(dict.fromkeys(self._without_base), self._overlays)
         overlays = dict.fromkeys(self._unread_production.intersection(affected))
