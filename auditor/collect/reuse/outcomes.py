@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import os
 import shutil
@@ -114,7 +115,7 @@ class Outcomes:
 
     def cached(self) -> Callable[[Input], object]:
         """Return a function like `of` that keeps the latest values. Use it only to check earlier results."""
-        recent = cache_separately(self.of, mebibytes=4)
+        recent = functools.lru_cache(maxsize=4096)(self.of)  # most values are hashes, and measuring them is slow
 
         def outcome(item: Input) -> object:
             if item[0] == "stat" and (status := recent(("lstat", item[1], item[2]))) != _LINK:
