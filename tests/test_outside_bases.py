@@ -68,3 +68,13 @@ def test_a_missing_path_in_the_base_of_production_counts(tmp_path):
         "pass",
         "unknown",
     }
+
+
+def test_missing_values_are_a_gap_also_if_flux_applies_only_other_folders(tmp_path):
+    flux = (
+        "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: flux-system}\n"
+        "spec: {path: ./web, sourceRef: {kind: GitRepository, name: flux-system}}\n"
+    )
+    write_files(tmp_path, {"web/flux.yaml": flux})
+    text = "helmCharts: [{name: pay, repo: 'https://acme.example.com', version: 1.0.0, valuesFile: generated.yaml}]"
+    assert "unknown" in list_statuses(tmp_path, "pay", text, "digests.workloads_by_digest")

@@ -69,7 +69,6 @@ def read_generators(node: Node, files: ListedFiles) -> Iterator[Change | Node]:
                 adds_objects=True,
                 hides=hides or None,
                 unrelated=hides == frozenset(),
-                lists_missing_path=bool(missing),
             )
     for entry in (*items(node, "configMapGenerator"), *items(node, "secretGenerator")):
         files.inputs.update(join(files.path, name.rpartition("=")[2]) for name in entry.texts_at("files"))
