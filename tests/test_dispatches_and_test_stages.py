@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from auditor.analysis.production.names import names_other_environment
-from auditor.analysis.production.purposes import stages_of_arguments, stages_of_title
+from auditor.analysis.vocabulary.purposes import stages_of_arguments, stages_of_title
+from auditor.analysis.vocabulary.stages import names_other_environment
 from tests.test_production_credentials import FLY, PUSH, TEST, audit, job, results, run, secret
 from tests.test_production_credentials import workflow as flow
 

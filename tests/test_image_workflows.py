@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from auditor.analysis.steps.terraform_modules import Module
+from auditor.analysis.tools.hooks.terraform.terraform_modules import Module
 from tests import auditing
 from tests.test_production_jobs import job, write
 from tests.test_steps_around_deployments import CHECKOUT, LOGIN

@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.analysis.steps.commands.helm_images import parse_options
+from auditor.analysis.tools.hooks.helm.helm_images import parse_options
 from tests import auditing
 from tests.test_hosted_deployments import action
 from tests.test_indirect_changes import KEY, PUSH, by_job

@@ -6,8 +6,8 @@ import pytest
 import yaml
 from msgspec.structs import replace
 
-from auditor.collectors.github_actions.authentication import Runner, add_access
-from auditor.collectors.github_actions.step_credentials import StepCredentials
+from auditor.collectors.github_actions.credentials.authentication import Runner, add_access
+from auditor.collectors.github_actions.credentials.step_credentials import StepCredentials
 from auditor.reports.common.stages import stages
 from tests import auditing, test_production_jobs
 

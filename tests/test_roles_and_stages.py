@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.production.purposes import stages_of_arguments, stages_of_title
+from auditor.analysis.vocabulary.purposes import stages_of_arguments, stages_of_title
 from tests import auditing
 from tests.test_ordinary_deployments import messages
 from tests.test_production_jobs import job, statuses, step, write

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.steps.leaked_secrets import is_confidential
-from auditor.analysis.steps.printed_values import trace_output
-from auditor.analysis.steps.secret_names import gives_no_access
-from auditor.analysis.steps.traced_values import EMPTY
+from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
+from auditor.analysis.steps.scripts.printed_values import trace_output
+from auditor.analysis.steps.scripts.traced_values import EMPTY
+from auditor.analysis.vocabulary.secrets import gives_no_access
 from tests.test_ordinary_deployments import messages
 from tests.test_production_jobs import job, step, write
 

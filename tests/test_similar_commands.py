@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.steps.commands.smoke_tests import is_health_path
-from auditor.analysis.steps.messages import is_deployment_marker
+from auditor.analysis.steps.commands.checks.smoke_tests import is_health_path
+from auditor.analysis.steps.effects.messages import is_deployment_marker
 from tests.test_ordinary_deployments import SMOKE, WATCHED, over_ssh, results
 from tests.test_production_jobs import SERVER, job, statuses, step, write
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.analysis.steps.workspace import MAX_SCRIPT
+from auditor.analysis.steps.files.workspace import MAX_SCRIPT
 from tests import auditing
 from tests.test_production_credentials import FLY, PUSH, audit, job, results, run, workflow
 

@@ -15,7 +15,7 @@ from os.path import lexists, normpath
 from pathlib import Path
 
 from auditor.analysis.production.mentions import Mentions
-from auditor.analysis.production.names import names_production
+from auditor.analysis.vocabulary.stages import names_production
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, is_in_dependencies, parents_of
 from auditor.readers.git.missing import submodule_names

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-from auditor.analysis.production.names import names_production
+from auditor.analysis.vocabulary.stages import names_production
 from auditor.discovery.base import ARCHIVES, NOT_LIVE
 from auditor.readers.folders import is_in_dependencies, walk_names
 from auditor.readers.git.placeholders import mark_search

@@ -24,7 +24,7 @@ is_mentioned(text) if {
 	not word in {"stage", "test"}
 }
 
-# A name that mentions another environment, and not production. Only whole words count, as in `names.py`.
+# A name that mentions another environment, and not production. Only whole words count, as in `stages.py`.
 is_other(name) if {
 	text := lower(regex.replace(name, `([a-z])([A-Z])`, "$1 $2"))
 	words := regex.replace(text, `(^|[^a-z])(no|non|not|pre)[^a-z]*(prd|production|prod)`, " preprod")

@@ -3,7 +3,7 @@ package lib.stored_keys
 import future.keywords.not
 
 # How a workflow of GitHub Actions replaces a stored key, for the platforms in
-# auditor/analysis/steps/secret_names.yaml.
+# auditor/analysis/vocabulary/secrets.yaml.
 
 fix(key) := sprintf("%v Then revoke the key in `%v`.", [_logins[key.platform], key.name]) if {
 	_logins[key.platform]

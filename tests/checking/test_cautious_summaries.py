@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from auditor.collectors.github_actions import expand
+from auditor.collectors.github_actions.calls import expand
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.reports.common.change_answer import _may_hide_paths
 from tests.checking import test_shared_work

@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.collectors.github_actions import expand
+from auditor.collectors.github_actions.calls import expand
 from tests.checking.test_check import check, commit, edit, git
 from tests.checking.test_shared_work import create_clone
 

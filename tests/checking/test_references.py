@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from auditor.collectors.github_actions import expand
+from auditor.collectors.github_actions.calls import expand
 from auditor.collectors.helm import render
 from auditor.compare.check import unknown_files
 from auditor.compare.check.changed_files import ChangedFiles

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from auditor.analysis.production.declared import is_other_environment
-from auditor.analysis.production.names import (
+from auditor.analysis.vocabulary.stages import (
     names_other_environment,
     names_production,
     names_stage,

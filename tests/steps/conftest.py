@@ -1,8 +1,8 @@
 import pytest
 
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.scripts import run_script
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.files.workspace import Workspace
+from auditor.analysis.steps.scripts.scripts import run_script
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.model.place import At

@@ -1,6 +1,6 @@
 import pytest
 
-from auditor.analysis.steps.file_text import _compile_pattern, _split_substitution
+from auditor.analysis.steps.files.file_text import _compile_pattern, _split_substitution
 
 
 @pytest.mark.parametrize("text", ["(a", "[a-z]*", "a\\(b\\)", "a.*b.*c.*d", "x" * 600])

@@ -4,9 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from auditor.analysis.steps.json_values import read_values
-from auditor.analysis.steps.path_patterns import find_references, matches, matches_path
-from auditor.analysis.steps.storage import full_path
+from auditor.analysis.steps.files.path_patterns import find_references, matches, matches_path
+from auditor.analysis.steps.files.storage import full_path
+from auditor.analysis.steps.scripts.json_values import read_values
 
 
 @pytest.mark.parametrize(

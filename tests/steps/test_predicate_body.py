@@ -1,6 +1,6 @@
 import pytest
 
-from auditor.analysis.steps.predicate_body import classify_body, find_builder, parse_members
+from auditor.analysis.steps.effects.predicate_body import classify_body, find_builder, parse_members
 
 V1 = '{"buildDefinition": {"buildType": "x"}, "runDetails": {"builder": {"id": "b"}}}'
 STATEMENT = '{"_type": "https://in-toto.io/Statement/v1", "predicateType": "t", "predicate": ' + V1 + "}"

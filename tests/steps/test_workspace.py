@@ -1,6 +1,6 @@
 import pytest
 
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.files.workspace import Workspace
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.text.files import Unreadable

@@ -15,7 +15,7 @@ from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.partial_templates import Rendered, render_text
 from auditor.analysis.kubernetes.template_functions import lookup
 from auditor.analysis.kubernetes.values import OPEN, is_open, items, texts
-from auditor.analysis.production.names import is_platform_namespace, names_other_environment, names_production
+from auditor.analysis.vocabulary.stages import is_platform_namespace, names_other_environment, names_production
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.node_builder import build_node

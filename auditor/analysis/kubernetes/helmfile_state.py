@@ -11,7 +11,7 @@ from msgspec import Struct
 from auditor.analysis.kubernetes.partial_templates import Rendered, render
 from auditor.analysis.kubernetes.template_functions import UNKNOWN, PartialMapping
 from auditor.analysis.kubernetes.values import is_open
-from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import with_source

@@ -18,7 +18,7 @@ from msgspec import Struct
 from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
 from auditor.analysis.migrations.deployment_tags import find_other_tags, names_backup, names_test_environment
 from auditor.analysis.migrations.repository_reader import MAX_DUMP
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.readers import inputs
 from auditor.readers.filter_patterns import selects_tag
 from auditor.readers.git.checkout import find_branch, find_default_branch

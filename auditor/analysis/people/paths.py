@@ -14,7 +14,7 @@ from auditor.analysis.people.plans import Plan
 from auditor.analysis.people.routes import Change, Path, find_outsiders, list_paths
 from auditor.analysis.people.steps import list_actors, list_machines, list_steps, name_target
 from auditor.analysis.people.words import conjugate, quote
-from auditor.analysis.production.names import names_production
+from auditor.analysis.vocabulary.stages import names_production
 from auditor.model.facts.services import LABELED_AUTHORS, UNREAD_FILES, ProductionPath
 from auditor.words import capitalize, join_words, plural
 

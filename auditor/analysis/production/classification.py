@@ -7,7 +7,6 @@ from itertools import pairwise
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.production.changes import (
     PAGES_TOOLS,
     Change,
@@ -19,16 +18,15 @@ from auditor.analysis.production.changes import (
     list_credentials,
 )
 from auditor.analysis.production.declared import list_targets, matches_any, on_production
-from auditor.analysis.production.names import (
-    names_other_environment,
-    names_production,
-    resembles_production,
-)
 from auditor.analysis.production.other_stages import (
     is_preview,
     publishes_documentation,
 )
-from auditor.analysis.production.purposes import (
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.commands.interpreting import DEPLOYMENT_TOOLS
+from auditor.analysis.steps.effects.deployment_repository import may_be_deployed
+from auditor.analysis.vocabulary.access import may_deploy_with
+from auditor.analysis.vocabulary.purposes import (
     Stage,
     names_deployment,
     names_documentation,
@@ -38,9 +36,11 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
     stages_of_title,
 )
-from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.commands import DEPLOYMENT_TOOLS
-from auditor.analysis.steps.deployment_repository import may_be_deployed
+from auditor.analysis.vocabulary.stages import (
+    names_other_environment,
+    names_production,
+    resembles_production,
+)
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily

@@ -15,12 +15,6 @@ from auditor.analysis.production.changes import (
     list_credentials,
 )
 from auditor.analysis.production.declared import list_targets, on_production
-from auditor.analysis.production.names import (
-    PRODUCTION_WORDS,
-    names_other_environment,
-    names_production,
-    production_counterparts,
-)
 from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.other_stages import (
     has_early_branches,
@@ -29,9 +23,15 @@ from auditor.analysis.production.other_stages import (
     is_side_job,
     publishes_documentation,
 )
-from auditor.analysis.production.purposes import names_backup, names_other_work, stages_of_arguments
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
+from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
+from auditor.analysis.vocabulary.purposes import names_backup, names_other_work, stages_of_arguments
+from auditor.analysis.vocabulary.stages import (
+    PRODUCTION_WORDS,
+    names_other_environment,
+    names_production,
+    production_counterparts,
+)
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch
 

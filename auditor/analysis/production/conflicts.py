@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from auditor.analysis.production.access import may_deploy_with
 from auditor.analysis.production.changes import has_declared_targets, is_deployment
 from auditor.analysis.production.declared import on_production
-from auditor.analysis.production.purposes import (
+from auditor.analysis.production.questions import record_possible_change, record_question
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.credentials.login_names import names_database_login
+from auditor.analysis.vocabulary.access import may_deploy_with
+from auditor.analysis.vocabulary.purposes import (
     names_backup,
     names_other_work,
     names_test,
@@ -15,9 +18,6 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
     stages_of_secret,
 )
-from auditor.analysis.production.questions import record_possible_change, record_question
-from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.login_names import names_database_login
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.readers.text.regex import compile_lazily

@@ -39,14 +39,6 @@ from auditor.analysis.production.comparison import (
 from auditor.analysis.production.conflicts import ask_about_conflicts
 from auditor.analysis.production.declared import list_targets, matches_any, on_production
 from auditor.analysis.production.named_deployments import mark_deploying_restarts
-from auditor.analysis.production.names import (
-    ends_with_other_environment,
-    is_platform_namespace,
-    may_be_product_name,
-    names_production,
-    resembles_production,
-    undeclared_reason,
-)
 from auditor.analysis.production.only_deployments import assume_only_deployments, is_for_users
 from auditor.analysis.production.operations import mark_byproducts, mark_operations
 from auditor.analysis.production.options import apply_selection, mark_other_options
@@ -56,13 +48,6 @@ from auditor.analysis.production.other_stages import (
     remove_inherited_environment,
     remove_shared_namespaces,
     remove_weak_signs,
-)
-from auditor.analysis.production.purposes import (
-    names_cleanup,
-    names_deployment,
-    stages_of_arguments,
-    stages_of_name,
-    stages_of_title,
 )
 from auditor.analysis.production.pushed_images import (
     add_committed_image,
@@ -85,6 +70,21 @@ from auditor.analysis.production.side_work import is_side_work
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.analysis.steps.context import Actions
+from auditor.analysis.vocabulary.purposes import (
+    names_cleanup,
+    names_deployment,
+    stages_of_arguments,
+    stages_of_name,
+    stages_of_title,
+)
+from auditor.analysis.vocabulary.stages import (
+    ends_with_other_environment,
+    is_platform_namespace,
+    may_be_product_name,
+    names_production,
+    resembles_production,
+    undeclared_reason,
+)
 from auditor.model.configuration import Scope
 from auditor.model.evidence import PRODUCTION_JOB, Assumed
 from auditor.model.facts.actions import Touch

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from typing import Literal
 
-from auditor.analysis.production.names import ends_with_other_environment, names_production
+from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_production
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.text_cache import cache_by_arguments

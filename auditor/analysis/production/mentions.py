@@ -7,9 +7,9 @@ from collections.abc import Iterable
 
 from msgspec import Struct, field
 
-from auditor.analysis.production import purposes
 from auditor.analysis.production.built_images import name_pattern
-from auditor.analysis.production.names import (
+from auditor.analysis.vocabulary import purposes
+from auditor.analysis.vocabulary.stages import (
     ends_with_production,
     is_platform_namespace,
     names_other_environment,

@@ -8,7 +8,13 @@ from typing import Literal
 from msgspec.structs import replace
 
 from auditor.analysis.production.changes import OUTPUTS
-from auditor.analysis.production.purposes import (
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.commands.checks.smoke_tests import mark_later_probes
+from auditor.analysis.steps.commands.nested import UNREAD
+from auditor.analysis.steps.images.implied_images import mark_restarts
+from auditor.analysis.tools.hooks.kubectl.progressive_delivery import may_have_rollouts
+from auditor.analysis.tools.hooks.ssh import inspections, server_effects, server_images, servers
+from auditor.analysis.vocabulary.purposes import (
     names_backup,
     names_deployment,
     names_maintenance,
@@ -17,12 +23,6 @@ from auditor.analysis.production.purposes import (
     names_start_of_deployment,
     stages_of_name,
 )
-from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.commands import inspections, server_effects, server_images, servers
-from auditor.analysis.steps.commands.nested import UNREAD
-from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
-from auditor.analysis.steps.implied_images import mark_restarts
-from auditor.analysis.steps.progressive_delivery import may_have_rollouts
 from auditor.model.facts.actions import Platform, Smoke, Touch
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily

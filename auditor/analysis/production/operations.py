@@ -8,8 +8,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.changes import Change, has_declared_targets
 from auditor.analysis.production.declared import on_production
-from auditor.analysis.production.purposes import names_deployment, names_publication
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.vocabulary.purposes import names_deployment, names_publication
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from auditor.analysis.production.changes import Change, list_credentials
 from auditor.analysis.production.declared import list_targets, matches_any, on_production
-from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
 from auditor.model.facts.actions import Touch

@@ -7,17 +7,13 @@ from itertools import pairwise
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.access import is_for_infrastructure, may_deploy_with
 from auditor.analysis.production.declared import list_targets, on_production
-from auditor.analysis.production.names import (
-    ends_with_other_environment,
-    may_be_product_name,
-    names_other_environment,
-    names_production,
-    names_stage,
-)
 from auditor.analysis.production.operations import mark_stored_archives
-from auditor.analysis.production.purposes import (
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.credentials.public_names import is_public_name
+from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS
+from auditor.analysis.vocabulary.access import is_for_infrastructure, may_deploy_with
+from auditor.analysis.vocabulary.purposes import (
     names_documentation_site,
     names_pull_request,
     names_test_suite,
@@ -25,9 +21,13 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
     stages_of_title,
 )
-from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.clues import MAX_ARGUMENTS
-from auditor.analysis.steps.public_names import is_public_name
+from auditor.analysis.vocabulary.stages import (
+    ends_with_other_environment,
+    may_be_product_name,
+    names_other_environment,
+    names_production,
+    names_stage,
+)
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At

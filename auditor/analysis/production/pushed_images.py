@@ -8,16 +8,16 @@ from itertools import islice
 from msgspec.structs import replace
 
 from auditor.analysis.production.changes import Change
-from auditor.analysis.production.names import (
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.steps.images.passed_tags import find_requested_tag
+from auditor.analysis.vocabulary.purposes import names_deployment, names_publication
+from auditor.analysis.vocabulary.stages import (
     PRODUCTION_WORDS,
     names_build_image,
     names_other_environment,
     names_production,
 )
-from auditor.analysis.production.purposes import names_deployment, names_publication
-from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.deployments import record_touch
-from auditor.analysis.steps.passed_tags import find_requested_tag
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.readers.text.files import Unreadable

@@ -11,21 +11,21 @@ from collections.abc import Collection, Container, Sequence
 from auditor.analysis.production.changes import has_declared_targets
 from auditor.analysis.production.declared import list_targets
 from auditor.analysis.production.first_party import is_well_known
-from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.production.purposes import (
+from auditor.analysis.production.pushed_images import list_jobs_without_handover
+from auditor.analysis.production.side_work import is_side_work
+from auditor.analysis.production.signs import JobSigns, Question
+from auditor.analysis.production.unread_purposes import is_production_deployment
+from auditor.analysis.steps.context import REGISTRY, UnknownList
+from auditor.analysis.steps.effects.clues import list_settings
+from auditor.analysis.steps.job_fields import find_unknown_publication
+from auditor.analysis.vocabulary.purposes import (
     names_deployment,
     names_other_work,
     names_start_of_deployment,
     stages_of_arguments,
     stages_of_title,
 )
-from auditor.analysis.production.pushed_images import list_jobs_without_handover
-from auditor.analysis.production.side_work import is_side_work
-from auditor.analysis.production.signs import JobSigns, Question
-from auditor.analysis.production.unread_purposes import is_production_deployment
-from auditor.analysis.steps.clues import list_settings
-from auditor.analysis.steps.context import REGISTRY, UnknownList
-from auditor.analysis.steps.job_fields import find_unknown_publication
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import PossibleChange, Touch
 from auditor.model.place import At

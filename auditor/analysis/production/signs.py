@@ -7,10 +7,10 @@ from typing import Literal, NamedTuple
 
 from msgspec import Struct
 
-from auditor.analysis.production.access import is_for_infrastructure
 from auditor.analysis.production.declared import find_job_declaration, remove_variants
-from auditor.analysis.production.names import has_production_twin, names_stage, production_counterparts
-from auditor.analysis.production.purposes import (
+from auditor.analysis.steps.context import Actions, Clues, JobContext
+from auditor.analysis.vocabulary.access import is_for_infrastructure
+from auditor.analysis.vocabulary.purposes import (
     Stage,
     names_cleanup,
     names_deployment,
@@ -23,7 +23,7 @@ from auditor.analysis.production.purposes import (
     stages_of_secret,
     stages_of_title,
 )
-from auditor.analysis.steps.context import Actions, Clues, JobContext
+from auditor.analysis.vocabulary.stages import has_production_twin, names_stage, production_counterparts
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed, declare_job
 from auditor.model.place import At

@@ -10,13 +10,13 @@ from collections.abc import Collection, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import PRODUCTION_WORDS, names_stage
 from auditor.analysis.production.other_stages import are_side_branches
-from auditor.analysis.production.purposes import stages_of_name
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.context import UnknownList
+from auditor.analysis.steps.images.tags import tag_kind
 from auditor.analysis.steps.job_fields import find_unknown_publication
-from auditor.analysis.steps.tags import tag_kind
+from auditor.analysis.vocabulary.purposes import stages_of_name
+from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS, names_stage
 from auditor.model.facts.actions import Publish
 from auditor.model.record import Remark
 from auditor.readers.text.images import split

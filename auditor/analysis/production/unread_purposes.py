@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
-from auditor.analysis.production.access import (
+from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.steps.commands.migrations.migration_names import requests_migration
+from auditor.analysis.steps.commands.platforms import find_target
+from auditor.analysis.steps.context import Clues
+from auditor.analysis.tools.hooks.ssh.server_effects import SERVICE_MANAGERS
+from auditor.analysis.vocabulary.access import (
     is_for_infrastructure,
 )
-from auditor.analysis.production.purposes import (
+from auditor.analysis.vocabulary.purposes import (
     names_deployment,
     names_dns,
     names_maintenance,
@@ -17,11 +22,6 @@ from auditor.analysis.production.purposes import (
     stages_of_name,
     stages_of_title,
 )
-from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.commands.migration_names import requests_migration
-from auditor.analysis.steps.commands.platforms import find_target
-from auditor.analysis.steps.commands.server_effects import SERVICE_MANAGERS
-from auditor.analysis.steps.context import Clues
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.text.regex import compile_lazily
 

@@ -4,28 +4,6 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from auditor.analysis.production.access import (
-    is_for_git_host,
-    is_for_hosting,
-    is_for_infrastructure,
-    is_harmless,
-    may_be_deploy_hook,
-    may_deploy_with,
-)
-from auditor.analysis.production.purposes import (
-    find_action_tool,
-    names_backup,
-    names_cleanup,
-    names_deployment,
-    names_documentation,
-    names_maintenance,
-    names_other_work,
-    names_start_of_deployment,
-    names_test,
-    stages_of_arguments,
-    stages_of_copy,
-    stages_of_name,
-)
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_purposes import (
     ACTION,
@@ -45,12 +23,34 @@ from auditor.analysis.production.unread_purposes import (
     targets_production,
     writes_file,
 )
-from auditor.analysis.steps.commands import DEPLOYMENT_TOOLS
-from auditor.analysis.steps.commands.inspections import reads_state
+from auditor.analysis.steps.commands.interpreting import DEPLOYMENT_TOOLS
 from auditor.analysis.steps.commands.platforms import find_target
-from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
-from auditor.analysis.steps.leaked_secrets import is_confidential
-from auditor.analysis.steps.public_names import is_public_name
+from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
+from auditor.analysis.steps.credentials.public_names import is_public_name
+from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
+from auditor.analysis.tools.hooks.ssh.inspections import reads_state
+from auditor.analysis.vocabulary.access import (
+    is_for_git_host,
+    is_for_hosting,
+    is_for_infrastructure,
+    is_harmless,
+    may_be_deploy_hook,
+    may_deploy_with,
+)
+from auditor.analysis.vocabulary.purposes import (
+    find_action_tool,
+    names_backup,
+    names_cleanup,
+    names_deployment,
+    names_documentation,
+    names_maintenance,
+    names_other_work,
+    names_start_of_deployment,
+    names_test,
+    stages_of_arguments,
+    stages_of_copy,
+    stages_of_name,
+)
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.text.regex import compile_lazily
 

@@ -5,10 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 from auditor.analysis.production.named_deployments import mark_named_deployment
-from auditor.analysis.production.purposes import (
-    find_program,
-    names_database,
-)
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Question
 from auditor.analysis.production.unread_purposes import (
     ACTION,
@@ -19,14 +15,18 @@ from auditor.analysis.production.unread_purposes import (
     list_names,
 )
 from auditor.analysis.production.unread_ratings import UnreadStep
-from auditor.analysis.steps.clues import MAX_ARGUMENTS
-from auditor.analysis.steps.commands import dokku
+from auditor.analysis.steps.commands.checks.smoke_tests import mark_later_probes
 from auditor.analysis.steps.commands.platforms import builds_image, find_action_target, find_target
-from auditor.analysis.steps.commands.servers import find_waiting
-from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues
-from auditor.analysis.steps.deployment_repository import BRANCH_PUSH
-from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS
+from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.tools.hooks.ssh import dokku
+from auditor.analysis.tools.hooks.ssh.servers import find_waiting
+from auditor.analysis.vocabulary.purposes import (
+    find_program,
+    names_database,
+)
 from auditor.model.facts.actions import ImageSetting, Touch, Trace, UnknownCommand
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
@@ -107,7 +107,7 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     if ACTION.fullmatch(effect.command):
         target = find_action_target(tool)
         if _APPLIES_TERRAFORM.search(tool):
-            from auditor.analysis.steps.terraform_modules import read_module
+            from auditor.analysis.tools.hooks.terraform.terraform_modules import read_module
 
             if read_module("${folder}", job.context.workspace).find_waiting() == "deployment":
                 return {"waits": "deployment", "why": clues.why}

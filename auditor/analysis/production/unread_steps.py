@@ -2,21 +2,9 @@
 
 from __future__ import annotations
 
-from auditor.analysis.production.access import (
-    is_for_hosting,
-    is_for_infrastructure,
-    may_deploy_with,
-)
 from auditor.analysis.production.changes import list_credentials
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.operations import is_byproduct
-from auditor.analysis.production.purposes import (
-    find_program,
-    names_deployment,
-    names_publication,
-    names_secret_reading,
-    names_start_of_deployment,
-)
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_purposes import (
     ACTION,
@@ -27,8 +15,20 @@ from auditor.analysis.production.unread_purposes import (
     targets_production,
 )
 from auditor.analysis.production.unread_ratings import DEPLOY_ACTION, RUNNER, UnreadStep, rate_command
-from auditor.analysis.steps.commands.containers import RESTART_POLICY
 from auditor.analysis.steps.context import Clues
+from auditor.analysis.tools.hooks.docker.containers import RESTART_POLICY
+from auditor.analysis.vocabulary.access import (
+    is_for_hosting,
+    is_for_infrastructure,
+    may_deploy_with,
+)
+from auditor.analysis.vocabulary.purposes import (
+    find_program,
+    names_deployment,
+    names_publication,
+    names_secret_reading,
+    names_start_of_deployment,
+)
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.readers.text.regex import compile_lazily

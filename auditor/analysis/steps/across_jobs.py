@@ -8,10 +8,10 @@ from collections.abc import Collection
 import msgspec
 
 from auditor.analysis.production.declared import matches_any, on_production
-from auditor.analysis.production.names import names_other_environment
-from auditor.analysis.steps.commands.smoke_tests import mark_later_probes
+from auditor.analysis.steps.commands.checks.smoke_targets import check_target
+from auditor.analysis.steps.commands.checks.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions
-from auditor.analysis.steps.smoke_targets import check_target
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Check, Publish, Smoke
 from auditor.readers.text.references import mask_references

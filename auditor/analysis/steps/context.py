@@ -13,9 +13,9 @@ from typing import Literal, NamedTuple
 
 from msgspec import Struct, field
 
+from auditor.analysis.steps.files.storage import Sbom, Storage
+from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.analysis.steps.inputs.fetched import Fetched
-from auditor.analysis.steps.storage import Sbom, Storage
-from auditor.analysis.steps.workspace import Workspace, join_path
 from auditor.model.facts.actions import (
     Attest,
     Build,
@@ -133,7 +133,7 @@ class Login(Struct, frozen=True):
     cloud: CloudLogin | None = None
     """The cloud role that the job requests with its OIDC token."""
     platform: str = ""
-    """The platform in `secret_names.yaml`, "" for a registry."""
+    """The platform in `secrets.yaml`, "" for a registry."""
     is_for_step: bool = False
     """Whether only the step of the login is known to use it."""
     role: str = ""

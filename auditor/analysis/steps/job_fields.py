@@ -11,8 +11,8 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import REGISTRY, Actions, UnknownList
-from auditor.analysis.steps.digest_origin import UNNAMED_PUSH
-from auditor.analysis.steps.images import UNNAMED_IMAGE
+from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
+from auditor.analysis.steps.images.images import UNNAMED_IMAGE
 from auditor.model.facts.actions import Touch
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At

@@ -8,8 +8,8 @@ from functools import cache, lru_cache
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import on_production
-from auditor.analysis.production.names import names_other_environment
-from auditor.analysis.production.purposes import names_documentation
+from auditor.analysis.vocabulary.purposes import names_documentation
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.evidence.compressed import candidates, with_entries
 from auditor.evidence.context import DeployedMerges
 from auditor.model.configuration import Scope

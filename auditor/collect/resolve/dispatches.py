@@ -14,15 +14,15 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import matches_any, on_production
-from auditor.analysis.production.names import names_other_environment, names_production
-from auditor.analysis.production.purposes import (
+from auditor.analysis.production.signs import describe_answer
+from auditor.analysis.steps.effects.unknown_effects import suggests_deployment
+from auditor.analysis.vocabulary.purposes import (
     names_deployment,
     names_documentation_site,
     names_test_suite,
     stages_of_title,
 )
-from auditor.analysis.production.signs import describe_answer
-from auditor.analysis.steps.unknown_effects import suggests_deployment
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
 from auditor.collect.resolve.gaps import GapIndex, build_gap

@@ -7,8 +7,8 @@ from typing import Literal
 
 from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.mentions import stages_of_job
-from auditor.analysis.production.names import PRODUCTION_WORDS, names_other_environment
-from auditor.analysis.steps.secret_names import platform_of_tool
+from auditor.analysis.vocabulary.secrets import platform_of_tool
+from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS, names_other_environment
 from auditor.collect.resolve.production_roles import list_push_roles
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import HOSTS, Publish, Touch

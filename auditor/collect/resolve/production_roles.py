@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from auditor.analysis.production.names import names_other_environment, names_production, names_reader
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production, names_reader
 from auditor.model.facts.actions import Publish, Touch
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.pipelines import Job

@@ -13,7 +13,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import on_production
-from auditor.analysis.steps.unknown_effects import may_deploy
+from auditor.analysis.steps.effects.unknown_effects import may_deploy
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.gaps import GapIndex, build_gap
 from auditor.collect.resolve.hosting import COMMAND, PULL_REQUEST

@@ -14,7 +14,7 @@ from typing import Any, get_args
 import msgspec
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import ENVIRONMENT_PARENTS
+from auditor.analysis.vocabulary.stages import ENVIRONMENT_PARENTS
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.commits import find_objects
 from auditor.readers.git.repository import parse_config

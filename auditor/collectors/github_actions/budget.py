@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from msgspec import Struct, field
 
 from auditor.collectors.github_actions.forecast import Forecast
-from auditor.collectors.github_actions.workflow import Step
+from auditor.collectors.github_actions.parsing.workflow import Step
 
 MAX_OPERATIONS = 500_000
 STEP, COMMAND = 50, 4

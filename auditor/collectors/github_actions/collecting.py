@@ -12,24 +12,30 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.production.decision import decide
-from auditor.analysis.steps.commands import values_reader
-from auditor.analysis.steps.repository_images import find_pushed_images
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.commands.interpreting import values_reader
+from auditor.analysis.steps.files.workspace import Workspace
+from auditor.analysis.steps.images.repository_images import find_pushed_images
 from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_actions, repository_folder
-from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.budget import MAX_OPERATIONS, MAX_TEST_PAIRS, Budget, TooLargeError
-from auditor.collectors.github_actions.events import Event
-from auditor.collectors.github_actions.job_files import JobFiles
-from auditor.collectors.github_actions.jobs import analyze_jobs, job_facts
+from auditor.collectors.github_actions.calls.other_repositories import OtherRepositories
+from auditor.collectors.github_actions.events.events import Event
+from auditor.collectors.github_actions.events.pipelines import Pipeline, divide
+from auditor.collectors.github_actions.events.tag_filters import list_tag_patterns
+from auditor.collectors.github_actions.events.upstream_runs import follows_push
+from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository
+from auditor.collectors.github_actions.jobs.jobs import analyze_jobs, job_facts
 from auditor.collectors.github_actions.kept_analysis import Analysis, AnalyzedWorkflow, analyze_once
-from auditor.collectors.github_actions.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.parsing.actions import read_action
 from auditor.collectors.github_actions.parsing.check_calls import check_other_calls
+from auditor.collectors.github_actions.parsing.workflow import (
+    Action,
+    Workflow,
+    WorkflowFile,
+    local_path,
+    split_reference,
+)
 from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles, read_workflows
-from auditor.collectors.github_actions.pipelines import Pipeline, divide
-from auditor.collectors.github_actions.tag_filters import list_tag_patterns
-from auditor.collectors.github_actions.upstream_runs import follows_push
-from auditor.collectors.github_actions.workflow import Action, Workflow, WorkflowFile, local_path, split_reference
+from auditor.collectors.github_actions.steps.job_files import JobFiles
 from auditor.evidence import other_side
 from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap

@@ -17,8 +17,8 @@ from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.mentions import UNDECLARED
 from auditor.analysis.production.unread_steps import find_unread_steps
 from auditor.analysis.steps.context import Actions, UnknownList
-from auditor.collectors.github_actions.analyzed import AnalyzedJob, Repository
-from auditor.collectors.github_actions.pipelines import Pipeline
+from auditor.collectors.github_actions.events.pipelines import Pipeline
+from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository
 from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.configuration import Scope

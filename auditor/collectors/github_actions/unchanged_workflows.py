@@ -12,8 +12,8 @@ from collections.abc import Callable, Mapping
 from msgspec import Struct
 from msgspec.structs import astuple, replace
 
-from auditor.collectors.github_actions.analyzed import AnalyzedJob
 from auditor.collectors.github_actions.budget import CHANGING_JOB, MAX_OPERATIONS
+from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob
 from auditor.collectors.github_actions.kept_analysis import JOB_BYTES, Analysis, AnalyzedWorkflow
 from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles
 from auditor.evidence.context import CollectContext

@@ -10,8 +10,8 @@ from msgspec import UNSET
 
 from auditor.analysis.production.decision import decide
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.commands import values_reader
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.commands.interpreting import values_reader
+from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.files import PipelineFiles

@@ -9,7 +9,7 @@ from msgspec import Struct
 
 from auditor.analysis.production.declared import matches_any
 from auditor.analysis.steps.context import Actions, Artifacts, Checkout, JobContext, Reference, TagKind
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.gocdnext import Version, expressions
 from auditor.collectors.gocdnext.graph import JobOrder
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterable
 from typing import Literal
 
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.leaked_secrets import record_disclosure
-from auditor.analysis.steps.public_names import is_public_name
+from auditor.analysis.steps.credentials.leaked_secrets import record_disclosure
+from auditor.analysis.steps.credentials.public_names import is_public_name
 from auditor.collectors.gocdnext.expressions import job_texts
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.model.facts.actions import Touch

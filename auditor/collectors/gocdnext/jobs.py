@@ -7,19 +7,19 @@ from collections.abc import Callable, Iterator, Mapping
 
 from msgspec import UNSET
 
-from auditor.analysis.production.purposes import names_deployment
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_records import record_unread_steps
 from auditor.analysis.production.unread_steps import find_unread_steps
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, Clues, JobContext
-from auditor.analysis.steps.implied_images import add_pushed_images
+from auditor.analysis.steps.effects.unknown_effects import may_deploy
+from auditor.analysis.steps.images.implied_images import add_pushed_images
+from auditor.analysis.steps.images.remaining_images import add_remaining_images
+from auditor.analysis.steps.images.repository_images import find_pushed_images
 from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
-from auditor.analysis.steps.remaining_images import add_remaining_images
-from auditor.analysis.steps.repository_images import find_pushed_images
-from auditor.analysis.steps.scripts import note_missing_outputs, run_script
-from auditor.analysis.steps.unknown_effects import may_deploy
+from auditor.analysis.steps.scripts.scripts import note_missing_outputs, run_script
+from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.collectors.gocdnext import Version, plugin_steps
 from auditor.collectors.gocdnext.context import PipelineContext, job_context, script_constants
 from auditor.collectors.gocdnext.credentials import find_authentication, is_secret_used, record_leaked_inputs

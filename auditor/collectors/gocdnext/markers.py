@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from auditor.analysis.production.names import names_other_environment
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collectors.gocdnext.pipeline import Job
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At

@@ -5,10 +5,20 @@ gocdnext has no variables of a manual run or of a project: all other variables c
 
 from __future__ import annotations
 
-from auditor.analysis.steps.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.script_inputs import ScriptInputs
-from auditor.analysis.steps.traced_values import OTHER, Form, Traced, ValueOrigin, chosen, either, join, own_ref, plain
+from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
+from auditor.analysis.steps.scripts.script_inputs import ScriptInputs
+from auditor.analysis.steps.scripts.traced_values import (
+    OTHER,
+    Form,
+    Traced,
+    ValueOrigin,
+    chosen,
+    either,
+    join,
+    own_ref,
+    plain,
+)
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.expressions import find_references
 from auditor.collectors.gocdnext.pipeline import Job

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_production
+from auditor.analysis.vocabulary.stages import names_production
 from auditor.collectors.helm import gitops
 from auditor.collectors.helm.deliveries import Delivery
 from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_other_environment, names_production
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collectors.helm import PLACEHOLDER_DIGEST
 from auditor.collectors.helm.defaults import NOT_VALUES, has_image_name, is_production_name
 from auditor.collectors.helm.deliveries import Delivery
@@ -98,8 +98,8 @@ def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:
     """Yield the commands that deploy charts from a folder."""
     if b"helm" not in data:
         return
-    from auditor.analysis.steps.commands import helm_images
     from auditor.analysis.steps.options import Options
+    from auditor.analysis.tools.hooks.helm import helm_images
     from auditor.collectors.helm.action_charts import find_action_arguments
 
     text = _CONTINUATION.sub(" ", data.decode("utf-8", "replace"))
@@ -138,7 +138,7 @@ def _find_edited_values(text: str) -> Iterator[str]:
 
 
 def _parse_command(line: str, path: Path) -> ChartCommand | None:
-    from auditor.analysis.steps.commands import helm_images
+    from auditor.analysis.tools.hooks.helm import helm_images
 
     try:
         words = shlex.split(line, comments=True)
@@ -177,7 +177,7 @@ def _matches(command: ChartCommand, path: str) -> bool:
 
 
 def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: Path, *, is_edited: bool) -> Delivery:
-    from auditor.analysis.steps.commands import helm_settings
+    from auditor.analysis.tools.hooks.helm import helm_settings
 
     file = command.file
     release, namespace = options.positional[1], options.last("--namespace")

@@ -16,7 +16,7 @@ from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object, objects
 from auditor.analysis.kubernetes.releases import Layer, Release, releases
-from auditor.analysis.production.names import (
+from auditor.analysis.vocabulary.stages import (
     ends_with_other_environment,
     ends_with_production,
     names_other_environment,

@@ -15,7 +15,7 @@ from auditor.analysis.kubernetes import releases
 from auditor.analysis.kubernetes.installation import CHARTS, controller_of_chart
 from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
 from auditor.analysis.kubernetes.values import items
-from auditor.analysis.production.names import is_platform_namespace
+from auditor.analysis.vocabulary.stages import is_platform_namespace
 from auditor.collectors.kubernetes.engines import configures_controller, is_any_controller
 from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS, find_kind
 from auditor.evidence.context import CollectContext

@@ -34,7 +34,7 @@ from auditor.analysis.kubernetes.names import (
 )
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.production.built_images import images_built_by, may_build_images
-from auditor.analysis.production.names import names_production, production_counterparts
+from auditor.analysis.vocabulary.stages import names_production, production_counterparts
 from auditor.collectors.kubernetes.manifests.chart_marks import (
     DELIVERY_MARKS,
     POLICY_MARKS,

@@ -13,7 +13,7 @@ from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, listed_files
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object
-from auditor.analysis.production.names import (
+from auditor.analysis.vocabulary.stages import (
     ENVIRONMENT_PARENTS,
     ends_with_other_environment,
     ends_with_production,

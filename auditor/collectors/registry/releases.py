@@ -16,7 +16,7 @@ from pathlib import Path
 
 import msgspec
 
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.images import Image, ImageAttestation
 from auditor.model.gap import Gap, gap_at

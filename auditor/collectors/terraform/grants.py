@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Literal
 
-from auditor.analysis.production.names import names_other_environment, names_production, names_reader
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production, names_reader
 from auditor.collectors.terraform.instances import instances_by_key
 from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.values import Ref, Values, to_outline

@@ -7,7 +7,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_other_environment, names_reader
+from auditor.analysis.vocabulary.stages import names_other_environment, names_reader
 from auditor.collectors.terraform.aws_policies import as_list
 from auditor.collectors.terraform.instances import expand_dynamic_blocks, instances_by_key
 from auditor.collectors.terraform.modules import Folder, Resource

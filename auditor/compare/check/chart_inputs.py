@@ -7,7 +7,7 @@ from collections.abc import Collection
 
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.values_names import is_named_like_values
-from auditor.analysis.production.names import names_production
+from auditor.analysis.vocabulary.stages import names_production
 from auditor.compare.check.changed_files import ChangedFiles, read_keys
 from auditor.readers.text.regex import compile_lazily
 

@@ -8,7 +8,7 @@ from contextlib import suppress
 from typing import TypeVar
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, nodes
-from auditor.analysis.production.names import ends_with_other_environment, names_production
+from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_production
 from auditor.discovery.base import ARCHIVES, NOT_LIVE
 from auditor.readers.git.commits import SUBMODULE
 from auditor.readers.git.placeholders import mark_searches

@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.github_actions.parsing.actions import read_action
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope

@@ -2,9 +2,9 @@
 
 import pytest
 
-from auditor.collectors.github_actions.event_context import github_context
-from auditor.collectors.github_actions.event_types import EVENT_TYPES
-from auditor.collectors.github_actions.events import list_events
+from auditor.collectors.github_actions.events.event_context import github_context
+from auditor.collectors.github_actions.events.event_types import EVENT_TYPES
+from auditor.collectors.github_actions.events.events import list_events
 from auditor.collectors.github_actions.parsing.schema import load_schema
 from auditor.readers.filter_patterns import is_selected, select_names
 from auditor.readers.github_expressions import Prefix

@@ -5,19 +5,13 @@ import sys
 
 import pytest
 
-from auditor.analysis.steps import path_patterns
-from auditor.collectors.github_actions import (
-    budget,
-    certain_values,
-    collecting,
-    event_scripts,
-    expand,
-    forecast,
-    lookup,
-    pipelines,
-    secrets,
-)
+from auditor.analysis.steps.files import path_patterns
+from auditor.collectors.github_actions import budget, collecting, forecast
+from auditor.collectors.github_actions.calls import expand
+from auditor.collectors.github_actions.credentials import secrets
+from auditor.collectors.github_actions.events import event_scripts, pipelines
 from auditor.collectors.github_actions.parsing import oversized
+from auditor.collectors.github_actions.values import certain_values, lookup
 from auditor.model.place import At
 from auditor.readers.shell import run
 from auditor.readers.shell.runners import makefile

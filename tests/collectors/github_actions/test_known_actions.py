@@ -10,8 +10,8 @@ import pytest
 import yaml
 
 from auditor.analysis.steps.context import Actions, JobContext, Reference, find_variables
-from auditor.analysis.steps.scripts import run_script
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.files.workspace import Workspace
+from auditor.analysis.steps.scripts.scripts import run_script
 from auditor.collectors.github_actions.known_actions import _ACTIONS, run_action
 from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start

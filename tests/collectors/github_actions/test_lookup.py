@@ -2,9 +2,9 @@
 
 import pytest
 
-from auditor.collectors.github_actions.legs import divide_by_environment, is_free_text
-from auditor.collectors.github_actions.lookup import Lookup
-from auditor.collectors.github_actions.pipelines import divide
+from auditor.collectors.github_actions.events.pipelines import divide
+from auditor.collectors.github_actions.jobs.legs import divide_by_environment, is_free_text
+from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.place import At
 from auditor.readers.github_expressions import ANY_TEXT
 from auditor.readers.text.located import Text

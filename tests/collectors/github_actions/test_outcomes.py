@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.collectors.github_actions.pipelines import divide
+from auditor.collectors.github_actions.events.pipelines import divide
 from tests.collectors.github_actions.workflows import decode_text
 
 DEPLOY = ".github/workflows/deploy.yml"

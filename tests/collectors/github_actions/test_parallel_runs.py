@@ -5,8 +5,8 @@ from unittest.mock import patch
 
 import pytest
 
-from auditor.collectors.github_actions.lookup import Lookup
-from auditor.collectors.github_actions.parallel_runs import ParallelRuns
+from auditor.collectors.github_actions.jobs.parallel_runs import ParallelRuns
+from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.github_expressions import Status, parse
 from tests.collectors.github_actions.test_lookup import lookup_of
 

@@ -3,7 +3,7 @@
 from textwrap import dedent
 
 from auditor.collectors.github_actions.parsing.decode import decode
-from auditor.collectors.github_actions.workflow import WorkflowFile
+from auditor.collectors.github_actions.parsing.workflow import WorkflowFile
 from auditor.readers.text.document import Document
 
 PATH = ".github/workflows/ci.yml"

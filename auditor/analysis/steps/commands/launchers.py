@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.purposes import names_deployment
+from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.readers.shell.state import Command
 from auditor.readers.text.word_lists import WordLists
 

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.launchers import list_started_words
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.leaked_secrets import record_arguments
+from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
 from auditor.model.place import At
 from auditor.readers.shell.own_folder import WORKSPACE, locate_script
 from auditor.readers.shell.run import run
@@ -30,7 +30,7 @@ _PLATFORMS = frozenset({"aws", "az", "fly", "flyctl", "heroku", "kamal"})
 SSH_OPTIONS = frozenset(
     ["-i", "-p", "-l", "-o", "-F", "-J", "-L", "-R", "-D", "-E", "-b", "-c", "-e", "-m", "-W", "-P"]
 )
-_FLAGS = WordLists(__file__, "images.yaml").words("run_flags")
+_FLAGS = WordLists(__file__, "nested.yaml").words("run_flags")
 _DETACHES = compile_lazily(r"-[itT]*d[itT]*")
 _ENCODED_FILE = compile_lazily(
     r"\$\((?:base64(?: -w ?0)? ([\w./-]+)|cat ([\w./-]+) \| base64(?: -w ?0)?) \| base64 (?:-d|--decode)\)"

@@ -11,11 +11,10 @@ from typing import Literal
 
 import msgspec
 
-from auditor.analysis.production.purposes import find_action_tool
-from auditor.analysis.steps import manifests, options
-from auditor.analysis.steps.commands.cloud_registries import find_azure_host
+from auditor.analysis.steps import options
 from auditor.analysis.steps.context import Clues, JobContext
-from auditor.analysis.steps.images import (
+from auditor.analysis.steps.files import manifests
+from auditor.analysis.steps.images.images import (
     SKIPPED_PUSH,
     UNNAMED_IMAGE,
     record_build,
@@ -23,7 +22,9 @@ from auditor.analysis.steps.images import (
     record_push,
     record_unnamed_push,
 )
-from auditor.analysis.steps.progressive_delivery import may_have_rollouts
+from auditor.analysis.tools.hooks.docker.cloud_registries import find_azure_host
+from auditor.analysis.tools.hooks.kubectl.progressive_delivery import may_have_rollouts
+from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.model.facts.actions import ImageSetting, Platform, Trace
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
@@ -263,14 +264,14 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
     if command.name == "aws" and words[:2] == ["lightsail", "push-container-image"]:
         record_push(command, arguments.last("--image") or UNNAMED_IMAGE, context)
     if command.name == "aws" and words[:2] == ["ecs", "register-task-definition"]:
-        from auditor.analysis.steps import task_definitions
+        from auditor.analysis.tools.hooks.clouds import task_definitions
 
         definition = arguments.last("--container-definitions") or arguments.last("--cli-input-json")
         context.actions.task_images = task_definitions.find_registered_images(definition, command, context)
         context.actions.current[_REGISTERED_TASK] = command.name
     is_scheduled = _REGISTERED_TASK in context.actions.current and " ".join(words[:2]) in _SCHEDULES
     if command.name == "aws" and (is_scheduled or words[:2] == ["ecs", "run-task"]):
-        from auditor.analysis.steps.task_definitions import note_task
+        from auditor.analysis.tools.hooks.clouds.task_definitions import note_task
 
         images = context.actions.task_images
         note_task(images, images[0].at if images else command.at, context)
@@ -284,7 +285,7 @@ def note_preparation(command: Command, words: list[str], context: JobContext) ->
     if command.name == "kamal" and (
         builds or words[:1] == ["push"] or words[:2] in (["build", "push"], ["build", "deliver"])
     ):
-        from auditor.analysis.steps.commands import kamal_settings
+        from auditor.analysis.tools.hooks.kamal import kamal_settings
 
         if any("$" in word for word in options.parse(command.words, kamal_settings.OPTIONS).positional):
             context.actions.current[SKIPPED_PUSH] = command.name
@@ -327,7 +328,7 @@ def builds_image(program: str, words: list[str], at: At, context: JobContext) ->
 
 def _has_build(program: str, words: list[str], at: At, context: JobContext) -> bool:
     """Return whether the arguments or the configuration of a deployment show a build. Raises Unreadable."""
-    from auditor.analysis.steps import serverless_images
+    from auditor.analysis.tools.hooks.clouds import serverless_images
 
     arguments = options.parse(words, _BUILDER_OPTIONS)
     verb = next((word for name, word in pairwise(arguments.positional) if name.rpartition("/")[2] == program), "")
@@ -342,7 +343,7 @@ def _has_build(program: str, words: list[str], at: At, context: JobContext) -> b
     if (program, verb) == ("eb", "deploy") or ("/" in program and "beanstalk" in program):
         return _builds_on_beanstalk(context)
     if program == "cdk" or ("/" in program and find_action_tool(program) == "cdk"):
-        from auditor.analysis.steps import cdk_images
+        from auditor.analysis.tools.hooks.clouds import cdk_images
 
         return cdk_images.read_application(at, context)
     if (program, verb) == ("sam", "deploy"):
@@ -351,7 +352,7 @@ def _has_build(program: str, words: list[str], at: At, context: JobContext) -> b
     if program == "trigger.dev":  # without a registry of its own, the job only provides source code
         return any(login.target == "registry" for login in context.actions.logins)
     if program == "sst":
-        from auditor.analysis.steps.commands import sst
+        from auditor.analysis.tools.hooks import sst
 
         return sst.builds_image(context)
     if program == "wrangler":
@@ -380,7 +381,8 @@ def _builds_on_beanstalk(context: JobContext) -> bool:
 
 def find_images(command: Command, words: list[str], target: Target, context: JobContext) -> list[ImageSetting]:
     """Return the images that a deployment sets without an option for images."""
-    from auditor.analysis.steps import serverless_images, task_definitions, terraform_variables
+    from auditor.analysis.tools.hooks.clouds import serverless_images, task_definitions
+    from auditor.analysis.tools.hooks.terraform import terraform_variables
 
     arguments = options.parse(command.words[1:], _OPTIONS)
     if command.name in serverless_images.PROGRAMS:
@@ -407,7 +409,7 @@ def deploys_schedule(command: Command, context: JobContext) -> bool:
     """Return whether a command deploys a stack of CloudFormation whose code runs only on a schedule."""
     if command.name != "sam" and not (command.name == "aws" and "cloudformation" in command.words):
         return False
-    from auditor.analysis.steps.cloudformation import runs_only_on_schedule
+    from auditor.analysis.tools.hooks.clouds.cloudformation import runs_only_on_schedule
 
     names = _SAM_TEMPLATE | {"--template-body"}
     path = options.parse(command.words, names).last(*sorted(names)).removeprefix("file://")

@@ -5,11 +5,12 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import Any
 
-from auditor.analysis.production.purposes import names_deployment, names_other_work, names_start_of_deployment
-from auditor.analysis.steps import messages, smoke_targets
-from auditor.analysis.steps.commands import dokku, smoke_tests
+from auditor.analysis.steps.commands.checks import smoke_targets, smoke_tests
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.effects import messages
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.tools.hooks.ssh import dokku
+from auditor.analysis.vocabulary.purposes import names_deployment, names_other_work, names_start_of_deployment
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily

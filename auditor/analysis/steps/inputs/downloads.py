@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext, remove_marks
+from auditor.analysis.steps.files.path_patterns import split_path
 from auditor.analysis.steps.inputs.fetched import Download, RunArtifact
 from auditor.analysis.steps.inputs.sources import (
     ADDRESS,
@@ -19,7 +20,6 @@ from auditor.analysis.steps.inputs.sources import (
     name_repository,
 )
 from auditor.analysis.steps.inputs.verifications import list_file_verifications
-from auditor.analysis.steps.path_patterns import split_path
 from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.readers.shell.state import Command, State

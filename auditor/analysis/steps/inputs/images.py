@@ -9,16 +9,16 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.declared import on_production
-from auditor.analysis.production.names import names_build_image
 from auditor.analysis.steps.context import Actions, JobContext, remove_marks
-from auditor.analysis.steps.images import SKIPPED_PUSH
+from auditor.analysis.steps.files.path_patterns import matches
+from auditor.analysis.steps.images.images import SKIPPED_PUSH
+from auditor.analysis.steps.images.registry_lookups import reads_registry, requested_image
+from auditor.analysis.steps.images.tags import tag_kind
 from auditor.analysis.steps.inputs.sources import describe_job_result, describe_registry
 from auditor.analysis.steps.inputs.verifications import find_verification
-from auditor.analysis.steps.origins import EMPTY, SOUND
-from auditor.analysis.steps.path_patterns import matches
-from auditor.analysis.steps.registry_lookups import reads_registry, requested_image
-from auditor.analysis.steps.tags import tag_kind
-from auditor.analysis.steps.traced_values import ValueOrigin
+from auditor.analysis.steps.scripts.origins import EMPTY, SOUND
+from auditor.analysis.steps.scripts.traced_values import ValueOrigin
+from auditor.analysis.vocabulary.stages import names_build_image
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.model.facts.inputs import Input, InputType

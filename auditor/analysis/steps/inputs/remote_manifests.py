@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
-from auditor.analysis.steps import file_text, manifests
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.files import file_text, manifests
+from auditor.analysis.steps.files.workspace import join_path
 from auditor.analysis.steps.inputs.sources import describe_address, describe_excess, describe_registry
 from auditor.analysis.steps.options import Options
-from auditor.analysis.steps.workspace import join_path
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.facts.inputs import Input
 from auditor.model.place import At

@@ -8,7 +8,7 @@ from functools import partial
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import UNNAMED_GATE, Branch, Gate, Group, Unread
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collect.resolve.hosting import ENVIRONMENTS, PULL_REQUEST
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt

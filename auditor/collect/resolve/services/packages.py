@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from auditor.analysis.people.permissions import Fix
-from auditor.analysis.production.access import is_for_git_host, is_harmless
 from auditor.analysis.production.declared import matches_any
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.vocabulary.access import is_for_git_host, is_harmless
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.entrances import Entrance
 from auditor.collect.resolve.services.production_jobs import SelectedJob, is_deployment

@@ -7,7 +7,7 @@ from typing import Any, Literal, NamedTuple, get_args
 from msgspec import Struct
 
 from auditor.analysis.people.permissions import Unread
-from auditor.analysis.steps.secret_names import gives_no_access
+from auditor.analysis.vocabulary.secrets import gives_no_access
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.branches import Branches
 from auditor.model.facts.hosting import DeployKey

@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from auditor.analysis.people.permissions import Fix, Gate, Job, JobInput, Unread
 from auditor.analysis.production.declared import matches_any
-from auditor.analysis.steps.secret_names import gives_no_access, names_key
+from auditor.analysis.vocabulary.secrets import gives_no_access, names_key
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF

@@ -7,14 +7,15 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps import origins, sboms
 from auditor.analysis.steps.context import Actions, JobContext, remove_marks
-from auditor.analysis.steps.digest_origin import UNKNOWN, find_origin, writes_unknown_files
-from auditor.analysis.steps.path_patterns import find_references, matches, matches_path, split_path
-from auditor.analysis.steps.scripts import list_builds
-from auditor.analysis.steps.storage import Artifact, ArtifactFile, JobFile, Parts, full_path
+from auditor.analysis.steps.effects import sboms
+from auditor.analysis.steps.files.path_patterns import find_references, matches, matches_path, split_path
+from auditor.analysis.steps.files.storage import Artifact, ArtifactFile, JobFile, Parts, full_path
+from auditor.analysis.steps.images.digest_origin import UNKNOWN, find_origin, writes_unknown_files
+from auditor.analysis.steps.scripts import origins
+from auditor.analysis.steps.scripts.scripts import list_builds
 from auditor.collectors.github_actions.known_actions.step import ActionStep
-from auditor.collectors.github_actions.references import UPSTREAM_RUN, step_key
+from auditor.collectors.github_actions.values.references import UPSTREAM_RUN, step_key
 from auditor.model.facts.actions import Trace
 
 MAX_FILES = 200

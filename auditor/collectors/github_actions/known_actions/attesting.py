@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Literal
 
-from auditor.analysis.steps.attesting import Predicate, SigningMethod, read_predicate, record_attestation
-from auditor.analysis.steps.commands import interpret
-from auditor.analysis.steps.digest_origin import NOTHING, digest_origin, locate_file
-from auditor.analysis.steps.origins import SOUND
+from auditor.analysis.steps.commands.interpreting import interpret
+from auditor.analysis.steps.effects.attesting import Predicate, SigningMethod, read_predicate, record_attestation
+from auditor.analysis.steps.images.digest_origin import NOTHING, digest_origin, locate_file
+from auditor.analysis.steps.scripts.origins import SOUND
 from auditor.collectors.github_actions.known_actions.artifacts import upload_sbom
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Trace

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Literal
 
-from auditor.analysis.steps import uploading
-from auditor.analysis.steps.commands import images
 from auditor.analysis.steps.context import remove_marks
-from auditor.analysis.steps.images import record_build, record_publication
-from auditor.analysis.steps.leaked_secrets import is_for_browser, record_disclosure, secrets_in_word
-from auditor.analysis.steps.origins import Origin
+from auditor.analysis.steps.credentials.leaked_secrets import is_for_browser, record_disclosure, secrets_in_word
+from auditor.analysis.steps.effects import uploading
+from auditor.analysis.steps.images.images import record_build, record_publication
+from auditor.analysis.steps.scripts.origins import Origin
+from auditor.analysis.tools.hooks.docker import images
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
 from auditor.model.facts.actions import Trace
 from auditor.readers.text.images import split

@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from auditor.analysis.production.names import names_production
-from auditor.analysis.steps import deployment_repository as repositories
-from auditor.analysis.steps.commands import interpret
+from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.context import Checkout
-from auditor.analysis.steps.deployments import record_touch
-from auditor.analysis.steps.dispatches import UNKNOWN_NAME, record_dispatch
-from auditor.analysis.steps.key_values import find_pairs
-from auditor.analysis.steps.manifest_edits import record_values
+from auditor.analysis.steps.effects import deployment_repository as repositories
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.steps.effects.dispatches import UNKNOWN_NAME, record_dispatch
+from auditor.analysis.steps.files.manifest_edits import record_values
+from auditor.analysis.steps.scripts.key_values import find_pairs
+from auditor.analysis.vocabulary.stages import names_production
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import TagCreation
 from auditor.model.place import At

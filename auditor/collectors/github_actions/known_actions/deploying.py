@@ -11,18 +11,22 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.names import names_other_environment, resembles_production
-from auditor.analysis.steps import manifests, options
+from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import nested
-from auditor.analysis.steps.commands.indirect_migrations import record_named_migration, record_server_migrations
+from auditor.analysis.steps.commands.migrations.indirect_migrations import (
+    record_named_migration,
+    record_server_migrations,
+)
 from auditor.analysis.steps.context import remove_marks
-from auditor.analysis.steps.deployments import (
+from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
+from auditor.analysis.steps.effects.deployments import (
     assigned_images,
     record_touch,
     referenced_images,
 )
-from auditor.analysis.steps.leaked_secrets import record_arguments
-from auditor.analysis.steps.manifests import templates_run_no_pods
+from auditor.analysis.steps.files import manifests
+from auditor.analysis.steps.files.manifests import templates_run_no_pods
+from auditor.analysis.vocabulary.stages import names_other_environment, resembles_production
 from auditor.collectors.github_actions.known_actions.running import build_arguments, record_script, run_commands
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
 from auditor.model.facts.actions import Check, ImageSetting
@@ -78,7 +82,7 @@ def render_task_definition(step: ActionStep) -> None:
 def deploy_to_ecs(step: ActionStep) -> None:
     """Record `amazon-ecs-deploy-task-definition`. Without a service, it only registers the task definition."""
     command = step.command([], at=step.input_location("task-definition"))
-    from auditor.analysis.steps import task_definitions
+    from auditor.analysis.tools.hooks.clouds import task_definitions
 
     images = task_definitions.find_images(step.value("task-definition"), command, step.context)
     if step.may_be_enabled("run-task"):  # the task starts before the service is updated
@@ -146,7 +150,7 @@ def deploy_to_kubernetes(step: ActionStep) -> None:
         command.words[1:2] = ["rollout", "undo"]
     settings = step.context.actions.image_settings
     step.context.actions.image_settings = [*settings, *find_images(step, "images")]
-    from auditor.analysis.steps.commands.cluster import kubectl
+    from auditor.analysis.tools.hooks.kubectl.cluster import kubectl
 
     kubectl(command, step.context)
     step.context.actions.image_settings = settings
@@ -254,7 +258,8 @@ def deploy_stack(step: ActionStep) -> None:
     """Record `aws-cloudformation-github-deploy`."""
     is_plan = step.value("no-execute-changeset").lower() in {"1", "true"} or step.value("mode") == "create-only"
     command, name = step.command([], at=step.input_location("parameter-overrides")), step.value("name")
-    from auditor.analysis.steps import cloudformation, terraform_variables
+    from auditor.analysis.tools.hooks.clouds import cloudformation
+    from auditor.analysis.tools.hooks.terraform import terraform_variables
 
     images = []
     for word in _list_overrides(step):
@@ -285,7 +290,7 @@ def run_terraform(verb: str) -> Callable[[ActionStep], None]:
     """Return a function that records Terraform. The workspace is usually named after the environment."""
 
     def record(step: ActionStep) -> None:
-        from auditor.analysis.steps import terraform_images, terraform_modules, terraform_variables
+        from auditor.analysis.tools.hooks.terraform import terraform_images, terraform_modules, terraform_variables
 
         words = ["terraform", f"-chdir={step.value('path', '.')}", "apply"]
         words += [f"-var-file=/workspace/{path}" for path in step.items("var_file")]
@@ -316,7 +321,7 @@ def run_pulumi(step: ActionStep) -> None:
     if verb or "$" in step.value("command"):
         record_change(step, "pulumi", verb=verb or "change", environment=step.value("stack-name").rpartition("/")[2])
     if step.value("command") in {"up", "update"}:
-        from auditor.analysis.steps.pulumi_images import note_program_images, parse_config_map
+        from auditor.analysis.tools.hooks.terraform.pulumi_images import note_program_images, parse_config_map
 
         config = parse_config_map(step.value("config-map"))
         note_program_images(step.value("work-dir") or ".", step.items("target"), config, step.at, step.context)

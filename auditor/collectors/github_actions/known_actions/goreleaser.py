@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.analysis.steps import options
-from auditor.analysis.steps.commands import interpret
-from auditor.analysis.steps.images import record_build
-from auditor.analysis.steps.workspace import join_path
+from auditor.analysis.steps.commands.interpreting import interpret
+from auditor.analysis.steps.files.workspace import join_path
+from auditor.analysis.steps.images.images import record_build
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split

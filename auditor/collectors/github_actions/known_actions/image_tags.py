@@ -1,6 +1,6 @@
 """Determine the tags that `docker/metadata-action` creates from its rules, for the events that start the run.
 
-Parts that depend on the commit stay templates, such as `{{version}}` or `{{branch}}`. `analysis/steps/tags.py` knows
+Parts that depend on the commit stay templates, such as `{{version}}` or `{{branch}}`. `analysis/steps/images/tags.py` knows
 their meaning.
 """
 
@@ -14,7 +14,7 @@ from typing import Literal
 from msgspec import Struct
 
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.tags import is_image_list, tag_kind
+from auditor.analysis.steps.images.tags import is_image_list, tag_kind
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start, mask_expressions
 from auditor.model.facts.actions import Trace
 from auditor.readers.text.references import split_words

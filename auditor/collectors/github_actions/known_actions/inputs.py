@@ -11,7 +11,7 @@ from msgspec import Struct
 
 from auditor.collectors.github_actions.known_actions.running import run_commands
 from auditor.collectors.github_actions.known_actions.step import ActionStep
-from auditor.collectors.github_actions.weakening import count_actions, weaken
+from auditor.collectors.github_actions.steps.weakening import count_actions, weaken
 from auditor.readers.text.word_lists import load_table
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from auditor.analysis.steps.messages import is_message
+from auditor.analysis.steps.effects.messages import is_message
 from auditor.model.place import At
 from auditor.readers.shell.run import run
 from auditor.readers.shell.state import State

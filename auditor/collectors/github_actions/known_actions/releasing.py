@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Literal
 
-from auditor.analysis.production.purposes import find_action_tool
-from auditor.analysis.steps import uploading
-from auditor.analysis.steps.commands import git
+from auditor.analysis.steps.effects import uploading
+from auditor.analysis.tools.hooks import git
+from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions import goreleaser
 from auditor.collectors.github_actions.known_actions.running import run_commands
 from auditor.collectors.github_actions.known_actions.step import ActionStep

@@ -6,8 +6,9 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.purposes import find_action_tool
-from auditor.analysis.steps.commands import nested, servers
+from auditor.analysis.steps.commands import nested
+from auditor.analysis.tools.hooks.ssh import servers
+from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions.deploying import record_change
 from auditor.collectors.github_actions.known_actions.running import build_arguments
 from auditor.collectors.github_actions.known_actions.step import ActionStep
@@ -62,7 +63,7 @@ def _find_script(step: ActionStep) -> str:
 
 def run_over_ssh(step: ActionStep) -> None:
     """Record `appleboy/ssh-action` and similar ones. Their commands run on the server."""
-    from auditor.analysis.steps.commands import server_files
+    from auditor.analysis.tools.hooks.ssh import server_files
 
     host = next((step.value(name) for name in step.inputs if _HOST_INPUT.fullmatch(name)), "")
     keys = sorted(filter(_KEY_INPUT.fullmatch, step.inputs), key=lambda name: "passphrase" in name)
@@ -100,7 +101,7 @@ def run_over_ssh(step: ActionStep) -> None:
 
 def _record_copied_files(step: ActionStep, host: str) -> None:
     """Record the files that an action copies to a server."""
-    from auditor.analysis.steps.commands import server_files
+    from auditor.analysis.tools.hooks.ssh import server_files
 
     target = step.value("target") or step.value("remote_path")
     if step.tool == "scp-action" and (level := step.value("strip_components") or "0") in set("0123456789"):

@@ -7,11 +7,12 @@ from collections.abc import Callable
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.purposes import find_action_tool
-from auditor.analysis.steps.commands import TOOLS, interpret, run_cloud_client, triggers
-from auditor.analysis.steps.deployments import record_touch
-from auditor.analysis.steps.leaked_secrets import record_arguments
-from auditor.analysis.steps.scripts import run_script
+from auditor.analysis.steps.commands import triggers
+from auditor.analysis.steps.commands.interpreting import TOOLS, interpret, run_cloud_client
+from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.steps.scripts.scripts import run_script
+from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Wrapper
 from auditor.model.place import At

@@ -6,11 +6,11 @@ from typing import Literal
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands import interpret, record_hooks
-from auditor.analysis.steps.commands.checks import find_action_checks
-from auditor.analysis.steps.digest_origin import NOTHING
-from auditor.analysis.steps.ineffective_checks import parse_settings
-from auditor.analysis.steps.scanning import record_scan
+from auditor.analysis.steps.commands.checks.checks import find_action_checks
+from auditor.analysis.steps.commands.checks.ineffective_checks import parse_settings
+from auditor.analysis.steps.commands.interpreting import interpret, record_hooks
+from auditor.analysis.steps.effects.scanning import record_scan
+from auditor.analysis.steps.images.digest_origin import NOTHING
 from auditor.collectors.github_actions.known_actions.running import build_arguments, run_commands, run_program
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Check

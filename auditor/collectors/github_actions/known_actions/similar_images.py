@@ -2,8 +2,14 @@
 
 from __future__ import annotations
 
-from auditor.analysis.steps.digest_origin import UNNAMED_PUSH
-from auditor.analysis.steps.images import UNNAMED_IMAGE, record_builds, record_copy, record_push, record_unnamed_push
+from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
+from auditor.analysis.steps.images.images import (
+    UNNAMED_IMAGE,
+    record_builds,
+    record_copy,
+    record_push,
+    record_unnamed_push,
+)
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
 from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference, mask_references

@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from msgspec import Struct
 
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.digest_origin import locate_file
-from auditor.analysis.steps.storage import JobFile
+from auditor.analysis.steps.files.storage import JobFile
+from auditor.analysis.steps.images.digest_origin import locate_file
 from auditor.model.facts.actions import Trace
 from auditor.model.place import At
 from auditor.readers.github_expressions import find_expressions

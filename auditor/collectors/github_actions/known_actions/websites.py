@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from auditor.analysis.production.names import ends_with_other_environment, names_other_environment
-from auditor.analysis.production.purposes import stages_of_arguments, stages_of_name, stages_of_title
 from auditor.analysis.steps import options
-from auditor.analysis.steps.commands import interpret
+from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.context import Clues
-from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.vocabulary.purposes import stages_of_arguments, stages_of_name, stages_of_title
+from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_other_environment
 from auditor.collectors.github_actions.known_actions.deploying import find_images, record_change
 from auditor.collectors.github_actions.known_actions.running import build_arguments
 from auditor.collectors.github_actions.known_actions.step import ActionStep
@@ -45,7 +45,7 @@ def _may_run_for(step: ActionStep, *branches: str) -> bool:
 def deploy_to_vercel(step: ActionStep) -> None:
     """Record `amondnet/vercel-action`. An expression among the arguments can contain `--prod`."""
     text = step.value("vercel-args") or step.value("now-args")
-    from auditor.analysis.steps.commands.remote import VERCEL_OPTIONS
+    from auditor.analysis.tools.hooks.ssh.remote import VERCEL_OPTIONS
 
     arguments = options.parse(split_words(text), VERCEL_OPTIONS)
     target = arguments.last("--target")
@@ -97,7 +97,7 @@ def deploy_to_heroku(step: ActionStep) -> None:
 def deploy_static_web_app(step: ActionStep) -> None:
     """Record `Azure/static-web-apps-deploy`. Pull requests and other branches than `production_branch` get previews."""
     if not step.is_enabled("skip_app_build"):
-        from auditor.analysis.steps.commands.configured_checks import note_settings
+        from auditor.analysis.steps.commands.checks.configured_checks import note_settings
 
         note_settings("swa", (), {}, step.context, step.value("app_location").strip("/"))
         step.context.actions.checks.append(Check(of="build", blocks=not step.why, why=step.why, at=step.at))
@@ -122,7 +122,7 @@ def deploy_azure_app(step: ActionStep) -> None:
 def deploy_to_cloudflare_pages(step: ActionStep) -> None:
     """Record `cloudflare/pages-action`. The default of `branch` is the branch of the run."""
     branch = step.value("branch") or _find_pages_branch(step)
-    from auditor.analysis.steps.commands.wrangler import pages_environment
+    from auditor.analysis.tools.hooks.wrangler import pages_environment
 
     environment = pages_environment(branch, step.context) if branch else "production"
     if environment == "production":
@@ -135,7 +135,7 @@ def _find_pages_branch(step: ActionStep) -> str:
     if not _may_run_for(step):
         return "pull-request"
     branches = (start.ref.removeprefix("refs/heads/") for start in step.starts if start.ref.startswith("refs/heads/"))
-    from auditor.analysis.steps.commands.wrangler import pages_environment
+    from auditor.analysis.tools.hooks.wrangler import pages_environment
 
     return next((branch for branch in branches if pages_environment(branch, step.context) == "production"), "")
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from auditor.analysis.steps.workspace import Workspace, join_path
+from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.collectors.github_actions.parsing.build import Builder
-from auditor.collectors.github_actions.workflow import Action
+from auditor.collectors.github_actions.parsing.workflow import Action
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text

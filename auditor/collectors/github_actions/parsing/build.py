@@ -17,7 +17,15 @@ from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.matrix import build_matrix
 from auditor.collectors.github_actions.parsing.scalars import resolve
 from auditor.collectors.github_actions.parsing.validate import is_expression
-from auditor.collectors.github_actions.workflow import Concurrency, Environment, Input, Job, Permissions, Script, Step
+from auditor.collectors.github_actions.parsing.workflow import (
+    Concurrency,
+    Environment,
+    Input,
+    Job,
+    Permissions,
+    Script,
+    Step,
+)
 from auditor.model.place import At
 from auditor.readers.text.block_lines import Position, line_finder
 from auditor.readers.text.document import Document

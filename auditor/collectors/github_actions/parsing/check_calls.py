@@ -4,7 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
 
-from auditor.collectors.github_actions.workflow import Job, Permissions, Trigger, Workflow, WorkflowFile, local_path
+from auditor.collectors.github_actions.parsing.workflow import (
+    Job,
+    Permissions,
+    Trigger,
+    Workflow,
+    WorkflowFile,
+    local_path,
+)
 from auditor.readers.text.located import Diagnostic, Text
 from auditor.words import clip
 

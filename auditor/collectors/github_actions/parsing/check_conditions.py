@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
-from auditor.collectors.github_actions.workflow import Job, Trigger
+from auditor.collectors.github_actions.parsing.workflow import Job, Trigger
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse_condition
 from auditor.readers.github_expressions.parse import Access, Expression, Logical, Not
 from auditor.readers.text.located import Text

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.validate import is_expression
-from auditor.collectors.github_actions.workflow import Job, Step
+from auditor.collectors.github_actions.parsing.workflow import Job, Step
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip

@@ -11,7 +11,7 @@ from auditor.collectors.github_actions.parsing.schema import load_schema
 from auditor.collectors.github_actions.parsing.triggers import read_triggers
 from auditor.collectors.github_actions.parsing.unresolved_references import check_call_outputs, check_references
 from auditor.collectors.github_actions.parsing.validate import validate
-from auditor.collectors.github_actions.workflow import Workflow, WorkflowFile
+from auditor.collectors.github_actions.parsing.workflow import Workflow, WorkflowFile
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import sort_and_limit

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics, describe_path
 from auditor.collectors.github_actions.parsing.scalars import Type, resolve
 from auditor.collectors.github_actions.parsing.validate import is_expression
-from auditor.collectors.github_actions.workflow import Matrix
+from auditor.collectors.github_actions.parsing.workflow import Matrix
 from auditor.readers.text.located import Text
 from auditor.readers.text.yaml import Node
 from auditor.words import clip

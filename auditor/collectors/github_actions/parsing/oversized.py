@@ -7,7 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from auditor.collectors.github_actions.budget import MAX_RUN_BYTES
-from auditor.collectors.github_actions.expand import MAX_LEVELS
+from auditor.collectors.github_actions.calls.expand import MAX_LEVELS
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
 

@@ -7,7 +7,7 @@ from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.misspelled import find_misspelled
 from auditor.collectors.github_actions.parsing.schema import load_schema
 from auditor.collectors.github_actions.parsing.validate import validate
-from auditor.collectors.github_actions.workflow import Trigger
+from auditor.collectors.github_actions.parsing.workflow import Trigger
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.yaml import Node

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from auditor.collectors.github_actions.parsing.build import ALL
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
-from auditor.collectors.github_actions.workflow import Job
+from auditor.collectors.github_actions.parsing.workflow import Job
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse, references
 from auditor.readers.text.located import Text
 from auditor.readers.text.text_cache import cache_by_text

@@ -13,7 +13,7 @@ from auditor.collectors.github_actions.parsing.decode import decode
 from auditor.collectors.github_actions.parsing.lockfile import NAME as LOCKFILE
 from auditor.collectors.github_actions.parsing.lockfile import Lockfile, parse_lockfile
 from auditor.collectors.github_actions.parsing.oversized import MAX_BYTES, find_oversized
-from auditor.collectors.github_actions.workflow import WorkflowFile
+from auditor.collectors.github_actions.parsing.workflow import WorkflowFile
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable

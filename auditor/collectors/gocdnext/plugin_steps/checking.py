@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from auditor.analysis.steps.commands import checks, interpret
-from auditor.analysis.steps.scripts import run_script
-from auditor.analysis.steps.workspace import join_path
+from auditor.analysis.steps.commands.checks import checks
+from auditor.analysis.steps.commands.interpreting import interpret
+from auditor.analysis.steps.files.workspace import join_path
+from auditor.analysis.steps.scripts.scripts import run_script
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.readers.shell.state import Script
 from auditor.readers.text.located import Text

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands import TOOLS, cluster, interpret, migrations, timeouts
-from auditor.analysis.steps.commands.wrangler import pages_environment
-from auditor.analysis.steps.deployments import record_touch
+from auditor.analysis.steps.commands.interpreting import TOOLS, interpret
+from auditor.analysis.steps.commands.migrations import migrations, timeouts
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.tools.hooks.kubectl import cluster
+from auditor.analysis.tools.hooks.wrangler import pages_environment
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.record import Remark
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Literal
 
-from auditor.analysis.steps.digest_origin import NOTHING, image_origin
-from auditor.analysis.steps.images import record_build, record_publication
+from auditor.analysis.steps.effects.uploading import record_cache_export, record_upload
+from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin
+from auditor.analysis.steps.images.images import record_build, record_publication
 from auditor.analysis.steps.inputs.sources import list_layer_caches
-from auditor.analysis.steps.uploading import record_cache_export, record_upload
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.facts.actions import Check, Trace
 from auditor.readers.text.images import split

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.analysis.steps.commands import git
+from auditor.analysis.tools.hooks import git
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.facts.actions import DigestCheck, RunCheck, TagCreation, Trace
 from auditor.model.record import Remark

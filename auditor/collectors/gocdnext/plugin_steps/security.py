@@ -4,19 +4,20 @@ from __future__ import annotations
 
 from msgspec import UNSET
 
-from auditor.analysis.steps import sboms, scan_exclusions
-from auditor.analysis.steps.attesting import (
+from auditor.analysis.steps.context import hint_for, remove_marks
+from auditor.analysis.steps.effects import sboms
+from auditor.analysis.steps.effects.attesting import (
     SigningMethod,
     predicate_uri,
     read_predicate,
     record_attestation,
     record_signature,
 )
-from auditor.analysis.steps.context import hint_for, remove_marks
-from auditor.analysis.steps.digest_origin import NOTHING, image_origin
-from auditor.analysis.steps.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
-from auditor.analysis.steps.scanning import parse_severities, record_scan
-from auditor.analysis.steps.storage import Sbom
+from auditor.analysis.steps.effects.scanning import parse_severities, record_scan
+from auditor.analysis.steps.files.storage import Sbom
+from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin
+from auditor.analysis.tools.hooks.scanners import scan_exclusions
+from auditor.analysis.tools.hooks.scanners.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.facts.actions import ScanCause
 from auditor.readers.text.files import Unreadable

@@ -6,7 +6,7 @@ from functools import cached_property
 
 from auditor.analysis.production.decision import decide
 from auditor.analysis.production.declared import matches_any, on_production
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.gocdnext import Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.graph import JobOrder

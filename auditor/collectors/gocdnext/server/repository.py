@@ -8,7 +8,7 @@ from datetime import datetime
 from functools import cached_property
 from pathlib import Path
 
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.gocdnext import Version, files, pipeline_files
 from auditor.collectors.gocdnext.decode import decode
 from auditor.collectors.gocdnext.server.definitions import Definition, Definitions

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import OPEN, items
-from auditor.analysis.production.names import names_other_environment
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collectors.kubernetes.engines import KYVERNO, is_kyverno_controller
 from auditor.collectors.kubernetes.kyverno.installation import (
     SETTINGS,

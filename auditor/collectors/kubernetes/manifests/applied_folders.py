@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.applications_in_values import has_applications
 from auditor.analysis.kubernetes.objects import Object, Trouble
-from auditor.analysis.production.names import (
+from auditor.analysis.vocabulary.stages import (
     ends_with_other_environment,
     names_production,
 )

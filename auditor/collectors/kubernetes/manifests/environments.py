@@ -7,7 +7,7 @@ from os.path import relpath
 from pathlib import Path
 
 from auditor.analysis.production.declared import is_other_environment, matches_any
-from auditor.analysis.production.names import (
+from auditor.analysis.vocabulary.stages import (
     ENVIRONMENT_PARENTS,
     ends_with_other_environment,
     ends_with_production,

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from auditor.analysis.steps.predicate_types import COSIGN_TYPES
+from auditor.analysis.steps.effects.predicate_types import COSIGN_TYPES
 from auditor.collectors.kubernetes.admission import predicate_types
 from auditor.collectors.kubernetes.admission.extent import (
     NEVER,

@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from auditor.analysis.steps.workspace import Workspace
+from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.gocdnext.decode import decode
 from auditor.collectors.gocdnext.server import drift
 from auditor.collectors.gocdnext.server.definitions import Definition

@@ -10,7 +10,7 @@ from typing import Literal
 from msgspec import Struct
 
 from auditor.analysis.production.declared import matches_any
-from auditor.analysis.production.names import names_production, undeclared_reason
+from auditor.analysis.vocabulary.stages import names_production, undeclared_reason
 from auditor.collectors.gocdnext.server.admin import LOOKBACK
 from auditor.collectors.gocdnext.server.definitions import Definition
 from auditor.collectors.gocdnext.server.deployments.attempts import FAILED, AttemptGroup, group_attempts, read_attempts

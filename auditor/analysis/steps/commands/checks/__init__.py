@@ -1,0 +1,1 @@
+"""Record linters, tests and builds, and the checks after a deployment."""

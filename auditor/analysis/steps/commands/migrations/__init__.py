@@ -1,0 +1,1 @@
+"""Record the commands that change the schema of a database."""

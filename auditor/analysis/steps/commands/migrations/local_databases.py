@@ -1,0 +1,91 @@
+"""Determine whether a migration changes a database that exists only during the job."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps.commands.checks import smoke_targets
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.tools.hooks.docker import compose
+from auditor.analysis.vocabulary.purposes import stages_of_arguments
+from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
+
+_STARTS = compile_lazily(
+    r"(?:docker|podman)(?:[ -]compose .*\bup| run) .*(?:\bdb\b|database|mariadb|mssql|mysql|postg)"
+    r"|(?:service|systemctl)(?=.* (?:re)?start\b).* (?:mariadb|mysql|postgres)|pg_ctl(?:cluster)? .*\bstart\b"
+)
+_ENGINE = compile_lazily(r"mariadb|mssql|mysql|postg")
+_CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
+_PROXY = compile_lazily(r"proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
+_SETTING = compile_lazily(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGRES|^PG|MYSQL|JDBC")
+_ADDRESS = compile_lazily(r"(?i)(?:HOST(?:NAME)?|UR[IL]|DSN|STRING)$")
+_LOCAL_HOST = compile_lazily(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
+_MAY_SELECT_HOST = compile_lazily(r"(?i)[$@]|://|conf|host|prod|server|(?:^| )-[hS]")
+_MODES = ("APP_ENV", "MIX_ENV", "NODE_ENV", "RACK_ENV", "RAILS_ENV")
+_LOCAL_PORTS = "local ports"
+"""Key in `Actions.current`: `database` after the job has started one, `elsewhere` behind a tunnel or on a server."""
+_SQLITE = "sqlite on the runner"
+"""Key in `Actions.current`: present while the latest program that the job itself starts is SQLite."""
+
+
+def note_start(command: Command, context: JobContext) -> None:
+    """Note a command that starts a database or a tunnel."""
+    current, text = context.actions.current, " ".join(command.words[:40])
+    current.pop(_SQLITE, None)
+    if command.name == "sqlite3":
+        current[_SQLITE] = ""
+    is_container = command.name in _CONTAINER_TOOLS
+    if _PROXY.search((text if is_container else command.name).lower()) or (
+        not is_container and smoke_targets.opens_tunnel(command.words)
+    ):
+        current[_LOCAL_PORTS] = "elsewhere"
+    elif context.actions.has_temporary_machine and (_STARTS.match(text) or _starts_service(command, context)):
+        current.setdefault(_LOCAL_PORTS, "database")
+
+
+def _starts_service(command: Command, context: JobContext) -> bool:
+    """Return whether Compose starts a database and no proxy."""
+    if command.name not in _CONTAINER_TOOLS:
+        return False
+    images = " ".join(compose.list_started_images(command, context))
+    return _ENGINE.search(images) is not None and _PROXY.search(images.lower()) is None
+
+
+def note_server(context: JobContext) -> None:
+    """Note that commands run on a server, where `localhost` is not the machine of the job."""
+    context.actions.current[_LOCAL_PORTS] = "elsewhere"
+
+
+def _may_have_access(context: JobContext) -> bool:
+    """Return whether a job has a credential or a runner with which it may reach another database."""
+    actions = context.actions
+    has_login = actions.has_identity or any(login.target != "registry" for login in actions.logins)
+    is_isolated = actions.has_temporary_machine and actions.current.get(_LOCAL_PORTS) != "elsewhere"
+    return bool(context.secrets or context.environment or has_login or not is_isolated)
+
+
+def is_temporary(command: Command, text: str, context: JobContext) -> bool:
+    """Return whether a migration connects to a service of the job, or to a local database whose settings contain no
+    secret, if the job has started it or runs in test mode. Without any address or credential, the database is local."""
+    actions = context.actions
+    if command.name == "sqlite3" and _SQLITE in actions.current and actions.has_temporary_machine:
+        is_in_workspace = not any(word.startswith(("/", "~", "$")) for word in command.words[1:])
+        if is_in_workspace and actions.current.get(_LOCAL_PORTS) != "elsewhere":
+            return True
+    has_service = actions.has_services and not actions.has_tunnel
+    usual = map(command.variable, ("PGHOST", "MYSQL_HOST", "DB_HOST", "DATABASE_URL"))
+    if has_service and any(map(_LOCAL_HOST.search, [text, *usual])):
+        return True
+    if "RAILS_ENV=test" in command.words and not command.variable("DATABASE_URL"):  # the database for tests
+        return True
+    is_test = "test" in map(command.variable, _MODES) and not actions.has_tunnel
+    if not (has_service or actions.current.get(_LOCAL_PORTS, "database" if is_test else "") == "database"):
+        return False
+    names = [name for name in (*command.variables, *command.prefix) if _SETTING.search(name)]
+    addresses = [command.variable(name) for name in names if _ADDRESS.search(name)]
+    is_local = bool(_LOCAL_HOST.search(text) or (addresses and all(map(_LOCAL_HOST.search, addresses))))
+    settings = [text, *map(command.variable, _MODES), command.files.get(".env", "")]
+    is_local = is_local or not (addresses or any(map(_MAY_SELECT_HOST.search, settings)) or _may_have_access(context))
+    if not is_local or "production" in stages_of_arguments(command.words):
+        return False
+    values = [value for name, each in context.variables.items() if _SETTING.search(name) for value in each]
+    return not context.secrets_in(" ".join([text, *values, *map(command.variable, names)]))

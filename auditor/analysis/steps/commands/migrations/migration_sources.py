@@ -1,0 +1,195 @@
+"""Determine the direction of a migration that runs on a server or in an image, from its source in the repository."""
+
+from __future__ import annotations
+
+import json
+import posixpath
+import shlex
+from collections.abc import Iterable
+
+from msgspec.structs import replace
+
+from auditor.analysis.steps.commands import launchers, nested
+from auditor.analysis.steps.commands.migrations import elixir_releases, migration_names, migrations
+from auditor.analysis.steps.commands.migrations.migration_libraries import only_migrates_forward
+from auditor.analysis.steps.context import Actions, JobContext
+from auditor.analysis.steps.scripts import tasks
+from auditor.readers.shell.state import Command, Script
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+
+_MAX_LEVELS = 5
+_MAX_PACKAGES = 200
+_LISTS = WordLists(__file__, "migrations.yaml")
+_FORWARD, _NEUTRAL = _LISTS.words("forward_verbs"), _LISTS.words("neutral_programs")
+_PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
+_COMPILED = compile_lazily(r"(?:.*/)?(?:build|dist|out)/(.+)\.([cm]?)js")
+REVERTS = compile_lazily(r"(?i)(?<![a-z])(?:down|drop|reset|revert|rollback|truncate|undo)(?![a-z])")
+_DEFAULT = compile_lazily(r"""\$\{[A-Za-z_]\w*:?[-=]["']?([\w:-]+)""")
+_DOCKERFILE = compile_lazily(r"(?i)(?:^|/)[^/]*(?:docker|container)file(?![^/]*\.(?:dockerignore|md)$)[^/]*$")
+_STAGE = compile_lazily(r"(?im)^FROM[ \t]+(?:--\S+[ \t]+)*(\S+)(?:[ \t]+AS[ \t]+(\S+))?")
+_START = compile_lazily(r"(?im)^(CMD|ENTRYPOINT)[ \t]+(.+)")
+
+
+def is_compiled(path: str) -> bool:
+    """Return whether a path names JavaScript in the output folder of a build."""
+    return _COMPILED.fullmatch(path) is not None
+
+
+def find_direction(command: Command, context: JobContext) -> str | None:
+    """Return the subcommands of the migration tools that a script or task runs, None if they are unknown."""
+    return find_text_direction(shlex.join(command.words), command, context)
+
+
+def find_text_direction(text: str, client: Command, context: JobContext) -> str | None:
+    """Return the subcommands of the migration tools in a shell command, None if they are unknown."""
+    return _Sources(client, context).read(text)
+
+
+def find_image_direction(image: str, command: Command, context: JobContext) -> str | None:
+    """Return the subcommands in the default command of an image. The image must be named after migrations, like exactly
+    one Dockerfile or stage in the repository."""
+    name = split(image)[0]
+    if not migration_names.mentions_migration(name.rpartition("/")[2]) or name.endswith("migrate/migrate"):
+        return None
+    try:
+        paths = filter(_DOCKERFILE.search, context.workspace.all_files())
+        stages = [(path, each) for path in paths for each in _list_stages(path, context.workspace.text(path, {}) or "")]
+        text = _read_start(stages[0][1]) if len(stages) == 1 else ""
+    except (Unreadable, ValueError, TypeError, RecursionError):
+        return None
+    return _Sources(command, context, posixpath.dirname(stages[0][0])).read(text) if text else None
+
+
+def _list_stages(path: str, text: str) -> list[str]:
+    """Return the instructions of the stages for migrations, each after those of the stage on which it is based."""
+    parts, stages, last = _STAGE.split(text.replace("\\\n", " "))[:100], dict[str, str](), list[str]()
+    for base, name, body in zip(parts[1::3], parts[2::3], parts[3::3], strict=False):
+        last = [stages.get(base, "") + body]
+        stages[name or ""] = last[0]
+    folder, name = posixpath.split(path)
+    if migration_names.mentions_migration(posixpath.basename(folder) if name == "Dockerfile" else name):
+        return last
+    named = {name: body for name, body in stages.items() if migration_names.mentions_migration(name)}
+    return [body for name, body in named.items() if f"--from={name} " not in text or _START.search(body)]
+
+
+def _read_start(stage: str) -> str:
+    """Return the command with which a container starts. Raises ValueError."""
+    given: dict[str, str] = {name.upper(): value.strip() for name, value in _START.findall(stage)}
+    values = [given[name] for name in ("ENTRYPOINT", "CMD") if name in given]
+    if values and not values[0].startswith("["):
+        return values[0]
+    return shlex.join(word for each in values for word in (json.loads(each) if each[:1] == "[" else ["sh", "-c", each]))
+
+
+def _check_defaults(text: str) -> None:
+    """Raise ValueError if the direction is the default of a variable, which the server or container can set."""
+    if not _FORWARD.isdisjoint(_DEFAULT.findall(text)):
+        raise ValueError(text)
+
+
+class _Sources:
+    """Follows the scripts and tasks of one migration. It records nothing in the job."""
+
+    def __init__(self, client: Command, context: JobContext, folder: str = "") -> None:
+        """`folder`: its scripts can be called by their names alone, as in an image."""
+        self._client = replace(client, conditional=False, on_failure=set(), files={})
+        self._job, self._context, self._folder = context.actions, replace(context, actions=Actions()), folder
+        self._texts = list[str]()
+
+    def read(self, text: str) -> str | None:
+        """Return the subcommands that a shell command runs. A branch that reverts makes them unknown."""
+        actions = self._context.actions
+        actions.evaluated_commands = self._job.evaluated_commands
+        try:
+            verbs = self._read_script(text, "", 0)
+            _check_defaults("\n".join(self._texts))
+        except (Unreadable, ValueError, RecursionError):
+            verbs = [None]
+        self._job.evaluated_commands = actions.evaluated_commands
+        return None if None in verbs or not verbs else " ".join(dict.fromkeys(filter(None, verbs)))
+
+    def _find(self, paths: Iterable[str]) -> str:
+        """Return the only file that ends with one of the paths, or with which one ends. Return "" if there is none."""
+        ends = [f"/{posixpath.normpath(path).lstrip('/')}" for path in paths]
+        files = [f"/{name}" for name in self._context.workspace.all_files()]
+        found = [name for name in files if any(name.endswith(end) or end.endswith(name) for end in ends)]
+        own = [name for name in found if self._folder and name.startswith(f"/{self._folder}/")]
+        return (own or found)[0][1:] if len(own or found) == 1 else ""
+
+    def _find_script(self, path: str, *_: object) -> Script | None:
+        found = self._find([path])
+        script = self._context.workspace.script(found) if found else None
+        self._texts += [script.text] if script is not None else []
+        return script
+
+    def _read_script(self, text: str, folder: str, level: int) -> list[str | None]:
+        if level > _MAX_LEVELS:
+            return [None]
+        verbs = list[str | None]()
+        self._texts.append(text)
+        for command in nested.evaluate_script(self._client, text, self._context, self._find_script):
+            found = self._read_command(command, folder, level)
+            is_forward = all(_FORWARD.issuperset((each or "").split()) for each in found)
+            verbs += found if is_forward or not command.conditional else [None]
+        return verbs
+
+    def _read_command(self, command: Command, folder: str, level: int) -> list[str | None]:
+        if command.name in _PACKAGE_MANAGERS and (scripts := self._list_package_scripts(command, folder)):
+            found = [self._read_script(text, each, level + 1) for each, text in scripts]
+            is_forward = all(verbs and _FORWARD.issuperset(" ".join(map(str, verbs)).split()) for verbs in found)
+            return found[0] if is_forward or all(verbs == found[0] for verbs in found) else [None]
+        command = launchers.started_program(command) or command
+        is_installed = migration_names.mentions_migration(command.name) and not command.words[1:]
+        if is_installed and "overlays/" in (overlay := self._find([f"overlays/bin/{command.name}"])):  # of Elixir
+            return self._read_script(shlex.join(["sh", overlay]), "", level + 1)
+        touches = self._context.actions.touches
+        touches.clear()
+        if command.name in migrations.CLIENTS and REVERTS.search(" ".join([*command.words, command.stdin])):
+            return [None]
+        if migrations.record_migration(command, self._context) and (touches or migrations.only_migrates(command.name)):
+            if not touches and command.name in migrations.CLIENTS:  # its SQL was not understood
+                return [None]
+            return [touch.command for touch in touches]
+        if path := tasks.find_script_path(command):
+            found_path = self._find_source(path, folder)
+            return ["up" if found_path and only_migrates_forward(found_path, command, self._context) else None]
+        if command.words[1:-1] == ["eval"]:
+            return ["up" if elixir_releases.only_migrates_forward(command.words[2], self._context.workspace) else None]
+        if command.name in _NEUTRAL or command.words[:2] == ["command", "-v"]:
+            return []
+        if self._folder and "/" not in command.words[0] and self._find([command.name]).startswith(f"{self._folder}/"):
+            return self._read_script(shlex.join(["sh", self._find([command.name]), *command.words[1:]]), "", level + 1)
+        return [None]
+
+    def _find_source(self, path: str, folder: str) -> str:
+        """Return the file of a script in the repository. For compiled JavaScript, return its source."""
+        if folder and self._context.workspace.path(posixpath.join(folder, path)):
+            return posixpath.join(folder, path)
+        if compiled := _COMPILED.fullmatch(path):
+            return self._find(f"{compiled[1]}.{compiled[2]}{suffix}" for suffix in ("js", "ts"))
+        return self._find([path])
+
+    def _list_package_scripts(self, command: Command, folder: str) -> list[tuple[str, str]]:
+        """Return the folder and the commands of each package that defines a script. The package in `folder` comes alone.
+        Raises Unreadable and ValueError."""
+        if command.words[1:2] == ["run"]:  # the selection of a workspace can follow
+            command = replace(command, words=[command.words[0], *command.words[2:]])
+        name, *arguments = [word for word in launchers.own_arguments(command) if word not in {"--", "run"}] or [""]
+        paths = [path for path in self._context.workspace.all_files() if posixpath.basename(path) == "package.json"]
+        if len(paths) > _MAX_PACKAGES:
+            raise ValueError(len(paths))
+        found = {}
+        for path in paths:
+            settings = json.loads(self._context.workspace.text(path, {}) or "{}")
+            scripts = settings.get("scripts") if isinstance(settings, dict) else None
+            if isinstance(scripts, dict) and name in scripts:
+                own = f"{scripts[name]} {shlex.join(arguments)}"
+                lines = [scripts.get(f"pre{name}", ""), own, scripts.get(f"post{name}", "")]
+                found[posixpath.dirname(path) or "."] = "\n".join(map(str, lines))
+        is_own = folder in found and launchers.own_arguments(command) == command.words[1:]
+        others = [each for each in found.items() if each[0] != folder or each[1] not in self._texts]  # not the caller
+        return [(folder, found[folder])] if is_own else others

@@ -1,0 +1,1 @@
+"""Recognize secrets, and find those that a command loads or exposes."""

@@ -1,0 +1,453 @@
+"""Record secrets in command-line arguments and URLs. Other users of the machine can see arguments, and URLs are
+logged."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from itertools import pairwise
+
+from auditor.analysis.steps.context import JobContext, remove_marks
+from auditor.analysis.steps.credentials import loaded_secrets
+from auditor.analysis.steps.credentials.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
+from auditor.analysis.steps.credentials.public_names import CREDENTIAL_WORD, is_public_name, names_switch
+from auditor.analysis.steps.credentials.setting_names import (
+    has_setting_noun,
+    is_browser_variable,
+    may_be_browser_value,
+    names_public_value,
+    normalize,
+)
+from auditor.analysis.steps.options import HTTP_CLIENTS
+from auditor.model.facts.actions import Disclosure
+from auditor.model.place import At
+from auditor.readers.shell import powershell
+from auditor.readers.shell.state import Command, State, TaskShell
+from auditor.readers.text.references import is_reference, mask_references, split_words
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_text
+from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
+
+_LISTS = WordLists(__file__, "leaked_secrets.yaml")
+
+MAX_DISCLOSURES = 100
+MAX_COMMAND = 120
+MAX_WORD = 8192
+BUILTINS = _LISTS.words("shell_builtins")
+_TEXT_FILTERS = _LISTS.words("text_filters")
+# Names of resources, which commands take as arguments. Their keys are passed in files.
+# A DSN of Sentry, the project key of PostHog and publishable keys are made for browsers.
+_RESOURCE = compile_lazily(
+    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"
+    r"|ARN|PATH|DIR|SENTRY_(?:LARAVEL_)?DSN|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
+    r"|CA_(?:BUNDLE|CERT(?:IFICATE)?|CRT)|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
+    r"|(?:^POSTHOG|POSTHOG_PROJECT(?:_API)?|PUBLISHABLE)_KEY$"
+    r"|(?:^|_)SENTRY_DSN_(?!.*(?:AUTH|DATABASE|DB|KEY|PASS|POSTGRES|PRIVATE|REDIS|SECRET|SQL|TOKEN))"
+    r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:(?<=_)ENVIRONMENT|API_URL)$",
+    re.IGNORECASE,
+)
+# Words for a setting, anywhere in a name, unless another word indicates a key or a URL with a password.
+_SETTING = compile_lazily(
+    r"(?<![A-Z])(?:BACKENDS|VERIFY|(?:ACCOUNT|GROUP)_SID|(?:API_GATEWAY|BUCKET|CLUSTER|DOMAIN|HOST)_UR[IL]"
+    r"|(?:API|APP|AUTH|BACKEND|BASE|CALLBACK|CDN|ENDPOINT|FRONTEND|HEALTH|REDIRECT|SERVER|SITE|SUPABASE|TEST|WEB"
+    r"|ARGOCD|GRAFANA|ISSUER|JIRA|SENTRY|SONAR|VAULT|WEBSITE|^PROD|^PRODUCTION|^STAGING)_?UR[IL])(?![A-Z])"
+)
+# `ENV` is either the name of an environment or a file with all its keys. Only the use shows which.
+_ENVIRONMENT = compile_lazily(r"(?<![A-Z])ENV(?![A-Z])")
+_EXPRESSION = compile_lazily(r"\$\{\{(?:[^{}]|\{\d\})*\}\}")
+_COMPUTED = compile_lazily(r"\$\{\{\s*(secrets\[(?:[^{}]|\{\d\}){1,200}\])\s*\}\}")
+_NAME_IN_INDEX = compile_lazily(r"'([^']*)'|(\w+)\s*\]$")
+_OPTIONS = compile_lazily(r"(?i)(?:ARGS|FLAGS|HEADERS?|OPTIONS|OPTS)$")
+_TAKES_KEY = compile_lazily(r"--(?:(?:access-|api-|auth-)?(?:key|token)|password|secret)")
+_LOGIN = compile_lazily(r"(?:az|buildah|cf|crane auth|docker|helm registry|oc|oras|podman|skopeo) login\b")
+_PASSWORD_OUTPUT = r"(?i)\$\{\{\s*steps\.[\w-]+\.outputs\.(?:[\w-]*password|access_token\b)"  # noqa: S105
+_PIPED_PASSWORD = compile_lazily(_PASSWORD_OUTPUT + r"[^\n]{0,200}--password-stdin")
+"""A login in a script that is itself an argument, such as that of `ssh`."""
+_FETCHED_PASSWORD = compile_lazily(_PASSWORD_OUTPUT + r"|\$\((?:aws|az|gcloud) [^()]*(?:password|token)")
+"""A password from a cloud or an earlier step. It stays valid after the job."""
+_CLUSTER_VALUE = compile_lazily(r"""(?:\$\(echo "?)?\$\((?:kubectl|oc) [^()|]*\bget (?:cm|configmaps?|secrets?)[ /]""")
+_CLIENT_PASSWORD = compile_lazily(
+    r"(?<![\w-])(?:(?:redis|valkey)-cli(?: [^\n;|&]{0,200}?)? -a"
+    r"""|mongo(?:dump|restore|sh)(?: [^\n;|&]{0,200}?)? -p) ["']?(?=\$)"""
+)
+"""A database client up to its password. It can be in the arguments of `kubectl exec`, `sh -c` or `ssh`."""
+_VARIABLE_EXPRESSION = compile_lazily(r"\$\{\{\s*env\.(\w+)\s*\}\}")
+_NAMED_SETTING = compile_lazily(r"--?backend-config=(?:bucket|key|prefix|\w+_name)=")
+"""Where Terraform stores its state."""
+_BEARER = compile_lazily(r"(?i)Authorization:\s?(?:Basic|Bearer|token)\s\$")
+_KEY_IN_VARIABLE = compile_lazily(r"\$\{\{ ?vars\.(\w{0,200}(?:API_?KEY|PASSWORD|SECRET|TOKEN)\w{0,200}) ?\}\}")
+_DATABASE_CLIENTS = frozenset({"mongo", "mongodump", "mongosh", "pg_dump", "pg_restore", "psql", "redis-cli"})
+_PATH_PROGRAMS = frozenset(
+    {"chgrp", "chmod", "chown", "cp", "df", "du", "ln", "ls", "mkdir", "mv", "readlink", "realpath", "rm", "rmdir", "stat", "touch"}
+)  # fmt: skip
+"""Programs whose arguments only name files and their owners."""
+_NETWORK_PROBES = frozenset({"dig", "host", "nc", "nslookup", "ping", "ssh-keyscan"})
+_CUTS_TEXT = compile_lazily(r"\| (?:awk|cut|sed) ")
+_SSH_CLIENTS = frozenset({"rsync", "scp", "sftp", "ssh"})
+_DESTINATION = compile_lazily(r"[^\s:=@]+@[^\s=]+")
+_CONNECTION = compile_lazily(r"\w*UR[IL]")
+_SERVICE_URL = compile_lazily(r"(?!.*(?:BROKER|PG|PROXY|SMTP))(\w+_)UR[IL]")
+"""The URLs of the excluded services usually contain the password too."""
+_PASSWORDS = frozenset({"API_KEY", "API_TOKEN", "KEY", "PASS", "PASSWORD", "PSK", "PWD", "SECRET", "TOKEN"})
+_NAMES_KEY = compile_lazily(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$")
+"""Secrets that only say where a key is."""
+_STAGE_SUFFIX = compile_lazily(
+    r"(?<!ACCOUNT)(?<!DATABASE)(?<!LOGIN)_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST|UAT)$"
+)
+_EXTRACTS_SETTING = compile_lazily(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
+_KEEPS_CONTENT = compile_lazily(r"(?:base64|cat|grep -v|paste|sort|tr|uniq)(?: |$)|xargs$")
+ALL_SECRETS = "toJSON(secrets)"
+_ALL_SECRETS = compile_lazily(r"(?i)\$\{\{ ?toJSON\( ?secrets ?\)")
+_CHAT_HOOK = compile_lazily(r"(?i)(?:SLACK|TEAMS|DISCORD|MATTERMOST|CHAT)\w*HOOK(?!\w*(?:KEY|SECRET|TOKEN))")
+_URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://")
+_NEXT_ASSIGNMENT = compile_lazily(r"[,|;@~#](?=[A-Z_][A-Z0-9_]{0,79}=)")
+_VALUE = compile_lazily(r"""(?:\$\{\{[^{}]*\}\}|\$\([^()]*\)|[^\s"'])+""")
+"""One value in a text with several, such as the body of a request."""
+_HOOK = compile_lazily(r"SLACK|TEAMS|DISCORD|HOOK|MATTERMOST|GOOGLE_CHAT|NOTIF|ALERT", re.IGNORECASE)
+_MEMBER = compile_lazily(r"\$\((?:Get-Value|echo) (\$\{\w+\}) (?:\| grep )?(\.\w+)\)")
+"""The translation of `$object.member` in PowerShell."""
+_SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
+
+
+@cache_by_text
+def is_confidential(name: str) -> bool:
+    """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
+    name = name if CREDENTIAL_WORD.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)
+    words = normalize(name)
+    is_setting = (
+        has_setting_noun(name) or names_switch(name) or (_SETTING.search(words) and not CREDENTIAL_WORD.search(words))
+    )
+    return not (is_public_name(name) or _RESOURCE.search(name) or is_setting)
+
+
+def is_chat_webhook(name: str) -> bool:
+    """Return whether a secret is the address for messages to a chat."""
+    return _CHAT_HOOK.search(name) is not None
+
+
+def may_be_identifier(name: str) -> bool:
+    """Return whether the name of a secret leaves it to its use to show that it is an identifier."""
+    return CREDENTIAL_WORD.search(_ENVIRONMENT.sub("", name.upper())) is None
+
+
+def mentions_secret(texts: Iterable[str], context: JobContext) -> bool:
+    """Return whether a text refers to a secret that must not be an argument."""
+    return any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets_in(" ".join(texts)))
+
+
+def record_disclosures(state: State, context: JobContext) -> None:
+    """Record the secrets in the arguments of all commands of a script."""
+    for name in context.identity_tokens:
+        if any(name in text for command in state.commands for text in (*command.words, command.stdin)):
+            context.actions.used_tokens.add(name)
+    _record_fetched_passwords(state, context)
+    all_words = (word for command in state.commands for word in command.words)
+    has_secrets = context.secrets or loaded_secrets.may_have_loaded(context)
+    if not has_secrets and not any("(secrets)" in word or "secrets[" in word or "vars." in word for word in all_words):
+        return
+    files: Mapping[str, str] = context.actions.files
+    harmless = set[tuple[str, str]]()  # loops repeat most arguments
+    for command in state.commands:
+        if command.files != files:
+            harmless.clear()
+        files = _note_file_secrets(files, command.files, context)
+        if powershell.IN_PROCESS in command.prefix or powershell.is_internal(command.name):
+            continue  # no process is started
+        if command.name == "envsubst":
+            from auditor.analysis.steps.scripts.script_templates import list_template_programs
+
+            for words, at in list_template_programs(command, state, context, mentions_secret):
+                if words and words[0] not in BUILTINS:
+                    record_arguments(words, at, context)
+        if command.words and not ("/" not in command.words[0] and command.words[0] in BUILTINS):
+            for index, word in enumerate(command.words):
+                if "--build-arg" in word or "--build-arg" in command.words[index - 1]:
+                    _check_build_argument(command.words, index, command.locate_argument(word), context)
+                key = (word, getattr(word, "dynamic", word))
+                if ("$" in word or "$" in key[1]) and key not in harmless:
+                    if _may_disclose(_find_expanded_text(word, context), context):
+                        _check_word(word, command.words, index, command.locate_argument(word), context)
+                    else:
+                        harmless.add(key)
+    for words, at in state.started_programs:
+        if not words[0].endswith(".ps1"):
+            record_arguments(words, at, context)
+    _note_file_secrets(files, state.files, context)
+    _record_inserted_secrets(state, context)
+
+
+def _record_inserted_secrets(state: State, context: JobContext) -> None:
+    """Record the keys that Make inserts into `sh -c`. If a program also gets one as an argument, that use decides."""
+    shells: dict[TaskShell, list[Command]] = {}
+    for command in state.commands:
+        if command.shell is not None and command.shell.inserted:
+            shells.setdefault(command.shell, []).append(command)
+    for shell, commands in shells.items():
+        words = [word for each in commands if each.name not in BUILTINS for word in each.words]
+        passed = context.secrets_in(" ".join(words)[:MAX_WORD])
+        settings = [f"{key}={value}" for each in commands for key, value in each.prefix.items()]
+        for name in sorted(shell.inserted):
+            for secret in secrets_in_word(commands[0].variable(name) or f"${{{name}}}", context):
+                is_public = any(is_for_browser(each, secret) for each in settings if secret in context.secrets_in(each))
+                if not (secret in passed or is_public or may_be_identifier(secret)):
+                    exposure = "webhook" if is_chat_webhook(secret) else "argument"
+                    record_disclosure(secret, exposure, f"sh -c '... $({name}) ...'", commands[0].at, context)
+
+
+def _record_fetched_passwords(state: State, context: JobContext) -> None:
+    for command in state.commands:
+        if command.name in BUILTINS:
+            continue
+        line = " ".join(command.words)[:MAX_WORD]
+        for client in _CLIENT_PASSWORD.finditer(line) if "-cli " in line or "mongo" in line else ():
+            if _is_fetched_password(line[client.end() :], context):
+                record_disclosure("", "argument", f"{client[0]}...", command.at, context)
+        for option, word in pairwise(command.words):
+            is_password = option == "--password" or (option == "-p" and _LOGIN.match(" ".join(command.words[:3])))
+            if is_password and _is_fetched_password(word, context):
+                record_disclosure("", "argument", " ".join(command.words), command.locate_argument(word), context)
+            elif "--password-stdin" in word and (login := _PIPED_PASSWORD.search(word[:MAX_WORD])):
+                text = f"{command.name} ... {login[0].partition('}')[0]}}}}} ..."
+                record_disclosure("", "argument", text, command.locate_argument(word), context)
+
+
+def _is_fetched_password(word: str, context: JobContext) -> bool:
+    """Return whether an argument is a fetched password, or an expression for a variable that contains one."""
+    variable = _VARIABLE_EXPRESSION.fullmatch(word)
+    values = context.variables.get(variable[1], ()) if variable else (word,)
+    has_access = context.actions.logins or any(name != "GITHUB_TOKEN" for name in context.secrets)
+    is_remote = has_access and not context.actions.has_own_cluster
+    sources = (_FETCHED_PASSWORD, _CLUSTER_VALUE) if is_remote else (_FETCHED_PASSWORD,)
+    return any(source.match(value[:MAX_WORD]) for source in sources for value in values)
+
+
+def record_arguments(words: list[str], at: At, context: JobContext) -> None:
+    """Record the secrets in the arguments of a program."""
+    for index, word in enumerate(words):
+        if index:
+            _check_word(word, words, index, at, context)
+
+
+def _find_expanded_text(word: str, context: JobContext) -> str:
+    """Return the parts of an argument that variables, commands and expressions replace."""
+    text = str(getattr(word, "dynamic", word))  # in single quotes, `$NAME` is literal text
+    if context.resolves_in_scripts:  # the CI system inserts expressions before the shell reads the quotes
+        return " ".join([text, *(found for found in _EXPRESSION.findall(word[:MAX_WORD]) if found not in text)])
+    return text
+
+
+def _may_disclose(text: str, context: JobContext) -> bool:
+    """Return False if `_check_word` finds no secret in a text, regardless of the command."""
+    has_secret = "vars." in text or context.secrets_in(text) or secrets_in_word(text, context)
+    return bool(has_secret or loaded_secrets.find_fetched_key(text[:MAX_WORD], context))
+
+
+def _check_word(word: str, words: list[str], index: int, at: At, context: JobContext) -> None:
+    if words[index - 1] == "--secret-id" and words[0] == "aws":  # in Vault, this ID is a password
+        return
+    if words[index - 1] in {"--resource-group", "--subscription"} or _NAMED_SETTING.match(word):
+        return
+    if words[0] in {"docker", "podman"} and _is_image_name(words, index):
+        return
+    text = _find_expanded_text(word, context)
+    secrets = secrets_in_word(text, context) if "$" in text else []
+    if "$" in text and "$(" not in text and "/" not in word:  # the use outweighs the name
+        secrets += [
+            name for name in context.secrets_in(text) if name not in secrets and _is_used_as_key(name, words, index)
+        ]
+    for name in _KEY_IN_VARIABLE.findall(text[:MAX_WORD]) if "vars." in text else ():
+        may_be_name = words[index - 1] == "--secret"  # of an entry in a secret manager
+        if is_confidential(name) and not may_be_name and _is_used_as_key(name, words, index):
+            secrets.append(f"vars.{name}")
+    fetched = loaded_secrets.find_fetched_key(text[:MAX_WORD], context) if "$" in text and not secrets else ""
+    if fetched and not is_public_name(fetched):
+        record_disclosure("", "argument", _shorten(" ".join(words), fetched, "argument"), at, context)
+    for secret in secrets:
+        before = words[max(index - 4, 0) : index]
+        if is_for_browser(word, secret) or _is_address(secret, words, index, context):
+            continue
+        if _has_separate_login(secret, words, context):
+            continue
+        if words[0] in _PATH_PROGRAMS and may_be_identifier(secret):
+            continue
+        if not (may_be_identifier(secret) and is_only_identifier([*before, *_mark(word, secret, context).split()])):
+            record_disclosure(secret, exposure_type(word, words, index, secret), " ".join(words), at, context)
+
+
+def _has_separate_login(secret: str, words: list[str], context: JobContext) -> bool:
+    """Return whether a secret is the URL of a service whose user and password the same command receives separately."""
+    service = _SERVICE_URL.fullmatch(secret)
+    if service is None or CREDENTIAL_WORD.search(secret):
+        return False
+    names = context.secrets_in(" ".join(word for word in words if service[1] in word)[:MAX_WORD])
+    endings = {name.removeprefix(service[1]) for name in names if name.startswith(service[1]) and name != secret}
+    return not endings.isdisjoint({"LOGIN", "USER", "USERNAME"}) and not endings.isdisjoint(_PASSWORDS)
+
+
+def _is_address(secret: str, words: list[str], index: int, context: JobContext) -> bool:
+    """Return whether an argument is the `USER@HOST` of an SSH client, or a host that is cut out of a secret."""
+    if words[0] in _NETWORK_PROBES:
+        return words[index].startswith("$(") and _CUTS_TEXT.search(words[index]) is not None
+    return (
+        words[0] in _SSH_CLIENTS
+        and may_be_identifier(secret.upper().replace("SSH", ""))
+        and _DESTINATION.fullmatch(_mark(words[index], secret, context)) is not None
+        and (words[0] != "ssh" or all("-" in (one[:1], two[:1]) for one, two in pairwise(words[:index])))
+    )
+
+
+def _is_image_name(words: list[str], index: int) -> bool:
+    """Return whether an argument of Docker is the name of an image."""
+    verb = "".join(words[1:2])
+    if verb in {"build", "buildx"}:
+        return words[index - 1] in {"-t", "--tag"}
+    return verb in {"pull", "push", "tag"} and not any(word.startswith("-") for word in words[index - 1 : index + 1])
+
+
+def is_for_browser(assignment: str, secret: str) -> bool:
+    """Return whether `NAME=VALUE` passes a secret as a value that the browser receives anyway."""
+    name, _, value = assignment.strip().partition("=")
+    return is_browser_variable(name) and is_reference(value) and may_be_browser_value(secret)
+
+
+def _is_used_as_key(secret: str, words: list[str], index: int) -> bool:
+    """Return whether an argument is a password, a token or the connection string of a database."""
+    if words[0] in _DATABASE_CLIENTS and _CONNECTION.fullmatch(secret) and words[index].startswith("$"):
+        return words[index - 1] not in {"-h", "--host"}
+    is_password = words[index - 1] == "-p" and _LOGIN.match(" ".join(words[:3]))
+    is_key = is_password or _TAKES_KEY.fullmatch(words[index - 1]) or _BEARER.match(words[index])
+    return bool(is_key) and not (_NAMES_KEY.search(secret) or names_public_value(secret))
+
+
+def _mark(word: str, secret: str, context: JobContext) -> str:
+    """Return a word with marks instead of its references."""
+    parts, end = list[str](), 0
+    for reference in context.references(word):
+        if reference.start >= end:
+            is_secret = secret in context.names_in(reference.text)
+            parts += [word[end : reference.start], VALUE if is_secret else OTHER_VALUE]
+            end = reference.start + len(reference.text)
+    return "".join([*parts, word[end:]])
+
+
+def _check_build_argument(words: list[str], index: int, at: At, context: JobContext) -> None:
+    """Check `--build-arg NAME`.  It takes the value from the environment, and the image stores it."""
+    name = (
+        words[index].removeprefix("--build-arg=")
+        if words[index].startswith("--build-arg=")
+        else words[index]
+        if index and words[index - 1] == "--build-arg"
+        else ""
+    )
+    if name.isidentifier():
+        for secret in secrets_in_word(f"${{{name}}}", context):
+            record_disclosure(secret, "image", " ".join(words), at, context)
+
+
+def secrets_in_word(word: str, context: JobContext) -> list[str]:
+    """Return the secrets that a word contains after expansion. For the output of a command, only commands that pass
+    text through are considered."""
+    text, secrets = _SPAN.sub("", word[:MAX_WORD]), list[str]()
+    while (start := text.find("$(")) >= 0:
+        end = _find_closing_bracket(text, start + 2)
+        inner = text[start + 2 : end]
+        names = [segment.split()[0].rsplit("/", 1)[-1] for segment in inner.split(" | ") if segment.split()]
+        is_setting = any(
+            _EXTRACTS_SETTING.match(part) and not CREDENTIAL_WORD.search(part.upper()) for part in inner.split(" | ")
+        )
+        if names and all(name in _TEXT_FILTERS for name in names) and not is_setting:
+            secrets += context.secrets_in(inner) + _find_file_secrets(inner, context)
+        text = text[:start] + " " + text[end + 1 :]
+    secrets += loaded_secrets.find_variable_secrets(text, context)
+    secrets += context.secrets_in(text) + ([ALL_SECRETS] if _ALL_SECRETS.search(text) else [])
+    computed = [name for name in _COMPUTED.findall(text) if is_confidential(_shown_name(name))]
+    return list(dict.fromkeys([*filter(is_confidential, secrets), *computed]))
+
+
+def _find_file_secrets(pipe: str, context: JobContext) -> list[str]:
+    """Return the secrets that the job wrote to the files whose content a pipe prints."""
+    if not all(map(_KEEPS_CONTENT.match, pipe.split(" | "))):
+        return loaded_secrets.find_selected_secrets(pipe, context)
+    return [name for word in pipe.split() for name in context.actions.file_secrets.get(word.removeprefix("./"), ())]
+
+
+def _note_file_secrets(noted: Mapping[str, str], files: Mapping[str, str], context: JobContext) -> Mapping[str, str]:
+    """Note the secrets that a script has written since `noted`, and return `files`. Later steps have other variables."""
+    actions = context.actions
+    for path, text in files.items() if files is not noted else ():
+        if text != (before := noted.get(path, "")) and not path.startswith("$"):
+            name, is_appended = path.removeprefix("./"), bool(before) and text.startswith(before)
+            earlier = actions.file_secrets.get(name, []) if is_appended else []
+            actions.file_secrets[name] = earlier + secrets_in_word(text.removeprefix(before), context)
+            loaded_secrets.note_file(name, text, context)
+            for key, value in loaded_secrets.ASSIGNMENT.findall(text.removeprefix(before)):
+                actions.file_secrets[loaded_secrets.line_key(key)] = secrets_in_word(value, context)
+    return files
+
+
+def _shown_name(expression: str) -> str:
+    """Return what `secrets[...]` shows of the name of the secret: its last text, or the name of its variable."""
+    parts = [text or variable for text, variable in _NAME_IN_INDEX.findall(expression)]
+    return re.sub(r"_?\{\d\}", "", parts[-1]) if parts else ""
+
+
+def _find_closing_bracket(text: str, pos: int) -> int:
+    depth = 1
+    for index in range(pos, len(text)):
+        depth += {"(": 1, ")": -1}.get(text[index], 0)
+        if depth == 0:
+            return index
+    return len(text)
+
+
+def exposure_type(word: str, words: list[str], index: int, secret: str) -> str:
+    """Return how a word exposes a secret: `argument`, `url` or `webhook`."""
+    name = words[0].rsplit("/", 1)[-1] if words else ""
+    whole = word.strip().startswith("$") and set(
+        mask_references(re.sub(r"\$[A-Za-z_]\w*", lambda match: "x" * len(match[0]), word)).split("/")[0]
+    ) == {"x"}
+    before = words[index - 1] if index else ""
+    addressed = (
+        name in HTTP_CLIENTS
+        and whole
+        and not _OPTIONS.search(secret)
+        and (
+            not before.startswith("-")
+            or before == "--url"
+            or before in {"-f", "-s", "-S", "-L", "-fsS", "-fsSL", "-sS", "-sSf", "-sSL", "-k", "-v", "-i"}
+        )
+    )
+    if addressed or _CHAT_HOOK.search(secret):
+        return "webhook" if _HOOK.search(secret) else "url"
+    parts = [part for value in _NEXT_ASSIGNMENT.split(word[:MAX_WORD]) for part in _VALUE.findall(value)]
+    values = [part for part in parts if secret in part] or [part for part in parts if "$" in part]
+    return "url" if word.startswith(("http://", "https://")) or any(map(_URL.search, values)) else "argument"
+
+
+def _shorten(command: str, secret: str, exposure: str) -> str:
+    """Return a command for a message. Of a long one, the beginning and the argument with the secret remain."""
+    if len(command) <= MAX_COMMAND:
+        return command
+    words = split_words(command[:MAX_WORD])
+    indexes = [index for index, word in enumerate(words) if secret in word] or [0]
+    indexes = [index for index in indexes if f"{secret}_" not in words[index]] or indexes  # `KEY`, not `KEY_ID`
+    indexes = [index for index in indexes if words[index - 1].endswith(("-password", "-secret", "-token"))] or indexes
+    index = next((index for index in indexes if ("://" in words[index]) == (exposure == "url")), indexes[0])
+    if len(words[index]) > MAX_COMMAND:  # of a list `A=1,B=2`, only the item with the secret remains
+        items = _NEXT_ASSIGNMENT.split(words[index])
+        found = next((number for number, item in enumerate(items) if secret in item), 0)
+        words[index] = ("...," if found else "") + items[found]
+    kept = sorted({0, 1, 2, index - 1, index} & set(range(len(words))))
+    kept = [number for number in kept if number in {0, index} or len(words[number]) <= MAX_COMMAND // 2]
+    parts = [words[number] if number + 1 in {*kept, len(words)} else f"{words[number]} ..." for number in kept]
+    return clip(" ".join(parts), 2 * MAX_COMMAND)
+
+
+def record_disclosure(secret: str, exposure: str, text: str, at: At, context: JobContext) -> None:
+    if len(context.actions.disclosures) < MAX_DISCLOSURES and not any(
+        (disclosure.secret, disclosure.at) == (secret, at) for disclosure in context.actions.disclosures
+    ):
+        command = _shorten(_MEMBER.sub(r"\1\2", remove_marks(text)).replace("$(Get-Value ", "$("), secret, exposure)
+        new_disclosure = Disclosure(secret=secret, where=exposure, command=command, at=at)  # type: ignore[arg-type]
+        context.actions.disclosures.append(new_disclosure)

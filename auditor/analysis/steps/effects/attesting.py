@@ -1,0 +1,195 @@
+"""Record attestations. Plugins and commands use this module."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import PurePosixPath
+from typing import Literal
+
+from msgspec import Struct
+
+from auditor.analysis.steps.context import Actions, Artifacts, JobContext, remove_marks
+from auditor.analysis.steps.effects import sboms
+from auditor.analysis.steps.effects.predicate_types import COSIGN_TYPES
+from auditor.analysis.steps.files.storage import Sbom
+from auditor.analysis.steps.images.digest_origin import NOTHING, covers, locate_file
+from auditor.model.facts.actions import Attest, Body, Sign, Trace
+from auditor.model.place import At
+from auditor.readers.text.images import split
+
+_BODIES: dict[str, Body] = {"cyclonedx": "cyclonedx", "spdx": "spdx"}
+
+
+class SigningMethod(Struct, frozen=True):
+    """How an image or attestation is signed."""
+
+    tool: str
+    key: str
+    """The type of the key, such as `keyless` or `kms`."""
+    secret: str
+    """The secret that contains the key."""
+    at: At
+    why: str = ""
+    """Why a failure does not fail the job, "" if it does."""
+    where: Literal["registry", "github"] = "registry"
+    """Where the attestation is stored."""
+
+
+class Predicate(Struct, frozen=True):
+    """The content of a predicate file. Unknown fields are None."""
+
+    body: Body | None = None
+    source: Trace | None = None
+    platform: str = ""
+    omits: str = ""
+    builder: str = ""
+    made_by: str = ""
+
+
+def predicate_uri(name: str) -> str:
+    """Return the predicate type in the in-toto statement."""
+    return COSIGN_TYPES.get(name or "custom", remove_marks(name))
+
+
+def record_signature(context: JobContext, signing: SigningMethod, image: str, trace: Trace) -> None:
+    """Record the signature of an image."""
+    context.actions.signs.append(
+        Sign(
+            tool=signing.tool,
+            image=remove_marks(split(image)[0]),
+            target=trace,
+            key=signing.key,  # type: ignore[arg-type]
+            secret=signing.secret,
+            fails=not signing.why,
+            why=signing.why,
+            at=signing.at,
+        )
+    )
+
+
+def record_attestation(
+    context: JobContext,
+    signing: SigningMethod,
+    image: str,
+    trace: Trace,
+    predicate: str,
+    predicate_type: str,
+    content: Predicate,
+) -> None:
+    """Record an attestation."""
+    if content.body is None and predicate_type == COSIGN_TYPES["vuln"]:  # no control depends on the result of a scan
+        content = Predicate(body="other", source=NOTHING, made_by=content.made_by)
+    context.actions.attests.append(
+        Attest(
+            tool=signing.tool,
+            image=remove_marks(split(image)[0]),
+            target=trace,
+            predicate=remove_marks(predicate),
+            predicate_type=predicate_type,
+            body=content.body,
+            source=content.source,
+            platform=remove_marks(content.platform),
+            omits=content.omits,
+            builder=remove_marks(content.builder),
+            made_by=content.made_by,
+            key=signing.key,  # type: ignore[arg-type]
+            secret=signing.secret,
+            fails=not signing.why,
+            why=signing.why,
+            where=signing.where,
+            at=signing.at,
+        )
+    )
+
+
+def read_predicate(path: str, context: JobContext, files: Mapping[str, str], stdin: str = "") -> Predicate:
+    """Return the predicate in a file that this job wrote, or that another job wrote and this job downloads."""
+    if path in {"-", "/dev/stdin"} and stdin:
+        return _predicate_from_text(stdin, context, files, context.identity)
+    if not path or "$" in path or path.startswith("/dev/"):
+        return Predicate()
+    actions = context.actions
+    file = next(iter(actions.storage.find(locate_file(path, context)).values()), None)
+    name, maker = (file.name, file.job) if file is not None and file.job else (path, context.identity)
+    predicate = _written_predicate(name, actions, files, context, maker)
+    if predicate is not None:
+        return predicate
+    if maker != context.identity or actions.storage.may_be_downloaded(locate_file(path, context)):
+        return Predicate()
+    for artifacts in context.artifacts:
+        if (artifact_path := _path_in_artifacts(artifacts, path)) is None:
+            continue
+        earlier_actions = context.earlier_jobs.get(artifacts.job) if artifacts.same_run else None
+        if earlier_actions is None:
+            return Predicate()
+        return _written_predicate(artifact_path, earlier_actions, earlier_actions.files, context, artifacts.job) or (
+            Predicate(made_by=artifacts.job) if _may_be_written(artifact_path, earlier_actions) else UNWRITTEN
+        )
+    return Predicate() if _may_be_written(path, actions) or context.has_cache or actions.has_cloned else UNWRITTEN
+
+
+UNWRITTEN = Predicate(body="unwritten", source=NOTHING)
+
+
+def _path_in_artifacts(artifacts: Artifacts, path: str) -> str | None:
+    """Return the path of a file in downloaded artifacts, None if they do not contain it."""
+    folder, relative = artifacts.folder.strip().removeprefix("./").strip("/"), path.removeprefix("./")
+    if folder and folder != ".":
+        if not relative.startswith(folder + "/"):
+            return None
+        relative = relative[len(folder) + 1 :]
+    return relative if not artifacts.paths or any(covers(pattern, relative) for pattern in artifacts.paths) else None
+
+
+def _written_predicate(
+    path: str, actions: Actions, files: Mapping[str, str], context: JobContext, maker: str
+) -> Predicate | None:
+    for candidate in (path, path.removeprefix("./"), "./" + path):
+        if candidate in actions.sboms and files.get(candidate, "") == actions.sbom_file_texts.get(candidate, ""):
+            return _predicate_from_sbom(actions.sboms[candidate], maker)
+        if candidate in files:
+            return _predicate_from_text(files[candidate], context, files, maker)
+    name = PurePosixPath(path).name  # after `cd`, the path of the same file is shorter
+    matching = [candidate for candidate in (*actions.sboms, *files) if PurePosixPath(candidate).name == name]
+    if len(matching) == 1:
+        return (
+            _predicate_from_sbom(actions.sboms[matching[0]], maker)
+            if matching[0] in actions.sboms
+            else _predicate_from_text(files[matching[0]], context, files, maker)
+        )
+    return None
+
+
+def _predicate_from_text(content: str, context: JobContext, files: Mapping[str, str], maker: str) -> Predicate:
+    sbom = sboms.find_printed_sbom(content, context, files)
+    if sbom is not None:
+        return _predicate_from_sbom(sbom, maker)
+    from auditor.analysis.steps.effects import predicate_body
+
+    body = predicate_body.classify_body(content, files.get)
+    return Predicate(
+        body=body,
+        source=NOTHING if body is not None else None,
+        builder=predicate_body.find_builder(content, files.get),
+        made_by=maker,
+    )
+
+
+def _predicate_from_sbom(sbom: Sbom, maker: str) -> Predicate:
+    if not sbom.form:
+        return Predicate()
+    return Predicate(
+        body=_BODIES.get(sbom.form, "other"),
+        source=sbom.source,
+        platform=sbom.platform,
+        omits=sbom.omits,
+        made_by=maker,
+    )
+
+
+def _may_be_written(path: str, actions: Actions) -> bool:
+    """Return whether an unknown command, or one that contains the file name, may have written the file."""
+    return (
+        bool(actions.unknown_effects or actions.unreadable_reason)
+        or PurePosixPath(path).name in actions.mentioned_files
+    )

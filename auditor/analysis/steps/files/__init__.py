@@ -1,0 +1,1 @@
+"""Read the files of a repository, and track the files that a job writes."""

@@ -1,0 +1,446 @@
+"""Return the images that a deployment runs according to its manifests, values files and kustomizations."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+
+import msgspec
+from msgspec import Struct
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.effects.deployments import image_setting, reference_setting
+from auditor.analysis.steps.files import file_text
+from auditor.analysis.steps.files.path_patterns import matches, matches_path
+from auditor.analysis.steps.files.workspace import join_path
+from auditor.analysis.steps.images.digest_origin import image_origin, locate_file
+from auditor.analysis.steps.options import Options
+from auditor.model.facts.actions import ImageSetting, Trace
+from auditor.model.place import At
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
+from auditor.readers.text.references import split_words
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+from auditor.readers.text.yaml import Node, TextError, parse
+
+_LISTS = WordLists(__file__, "manifests.yaml")
+
+MAX_FILES = 40
+_CONTAINERS = frozenset({"containers", "initContainers", "ephemeralContainers"})
+_UNSUPPORTED_FEATURES = (
+    "helmCharts",
+    "components",
+    "generators",
+    "transformers",
+    "patches",
+    "patchesStrategicMerge",
+    "patchesJson6902",
+    "replacements",
+)
+"""Keys of a kustomization that can change images."""
+_SUFFIXES = (".json", ".yaml", ".yml")
+_KUSTOMIZE_OPTIONS = frozenset({"-o", "--output", "--load-restrictor", "--helm-command", "--reorder"})
+_REFERENCE = compile_lazily(r"\$\{\{[^{}\n]{0,500}\}\}|\$\{[^{}\n]{0,500}\}|\$\([^()\n]{0,500}\)")
+_HIDDEN = compile_lazily("\ue004([0-9]{1,9})\ue004")
+_PLACEHOLDER = compile_lazily(r"[<_%{#A-Z][^$:/]*")
+_KIND = compile_lazily(r"""(?m)^kind:[ \t]*["']?([^\s"']*)""")
+_KINDS_WITHOUT_PODS = _LISTS.words("kinds_without_pods")
+
+TemplateImages = Callable[[list[str], Command, JobContext], list[ImageSetting]]
+"""Returns the images in the output of `helm template`, from the words of that command."""
+
+
+class AppliedManifests(Struct):
+    """The content of manifests that a command applies."""
+
+    images: list[str] = []
+    """The image references as they are written."""
+    has_no_pods: bool = True
+    """Whether none of the objects runs Pods."""
+
+
+def applied_images(
+    arguments: Options, command: Command, context: JobContext, template_images: TemplateImages
+) -> tuple[str, list[ImageSetting]] | None:
+    """Return the effect and the images of `kubectl apply`, None if its manifests are unknown.  Raises Unreadable."""
+    applied = AppliedManifests()
+    folders = arguments.all("-k", "--kustomize")
+    if command.stdin.startswith(("$(kustomize build", "$(kubectl kustomize")) and " | " not in command.stdin:
+        folders += kustomize_folder(split_words(command.stdin[2:-1]))
+    if folders:
+        return _images_from_kustomization(folders, command, context)
+    is_template = command.stdin.startswith("$(helm template ") and " | " not in command.stdin
+    if is_template:
+        return "deploy", template_images(split_words(command.stdin[2:-1]), command, context)
+    files = context.actions.storage
+    paths = [locate_file(name, context) for name in arguments.all("-f", "--filename")]
+    rendered = [
+        file.images
+        for path, file in files.by_path.items()
+        if file.images is not None and any(matches_path(pattern, path, below=True) for pattern in paths)
+    ]
+    if rendered:
+        return "deploy", [image for images in rendered for image in images]
+    if any(setting.at not in files.edited_kustomizations for setting in context.actions.image_settings):
+        return None
+    for name in arguments.all("-f", "--filename"):
+        text = _manifest_text(name, command, context)
+        if text is None and _names_kind_without_pods(name):
+            continue
+        if text is None and name != "-" and files.may_be_downloaded(locate_file(name, context)):
+            return "deploy", [unknown_setting(name, command)]
+        if text is None or not _read_images(text, applied):
+            return None
+    if not arguments.has("-f", "--filename"):
+        return None
+    if applied.has_no_pods and not applied.images:
+        return "change", []
+    return "deploy", [_create_setting(image, "image", command, context) for image in applied.images]
+
+
+def list_files(arguments: Options, command: Command, context: JobContext) -> list[At]:
+    """Return the files of the repository that `kubectl -f` applies, [] unless all of them are known."""
+    names, paths = arguments.all("-f", "--filename"), list[str]()
+    try:
+        if arguments.has("-R", "--recursive", "-l", "--selector") or context.actions.image_settings:
+            return []
+        if not all(_manifest_text(name, command, context) for name in names):
+            return []
+        if names == ["-"] and command.stdin.startswith(("$(cat ", "$(sed ")):
+            names = [word for word in split_words(command.stdin[2:-1].partition(" | ")[0]) if word.endswith(_SUFFIXES)]
+        for name in names:
+            path = file_text.candidate_paths(name, context)[0]
+            inner = [file for file in context.workspace.files(path) if "/" not in file and file.endswith(_SUFFIXES)]
+            paths += [join_path(path, file) for file in inner] or [path]
+        documents = [context.workspace.document(path) for path in paths]
+    except Unreadable:  # the deployment has a gap
+        return []
+    return [At(source=each.source) for each in documents if each] if all(documents) else []
+
+
+def unknown_setting(file: str, command: Command) -> ImageSetting:
+    """Return the setting for the images in a file whose content is unknown."""
+    return ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=str(file)[:300]), at=command.at)
+
+
+def find_images(name: str, command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the images in the manifest of another platform, such as Cloud Run. They are unknown if it cannot be read."""
+    applied = AppliedManifests()
+    with suppress(Unreadable):
+        is_edited = bool(context.actions.unknown_effects) and name not in command.files
+        if not is_edited and _read_images(_manifest_text(name, command, context) or "", applied) and applied.images:
+            return [_create_setting(image, "image", command, context) for image in applied.images]
+    return [unknown_setting(name, command)]
+
+
+def kustomize_folder(words: list[str]) -> list[str]:
+    """Return the folder of `kustomize build` or `kubectl kustomize` as a list."""
+    return options.parse(words[2:], _KUSTOMIZE_OPTIONS).positional[:1] or ["."]
+
+
+def rendered_images(
+    command: Command, context: JobContext, template_images: TemplateImages
+) -> dict[str, list[ImageSetting]]:
+    """Return the files that `kustomize build` or `helm template` writes, with the images in them."""
+    tool = (command.name, *command.words[1:2])
+    if tool not in {("kustomize", "build"), ("kubectl", "kustomize"), ("helm", "template")}:
+        return {}
+    targets = [*command.writes, *options.parse(command.words[2:], _KUSTOMIZE_OPTIONS).all("-o", "--output")]
+    if not targets:
+        return {}
+    if command.name == "helm":
+        return dict.fromkeys(targets, template_images(command.words, command, context))
+    try:
+        effect_and_images = _images_from_kustomization(kustomize_folder(command.words), command, context)
+    except Unreadable:
+        return {}
+    if effect_and_images is None:
+        return {target: [] for target in targets}
+    return dict.fromkeys(targets, effect_and_images[1]) if effect_and_images[1] else {}
+
+
+def _names_kind_without_pods(path: str) -> bool:
+    """Return whether the name of an unread file begins with a kind that runs no Pods, such as `ingress-shop.yaml`."""
+    first = re.match(r"[a-z]+", path.rpartition("/")[2].lower())
+    return first is not None and first[0] in {kind.lower() for kind in _KINDS_WITHOUT_PODS}
+
+
+def _create_setting(image: str, key: str, command: Command, context: JobContext) -> ImageSetting:
+    """Return the setting for an image in a manifest. Without tag and digest, the image has the tag `latest`. After
+    a push, a placeholder is unknown: no cluster can run it, so a step that was not evaluated replaces it."""
+    jobs = (*context.earlier_jobs.values(), context.actions)
+    if _PLACEHOLDER.fullmatch(image) and any(job.publishes or job.pushed_images for job in jobs):
+        return unknown_setting(image, command)
+    setting = reference_setting(command, "", key, image, context)
+    return setting or ImageSetting(
+        key=key,
+        form="reference",
+        trace=image_origin(f"{split(image)[0] or 'image'}:latest", context, command.files),
+        at=command.at,
+    )
+
+
+def _manifest_text(name: str, command: Command, context: JobContext) -> str | None:
+    """Return the text of a file, or of all manifests in a folder. `-` is the input of the command."""
+    if name == "-":
+        return file_text.resolve_output(command.stdin, command, context)
+    folder = file_text.candidate_paths(name, context)[0]
+    if context.workspace.folder(folder) is None:
+        return file_text.read_file(name, command, context)
+    prefix = f"{join_path('', name)}/"
+    written = [path.removeprefix(prefix) for file in command.files if (path := join_path("", file)).startswith(prefix)]
+    names = [
+        path
+        for path in dict.fromkeys([*context.workspace.files(folder), *written])
+        if "/" not in path and path.endswith(_SUFFIXES)
+    ]
+    texts = [file_text.read_file(f"{name.rstrip('/')}/{file}", command, context) for file in names[: MAX_FILES + 1]]
+    return (
+        "\n---\n".join(text for text in texts if text is not None)
+        if 0 < len(texts) <= MAX_FILES and None not in texts
+        else None
+    )
+
+
+def _read_images(text: str, applied: AppliedManifests) -> bool:
+    """Add the images of manifests.  Return False if the text contains no manifests."""
+    references: list[str] = []
+
+    def hide(match: re.Match[str]) -> str:
+        references.append(match[0])
+        return f"\ue004{len(references) - 1}\ue004"
+
+    try:  # The shell replaces references first, so their brackets are no YAML.
+        documents = parse(_REFERENCE.sub(hide, text.replace("\ue004", "")))
+    except TextError:
+        return False
+    for document in documents:
+        if document.is_null:
+            continue
+        if document.get("kind") is None:
+            return False
+        for item in _list_objects(document):
+            kind = item.get("kind")
+            applied.has_no_pods = applied.has_no_pods and kind is not None and kind.text in _KINDS_WITHOUT_PODS
+        applied.images += [
+            _HIDDEN.sub(lambda match: references[int(match[1])] if int(match[1]) < len(references) else "", image)
+            for image in _find_container_images(document, 0)
+        ]
+    return True
+
+
+def _list_objects(document: Node) -> list[Node]:
+    """Return the objects of a `List` or an OpenShift template. Any other document is one object."""
+    kind = document.get("kind")
+    objects = document.get({"List": "items", "Template": "objects"}.get(kind.text, "") if kind is not None else "")
+    return list(objects.children()) if objects is not None else [document]
+
+
+def runs_no_pods(name: str, command: Command, context: JobContext) -> bool:
+    """Return whether a file can be read and none of its objects runs Pods."""
+    text, applied = _manifest_text(name, command, context), AppliedManifests()
+    return text is not None and _read_images(text, applied) and applied.has_no_pods
+
+
+def list_jobs(name: str, command: Command, context: JobContext) -> list[Node]:
+    """Return the Jobs in a file or folder. `applied_images` reports the files that cannot be read."""
+    try:
+        text = _manifest_text(name, command, context) or ""
+        lines = (_REFERENCE.sub("$VALUE", line) for line in text.splitlines() if _REFERENCE.sub("", line).strip())
+        documents = parse("\n".join(lines)) if "Job" in _KIND.findall(text) else []
+    except (TextError, Unreadable):
+        return []
+    return [document for document in documents if document.text_at("kind") == "Job"]
+
+
+def runs_only_jobs(names: list[str], command: Command, context: JobContext) -> bool:
+    """Return whether files can be read, and their only workloads are Jobs and CronJobs."""
+    try:
+        kinds = [set(_KIND.findall(_manifest_text(name, command, context) or "")) for name in names]
+    except Unreadable:
+        return False
+    return bool(kinds) and all(each and each - _KINDS_WITHOUT_PODS <= {"CronJob", "Job"} for each in kinds)
+
+
+def templates_run_no_pods(names: list[str], command: Command, context: JobContext) -> bool:
+    """Return whether templates, which need not be valid YAML, can be read and contain only kinds that run no Pods."""
+    try:
+        kinds = [_KIND.findall(_manifest_text(name, command, context) or "") for name in names]
+    except Unreadable:
+        return False
+    return bool(kinds) and all(found and _KINDS_WITHOUT_PODS.issuperset(found) for found in kinds)
+
+
+def _find_container_images(node: Node, depth: int) -> Iterator[str]:
+    """Yield the images of all containers."""
+    if depth > 30:
+        return
+    for key, value in node.pairs():
+        if key in _CONTAINERS:
+            for container in value.children():
+                image = container.get("image")
+                if image is not None and image.kind == "scalar":
+                    yield image.text
+        elif value.kind != "scalar":
+            yield from _find_container_images(value, depth + 1)
+    for value in node.children():
+        if value.kind != "scalar":
+            yield from _find_container_images(value, depth + 1)
+
+
+def _images_from_kustomization(
+    folders: list[str], command: Command, context: JobContext
+) -> tuple[str, list[ImageSetting]] | None:
+    """Return effect and images of kustomizations, None if they are unknown."""
+    applied = AppliedManifests()
+    replaced: dict[str, str] = {}
+    edits = _list_applied_edits(folders, command, context)
+    for folder in folders:
+        if not _read_kustomization(
+            file_text.candidate_paths(folder, context)[0], command, context, applied, replaced, 0
+        ):
+            return ("deploy", edits) if edits else None
+    names = {split(image)[0] for image in applied.images}
+    settings, covered = list[ImageSetting](), set[str]()
+    for setting in {_edited_image(image): image for image in edits}.values():
+        image_name = _edited_image(setting)
+        matching = {name for name in names if matches(image_name, name)}
+        why = "" if matching else f"no manifest uses the image {image_name[:120]}"
+        settings.append(msgspec.structs.replace(setting, why=setting.why or why))
+        covered |= matching
+    for reference in applied.images:
+        name = split(reference)[0]
+        if name not in covered:
+            settings.append(_create_setting(replaced.get(name, reference), name, command, context))
+    if applied.has_no_pods and not settings:
+        return "change", []
+    return "deploy", settings
+
+
+def _edited_image(setting: ImageSetting) -> str:
+    """Return the name of the image that `kustomize edit set image` replaces."""
+    return split(setting.key if setting.key != "image" else setting.trace.text)[0]
+
+
+def _list_applied_edits(folders: list[str], command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the images that `kustomize edit` set in the applied kustomizations. If it edited only other ones, return
+    their images with this reason."""
+    settings, edited = context.actions.image_settings, context.actions.storage.edited_kustomizations
+    pending = [path for folder in folders for path in file_text.candidate_paths(folder, context)]
+    if not edited or any("$" in folder for folder in pending):
+        return list(settings)
+    included = set[str]()
+    while pending and len(included) < MAX_FILES:
+        folder = join_path("", pending.pop())
+        document = parse_kustomization(folder, command, context) if folder not in included else None
+        if document is not None:
+            included.add(folder)
+            lists = [document.get(key) for key in ("bases", "resources", "components")]
+            paths = [join_path(folder, item.text) for items in lists if items is not None for item in items.children()]
+            pending += [path for path in paths if context.workspace.folder(path) is not None]
+    others = {
+        at: folder
+        for at, folder in edited.items()
+        if included and not pending and folder not in included and context.workspace.folder(folder) is not None
+        if parse_kustomization(folder, command, context) is not None
+    }
+    return [setting for setting in settings if setting.at not in others] or [
+        msgspec.structs.replace(setting, why=f"it changes {others[setting.at][:120]}, which is not applied")
+        for setting in settings
+    ]
+
+
+def parse_kustomization(folder: str, command: Command, context: JobContext) -> Node | None:
+    """Return the kustomization in a folder, None if there is none or it is invalid."""
+    text = next(
+        (
+            content
+            for name in ("kustomization.yaml", "kustomization.yml", "Kustomization")
+            if (content := file_text.read_file(_join_path(folder, name), command, context)) is not None
+        ),
+        None,
+    )
+    try:
+        return parse(text, documents=1)[0] if text else None
+    except (TextError, IndexError):
+        return None
+
+
+def _read_kustomization(
+    folder: str, command: Command, context: JobContext, applied: AppliedManifests, replaced: dict[str, str], depth: int
+) -> bool:
+    """Add the manifests and image changes of a kustomization. Returns False if it uses unsupported features or
+    unknown files."""
+    document = parse_kustomization(folder, command, context)
+    if document is None or depth > 4 or any(document.get(key) is not None for key in _UNSUPPORTED_FEATURES):
+        return False
+    for image in (document.get("images") or document).children():
+        name = image.get("name")
+        tag, digest, new_name = map(image.raw_text_at, ("newTag", "digest", "newName"))
+        if name is not None:
+            replaced[name.text] = (new_name or name.text) + (f"@{digest}" if digest else f":{tag}" if tag else "")
+    for key in ("bases", "resources"):
+        for resource in document.children(key):
+            path = join_path(folder, resource.text)
+            if "://" in resource.text or "?" in resource.text:
+                return False
+            if context.workspace.folder(path) is not None:
+                if not _read_kustomization(path, command, context, applied, replaced, depth + 1):
+                    return False
+                continue
+            text = file_text.read_file(path, command, context)
+            if text is None or not _read_images(text, applied):
+                return False
+    return True
+
+
+def _join_path(folder: str, name: str) -> str:
+    return name if folder in {".", ""} else f"{folder}/{name}"
+
+
+def images_in_values(files: list[str], chart: str, command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the images that the script writes to the values files of a release or chart. Raises Unreadable."""
+    images: dict[str, ImageSetting] = {}
+    for name in [_join_path(chart.rstrip("/"), "values.yaml"), *files]:
+        path = next(
+            (
+                path
+                for path in file_text.candidate_paths(name, context)
+                if path in context.actions.edited_texts or path in command.files
+            ),
+            None,
+        )
+        if path is None:
+            is_downloaded = name in files and context.actions.storage.may_be_downloaded(locate_file(name, context))
+            if is_downloaded and context.workspace.path(locate_file(name, context)) is None:
+                images[name] = unknown_setting(name, command)
+            continue
+        before = context.workspace.text(path, {})
+        old_values, new_values = flatten(before or ""), flatten(file_text.read_file(path, command, context) or "")
+        for key, value in new_values.items():
+            image = image_setting(command, "", key, value, context) if old_values.get(key) != value else None
+            if image is not None:
+                images[key] = image
+    return list(images.values())
+
+
+def flatten(text: str) -> dict[str, str]:
+    """Return all scalars of a YAML text by their dotted paths."""
+    try:
+        documents = parse(text, documents=1)
+    except TextError:
+        return {}
+    scalars: dict[str, str] = {}
+    pending = [("", node, 0) for node in documents]
+    while pending and len(scalars) < 2000:
+        path, node, depth = pending.pop()
+        for key, value in node.pairs() if depth < 12 else ():
+            if value.kind == "scalar":
+                scalars[f"{path}{key}"] = value.text
+            else:
+                pending.append((f"{path}{key}.", value, depth + 1))
+    return scalars

@@ -1,0 +1,1 @@
+"""Evaluate the script of a job, and follow values through its commands."""

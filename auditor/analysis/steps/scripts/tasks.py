@@ -1,0 +1,157 @@
+"""Record the effects of task runners, such as `make test` or `npm run deploy`.
+
+The commands of a task determine its effects. Its name only counts for commands whose effect is unknown.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+
+from msgspec.structs import replace
+
+from auditor.analysis.steps.context import Clues, JobContext, remove_marks
+from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
+from auditor.analysis.steps.effects.unknown_effects import may_deploy
+from auditor.analysis.vocabulary.access import is_for_infrastructure, may_deploy_with
+from auditor.model.facts.actions import Check
+from auditor.readers.shell.state import SOMETIMES, Command, TaskShell
+from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
+
+_IDLE = frozenset({":", "echo", "printf", "true"})
+_DELIVERS = compile_lazily(r"deploy|publish|promote|rollout|upload|push|\bship", re.IGNORECASE)
+_INSTALLS = compile_lazily(r"(?:p?npm|yarn) (?:ci|i|install)|yarn")
+_SETS_UP = compile_lazily(
+    r"\b(?:build|codegen|generate|git-hooks|husky|install|is-ci|ngcc|only-allow|patch-package|prepare|svelte-kit)\b"
+)
+_RUNS_SCRIPT = compile_lazily(
+    r"(?:(?:python[\d.]*|node|tsx|ts-node(?:-esm)?|bun|deno)(?: (?:run|-[AuB]|-r dotenv/config|--(?:allow|env-file|experimental-strip)\S*))* )?"
+    r"(?!-)([\w./-]+\.(?:py|[cm]?[jt]s))(?: |$)"
+)
+_RUNS_MODULE = compile_lazily(r"(?:node|tsx|ts-node|bun(?: run)?) (?!-)([\w.-]+/[\w./-]*)(?: |$)")
+
+
+def find_script_path(command: Command) -> str:
+    """Return the script in Python, JavaScript or TypeScript that a command runs without loading other code, or ""."""
+    match = _RUNS_SCRIPT.match(" ".join(command.words[:8]))
+    return match[1] if match else ""
+
+
+def resolve_entry_point(command: Command, context: JobContext) -> Command:
+    """Return a command of Node.js, Bun or tsx with the file that a folder or a path without a suffix stands for."""
+    match = _RUNS_MODULE.match(" ".join(command.words[:4]))
+    if match is None or match[1] not in command.words or find_script_path(command):
+        return command
+    paths = (match[1].rstrip("/") + stem + suffix for stem in ("", "/index") for suffix in (".ts", ".js"))
+    path = next((each for each in paths if context.workspace.path(context.resolve_path(each))), match[1])
+    return replace(command, words=[path if word == match[1] else word for word in command.words])
+
+
+def interpret_commands(commands: Sequence[Command], context: JobContext, interpret: Callable[[Command], None]) -> None:
+    """Call `interpret` for each command of one shell or task runner, in the folder in which it runs. A task runner comes
+    after its commands."""
+    current, index = context.actions.current, 0
+    shell: TaskShell | None = None
+    while index < len(commands):
+        command = commands[index]
+        if command.shell is not shell and command.shell is not None:
+            shell, current["folder"] = command.shell, command.shell.folder
+        checks, count = context.actions.checks, len(context.actions.checks)
+        previous = commands[max(index - 2, 0) : index]
+        index += 1 + command.started_count
+        if command.is_expanded:
+            _interpret_runner(command, commands[index - command.started_count : index], context, interpret)
+        else:
+            interpret(command)
+        if checks[count:] and previous and _only_requires_input(previous, command, context):
+            checks[count:] = [
+                replace(each, blocks=True, why="") if each.why == SOMETIMES else each for each in checks[count:]
+            ]
+    for command in commands:  # the summary of a script does not apply to other commands in its line
+        clues = context.actions.clues.get(command.at)
+        if clues and clues.waits is not None and (clues.waits or find_script_path(command)):
+            is_alone = sum(effect.at == command.at for effect in context.actions.unknown_effects) <= 1
+            clues.waits = clues.waits if is_alone else None
+
+
+def _only_requires_input(previous: Sequence[Command], command: Command, context: JobContext) -> bool:
+    """Return whether the only condition of a command is that a folder in its arguments exists, and it does."""
+    *earlier, test = previous
+    if not all(each.aborts for each in earlier):  # they can belong to the condition
+        return False
+    match test.words:
+        case ["[" | "[[" | "test", "-d", path, *end] if len(end) <= 1 and path in command.words:
+            is_only = len(command.guards) == 1 and not (
+                test.conditional or command.is_expanded or command in test.on_failure
+            )
+            return is_only and context.workspace.path(context.resolve_path(path)) is not None
+    return False
+
+
+def _has_deployment_key(context: JobContext) -> bool:
+    """Return whether a variable of the step contains a secret that may deploy."""
+    return any(
+        is_for_infrastructure(name) or (may_deploy_with(name) and is_confidential(name) and is_confidential(variable))
+        for variable, values in context.variables.items()
+        for name in context.secrets_in(" ".join(values))
+    )
+
+
+def _interpret_runner(
+    runner: Command, started: Sequence[Command], context: JobContext, interpret: Callable[[Command], None]
+) -> None:
+    actions, folder = context.actions, context.actions.current.get("folder", "")
+    earlier, actions.unknown_effects = actions.unknown_effects, []
+    first = len(actions.checks)
+    interpret_commands(started, context, interpret)
+    actions.current["folder"] = folder
+    unknown, actions.unknown_effects = actions.unknown_effects, []
+    if _INSTALLS.fullmatch(" ".join(runner.words[:2])):  # its hooks set up tools, like those of the dependencies
+        unknown = [
+            effect
+            for effect in unknown
+            if _DELIVERS.search(effect.command)
+            or (_has_deployment_key(context) and not _SETS_UP.search(effect.command))
+        ]
+    places, count = {command.at for command in started}, len(actions.checks)
+    own_checks = [check for check in actions.checks if check.at in places]
+    working = [command for command in started if command.name not in _IDLE]
+    if not working:
+        runner = replace(runner, fails=False, why=f"`{clip(' '.join(runner.words))}` checks nothing")
+    elif runner.fails and not any(command.fails or command.stops for command in working):
+        runner = replace(runner, fails=False, why=working[-1].why)
+    elif own_checks and not unknown and not any(check.blocks or check.why == SOMETIMES for check in own_checks):
+        runner = replace(runner, fails=False, why=own_checks[0].why)
+    actions.is_migration_task = any(touch.verb == "migrate" and touch.at in places for touch in actions.touches)
+    interpret(replace(runner, is_expanded=not unknown))
+    actions.is_migration_task = False
+    named = actions.checks[count:]
+    programs = sum(not command.is_expanded for command in working)
+    if programs and not unknown and [check.of for check in actions.checks[first:count]] == ["lint"] * programs:
+        named = [check for check in named if check.of != "tests"]
+    may_check = any(command.fails and command.at == effect.at for command in working for effect in unknown)
+    actions.checks[count:] = [check for check in named if _is_needed(check, own_checks, may_check=may_check)]
+    if named and not _DELIVERS.search(" ".join(runner.words)):  # the unknown commands are tools for this check
+        unknown = [effect for effect in unknown if effect.runs or _DELIVERS.search(effect.command)]
+    effect_places = {effect.at for effect in unknown} | {touch.at for touch in actions.touches}
+    for at in places & effect_places:  # `deploy:staging` names their target
+        actions.clues.setdefault(at, Clues()).titles.append(remove_marks(" ".join(runner.words[1:])))
+    if len(unknown) == 1 and actions.clues.get(unknown[0].at, Clues()).waits is not None:
+        actions.unknown_effects = []  # the script that was read stands for the task
+    task, separator, arguments = " ".join(runner.words).partition(" -- ")
+    if separator and not _DELIVERS.search(task) and any(effect.command.endswith(arguments) for effect in unknown):
+        actions.unknown_effects = []  # the command that gets the arguments stands for the task
+    if unknown and "deploy" in unknown[-1].command.split()[1:]:  # so does its last command, as in `TOOL deploy`
+        actions.unknown_effects = []
+    effects = dict.fromkeys([*earlier, *filter(may_deploy, actions.unknown_effects), *unknown])
+    actions.unknown_effects = list(effects)[:100]
+
+
+def _is_needed(named: Check, own_checks: Sequence[Check], *, may_check: bool) -> bool:
+    """Return whether the check that the name of a task suggests adds something to those of its commands. `may_check`:
+    whether an unknown command can fail the task."""
+    same = [check for check in own_checks if check.of == named.of]
+    if any(check.blocks for check in same):
+        return False
+    return not same or any(check.why == SOMETIMES for check in same) or (may_check and named.of == "lint")

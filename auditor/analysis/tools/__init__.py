@@ -1,0 +1,1 @@
+"""Describe what each tool does: its programs, its actions and their effects."""

@@ -1,0 +1,1 @@
+"""Record what Ansible and its playbooks change on servers."""

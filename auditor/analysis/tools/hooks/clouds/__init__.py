@@ -1,0 +1,1 @@
+"""Read the files that describe a deployment to a cloud, such as task definitions and templates."""

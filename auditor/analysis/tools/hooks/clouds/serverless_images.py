@@ -1,0 +1,71 @@
+"""Return the images in a configuration of the Serverless Framework."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.effects.deployments import referenced_images
+from auditor.analysis.steps.files.manifests import unknown_setting
+from auditor.analysis.vocabulary.stages import names_production
+from auditor.model.facts.actions import ImageSetting
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.yaml import Node, TextError, parse
+
+PROGRAMS = frozenset({"serverless", "sls"})
+_CONFIG = frozenset({"-c", "--config"})
+_OWN_IMAGE = compile_lazily(r"[\w.-]+")  # a key of `provider.ecr.images`
+_OWN_VALUE = compile_lazily(r"\$\{self:([\w.-]+?)(?:\.\$\{.*)?\}")
+_VARIABLE = compile_lazily(r"\$\{env:(\w+)\}")
+
+
+def builds_image(words: list[str], context: JobContext) -> bool:
+    """Return whether a function runs an image that the framework builds. Raises Unreadable."""
+    if (images := _list_images(words, context)) is None:
+        raise Unreadable("the file is unreadable or not valid YAML")
+    return any(image.get("path") is not None for _, image in images)
+
+
+def find_images(command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the images of the functions. Of a table with an image for each stage, that of production counts."""
+    references: list[str] = []
+    if (images := _list_images(command.words, context)) is None:
+        return [unknown_setting("serverless.yml", command)]
+    for document, image in images:
+        text = image.text if image.kind == "scalar" else image.text_at("uri")
+        if (own := _OWN_VALUE.fullmatch(text)) and (value := document.get(*own[1].split("."))) is not None:
+            stages = [node.text for stage, node in value.pairs() if names_production(stage)]
+            text = value.text if value.kind == "scalar" else "".join(stages[:1]) or text
+        references += [context.fill(_VARIABLE.sub(r"${\1}", text))] if text else []
+    return [
+        setting
+        for text in dict.fromkeys(references)
+        if not _OWN_IMAGE.fullmatch(text)
+        for setting in (
+            [unknown_setting(text, command)] if _is_computed(text) else referenced_images(command, [text], context)
+        )
+    ]
+
+
+def _is_computed(reference: str) -> bool:
+    """Return whether a variable of the framework ends a reference, and can therefore contain a digest."""
+    return reference.endswith("}") and ":" in reference.rpartition("${")[2]
+
+
+def _list_images(words: list[str], context: JobContext) -> list[tuple[Node, Node]] | None:
+    """Return the configuration and the definition of the image for each function that has one, None if the
+    configuration is unreadable."""
+    names = options.parse(words, _CONFIG).all(*sorted(_CONFIG)) or ["serverless.yml", "serverless.yaml"]
+    try:
+        documents = [document for name in names for document in parse(context.read_text(name, {}) or "", documents=1)]
+    except (TextError, Unreadable):
+        return None
+    images = []
+    for document in documents:
+        for _, function in document.pairs("functions"):
+            if (image := function.get("image")) is not None:
+                name = image.text if image.kind == "scalar" else image.text_at("name")
+                named = document.get("provider", "ecr", "images", name)
+                images.append((document, image if named is None else named))
+    return images

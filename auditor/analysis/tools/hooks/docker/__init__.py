@@ -1,0 +1,1 @@
+"""Record what Docker, Compose and similar builders build, push and run."""

@@ -1,0 +1,235 @@
+"""Record commands that build, push and copy images."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.commands.nested import skip_options
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.effects.uploading import record_cache_export
+from auditor.analysis.steps.images.images import (
+    PULLED,
+    TAG_SOURCE,
+    UNNAMED_BUILD,
+    UNNAMED_IMAGE,
+    note_exported_archive,
+    record_builds,
+    record_copy,
+    record_push,
+    record_unnamed_push,
+)
+from auditor.analysis.steps.inputs.sources import list_layer_caches
+from auditor.analysis.tools.hooks.docker import compose
+from auditor.analysis.tools.hooks.docker.containers import RunTool, parse_start, record_container, record_service
+from auditor.model.facts.actions import Check
+from auditor.readers.shell.state import Command
+from auditor.readers.text.images import split
+from auditor.readers.text.word_lists import WordLists
+
+_LISTS = WordLists(__file__, "images.yaml")
+_KANIKO = _LISTS.words("kaniko_options")
+
+_BUILD = _LISTS.words("build_options")
+_COPY = _LISTS.words("copy_options")
+_STARTS = frozenset({"create", "deploy", "scale", "up", "update"})
+_GLOBAL = frozenset({"--config", "-H", "--host", "--context", "-c", "--log-level"})
+
+
+def docker(command: Command, context: JobContext, run_tool: RunTool | None = None) -> None:
+    """Record the effects of docker, podman, nerdctl and buildah. Without `run_tool`, the effect of `run` is unknown."""
+    words = [word for word in command.words[1:] if word]
+    while words and words[0].startswith("-"):
+        words = words[2:] if words[0] in _GLOBAL else words[1:]
+    verb, operands = (words[0], words[1:]) if words else ("", [])
+    operands = skip_options(operands) if verb == "compose" else operands
+    if verb in {"container", "image", "builder", "manifest"} and operands:
+        verb, operands = ("manifest " + operands[0] if verb == "manifest" else operands[0]), operands[1:]
+    if verb == "compose" and compose.record_images(command, context):
+        return
+    if verb == "run" and record_service(command, operands, context):
+        return
+    if verb == "buildx" and operands:
+        verb, operands = (
+            ("build", operands[1:]) if operands[0] in {"build", "b"} else ("buildx " + operands[0], operands[1:])
+        )
+    if verb in {"build", "bud", "build-using-dockerfile"}:
+        _build(command, operands, context)
+    elif verb == "pull":
+        context.actions.current[PULLED] = verb
+    elif verb == "push":
+        _push(command, operands, context)
+    elif verb == "tag" and len(operands) > 1:
+        context.actions.local_images[operands[1]] = context.actions.local_images.get(operands[0], operands[0])
+        context.actions.current[TAG_SOURCE + operands[1]] = operands[0]
+    elif verb == "buildx imagetools" and operands[:1] == ["create"]:
+        arguments = options.parse(
+            operands[1:],
+            frozenset({"-t", "--tag", "-f", "--file", "--progress", "--builder", "--annotation", "--metadata-file"}),
+        )
+        for file in arguments.all("--metadata-file"):
+            context.actions.digest_files[file] = "promotion"
+        sources, tags = arguments.positional, arguments.all("-t", "--tag")
+        if not tags and len(sources) > 1 and "$" in sources[0]:  # it requires a tag, so the first word contains options
+            tags, sources = [f"{UNNAMED_IMAGE}:${{options}}"], sources[1:]
+        # The documentation of Docker inserts the digests with `$(printf 'NAME@sha256:%s ' *)`.
+        joined = len(sources) > 1 or any("@sha256:*" in source or "%s" in source for source in sources)
+        for tag in tags if not arguments.is_on("--dry-run") else []:
+            record_copy(command, sources[0] if sources else "", tag, context, joined=joined)
+    elif verb == "buildx bake" and "--push" in operands and "--print" not in operands:
+        _bake(command, operands, context)
+    elif verb == "manifest push":
+        arguments = options.parse(operands, frozenset())
+        record_push(command, arguments.positional[-1] if arguments.positional else "", context)
+    elif verb in {"exec", "run"}:
+        _run_container(command, verb, operands, context, run_tool)
+    elif verb == "compose" and operands[:1] in (["exec"], ["run"]):
+        run_service(command, operands, context, run_tool)
+    elif verb == "compose" and "build" in operands and {"run", "exec", "push", "--push"}.isdisjoint(operands):
+        context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
+        context.actions.current[UNNAMED_BUILD] = verb
+    elif verb == "compose" and (operands[:1] == ["push"] or "--push" in operands):
+        if "--dry-run" not in command.words:
+            record_unnamed_push(command, context)
+    elif verb in {"compose", "stack", "service", "swarm"} and not _STARTS.isdisjoint(operands[:3]):
+        text = f"{command.name} {verb} {' '.join(operands[:2])}"
+        message = f"the target of `{text}` is not specified in the pipeline"
+        context.add_unknown_effect(message, command.at, text, "containers")
+
+
+def _bake(command: Command, words: list[str], context: JobContext) -> None:
+    from auditor.analysis.tools.hooks.docker import bake
+
+    arguments = options.parse(words, _BUILD | {"--set"})
+    for file in arguments.all("--metadata-file"):
+        context.actions.digest_files[file] = "build"
+    images = bake.list_images(arguments.all("-f", "--file"), arguments.positional, command, context)
+    keys = [value.partition("=")[0] for value in arguments.all("--set")]
+    if images and not any(".tags" in key or ".output" in key or key[:1] == "$" for key in keys):
+        record_builds(command, images, context, pushes=True)
+    else:
+        record_unnamed_push(command, context)
+
+
+def _build(command: Command, words: list[str], context: JobContext) -> None:
+    arguments = options.parse(words, _BUILD)
+    output = ",".join(arguments.all("-o", "--output")).replace('"', "")
+    push = arguments.is_on("--push") or any(part in output for part in ("push=true", "push=$", "type=registry"))
+    names = arguments.all("-t", "--tag") or [
+        part.partition("=")[2] for part in output.split(",") if part.startswith("name=")
+    ]
+    for option in ("--metadata-file", "--iidfile", "--digestfile"):
+        for file in arguments.all(option):
+            context.actions.digest_files[file] = "build"
+    note_exported_archive(output, names, context)
+    context.actions.inputs += list_layer_caches(arguments.all("--cache-from"), command.at)
+    for target in arguments.all("--cache-to"):
+        record_cache_export(context, target, command.name, command.at)
+    record_builds(
+        command,
+        names,
+        context,
+        pushes=push,
+        platforms=",".join(arguments.all("--platform")),
+        by_digest="push-by-digest=true" in output,
+    )
+    if len(arguments.positional) == 1 and not arguments.has("--build-context", "--call", "--check"):
+        from auditor.analysis.tools.hooks.docker.dockerfiles import record_checks
+
+        file, target = arguments.last("-f", "--file"), arguments.last("--target")
+        record_checks(command, context, arguments.positional[0], file, target)
+
+
+def _push(command: Command, words: list[str], context: JobContext) -> None:
+    arguments = options.parse(words, _COPY)
+    for file in arguments.all("--digestfile"):
+        context.actions.digest_files[file] = "build"
+    image = arguments.positional[-1] if arguments.positional else ""
+    local_names = [local for local in context.actions.local_images if split(local)[0] == split(image)[0]]
+    loaded = [name for name in context.actions.storage.loaded_builds if split(name)[0] == split(image)[0]]
+    local_names = list(dict.fromkeys([*loaded, *local_names]))
+    all_tags = arguments.is_on("--all-tags", "-a")
+    if all_tags and not local_names:
+        record_unnamed_push(command, context)
+        return
+    for name in local_names if all_tags else [image]:
+        if name:
+            record_push(command, name, context)
+
+
+def _run_container(
+    command: Command, verb: str, words: list[str], context: JobContext, run_tool: RunTool | None
+) -> None:
+    """Record `run` or `exec`, and the image that the command pulls."""
+    if (start := parse_start(verb, words)) is None:
+        return
+    if verb == "run" and context.actions.local_images.keys().isdisjoint({start.target, f"{start.target}:latest"}):
+        context.actions.fetched.containers.append((start.target, command.at))
+    record_container(command, start, context, run_tool)
+
+
+def run_service(command: Command, words: list[str], context: JobContext, run_tool: RunTool | None) -> bool:
+    """Record `run` or `exec` of Compose. `words` start with the subcommand. Return whether it is one of these."""
+    start = parse_start(words[0], words[1:]) if words[:1] in (["exec"], ["run"]) else None
+    if start is not None:
+        context.actions.current[PULLED] = words[0]
+        record_container(command, start, context, run_tool)
+    return start is not None
+
+
+def kaniko(command: Command, context: JobContext) -> None:
+    arguments = options.parse(
+        command.words[1:],
+        _KANIKO,
+    )
+    for file in arguments.all("--digest-file", "--image-name-with-digest-file", "--image-name-tag-with-digest-file"):
+        context.actions.digest_files[file] = "build"
+    destinations = arguments.all("-d", "--destination")
+    if arguments.is_on("--cache") and not arguments.is_on("--no-push-cache"):  # `--no-push` does not apply to the cache
+        record_cache_export(
+            context,
+            arguments.last("--cache-repo") or (f"{split(destinations[0])[0]}/cache" if destinations else ""),
+            "kaniko",
+            command.at,
+        )
+    record_builds(command, destinations, context, pushes=not arguments.is_on("--no-push"))
+
+
+def crane(command: Command, context: JobContext) -> None:
+    """Record copies and new tags in registries, with crane, gcrane, regctl, oras or skopeo."""
+    words = [word for word in command.words[1:] if not (command.name == "regctl" and word == "image")]
+    arguments = options.parse(words, _COPY | {"-t", "--tag", "-f", "--new_layer", "--base"})
+    verb, operands = arguments.verb, arguments.positional[1:]
+    if verb in {"copy", "cp", "sync"} and len(operands) > 1:
+        for target in operands[1:]:
+            record_copy(command, operands[0], target, context)
+        for file in arguments.all("--digestfile"):
+            context.actions.digest_files[file] = "promotion"
+    elif verb == "tag" and len(operands) > 1:
+        name, _, _ = split(operands[0])
+        for target in operands[1:]:
+            record_copy(command, operands[0], f"{name}:{target}" if "/" not in target else target, context)
+    elif verb in {"push", "append"}:
+        target = (arguments.last("-t", "--tag") or operands[-1]) if operands or arguments.has("-t", "--tag") else ""
+        if target and command.name in {"crane", "gcrane"}:
+            record_builds(command, [target], context, pushes=True)
+
+
+def ko(command: Command, context: JobContext) -> None:
+    arguments = options.parse(
+        command.words[1:], frozenset({"-t", "--tags", "--platform", "--image-refs", "--sbom", "-f", "--tag"})
+    )
+    if arguments.verb in {"build", "publish", "apply", "resolve"}:
+        context.actions.may_have_digest = True  # it prints references with digests
+        name = command.variable("KO_DOCKER_REPO") or UNNAMED_IMAGE
+        tags = [tag for value in arguments.all("-t", "--tags") for tag in value.split(",")] or ["latest"]
+        for file in arguments.all("--image-refs"):
+            context.actions.digest_files[file] = "build"
+        record_builds(
+            command,
+            [f"{name}:{tag}" for tag in tags],
+            context,
+            pushes=not (
+                arguments.is_on("--local", "-L") or (arguments.has("--push") and not arguments.is_on("--push"))
+            ),
+        )
+    if arguments.verb == "apply":
+        context.add_unknown_command("ko apply", command.at)

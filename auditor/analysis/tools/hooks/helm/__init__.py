@@ -1,0 +1,1 @@
+"""Record the releases that Helm deploys, with their images and settings."""

@@ -1,0 +1,112 @@
+"""Find the images that a Helm command sets, and the reasons why a setting has no effect."""
+
+from __future__ import annotations
+
+import functools
+
+import msgspec
+from msgspec.structs import replace
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.effects.deployments import image_setting
+from auditor.analysis.steps.files import manifests
+from auditor.analysis.steps.options import Options
+from auditor.analysis.tools.hooks.helm import helm_settings
+from auditor.analysis.tools.hooks.kubectl.cluster_options import ALIASES, HELM
+from auditor.model.facts.actions import ImageSetting
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+
+
+def parse_options(words: list[str]) -> Options:
+    """Parse the arguments of a Helm command. A variable beside a literal release and chart contains options."""
+    arguments = options.parse(words, HELM, aliases=ALIASES)
+    literal = [word for word in arguments.positional if not word.startswith("$")]
+    has_operands = arguments.verb in {"install", "upgrade"} and len(literal) == 3
+    return (
+        replace(arguments, positional=sorted(arguments.positional, key=lambda word: word not in literal))
+        if has_operands
+        else arguments
+    )
+
+
+def template_images(words: list[str], command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the images in the output of `helm template`."""
+    arguments = parse_options(words[1:])
+    name_count = 0 if arguments.has("-g", "--generate-name") or len(arguments.positional) < 3 else 1
+    chart = arguments.positional[1 + name_count] if len(arguments.positional) > 1 + name_count else ""
+    return image_settings(command, arguments, context, chart)
+
+
+def _boolean_settings(arguments: Options) -> list[str]:
+    """Return the settings that are true or false. Other settings can contain secrets."""
+    settings = [
+        setting.strip()
+        for name in ("--set", "--set-string")
+        for value in arguments.all(name)
+        for setting in helm_settings.split_settings(value)
+    ]
+    return [
+        setting
+        for setting in settings
+        if setting.rpartition("=")[2].lower() in {"true", "false"} and len(setting) < 200
+    ]
+
+
+def image_settings(command: Command, arguments: Options, context: JobContext, chart: str) -> list[ImageSetting]:
+    """Return the images that a release sets. `why` is the reason if a setting has no effect."""
+    try:
+        settings = _settings_from_options(command, arguments, context, chart) or manifests.images_in_values(
+            arguments.all("-f", "--values"), chart, command, context
+        )
+        return [
+            msgspec.structs.replace(image, why=_ineffective_reason(image, arguments, chart, context))
+            for image in settings
+        ]
+    except Unreadable as trouble:
+        context.mark_unknown(("touches",), trouble.reason, command.at)
+        return []
+
+
+def _ineffective_reason(image: ImageSetting, arguments: Options, chart: str, context: JobContext) -> str:
+    """Return why an image setting has no effect, "" if it has one."""
+    from auditor.analysis.tools.hooks.helm import chart_values
+
+    if why := chart_values.unused_value(chart, image.key, context):
+        return why
+    if image.form != "digest":
+        return ""
+    for switch in _boolean_settings(arguments):
+        key, _, value = switch.rpartition("=")
+        if "digest" in key.lower() and value.lower() == "false" and chart_values.uses_value(chart, key, context):
+            return f"`{switch}` disables the digest"
+    renderer = arguments.last("--post-renderer")
+    text = context.workspace.text(renderer, {}) if renderer else None
+    if text is not None and "image" in text:
+        return f"the post-renderer {renderer[:120]} changes images after the chart is rendered"
+    return ""
+
+
+def _settings_from_options(command: Command, arguments: Options, context: JobContext, chart: str) -> list[ImageSetting]:
+    from auditor.analysis.tools.hooks.helm import chart_values
+
+    settings: dict[str, ImageSetting] = {}
+    image_values = functools.cache(lambda: chart_values.find_image_values(chart, context))
+    for name in (
+        "--set-json",
+        "--set",
+        "--set-string",
+        "--set-file",
+        "--set-literal",
+    ):  # later options take precedence, independently of their order on the command line
+        for value in arguments.all(name):
+            for assignment in helm_settings.split_settings(value) if name != "--set-json" else [value]:
+                key, equals, text = assignment.partition("=")
+                content = {"--set-json": text.strip('"'), "--set-file": f"$(cat {text})"}.get(name, text)
+                image = image_setting(command, value, key.strip(), content, context) if equals else None
+                if image is None and equals and (part := image_values().get(key.strip())):
+                    image = image_setting(command, value, part, content, context)
+                if image is not None:
+                    settings[key.strip()] = replace(image, key=str(key.strip()))
+    return list(settings.values())

@@ -1,0 +1,1 @@
+"""Read the configuration and the hooks of Kamal."""

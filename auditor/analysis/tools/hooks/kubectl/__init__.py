@@ -1,0 +1,1 @@
+"""Record what kubectl and related clients change in a cluster."""

@@ -1,0 +1,420 @@
+"""Record the effects of kubectl, Argo Rollouts, kustomize, Argo CD, Flux and helmfile."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from itertools import pairwise
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.commands.checks import smoke_tests, waiting
+from auditor.analysis.steps.commands.interpreting import template_images
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.effects.deployments import (
+    assigned_images,
+    pulled_setting,
+    record_touch,
+    reference_setting,
+    referenced_images,
+)
+from auditor.analysis.steps.files import manifests
+from auditor.analysis.steps.images.images import UNNAMED_IMAGE, record_build
+from auditor.analysis.steps.inputs import remote_manifests
+from auditor.analysis.steps.options import Options
+from auditor.analysis.tools.hooks.kubectl import kube_contexts, migration_jobs
+from auditor.analysis.tools.hooks.kubectl.cluster_options import ALIASES, CONNECTION, HELM
+from auditor.analysis.tools.hooks.kubectl.generated_manifests import find_generator
+from auditor.analysis.tools.hooks.kubectl.progressive_delivery import may_have_rollouts
+from auditor.analysis.vocabulary.purposes import stages_of_name
+from auditor.model.facts.actions import ImageSetting
+from auditor.readers.shell.printed import BLANK
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
+from auditor.readers.text.references import mask_references, split_words
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+from auditor.words import clip
+
+_LISTS = WordLists(__file__, "cluster.yaml")
+
+_KUBECTL = CONNECTION | _LISTS.words("kubectl_options")
+_ARGOCD = _LISTS.words("argocd_options")
+_KUBECTL_READS = _LISTS.words("kubectl_reads")
+_WITHOUT_PODS = _LISTS.words("resources_without_pods")
+_TASKS = frozenset({"cj", "cronjob", "cronjobs", "job", "jobs"})
+_MATCHED_TEXT = compile_lazily(r"\\\d")  # in the replacement of `sed`
+_KUBECTL_LOCAL = frozenset(
+    {"login", "logout", "whoami", "config", "version", "kustomize", "completion", "plugin", "options", "help", "krew"}
+)
+_ROLLOUT_VERBS = {"undo": "rollback", "restart": "change", "pause": "change", "resume": "change"}
+_READING_VERBS = _LISTS.words("reading_verbs")
+_ARGO_VERBS = _LISTS.mapping("argo_rollouts_effects")
+_ARGOCD_VERBS = _LISTS.mapping("argocd_effects")
+
+
+def record_deployment(
+    command: Command,
+    context: JobContext,
+    arguments: Options,
+    verb: str,
+    tool: str,
+    *,
+    images: list[ImageSetting] | None = None,
+    name: str = "",
+    waits: str = "",
+    why: str = "",
+    command_text: str = "",
+    environment: str = "",
+    is_task: bool = False,
+    without_rollouts: bool = False,
+) -> None:
+    """Record what a command does to the cluster that its options or the current context select."""
+    record_touch(
+        context,
+        command.at,
+        verb,
+        tool,
+        namespace=arguments.last("--namespace") or context.actions.current.get("namespace", ""),
+        cluster=arguments.last("--kube-context", "--context")
+        or command.variable("HELM_KUBECONTEXT")
+        or context.actions.current.get("cluster", ""),
+        environment=environment,
+        credentials=context.kube_credentials(command, arguments.last("--kubeconfig")),
+        images=images,
+        command=command_text,
+        name=name,
+        waits=waits,
+        platform="task" if is_task else UNSET,
+        manifests=manifests.list_files(arguments, command, context) if (tool, verb) == ("kubectl", "deploy") else None,
+        workloads=waiting.list_workloads(arguments) if tool == "kubectl" else None,
+        without_rollouts=without_rollouts,
+        program="oc" if command.name == "oc" else "",
+        why=why
+        or (command.weakness if waits and verb != "deploy" else "" if command.fails else command.why)
+        or (waiting.missing_kubeconfig(command, context, arguments) if waits else ""),
+    )
+
+
+def _find_effect(verb: str, effects: Mapping[str, str], command: Command, context: JobContext) -> str:
+    """Return the known effect of a verb. Record the command as unknown if no list contains the verb. A variable or
+    the value of an unlisted option can precede a verb that only reads."""
+    may_be_value = "$" in verb or any(one.startswith("-") and two == verb for one, two in pairwise(command.words))
+    verbs = command.words if may_be_value and effects.keys().isdisjoint(command.words) else [verb]
+    if verb and verb not in effects and _READING_VERBS.isdisjoint(verbs):
+        context.add_unknown_command(clip(" ".join(command.words)), command.at)
+    return effects.get(verb, "observe")
+
+
+def kubectl(command: Command, context: JobContext) -> None:
+    arguments = options.parse(command.words[1:], _KUBECTL, aliases=ALIASES)
+    verb, operands = arguments.verb, arguments.positional[1:]
+    if verb == "argo" and operands[:1] == ["rollouts"]:
+        _record_argo_rollouts(command, context, arguments, operands[1:])
+        return
+    if verb == "config" and operands[:1] in (["use-context"], ["set-context"]):
+        kube_contexts.set_context(
+            operands[1:2] if operands[0] == "use-context" or not arguments.has("--current") else [],
+            arguments.all("--namespace"),
+            context,
+        )
+    if verb in {"apply", "create", "replace", "kustomize"}:
+        folders = (operands[:1] or ["."]) if verb == "kustomize" else arguments.all("-k", "--kustomize")
+        remote_manifests.record_manifests(arguments.all("-f", "--filename"), folders, command, context)
+    if verb in _KUBECTL_LOCAL or not verb:
+        return
+    if verb in _KUBECTL_READS or (arguments.last("--dry-run") not in {"none", "false"} and arguments.has("--dry-run")):
+        migration_jobs.note_waiting(arguments, command, context)
+        waits, name, why = waiting.parse_kubectl_wait(operands, arguments) if verb == "wait" else ("", "", "")
+        if waiting.polls_rollout(command, operands):  # the test of its output decides, and not its exit code
+            command, waits, name = replace(command, fails=True, conditional=False), "rollout", operands[1]
+        if (
+            command.is_polled
+            and operands[:1] in (["application"], ["rollout"])
+            and ".status." in " ".join(command.words)
+        ):
+            from auditor.analysis.steps.commands.platforms import note_polling
+
+            note_polling(command, context)
+        record_deployment(
+            command,
+            context,
+            arguments,
+            "observe",
+            "kubectl",
+            name=name,
+            waits=waits,
+            why=why,
+            command_text="wait" if waits else "",
+        )
+        return
+    if verb == "tag" and _record_stage_tags(command, context, arguments):
+        return
+    effect, images, waits = "change", list[ImageSetting](), ""
+    if (verb, *operands[:1]) in {("rollout", "restart"), ("delete", "pod"), ("delete", "pods")}:
+        context.actions.fetched.restarts.append(command.at)
+    if verb == "start-build":  # OpenShift pushes the image to the output of the BuildConfig
+        record_build(context, "".join(operands[:1]).rpartition("/")[2] or UNNAMED_IMAGE, [], command.at, pushes=True)
+    if verb in {"run", "exec"}:
+        smoke_tests.record_request_in_pod(command, context)
+    if verb in {"apply", "create", "replace", "run", "set"}:
+        generated = _apply_generated(arguments, command, context)
+        effect, images = generated or _effect_and_images(verb, operands, arguments, command, context)
+    elif verb == "rollout":
+        effect = _find_effect("".join(operands[:1]), _ROLLOUT_VERBS, command, context)
+        waits = "deployment" if operands[:1] == ["status"] and arguments.last("--watch", "-w") != "false" else ""
+    elif verb == "patch":
+        effect, images = _images_from_patch(arguments, command, context)
+    elif verb.startswith("$"):
+        context.add_unknown_command(f"kubectl {verb}", command.at)
+    sets_image = "set image" if [verb, *operands[:1]] == ["set", "image"] else ""
+    kind = "".join(operands[1:2] if sets_image else operands[:1]).partition("/")[0].partition(".")[0].lower()
+    record_deployment(
+        command,
+        context,
+        arguments,
+        effect,
+        "kubectl",
+        images=images,
+        waits=waits,
+        command_text=sets_image,
+        is_task=effect == "deploy"
+        and (
+            verb == "run"
+            or kind in _TASKS
+            or manifests.runs_only_jobs(arguments.all("-f", "--filename"), command, context)
+        ),
+        without_rollouts=bool(waits) and not may_have_rollouts(context.workspace),
+    )
+
+
+def _record_stage_tags(command: Command, context: JobContext, arguments: Options) -> bool:
+    """Record `oc tag SOURCE NAME:STAGE`, which starts the rollout of that stage. Return whether all new tags name a stage."""
+    source, *targets = arguments.positional[1:] or [""]
+    stages = [split(target)[1] for target in targets]
+    if not stages or arguments.has("--delete", "-d") or any("$" in tag or not stages_of_name(tag) for tag in stages):
+        return False
+    images = referenced_images(command, [source], context)
+    for target, stage in zip(targets, stages, strict=True):
+        namespace = split(target)[0].rpartition("/")[0]
+        own = replace(arguments, values=arguments.values | {"--namespace": [namespace]}) if namespace else arguments
+        record_deployment(command, context, own, "deploy", "kubectl", images=images, environment=stage)
+    return True
+
+
+def flux(command: Command, context: JobContext) -> None:
+    arguments = options.parse(command.words[1:], _KUBECTL | {"--source", "--path", "--interval"}, aliases=ALIASES)
+    verb = {"reconcile": "deploy", "resume": "change", "suspend": "change", "create": "change", "delete": "change"}.get(
+        arguments.verb, ""
+    )
+    if verb:
+        record_deployment(command, context, arguments, verb, "flux")
+    elif arguments.verb in {"push", "tag"}:
+        context.add_unknown_effect("Flux may deploy the artifact", command.at, f"flux {arguments.verb}", "deployment")
+
+
+def _apply_generated(
+    arguments: Options, command: Command, context: JobContext
+) -> tuple[str, list[ImageSetting]] | None:
+    """Return effect and images of manifests that another kubectl command prints, None if they are unknown. The
+    namespace of that command is added to `arguments`, because the manifests contain it."""
+    generator = find_generator(arguments, command)
+    if generator is None:
+        return None
+    source = options.parse(generator.words, _KUBECTL, aliases=ALIASES)
+    operands = source.positional[1:]
+    if source.verb not in {"create", "get"} or not operands:
+        return None
+    may_move = bool(generator.edits) and (source.verb == "get" or "namespace" in " ".join(generator.edits))
+    if source.has("--namespace") and not arguments.has("--namespace") and not may_move:
+        arguments.add("--namespace", source.last("--namespace"))
+    kinds = operands[0].partition("/")[0].lower().split(",")
+    if all(kind in _WITHOUT_PODS or kind.removesuffix("s") in _WITHOUT_PODS for kind in kinds):
+        return "change", []
+    if source.has("--image") and not generator.edits:
+        return "deploy", referenced_images(command, source.all("--image"), context)
+    return None
+
+
+def _effect_and_images(
+    verb: str, operands: list[str], arguments: Options, command: Command, context: JobContext
+) -> tuple[str, list[ImageSetting]]:
+    """Return whether a command deploys or only changes something, and the images that it sets."""
+    if verb == "set" and operands[:1] == ["image"]:
+        return "deploy", assigned_images(command, operands[1:], context, any_key=True)
+    if verb == "create" and arguments.has("--from"):  # a Job runs the image that its CronJob already has
+        return "change", []
+    if verb == "run" or (verb == "create" and {"deployment", "deploy", "job", "cronjob"} & set(operands[:1])):
+        return "deploy", referenced_images(command, arguments.all("--image"), context)
+    if verb in {"apply", "replace"} or (verb == "create" and arguments.has("-f", "--filename", "-k", "--kustomize")):
+        migration_jobs.record_jobs(arguments.all("-f", "--filename"), command, context)
+        try:
+            effect_and_images = manifests.applied_images(arguments, command, context, template_images)
+        except Unreadable as trouble:
+            context.mark_unknown(("touches",), trouble.reason, command.at)
+            return "deploy", []
+        return effect_and_images or (
+            "deploy",
+            list(context.actions.image_settings)
+            or _images_from_sed(command, context)
+            or _images_of_unread_files(arguments.all("-f", "--filename"), command),
+        )
+    return "change", []
+
+
+def _images_of_unread_files(names: list[str], command: Command) -> list[ImageSetting]:
+    """Return an unknown image for files that were not read, because they can contain any image."""
+    return [manifests.unknown_setting(names[0], command)] if names else []
+
+
+def _images_from_sed(command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the references that `sed` inserts into applied manifests: `sed "s|IMAGE|NAME@DIGEST|" FILE | kubectl apply
+    -f -`."""
+    images = []
+    for word in split_words(command.stdin[2:-1]) if command.stdin.startswith("$(") and "sed " in command.stdin else []:
+        parts = word.strip("'\"").split(word.strip("'\"")[1:2] or " ")
+        if parts[0] != "s" or len(parts) != 4:
+            continue
+        replaces_image = ("@" in parts[1] or parts[1].lower() == "image") and ":" in parts[2] and " " not in parts[2]
+        if "@" in parts[2] or replaces_image:
+            reference = _MATCHED_TEXT.sub("IMAGE", parts[2].rpartition(BLANK)[2].removeprefix("image:"))
+            image = reference_setting(command, word, "image", reference, context)
+            images += [image] if image is not None else []
+    return images
+
+
+def _images_from_patch(arguments: Options, command: Command, context: JobContext) -> tuple[str, list[ImageSetting]]:
+    """Return the effect and the images of `kubectl patch`."""
+    patch = arguments.last("-p", "--patch")
+    keys = ['"image"', '"images"', *(['"value"'] if '/image"' in patch else [])]  # `images`: an Argo CD application
+    key = next((key for key in keys if key in patch), "")
+    if not key:
+        return "change", []
+    rest = patch.partition(key)[2].lstrip(": ")
+    end = mask_references(rest).find("]")  # a command that prints the digest can contain brackets
+    values = rest[:end].split('"')[1::2] if rest.startswith("[") else [rest]
+    images = (
+        pulled_setting(command, patch, "image", each.strip().lstrip('"').partition('"')[0], context) for each in values
+    )
+    return "deploy", [image for image in images if image is not None]
+
+
+def argo_rollouts(command: Command, context: JobContext) -> None:
+    arguments = options.parse(command.words[1:], _KUBECTL, aliases=ALIASES)
+    _record_argo_rollouts(command, context, arguments, arguments.positional)
+
+
+def _record_argo_rollouts(command: Command, context: JobContext, arguments: Options, operands: list[str]) -> None:
+    verb = operands[0] if operands else ""
+    if verb in {"version", "lint", "dashboard", "completion", ""}:
+        return
+    sets_image = operands[:2] == ["set", "image"]
+    images = assigned_images(command, operands[3:], context, any_key=True) if sets_image else []
+    waits, name, why = waiting.parse_argo_wait(verb, operands[2:] if sets_image else operands[1:], arguments)
+    skips_steps = verb == "promote" and any(word in {"--full", "--full=true"} for word in command.words)
+    command_text = "promote --full" if skips_steps else ""
+    record_deployment(
+        command,
+        context,
+        arguments,
+        _find_effect(verb, _ARGO_VERBS, command, context),
+        "argo-rollouts",
+        images=images,
+        name=name,
+        waits=waits,
+        why=why,
+        command_text=command_text,
+    )
+
+
+def kustomize(command: Command, context: JobContext) -> None:
+    """Record the images of `kustomize edit set image NAME=REFERENCE`. The next `kubectl apply` deploys them."""
+    if command.words[1:2] == ["build"]:
+        remote_manifests.record_manifests([], manifests.kustomize_folder(command.words), command, context)
+    if command.words[1:4] == ["edit", "set", "image"]:
+        for word in command.words[4:]:
+            image = kustomize_image(command, word, context)
+            if image is not None:
+                context.actions.image_settings.append(image)
+
+
+def kustomize_image(command: Command, word: str, context: JobContext) -> ImageSetting | None:
+    """Return the image of an argument `NAME=REFERENCE`, `NAME:TAG` or `NAME@DIGEST`."""
+    key, equals, value = word.partition("=")
+    return reference_setting(command, word, key if equals else "image", value if equals else word, context)
+
+
+def argocd(command: Command, context: JobContext) -> None:
+    arguments = options.parse(command.words[1:], _ARGOCD)
+    if arguments.positional[:1] == ["app"] and len(arguments.positional) > 1:
+        assignments = arguments.all("--helm-set", "--helm-set-string", "-p", "--parameter")
+        images = assigned_images(command, assignments, context)
+        images += [
+            image
+            for value in arguments.all("--kustomize-image")
+            if (image := kustomize_image(command, value, context)) is not None
+        ]
+        verb = _find_effect(arguments.positional[1], _ARGOCD_VERBS, command, context)
+        if arguments.positional[1] == "set":
+            context.actions.image_settings += images
+        elif arguments.positional[1] == "sync":
+            images = images or list(context.actions.image_settings)
+        credentials = context.secrets_in(
+            " ".join([arguments.last("--auth-token"), command.variable("ARGOCD_AUTH_TOKEN")])
+        ) or [name for name in sorted(context.secrets) if "ARGO" in name.upper()]
+        namespace = arguments.last("--dest-namespace")
+        waits, why = waiting.parse_argocd_wait(arguments)
+        record_touch(
+            context,
+            command.at,
+            verb,
+            "argocd",
+            namespace=namespace,
+            credentials=credentials,
+            images=images,
+            name=arguments.positional[2] if len(arguments.positional) > 2 else "",
+            waits=waits,
+            why=why or (command.weakness if waits else "" if command.fails else command.why),
+        )
+
+
+def helmfile(command: Command, context: JobContext) -> None:
+    arguments = options.parse(
+        command.words[1:],
+        HELM | {"-e", "--environment", "--file", "--selector", "--args", "--state-values-set"},
+        aliases=ALIASES,
+    )
+    verb = {
+        "apply": "deploy",
+        "sync": "deploy",
+        "destroy": "change",
+        "delete": "change",
+        "diff": "observe",
+        "status": "observe",
+    }.get(arguments.verb, "")
+    if not verb:
+        return
+    images = assigned_images(command, arguments.all("--set", "--state-values-set"), context)
+    images = images or _images_of_unread_files(arguments.all("-f", "--file") or ["helmfile.yaml"], command)
+    record_touch(
+        context,
+        command.at,
+        verb,
+        "helmfile",
+        namespace=arguments.last("--namespace"),
+        environment=arguments.last("-e", "--environment"),
+        cluster=arguments.last("--kube-context"),
+        credentials=context.kube_credentials(command, arguments.last("--kubeconfig")),
+        images=images if verb == "deploy" else [],
+        waits=_helmfile_waiting(arguments, context) if verb == "deploy" else "",
+        why="" if command.fails else command.why,
+    )
+
+
+def _helmfile_waiting(arguments: Options, context: JobContext) -> str:
+    """Return what helmfile waits for. Without `--wait`, its files decide this for each release."""
+    if may_have_rollouts(context.workspace):
+        return ""
+    return "deployment" if arguments.is_on("--wait") else "unknown"

@@ -1,0 +1,25 @@
+"""Determine whether a repository may use Argo Rollouts or Flagger, for which `kubectl rollout status` does not wait."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps.files.workspace import MAX_SETTINGS, Workspace
+from auditor.readers.folders import walk
+from auditor.readers.text import files
+from auditor.readers.text.regex import compile_lazily
+
+MAX_FILES = 5000
+_KIND = compile_lazily(rb"""kind["']?:[^\n]{0,200}\b(?:Rollout|Canary)\b""")
+
+
+def may_have_rollouts(workspace: Workspace) -> bool:
+    """Return whether a manifest or template in the repository contains a Rollout or Canary, or has too many to search."""
+    if workspace.has_rollouts is None:
+        workspace.has_rollouts = _search(workspace)
+    return workspace.has_rollouts
+
+
+def _search(workspace: Workspace) -> bool:
+    root = workspace.roots[0]
+    paths = [path for path in walk(root) if not isinstance(path, tuple) and path.suffix in {".yaml", ".yml", ".tpl"}]
+    # The source `kubernetes` reports manifests that cannot be read.
+    return len(paths) > MAX_FILES or any(files.contains(path, _KIND, root=root, limit=MAX_SETTINGS) for path in paths)

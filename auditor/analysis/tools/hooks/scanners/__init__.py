@@ -1,0 +1,1 @@
+"""Record what scanners check, and what their settings exclude."""

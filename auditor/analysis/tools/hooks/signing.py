@@ -1,0 +1,108 @@
+"""Record signatures and attestations of cosign, notation and syft."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.effects import sboms
+from auditor.analysis.steps.effects.attesting import (
+    Predicate,
+    SigningMethod,
+    predicate_uri,
+    read_predicate,
+    record_attestation,
+    record_signature,
+)
+from auditor.analysis.steps.images.digest_origin import image_origin
+from auditor.readers.shell.state import Command
+from auditor.readers.text.word_lists import WordLists
+
+_LISTS = WordLists(__file__, "signing.yaml")
+
+_COSIGN = _LISTS.words("cosign_options")
+_KMS = ("awskms://", "gcpkms://", "azurekms://", "hashivault://", "k8s://", "pkcs11:")
+
+
+def cosign(command: Command, context: JobContext) -> None:
+    arguments = options.parse(command.words[1:], _COSIGN)
+    verb, images = arguments.verb, arguments.positional[1:]
+    if (
+        verb not in {"sign", "attest"}
+        or (arguments.has("--upload") and not arguments.is_on("--upload"))
+        or arguments.is_on("--no-upload")
+    ):
+        return
+    key, secret = _signing_key(arguments.last("--key"), command, context)
+    signing = SigningMethod("cosign", key, secret, command.at, command.weakness)
+    for image in images:
+        trace = image_origin(image, context, command.files)
+        if verb == "sign":
+            record_signature(context, signing, image, trace)
+        else:
+            predicate = arguments.last("--predicate")
+            content = read_predicate(predicate, context, command.files, command.stdin)
+            kind = predicate_uri(arguments.last("--type"))
+            record_attestation(context, signing, image, trace, predicate, kind, content)
+
+
+def _signing_key(reference: str, command: Command, context: JobContext) -> tuple[str, str]:
+    """Return the type of a key, and the secret that contains it."""
+    if not reference:
+        return "keyless", ""
+    if reference.startswith("env://"):
+        name = reference.removeprefix("env://")
+        secrets = context.secrets_in(command.variable(name))
+        if "PRIVATE KEY-----" in command.variable(name):
+            return "written", ""
+        return "environment", secrets[0] if secrets else name
+    if reference.startswith(_KMS):
+        return "kms", ""
+    content = command.files.get(reference, "")
+    if "PRIVATE KEY-----" in content:
+        return "written", ""
+    secrets = context.secrets_in(content) or context.secrets_in(reference)
+    temporary_paths = ("/dev/", "/tmp/", "/run/", "/proc/", "${", "$(")  # noqa: S108 - paths in audited commands
+    temporary = "mktemp" in reference or reference.startswith(temporary_paths)
+    return ("content" if secrets and temporary else "file"), secrets[0] if secrets else ""
+
+
+def notation(command: Command, context: JobContext) -> None:
+    arguments = options.parse(
+        command.words[1:], frozenset({"--key", "-k", "--signature-format", "--plugin", "--id", "-u", "-p"})
+    )
+    if arguments.verb == "sign":
+        key = "kms" if arguments.has("--plugin") else "file"
+        signing = SigningMethod("notation", key, "", command.at, command.weakness)
+        for image in arguments.positional[1:]:
+            record_signature(context, signing, image, image_origin(image, context, command.files))
+
+
+def syft(command: Command, context: JobContext) -> None:
+    """Record `syft attest`, which creates and signs an SBOM."""
+    created = (
+        sboms.find_created_sboms(command.words, context, command.files, command.variable)
+        if "attest" in command.words[1:]
+        else None
+    )
+    if created is None:
+        return
+    arguments = options.parse(command.words[1:], sboms.SYFT)
+    source, form, platform, omits = created[1]
+    key, secret = _signing_key(arguments.last("--key"), command, context)
+    predicate = Predicate(
+        "cyclonedx" if form == "cyclonedx" else "spdx" if form == "spdx" else "other",
+        source,
+        platform,
+        omits,
+        made_by=context.identity,
+    )
+    signing = SigningMethod("syft", key, secret, command.at, command.weakness)
+    record_attestation(
+        context,
+        signing,
+        arguments.positional[-1],
+        source,
+        "",
+        predicate_uri("cyclonedx" if form == "cyclonedx" else "spdxjson"),
+        predicate,
+    )

@@ -1,0 +1,1 @@
+"""Record what commands and scripts change on servers."""

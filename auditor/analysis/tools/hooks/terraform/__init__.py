@@ -1,0 +1,1 @@
+"""Record what Terraform, OpenTofu, Terragrunt and Pulumi change, and with which images."""

@@ -1,0 +1,68 @@
+"""Record the changes of Terraform, OpenTofu, Terragrunt and Pulumi."""
+
+from __future__ import annotations
+
+from msgspec import UNSET
+
+from auditor.analysis.steps import options
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.steps.images.digest_origin import locate_file
+from auditor.analysis.steps.inputs import remote_manifests
+from auditor.analysis.tools.hooks.ssh.remote import CLOUD_KEY, record_variable_command
+from auditor.analysis.tools.hooks.terraform import terraform_images, terraform_variables
+from auditor.analysis.tools.hooks.terraform.terraform_modules import Module, note_package, read_module
+from auditor.readers.shell.state import Command
+from auditor.readers.text.word_lists import WordLists
+
+_EFFECTS = WordLists(__file__, "terraform.yaml").mapping("terraform_effects")
+
+
+def terraform(command: Command, context: JobContext) -> None:
+    command = terraform_variables.with_default_arguments(command)
+    arguments = options.parse(
+        command.words[1:], frozenset({"-chdir", "-var-file", "-var", "--stack", "-s"}), single_dash=True
+    )
+    words = [word for word in arguments.positional if word not in {"run-all", "run", "--all"}]
+    verb = _EFFECTS.get(words[0] if words else "", "")
+    if verb == "change" and words[0] == "state" and words[1:2] in (["list"], ["show"], ["pull"]):
+        verb = "observe"
+    folder = locate_file(arguments.last("-chdir") or ".", context) or "."
+    module = read_module(folder, context.workspace) if verb == "change" else Module([], is_complete=False)
+    if "$" not in folder and module.has_only_outputs():
+        verb = "observe"
+    verb = verb or record_variable_command(command, words, context)
+    if verb == "change" or words[:1] == ["plan"]:
+        remote_manifests.record_modules(context.resolve_path(arguments.last("-chdir") or "."), command, context)
+    images = terraform_variables.find_images(command, context)
+    if (
+        not images
+        and verb == "change"
+        and words[0] == "apply"
+        and not arguments.has("-destroy", "-refresh-only", "-target")
+        and "-target" not in command.variable("TF_CLI_ARGS_apply")
+    ):
+        images = terraform_images.find_module_images(module, folder, command, context)
+        note_package(module, command.at, context)
+    if command.name == "pulumi" and {"up", "update"} & set(words[:1]):
+        from auditor.analysis.tools.hooks.terraform.pulumi_images import note_program_images
+
+        given = options.parse(command.words[1:], frozenset({"-C", "--cwd", "--config", "-c", "--target", "-t"}))
+        program = locate_file(given.last("-C", "--cwd") or ".", context) or "."
+        config = dict(each.partition("=")[::2] for each in given.all("--config", "-c"))
+        note_program_images(program, given.all("--target", "-t"), config, command.at, context)
+    deploys = bool(images) and verb == "change"
+    folder = f"{folder.removesuffix('.')}*" if command.name == "terragrunt" else folder
+    if verb:
+        record_touch(
+            context,
+            command.at,
+            "deploy" if deploys else verb,
+            "terraform" if command.name in {"tofu", "terragrunt"} else command.name,
+            credentials=context.login_credentials() or context.secrets_like(CLOUD_KEY),
+            images=images,
+            folder=folder if verb == "change" and words[:1] == ["apply"] else "",
+            platform="task" if deploys and module.runs_only_tasks() else UNSET,
+            waits=module.find_waiting() if deploys else "",
+            why=command.why if deploys and not command.fails else "",
+        )

@@ -1,0 +1,81 @@
+"""Record the effects of Wrangler, the client for Cloudflare Workers and Pages."""
+
+from __future__ import annotations
+
+from auditor.analysis.production.declared import matches_any
+from auditor.analysis.steps import options
+from auditor.analysis.steps.commands import platforms
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.tools.hooks.ssh import remote
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+
+_LISTS = WordLists(__file__, "wrangler.yaml")
+_OPTIONS = _LISTS.words("wrangler_options")
+_EFFECTS = _LISTS.mapping("wrangler_effects")
+_LOCAL_BY_DEFAULT = frozenset({"d1 execute", "d1 migrations apply"})
+_OLD_VERSION = compile_lazily(r'"wrangler": *"[~^]?(?:2\.|3\.(?:[12]?\d|3[0-2])\.)')
+_PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request|event\.number|PR_NUMBER")
+
+
+def wrangler(command: Command, context: JobContext) -> None:
+    """Record the effect of a Wrangler command, with the environment that `--env` or `--branch` selects."""
+    arguments = options.parse(command.words[1:], _OPTIONS, aliases={"-e": "--env"})
+    words = [part for word in arguments.positional for part in word.split(":")]  # `kv:key put` is `kv key put`
+    if arguments.is_on("--dry-run", "--local", "--help", "-h"):
+        return
+    phrase = next((phrase for length in (3, 2, 1) if (phrase := " ".join(words[:length])) in _EFFECTS), "")
+    token = " ".join(map(command.variable, ("CLOUDFLARE_API_TOKEN", "CF_API_TOKEN", "CLOUDFLARE_API_KEY")))
+    credentials = context.secrets_in(token) or remote.cloud_credentials(command, context)
+    if phrase in _LOCAL_BY_DEFAULT and not (arguments.is_on("--remote") or (credentials and _is_old(context))):
+        return
+    verb = _EFFECTS[phrase] if phrase else remote.cloud_effect(command, words)
+    if not (verb or phrase) and words[1:]:
+        remote.record_unknown_verb(command, words, context)
+    environment = arguments.last("--env") or command.variable("CLOUDFLARE_ENV")
+    subcommand = ""
+    if verb == "upload":
+        worker = (environment, arguments.last("--name"), arguments.last("--config"))
+        subcommand = "" if any(map(names_other_environment, worker)) else "upload"
+        verb, environment = "change", "preview"
+    elif verb == "deploy" and words[0] == "pages":
+        environment = pages_environment(arguments.last("--branch"), context)
+    if verb:
+        # These changes can affect production without `--env`, so `general_tools` lists them with their command.
+        is_general = verb == "change" and bool(phrase) and environment != "preview"
+        is_migration = phrase == "d1 migrations apply"
+        record_touch(
+            context,
+            command.at,
+            "migrate" if is_migration else verb,
+            f"wrangler {words[0]}" if is_general else "wrangler",
+            environment="" if "$" in environment else environment,
+            credentials=credentials,
+            builds_image=phrase == "deploy" and platforms.builds_image("wrangler", command.words, command.at, context),
+            command="apply" if is_migration else subcommand,
+            why=command.why if (verb == "deploy" or is_migration) and not command.fails else "",
+        )
+
+
+def _is_old(context: JobContext) -> bool:
+    """Return whether the project names a Wrangler before 3.33, which changes the hosted database by default."""
+    try:
+        return _OLD_VERSION.search(context.read_text("package.json", {}) or "") is not None
+    except Unreadable:
+        return False
+
+
+def pages_environment(branch: str, context: JobContext) -> str:
+    """Return `production` or `preview` for a deployment of this branch to Cloudflare Pages, "" if it can be either."""
+    production_branches = ["main", "master", *context.workspace.context.scope.production.branches]
+    if "$" in branch:
+        prefix = branch.partition("$")[0]
+        may_be_production = not prefix or names_production(prefix) or matches_any(production_branches, branch)
+        return "" if (may_be_production and not _PULL_REQUEST.search(branch)) or "||" in branch else "preview"
+    if matches_any(production_branches, branch) or names_production(branch):
+        return "production"
+    return "preview" if branch else ""

@@ -1,0 +1,356 @@
+"""Determine from the words of a command or title whether it deploys, and to which kind of environment.
+
+Unlike the name of a namespace, such a text also describes work: "Test and deploy" and `npm ci` name no environment.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from itertools import takewhile, zip_longest
+from typing import Literal
+
+from auditor.analysis.production.translations import translate
+from auditor.analysis.vocabulary.stages import (
+    WHOLE_NAMES,
+    ends_with_other_environment,
+    names_other_environment,
+    names_production,
+    resembles_production,
+)
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
+from auditor.readers.text.word_lists import WordLists
+
+Stage = Literal["production", "other"]
+
+_LISTS = WordLists(__file__, "purposes.yaml")
+_DEPLOYMENT = _LISTS.words("deployment")
+_AROUND_DEPLOYMENTS = _LISTS.words("around_deployments")
+_OTHER_WORK = _LISTS.words("other_work")
+_MAINTENANCE = _LISTS.words("maintenance")
+_MAINTENANCE_PHRASE = compile_lazily(r"maintenance mode|^clear (?:\w+ ){0,4}ind(?:ex|exes|ices)\b")
+_PUBLICATION = _LISTS.words("publication")
+_DOCUMENTATION = _LISTS.words("documentation")
+_DOCUMENTATION_SITES = frozenset({"apidocs", "docs", "documentation", "javadoc", "storybook", "styleguide", "typedoc"})
+_SECRET_READING = _LISTS.words("secret_reading")
+_SECRET_WRITING = _LISTS.words("secret_writing")
+_LAUNCHERS = _LISTS.words("launchers")
+_AROUND_TOOLS = _LISTS.words("around_tools")
+
+_WORD = compile_lazily(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+_SOURCE_SLOT = frozenset({"--app", "--slot", "-a", "-s", "-SourceSlotName"})
+"""Options with the source of a swap in Azure App Service or a promotion on Heroku. The default target is production."""
+_DEPLOY = ("autodeploy", "deploy", "redeploy")
+_PROMOTIONS = frozenset({"Switch-AzWebAppSlot", "pipelines:promote"})
+_STARTING_VERBS = frozenset({"call", "invoke", "run", "start", "trigger"})
+_CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
+_DNS = frozenset({"dns", "dnscontrol", "domains", "octodns"})
+_AROUND_DNS = frozenset(
+    {"action", "apply", "custom", "deploy", "env", "infra", "infrastructure", "records", "sync", "update", "zones"}
+)
+_IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
+_FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
+_COPIED_BUILD = compile_lazily(r"(?i)^(?:copy|r?sync|transfer) (?:the )?build\b")
+_NO_CHANGE = compile_lazily(
+    r"^mix assets\.deploy$|--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation|\.(?:spec|test)\.[cm]?[jt]s$"
+    r"|(?i:^(?:mark|record|tag|track) (?:the )?deployment$|^[\w-]+/(?:record|track)-deployment(?:-action)?(?:@|$))"
+    r"|(?i:^(?:start|stop)[ _-](?:(?:aws|ec2|self.hosted|the)[ _-]){0,3}runner$)"
+)
+_PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
+"""The subcommand with which tools such as Chalice build for a stage."""
+_DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
+_CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
+_SETUP = compile_lazily(
+    r"(?i)^set up(?= )|(?:(?<=[/-])|(?<=add )|(?<=ssh ))deploy(?:ment)?[ _-](?:keys?|token)(?:-action)?(?=@|$)"
+)
+"""Other words for `setup`, and the end of a name for a step that only provides a key."""
+_DEV_OPS = compile_lazily(r"(?i)dev[_-]?(?:sec[_-]?)?ops")
+_HASH = compile_lazily(r"\b[0-9a-f]{12,}\b")
+"""A commit or digest. Its letters can form words such as `cd`."""
+_ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
+_ACTIVITIES |= WHOLE_NAMES
+"""Words that name an environment or an activity."""
+_ENVIRONMENT_WORDS = frozenset({"env", "environment", "environments", "envs"})
+_PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
+"""Work that a command such as `make build deploy` does before it deploys."""
+_COPIES = frozenset({"clone", "copy", "refresh", "restore", "seed", "sync"})
+_CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:(?:and|or|then|after|with|without)(?![a-z])|(?=smoke))|[,&+/|]")
+_PRODUCTS = compile_lazily(
+    r"(?i)^azure-dev$|\bstage=|^stage \d+(?=\W+\w)|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])"
+    r"|(?<![a-z])(?<!to[ _-])(?:integration|review|training)(?=[ _-]?(?:bot|(?:micro)?service|svc)(?![a-z]))"
+)
+"""Products, settings and numbered steps that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
+_PREVIEW = compile_lazily(
+    r"(?i)(?<![a-z])(?<!code[ _-])(?:review[ _-]?apps?|^review[ _-]deploy(?:ment)?$"
+    r"|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
+)
+_NO_TARGET = compile_lazily(
+    r"(?<![\w.}])/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
+    r"|(?<![\w.-])demo(?=(?:-[\d*][\w.*-]{0,40})?\.[jw]ar\b)"
+    r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+|\$[{ ]{0,3}(?:\w{1,40}_)?(?:STAGE|stage)(?:_NAME)?\b\}?"
+    r"|\b(?:inputs|matrix|outputs|(?<=[{ ])env|secrets|vars)\.(?i:(?:[\w-]{1,40}[_-])?stage(?:[_-]?name)?)(?![\w-])"
+)
+"""Devices, the domain `.dev`, user names, and build modes, which are `production` in staging too. A variable such as
+`$STAGE` can contain any environment, so its name does not indicate staging. `demo.jar` is the default of Spring."""
+_RESULT = compile_lazily(r"(?:&&|\|\|) *'([^']*)'(?=[ )]*(\|\||\}\}))")
+"""A literal that an expression can select, and the operator or the braces after it."""
+_IGNORED_OPTION = compile_lazily(
+    r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode|state$)[\w-]*"
+)
+_SETTINGS_OPTION = compile_lazily(r"--(?:set-|update-)?(?:env-vars|secrets)")
+"""Options with the settings of an application. Production can also use a database named `test`."""
+_SETS_STAGE = compile_lazily(r"(?:ENV|ENVIRONMENT|PROFILES_ACTIVE|STAGE)=")
+_SENTENCE = compile_lazily(r"(?::\w{1,40}:)?[^\w$/.-]{0,9}[A-Z][a-z]+[*:,!]{0,3} [a-z]\S* \S")
+_ASSIGNED_NAME = compile_lazily(r"(?<![^,=\s])[\w.\[\]-]+=(?!=)")
+_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
+_SEPARATOR = compile_lazily(r"[\s:=,'\"]+")
+_STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
+_PULL_REQUEST = compile_lazily(
+    r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER|outputs\.pr[_-]name|(?<![a-z])pr-\$"
+)
+
+
+@cache_by_text
+def _words(text: str) -> list[str]:
+    """Return the words of a text, without `deployment` where it only describes another noun: "deployment status"."""
+    text = _SETUP.sub("setup", _CHANGELOG.sub("changelog", translate(text)))
+    words = [word.lower() for word in _WORD.findall(_HASH.sub("", text))]
+    pairs = zip_longest(words, words[1:])
+    return [word for word, following in pairs if word != "deployment" or following not in _AROUND_DEPLOYMENTS]
+
+
+def _is_deployment_word(word: str) -> bool:
+    return (word.startswith(_DEPLOY) and not word.endswith(("able", "ed"))) or word in _DEPLOYMENT
+
+
+@cache_by_text
+def names_deployment(text: str) -> bool:
+    """Return whether a command or title names a deployment. "Prune deployments" does not."""
+    words = _words(text)
+    is_cleanup = not _CLEANUP.isdisjoint(words) and "and" not in words
+    return any(_is_deployment_word(word) and not (is_cleanup and word == "deployments") for word in words)
+
+
+def names_start_of_deployment(title: str) -> bool:
+    """Return whether a title says that a step starts a deployment. "Record deployment" does not."""
+    verb = "".join(_words(title)[:1])
+    return names_deployment(title) and (verb in _STARTING_VERBS or verb in {*_DEPLOY, *_DEPLOYMENT})
+
+
+@cache_by_text
+def names_other_work(text: str) -> bool:
+    """Return whether a command or title names only other work: "Build", "Verify deployment", but not "Build and
+    deploy"."""
+    if _NO_CHANGE.search(text) or (_PACKAGING.match(text) and not names_deployment(text)):
+        return True
+    text = _COPIED_BUILD.sub("", _FOR_DEPLOYMENT.sub("", text))
+    parts = [_words(part) for part in _CONJUNCTION.split(re.sub(r"(?<!\S)-\S+", "", text))]
+    parts = [[word for word in part if word not in _PREPARATIONS or "deploy" not in part] for part in parts]
+    first = [next((word for word in part if word in _OTHER_WORK or _is_deployment_word(word)), "") for part in parts]
+    return any(first) and not any(map(_is_deployment_word, first))
+
+
+@cache_by_text
+def names_secret_reading(command: str) -> bool:
+    """Return whether a command or action only reads from a secret manager, as `doppler secrets` does."""
+    words = _words(" ".join(takewhile(lambda word: not word.startswith("-"), command.partition("@")[0].split())))
+    if {"secret", "secrets"}.isdisjoint(words):
+        return False
+    is_reading = words in (["doppler", "secrets"], ["infisical", "secrets"]) or not _SECRET_READING.isdisjoint(words)
+    is_writing = not _SECRET_WRITING.isdisjoint(_words(command)) or names_deployment(command)
+    return is_reading and not is_writing
+
+
+def names_test(title: str) -> bool:
+    """Return whether a title names only tests."""
+    return not _CONJUNCTION.search(title) and not {"e2e", "test", "tests"}.isdisjoint(_words(title))
+
+
+def names_test_suite(name: str) -> bool:
+    """Return whether a name consists of words for tests, as `integration-tests` does."""
+    words = set(_words(name)) - {"run", "yaml", "yml"}
+    return bool(words) and words <= {"acceptance", "e2e", "integration", "regression", "smoke", "test", "tests"}
+
+
+def names_maintenance(text: str) -> bool:
+    """Return whether a command or title names a change that is no deployment, such as a migration."""
+    is_named = not _MAINTENANCE.isdisjoint(_words(text)) or bool(_MAINTENANCE_PHRASE.search(" ".join(_words(text))))
+    return is_named and not names_deployment(text)
+
+
+def names_database(text: str) -> bool:
+    """Return whether a name is about a database or its migrations."""
+    return _DATABASE.search(text) is not None
+
+
+def names_publication(text: str) -> bool:
+    """Return whether a name is about the publication of packages."""
+    return not _PUBLICATION.isdisjoint(_words(text)) and not names_deployment(text)
+
+
+def names_documentation(text: str) -> bool:
+    """Return whether a command or title names documentation or reports."""
+    return not _DOCUMENTATION.isdisjoint(_words(text))
+
+
+@cache_by_text
+def names_documentation_site(text: str) -> bool:
+    """Return whether a name indicates only documentation, even if it is not published on GitHub Pages."""
+    text = re.sub(r"(?i)^build[ _-]+(?:and|&)", "", text)
+    is_report = _words(text)[-2:] == ["coverage", "report"]
+    return not _CONJUNCTION.search(text) and (is_report or not _DOCUMENTATION_SITES.isdisjoint(_words(text)))
+
+
+def names_image_cleanup(title: str, arguments: Iterable[str]) -> bool:
+    """Return whether a title names a cleanup, and the title or the arguments of its command name a registry."""
+    words = set(_words(title))
+    has_registry = not _IMAGE_STORES.isdisjoint([*words, *arguments])
+    return has_registry and not words.isdisjoint({*_CLEANUP, "clean"}) and not names_deployment(title)
+
+
+def names_cleanup(title: str) -> bool:
+    """Return whether a title names only the removal of something."""
+    is_named = not {*_CLEANUP, "clean", "destroy", "teardown", "uninstall"}.isdisjoint(_words(title))
+    return is_named and not _CONJUNCTION.search(title)
+
+
+def names_dns(action: str) -> bool:
+    """Return whether the name of an action shows that it applies only DNS records or domains."""
+    words = set(_words(action.partition("@")[0].rpartition("/")[2]))
+    return bool(words & _DNS) and words <= _DNS | _AROUND_DNS
+
+
+def names_backup(text: str) -> bool:
+    """Return whether a command or title names a backup and no change."""
+    return _MAINTENANCE.intersection(_words(text)) == {"backup"} and not names_deployment(text)
+
+
+def names_manual(text: str) -> bool:
+    """Return whether a command or title names documentation, and not only a report that any build can create."""
+    return not (_DOCUMENTATION - _OTHER_WORK).isdisjoint(_words(text))
+
+
+def is_sentence(argument: str) -> bool:
+    """Return whether an argument is text for people, such as a message. Its words show no purpose."""
+    return _SENTENCE.match(argument) is not None
+
+
+def names_pull_request(value: str) -> bool:
+    """Return whether a value always contains the number or branch of a pull request."""
+    return _PULL_REQUEST.search(value) is not None and "||" not in value
+
+
+def find_action_tool(action: str) -> str:
+    """Return the name of an action without its owner and general words: `netlify` for `someone/netlify-deploy-action`.
+    If nothing remains, the owner is the tool."""
+    owner, _, name = action.lower().partition("@")[0].partition("/")
+    words = re.split(r"[/_-]", re.sub(r"/v\d+$", "", name))
+    return "-".join(word for word in words if word not in _AROUND_TOOLS) or owner
+
+
+def find_program(command: str) -> str:
+    """Return the program or action of a command: `sst` for `npx sst deploy`."""
+    words = [word for word in command.split() if not word.startswith("-")] or [command]
+    return next((word for word in words if word not in _LAUNCHERS), words[0]).partition("@")[0] or words[0]
+
+
+def stages_of_name(name: str) -> set[Stage]:
+    """Return what the name of an environment, namespace, cluster or branch indicates."""
+    return {"production"} if names_production(name) else {"other"} if names_other_environment(name) else set()
+
+
+@cache_by_text
+def stages_of_secret(name: str) -> set[Stage]:
+    """Return what the name of a secret indicates. `CI_KEY` is a key of the CI system, for any environment."""
+    return stages_of_name(" ".join(word for word in _words(name) if word not in _ACTIVITIES - {"test"}))
+
+
+def stages_of_role(role: str) -> set[Stage]:
+    """Return what a cloud role indicates. Production counts if an expression selects it from several roles."""
+    return {"production"} if resembles_production(role) else stages_of_secret(_DEV_OPS.sub("", role))
+
+
+@cache_by_text
+def stages_of_title(title: str) -> set[Stage]:
+    """Return what the name of a step, job or workflow indicates. A word such as `test` counts only after a word for a
+    deployment, or as an adjective: "Deploy to test", "Create test environment"."""
+    stages: set[Stage] = set()
+    for part in _CONJUNCTION.split(_PREVIEW.sub("preview", _PRODUCTS.sub("", title))):
+        words = _words(part)
+        starts = (index for index, word in enumerate(words) if _is_deployment_word(word) or word == "apply")
+        is_environment = len(words) > 2 and words[-1] in _ENVIRONMENT_WORDS and words[0] != "smoke"
+        start = min(next(starts, len(words)), len(words) - 3 if is_environment else len(words))
+        kept = [word for index, word in enumerate(words) if word not in _ACTIVITIES or (index > start and word != "ci")]
+        stages |= stages_of_name(" ".join(kept))
+    return stages
+
+
+def stages_of_copy(title: str) -> set[Stage]:
+    """Return the destination in a title such as "Copy production to staging" or "Refresh staging from production". Return
+    none if the title names no copy."""
+    words = _words(title)
+    if _COPIES.isdisjoint(words):
+        return set()
+    destination = f" {' '.join(words)} ".replace(" into ", " to ").rpartition(" to ")[2].partition(" from ")[0]
+    return stages_of_name(destination.partition(" with ")[0].strip())
+
+
+def stages_of_arguments(arguments: Iterable[str]) -> set[Stage]:
+    """Return what the flags, files and hosts in a command indicate."""
+    return set(_stages_of_words(*map(str, arguments)))
+
+
+@cache_by_arguments
+def _stages_of_words(*arguments: str) -> set[Stage]:
+    stages: set[Stage] = set()
+    previous, is_swap, is_retag = "", False, False
+    for argument in arguments:
+        option = argument.partition("=")[0]
+        is_swap = is_swap or (previous, argument) == ("slot", "swap") or argument in _PROMOTIONS
+        is_source_image = is_retag and ":" in argument
+        is_retag = (is_retag and not is_source_image) or (previous, argument) == ("oc", "tag")
+        if not (is_source_image or (is_swap and not _SOURCE_SLOT.isdisjoint({option, previous}))):
+            if argument.startswith("--") and _STAGE_OPTION.fullmatch(argument) and argument != "--stage":
+                stages |= _stages_of_path(option)
+            elif (named := _stages_of_argument(argument)) and not _IGNORED_OPTION.fullmatch(previous):
+                is_setting = any(map(_SETTINGS_OPTION.fullmatch, (option, previous)))
+                stages |= named - {"other"} if is_setting and not _SETS_STAGE.search(argument) else named
+        previous = argument
+    return stages
+
+
+@cache_by_text
+def _stages_of_argument(argument: str) -> set[Stage]:
+    """Return what an argument or the value of an option indicates. In a script for a server, only the paths count."""
+    stages: set[Stage] = set()
+    text = _ASSIGNED_NAME.sub("", _NO_TARGET.sub("", _EXPRESSION.sub(_remove_uncertain_stages, argument)))
+    if text.startswith("-") or _IGNORED_OPTION.fullmatch(argument.partition("=")[0]):
+        return stages
+    is_script = len(_EXPRESSION.sub("", text).split()) > 1
+    for value in [word for word in text.split() if "/" in word] if is_script else [text]:
+        if names_pull_request(value):
+            stages.add("other")
+        stages.update(*map(_stages_of_path, _SEPARATOR.split(value)))
+    return stages
+
+
+def _remove_uncertain_stages(expression: re.Match[str]) -> str:
+    """Return an expression without its results for other stages, unless it selects only between such stages."""
+    text, results = expression[0], _RESULT.findall(expression[0])
+    if len(results) > 1 and results[-1][1] == "}}" and all(_stages_of_path(name) == {"other"} for name, _ in results):
+        return text
+    is_choice = (results and "&&" in text) or "fromjson('{" in text.lower()
+    if is_choice and not (names_pull_request(text) or any(map(names_production, _SEPARATOR.split(text)))):
+        return "${{ }}"  # conditions and keys can also name a stage
+    return _RESULT.sub(lambda result: result[0] if names_production(result[1]) else "||", text)
+
+
+@cache_by_text
+def _stages_of_path(path: str) -> set[Stage]:
+    """Return what a path, host or other name indicates. A word such as `test` counts only at its end."""
+    name = re.sub(r"\.(?:toml|ya?ml|jsonc?|tfvars|env|ini)$", "", path)
+    last = "".join(_words(name)[-1:])
+    if ends_with_other_environment(name.rpartition("/")[2]) and last not in {"ci", "tests", *WHOLE_NAMES}:
+        return {"other"}
+    return stages_of_name(" ".join(word for word in _words(name) if word not in _ACTIVITIES))

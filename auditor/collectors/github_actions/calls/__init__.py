@@ -1,0 +1,1 @@
+"""Read called workflows and the actions of other repositories, and record the calls that were not read."""

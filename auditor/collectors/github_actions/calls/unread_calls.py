@@ -1,0 +1,349 @@
+"""Record the effects of a called workflow that was not read, or that runs unknown commands."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from msgspec.structs import replace
+
+from auditor.analysis.production.other_stages import is_for_developer_branches
+from auditor.analysis.production.signs import JobSigns, Question
+from auditor.analysis.production.unread_ratings import UnreadStep
+from auditor.analysis.production.unread_records import limit_question
+from auditor.analysis.steps.context import REGISTRY, Clues, JobContext
+from auditor.analysis.steps.credentials.leaked_secrets import is_chat_webhook, is_confidential
+from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.steps.effects.unknown_effects import suggests_deployment
+from auditor.analysis.steps.images.implied_images import NAMES_IMAGE_PUSH, disables_push
+from auditor.analysis.vocabulary.access import is_for_infrastructure, is_harmless, may_deploy_with
+from auditor.analysis.vocabulary.purposes import (
+    names_database,
+    names_deployment,
+    names_documentation,
+    names_documentation_site,
+    names_maintenance,
+    names_other_work,
+    stages_of_arguments,
+    stages_of_name,
+    stages_of_title,
+)
+from auditor.analysis.vocabulary.stages import resembles_production
+from auditor.collectors.github_actions import DeclaredAction, known_actions
+from auditor.collectors.github_actions.calls.declared_actions import (
+    find_declaration,
+    record_declaration,
+    suggest_declaration,
+)
+from auditor.collectors.github_actions.calls.expand import JobNode
+from auditor.collectors.github_actions.calls.other_actions import suggests_scan
+from auditor.collectors.github_actions.credentials.permissions import permissions_of
+from auditor.collectors.github_actions.jobs.possible_releases import may_publish
+from auditor.collectors.github_actions.known_actions.step import ActionStep
+from auditor.collectors.github_actions.parsing.workflow import local_path
+from auditor.collectors.github_actions.values.conditions import skips_target_requests
+from auditor.collectors.github_actions.values.lookup import Lookup
+from auditor.model.configuration import Scope
+from auditor.model.evidence import Assumed
+from auditor.model.facts.actions import ImageSetting, Trace
+from auditor.model.place import At
+from auditor.model.record import Remark
+from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
+
+# Names of called workflows that manage issues and pull requests, or send messages.
+_HARMLESS_CALL = compile_lazily(
+    r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references|auto-?merge|dependabot"
+    r"|asana|jira|slack|notif",
+    re.IGNORECASE,
+)
+# Names of calls that publish a chart, or deploy it.
+_CHART = compile_lazily(r"helm|chart", re.IGNORECASE)
+_TASK = compile_lazily(r"migrat|restart|run[ _-]task", re.IGNORECASE)
+_CONTAINERS = compile_lazily(
+    r"(?i)image|digest|docker|container|registry|ghcr|helm|chart|kube|k8s|kustomize|argo|gitops|namespace|cluster|cloud.?run"
+    r"|(?<![a-z])(?:acr|aks|ecr|ecs|eks|gke|tags?)(?![a-z])"
+)
+_BESIDE_DEPLOYMENT = compile_lazily(r"(?i)(?<![a-z])(?:pre|post|before|after)[ _-]deploy")
+_PREFLIGHT = compile_lazily(r"(?i)pre[_-]?flight\.ya?ml$")
+_TARGET_INPUT = compile_lazily(r"(?i)(?:app|application|cluster|namespace|service)(?:[_-]?name)?")
+_LATEST = compile_lazily(r"(?<![\w-])latest(?![\w-])")
+_IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
+_TEXT_CHECK = compile_lazily(
+    r"(?i)(?<![a-z])titles?(?![a-z])|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
+    r"|(?<![a-z])(?:cla|dco|(?:all|existing|validate|verify)[_-]contributors?|spell(?:ing|check)?|branch[_-]name)(?![a-z])"
+)
+_SERVICE_TEST = compile_lazily(
+    r"(?i)(?:(?:_|call|reusable|run|shared)[_-]?)?(?:(?:acceptance|cypress|e2e|end-to-end|lighthouse|playwright|smoke)"
+    r"[_-]?){1,2}(?:test(?:s|ing)?)?\.ya?ml"
+)
+_LINTER = compile_lazily(
+    r"(?i)(?:reusable.)?(?:(?:action|es|hado|yaml)lint|flake8|mypy|prettier|rubocop|ruff|shellcheck)\.ya?ml"
+)
+_CODE_CHECK = compile_lazily(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
+_OPERATION = compile_lazily(
+    r"(?i)(?<![a-z])(?:bump|clean-?up|create|deploy(?:ment)?|destroy|promote|restart|rollback|teardown|version)(?![a-z])"
+)
+_WHOLE_PIPELINE = compile_lazily(r"(?i)audit|build|check|cicd|lint|pipeline|release|valid|verif")
+_BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
+
+
+def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str, DeclaredAction], scope: Scope) -> None:
+    """Record the known or declared effects of a call. Otherwise, it can deploy if it receives secrets or an identity."""
+    node, context = lookup.node, job.context
+    assert node.job.uses is not None
+    name, at = node.job.uses.text.partition("@")[0], node.job.uses.at
+    declared = find_declaration(name, declarations)
+    if declared is not None and not known_actions.has_handler(name.lower()):
+        _record_declaration(declared, lookup, context, node.job.at)
+        return
+    call = _describe_call(lookup, context, node.job.at)
+    if known_actions.run_action(call):
+        return
+    context.add_unknown_effect(node.problem, at, node.job.uses.text[:200])
+    file_name = name.rpartition("/")[2]
+    has_secrets = any(is_confidential(name) and not is_chat_webhook(name) for name in context.secrets)
+    has_secrets = has_secrets or node.job.inherits_secrets
+    if has_secrets:
+        context.mark_unknown(("disclosures",), node.problem, at, node.hint)
+    if _only_reports(file_name, node, job):
+        return
+    if (has_secrets or not skips_target_requests(lookup)) and not _has_known_purpose(file_name, job):
+        context.mark_unknown(("checks",), node.problem, at, node.hint)
+    if _builds_side_branches(file_name, node, job) and not job.declaration(scope):
+        value = f"`{file_name}` was not read, and is assumed only to build branches under development"
+        job.assumption = Assumed(what=f"build in {job.identity}", value=value, line=job.setting("jobs"))
+        return
+    _record_possible_changes(name, node, job, scope, at)
+    if (clues := job.clues(at)).images:
+        from auditor.collectors.github_actions.calls.call_images import find_tagged_images
+
+        follows_build = any(_BUILDS.search(need.text) for need in node.job.needs)
+        clues.images = find_tagged_images(call, follows_build=follows_build) or clues.images
+    if disables_push(node.job.inputs):
+        return
+    if _may_release(file_name, node, job):
+        message = f"the job calls `{file_name}`, which was not read and may push an image"
+        context.actions.possible_release = Remark(message=message, at=at)
+    inputs = node.job.inputs if job.has_identity and job.is_releasing and "build" in file_name else ()
+    names = [file_name, *(name for name in inputs if _IMAGE_NAME.fullmatch(name))]
+    if NAMES_IMAGE_PUSH.search(" ".join(names)):  # the token of the job can be enough
+        context.mark_unknown(("publishes",), node.problem, at, node.hint)
+    elif (job.is_unread_deployment and not context.actions.touches) or _BUILDS.search(file_name):
+        _record_possible_push(node, job, at)
+    elif job.doubted and job.is_releasing and any(map(_BUILDS.search, job.names)) and _has_image(node, job):
+        job.possible_push = Question(node.problem, node.hint, at)
+
+
+def _builds_side_branches(file_name: str, node: JobNode, job: JobSigns) -> bool:
+    """Return whether a call only builds the branches of developers, and no name or secret suggests a deployment or
+    production."""
+    if set(job.causes) != {"push"} or not is_for_developer_branches(job) or node.job.inherits_secrets:
+        return False
+    if job.context.production_secrets & job.context.secrets or any(map(is_for_infrastructure, job.context.secrets)):
+        return False
+    words = [*job.branches, *job.choices, *job.context.secrets, *(text.text for text in node.job.inputs.values())]
+    is_production = "production" in job.named_stages or any(map(resembles_production, words))
+    is_production = is_production or any(_LATEST.search(word) for word in words)
+    return "build" in file_name and not (is_production or _is_for_deployment(file_name, node, job))
+
+
+def _may_release(file_name: str, node: JobNode, job: JobSigns) -> bool:
+    """Return whether a call can reach a registry and may have an image. A Dockerfile alone does not show that a
+    deployment to another environment builds one."""
+    has_secrets = node.job.inherits_secrets or any(
+        is_confidential(name) and not is_harmless(name) for name in job.context.secrets
+    )
+    has_access = has_secrets or job.has_identity or permissions_of(node).allows_write("packages")
+    if not has_access or not may_publish(file_name) or _checks_text(file_name):
+        return False
+    may_build = job.named_stages != {"other"} or any(map(_BUILDS.search, [file_name, *job.names]))
+    return _has_image(node, job) if may_build else _names_image(node, job)
+
+
+def _has_known_purpose(file_name: str, job: JobSigns) -> bool:
+    """Return whether a workflow only checks texts, tests a running service, or is named after an operation such as a
+    deployment and not after a check. The controls still treat it as a possible linter or test."""
+    names = " ".join([file_name, *job.names, *job.context.secrets])
+    may_check = _CODE_CHECK.search(names) or _WHOLE_PIPELINE.search(names) or suggests_scan(names)
+    tests_service = _SERVICE_TEST.fullmatch(file_name) and not suggests_scan(names)
+    return bool((_OPERATION.search(file_name) and not may_check) or tests_service) or _checks_text(file_name)
+
+
+def _checks_text(file_name: str) -> bool:
+    """Return whether a workflow is named after one linter, documentation, titles, commit messages or the list of
+    contributors, and not after other checks."""
+    is_named = _TEXT_CHECK.search(file_name) or _LINTER.fullmatch(file_name) or names_documentation_site(file_name)
+    return bool(is_named) and not _CODE_CHECK.search(file_name)
+
+
+def _record_possible_push(node: JobNode, job: JobSigns, at: At) -> None:
+    """Record that a call which builds or deploys may push an image, if it can reach a registry."""
+    context = job.context
+    has_registry = permissions_of(node).allows_write("packages") or any(map(REGISTRY.search, context.secrets))
+    if has_registry and "pull_request" in job.causes:
+        context.mark_unknown(("uploads",), node.problem, at, node.hint)
+    may_log_in = job.is_unread_deployment or node.job.inherits_secrets
+    may_push = has_registry or (may_log_in and context.workspace.has_dockerfile())
+    if may_push and job.is_releasing and not job.is_elsewhere(at):
+        job.possible_push = Question(node.problem, node.hint, at)
+
+
+def _has_image(node: JobNode, job: JobSigns) -> bool:
+    """Return whether a call, an earlier job or the repository shows any sign of an image."""
+    return _names_image(node, job) or job.context.workspace.has_dockerfile()
+
+
+def _names_image(node: JobNode, job: JobSigns) -> bool:
+    context, uses = job.context, node.job.uses.text if node.job.uses else ""
+    texts = [uses, *job.names, *context.secrets, *node.job.inputs, *(text.text for text in node.job.inputs.values())]
+    is_built = any(each.builds or each.pushed_images or each.unknown_lists for each in context.earlier_jobs.values())
+    has_registry = permissions_of(node).allows_write("packages")
+    return is_built or has_registry or any(map(_CONTAINERS.search, texts))
+
+
+def _list_purposes(file_name: str, job: JobSigns) -> list[str]:
+    """Return the names that can show a deployment. A build or test only runs before or after one, as in `pre-deploy`."""
+    is_beside = job.has_deploying_neighbor and names_other_work(file_name)
+    return [file_name, *(name for name in job.purpose_names if not (is_beside and _BESIDE_DEPLOYMENT.search(name)))]
+
+
+def _is_for_deployment(file_name: str, node: JobNode, job: JobSigns) -> bool:
+    """Return whether the names of a call, or an environment together with a key, indicate a deployment."""
+    names = _list_purposes(file_name, job)
+    has_target = "environment" in node.job.inputs and any(map(is_for_infrastructure, job.context.secrets))
+    return has_target or any(names_deployment(name) and not names_other_work(name) for name in names)
+
+
+def _only_reports(file_name: str, node: JobNode, job: JobSigns) -> bool:
+    """Return whether a call manages issues or sends messages. A message about a deployment needs no other secrets."""
+    if not _HARMLESS_CALL.search(file_name) or _is_for_deployment(file_name, node, job):
+        return False
+    has_access = node.job.inherits_secrets or not all(map(is_harmless, job.context.secrets))
+    return not suggests_deployment(file_name) or (names_other_work(file_name) and not has_access)
+
+
+def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope: Scope, at: At) -> None:
+    """Record a call as a deployment or as a question, if its credentials and names permit this."""
+    context, file_name = job.context, workflow.rpartition("/")[2]
+    is_named = any(map(names_deployment, _list_purposes(file_name, job)))
+    secrets = [name for name in context.secrets.difference(job.git_tokens) if may_deploy_with(name)]
+    secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
+    may_log_in = is_named or job.is_releasing or "schedule" in job.causes or suggests_deployment(file_name)
+    has_access = bool(secrets) or (may_log_in and permissions_of(node).allows_write("id-token"))
+    names = [name for name in (file_name, *job.names) if "build" not in name.lower() or job.has_deploying_neighbor]
+    titles = [name for name in (file_name, *job.names) if not _CHART.search(name)]
+    titles += [] if node.job.inherits_secrets or any(map(is_for_infrastructure, secrets)) else [file_name]
+    is_other_work = any(map(names_other_work, names)) or any(map(names_documentation, titles))
+    telling = [file_name, *(job.names if node.job.inherits_secrets else ())]
+    is_routine = is_other_work and not (is_named or any(map(suggests_deployment, telling)))
+    may_deploy = (node.job.inherits_secrets or has_access) and not is_routine
+    if is_named and "pull_request" in job.causes:  # also for another environment, it can publish
+        context.mark_unknown(("uploads",), node.problem, at, node.hint)
+    stages = {stage for name in job.names for stage in stages_of_title(name)} or stages_of_title(file_name)
+    is_shown = bool(job.choices) or is_named or stages == {"other"} or job.removes_previews
+    is_for_other_stage = job.find_stage(at) == "other" and is_shown
+    hint = f"{node.hint} {suggest_declaration(workflow, node.job.inputs, {})}".strip()
+    texts = [file_name, *job.names, *node.job.inputs, *secrets]
+    stages = stages or {stage for name in job.choices for stage in stages_of_name(name)}
+    stages = stages or stages_of_arguments(
+        text.text for name, text in node.job.inputs.items() if _TARGET_INPUT.fullmatch(name) and "$" not in text.text
+    )
+    is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
+    is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
+    if job.has_deploying_neighbor and not is_named and _PREFLIGHT.search(file_name):
+        is_for_deployment = False  # it remains a question
+    is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"
+    if may_deploy and not (is_named or job.declaration(scope)) and _is_production_task(file_name, node, job, at):
+        _record_task(workflow, job, at)
+    elif job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
+        image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)
+        context.actions.clues[at] = Clues(
+            assignments=[f"{name}={value.text}" for name, value in node.job.inputs.items()],
+            credentials=set(context.secrets),
+            images=[image] if _has_image(node, job) else [],
+        )
+        job.is_unread_deployment = True
+        context.mark_unknown(("digest_checks", "releases", "smokes"), node.problem, at, hint)
+    elif may_deploy and not (is_for_other_stage or job.declaration(scope)):
+        is_deployment = is_named or not (is_other_work or any(map(names_maintenance, names)))
+        if is_named or not is_deployment:  # without a telling name, the workflow can do anything
+            limit_question(
+                context.actions,
+                texts,
+                may_deploy=is_deployment,
+                is_call=True,
+                has_all_secrets=node.job.inherits_secrets,
+            )
+        if not local_path(workflow):
+            job.doubted = [at]
+        question = job.ask(f"{node.problem}. It receives credentials", at, hint)
+        context.mark_unknown(("touches",), question.reason, at, question.hint)
+    elif is_named and job.is_releasing and not (is_other_work or is_for_other_stage or job.declaration(scope)):
+        limit_question(context.actions, texts, may_deploy=True, is_call=True)
+        job.doubted, job.has_credentials = [at], False
+        question = job.ask(f"{node.problem}. It may deploy with its own runner or environment", at, hint)
+        context.mark_unknown(("touches",), question.reason, at, question.hint)
+
+
+def _is_production_task(file_name: str, node: JobNode, job: JobSigns, at: At) -> bool:
+    """Return whether a call runs a command in production or migrates its database, according to its names or inputs."""
+    commands = [text.text for name, text in node.job.inputs.items() if name.lower() == "command"]
+    has_task = any(map(_TASK.search, [file_name, *job.names])) or any(map(_is_task_command, commands))
+    return has_task and job.is_releasing and job.find_stage(at) == "production"
+
+
+def _is_task_command(command: str) -> bool:
+    """Return whether an input contains a whole command that suggests no deployment, and not only a subcommand."""
+    return (
+        " " in command and not command.startswith(("$", "apply", "install", "up")) and not suggests_deployment(command)
+    )
+
+
+def _record_task(workflow: str, job: JobSigns, at: At) -> None:
+    """Record a call that runs a command in production or migrates its database."""
+    context, job.is_unread_deployment = job.context, True
+    context.actions.clues[at] = Clues(credentials=set(context.secrets))
+    context.actions.migration_scripts.update(effect.command for effect in context.actions.unknown_effects)
+    credentials = sorted(filter(may_deploy_with, context.secrets)) or [""]
+    verb, command = (
+        ("migrate", None) if any("migrat" in name.lower() for name in (workflow, *job.names)) else ("change", "")
+    )
+    record_touch(context, at, verb, workflow, credentials=credentials[:1], command=command, unread=True)
+
+
+def apply_call_declaration(
+    steps: list[UnreadStep], context: JobContext, lookup: Lookup, declarations: Mapping[str, DeclaredAction]
+) -> list[UnreadStep]:
+    """Replace the unknown commands in the workflow of another repository by the declared effect of this workflow, and
+    return the commands that remain. Without a declaration, suggest one."""
+    call, caller = None, lookup.node.caller
+    while caller is not None:
+        call = caller if caller.job.uses is not None and not local_path(caller.job.uses.text) else call
+        caller = caller.caller
+    if not steps or call is None or call.job.uses is None:
+        return steps
+    name, at = call.job.uses.text.partition("@")[0], steps[0].effect.at
+    declared = find_declaration(name, declarations)
+    if declared is None:
+        clues = context.actions.clues.setdefault(at, Clues())
+        clues.hint = clues.hint or suggest_declaration(name, call.job.inputs, {})
+        return steps
+    _record_declaration(declared, replace(lookup, node=call, env=()), context, at)
+    return []
+
+
+def _record_declaration(declared: DeclaredAction, lookup: Lookup, context: JobContext, at: At) -> None:
+    """Record the declared effect of a call, for each value of its matrix."""
+    job, shown = lookup.node.job, list(context.actions.touches)
+    for leg in (job.matrix.legs if job.matrix is not None else ()) or [{}]:
+        variant = replace(lookup, leg=leg, env=(job.secrets,))
+        record_declaration(declared, _describe_call(variant, context, at), job.inputs, variant, shown)
+
+
+def _describe_call(lookup: Lookup, context: JobContext, at: At) -> ActionStep:
+    """Return a call in the form of a step that uses an action."""
+    job = lookup.node.job
+    name, _, reference = job.uses.text.partition("@") if job.uses is not None else ("", "", "")
+    inputs = {key.lower(): Text(lookup.fill(text.text), text.at, text.literal) for key, text in job.inputs.items()}
+    return ActionStep(name.lower(), reference, None, inputs, context, at)

@@ -1,0 +1,1 @@
+"""Determine which events start a workflow, and divide the workflow into pipelines."""

@@ -1,0 +1,1 @@
+"""Determine the inputs of a job, and who can choose them."""

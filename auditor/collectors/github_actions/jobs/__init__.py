@@ -1,0 +1,1 @@
+"""Build the facts of jobs: their variants, targets, order and results."""

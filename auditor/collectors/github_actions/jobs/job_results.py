@@ -1,0 +1,72 @@
+"""Find failures that do not count: of a job that continues on errors, can be skipped, or follows failed jobs."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+import msgspec
+
+from auditor.analysis.steps.context import Actions
+from auditor.collectors.github_actions.jobs.outcomes import JobGraph
+from auditor.collectors.github_actions.parsing.workflow import Job
+from auditor.collectors.github_actions.steps.weakening import weaken
+from auditor.collectors.github_actions.values.lookup import Lookup
+from auditor.readers.text.regex import compile_lazily
+
+# What the author of a pull request chooses. Its event has no `head_commit`.
+_CHOSEN = compile_lazily(r"github\.event\.pull_request\.(?:labels|title|body)\b", re.IGNORECASE)
+# The results of earlier jobs, as in `needs.test.result` and `toJSON(needs)`.
+_RESULTS = compile_lazily(r"\bneeds\b(?!\.[\w-]+\.outputs)", re.IGNORECASE)
+_REPORTS = compile_lazily(r"(?i)(?:(?:send|slack|test)[_-])?(?:coverage|notif[a-z]+|report|slack|summary)")
+"""IDs of jobs that release nothing."""
+
+
+def weaken_job(actions: Actions, counts: dict[str, int], lookup: Lookup, graph: JobGraph) -> None:
+    """Mark everything that a job added after `counts` as unable to block, if the job passes or can be skipped anyway."""
+    job = lookup.node.job
+    if job.continue_on_error is not None and True in lookup.value_of(job.continue_on_error).options:
+        weaken(actions, counts, "the job has `continue-on-error`")
+    elif why := _explain_skipping(lookup, graph):
+        actions.checks[counts["checks"] :] = [
+            msgspec.structs.replace(check, blocks=False, why=why, cause="skippable")
+            for check in actions.checks[counts["checks"] :]
+        ]
+    if actions.scans and job.condition is not None:
+        from auditor.collectors.github_actions.jobs.bypassed_scans import mark_bypassed_job
+
+        mark_bypassed_job(actions, counts, lookup, graph)
+
+
+def _explain_skipping(lookup: Lookup, graph: JobGraph) -> str:
+    """Return how the author of a change can skip a job without stopping the change, "" if this is not possible."""
+    node, causes = lookup.node, {event.cause for event in lookup.run.events}
+    condition = node.job.condition.text if node.job.condition is not None else ""
+    if "pull_request" in causes and _CHOSEN.search(condition) and graph.can_be_skipped(node):
+        return "a label or text of the pull request can skip the job, and GitHub counts skipped jobs as passed"
+    if "push" in causes and "head_commit.message" in condition.lower() and graph.can_be_skipped(node):
+        later = (name for name, other in graph.nodes.items() if node.id in other.needs and not _is_report(name, graph))
+        if any(node.id in graph.stopping_jobs(name) and not graph.is_required(node.id, name) for name in later):
+            return "a commit message can skip the job, and a later job then runs anyway"
+    return ""
+
+
+def _is_report(identity: str, graph: JobGraph) -> bool:
+    """Return whether a job is named like a report or notification, and no other job needs it."""
+    return bool(_REPORTS.fullmatch(identity)) and all(identity not in each.needs for each in graph.nodes.values())
+
+
+def list_ignored_failures(identity: str, graph: JobGraph) -> Iterator[str]:
+    """Yield the earlier jobs whose failure neither stops a job nor is evaluated by it."""
+    ignored = graph.preceding_jobs(identity).difference(graph.stopping_jobs(identity))
+    if ignored and not _evaluates_results(graph.nodes[identity].job):
+        yield from sorted(ignored)
+
+
+def _evaluates_results(job: Job) -> bool:
+    texts = [*job.env.values()]
+    for step in job.steps:
+        texts += [*step.env.values(), *step.inputs.values(), *([step.condition] if step.condition is not None else [])]
+        if step.run is not None and _RESULTS.search(step.run.text):
+            return True
+    return any(_RESULTS.search(text.text) for text in texts)

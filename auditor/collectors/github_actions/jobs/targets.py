@@ -1,0 +1,96 @@
+"""Determine the target of a deployment from the environment of the job, or from the inputs of its workflow."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from auditor.analysis.vocabulary.purposes import stages_of_name
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production
+from auditor.collectors.github_actions.values.lookup import Lookup
+from auditor.model.facts.actions import Touch
+from auditor.readers.text.regex import compile_lazily
+
+TARGET_INPUTS = ("environment", "environment_name", "environment-name", "env", "deploy_env", "target", "stage")
+"""Inputs of called workflows that usually contain the target, the most specific first. They do not make a job wait for
+an approval, as `environment` of the job does."""
+_ENVIRONMENT_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:env|environ|environment|stage|space|sandbox)(?:[_-]?name)?$")
+_OTHER_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:source|src|from|origin|build|node|rails|rack|mix|test)[_-]")
+_NAME = compile_lazily(r"[\w-]+")
+_MEMBER = compile_lazily(r"(event\.)?\b(inputs|secrets)(?:\.|\[')([\w-]+)")
+
+
+def name_target(touch: Touch, environment: str, lookup: Lookup) -> Touch:
+    """Return a change with its target. The environment of the job shows the target, also if a secret contains the
+    namespace."""
+    if environment:
+        return touch if touch.namespace is not None else replace(touch, namespace="")
+    names = (touch.cluster, touch.namespace or "")
+    if touch.environment or any(names_production(name) or names_other_environment(name) for name in names):
+        return touch
+    target = find_target(lookup)
+    return replace(touch, environment=target, namespace=touch.namespace or "") if target else touch
+
+
+def find_target_input(lookup: Lookup) -> str:
+    """Return the input of a called workflow or of a manual start that can name the environment of a job, "" if there is
+    none. It is named like an environment, or it is the only input with a value that names production."""
+    caller = lookup.node.caller
+    if caller is None:
+        inputs = {name: each.options for event in lookup.run.events for name, each in event.trigger.inputs.items()}
+        values = {name: options for name, options in inputs.items() if uses_input(lookup, name)}
+    else:
+        values = {name: lookup(("inputs", name.lower())).texts or () for name in caller.job.inputs}
+    stages = [
+        name
+        for name, texts in values.items()
+        if any(map(names_production, texts)) and all(map(_NAME.fullmatch, texts)) and not _OTHER_INPUT.search(name)
+    ]
+    usual = [name for key in TARGET_INPUTS for name in stages or values if name.lower() == key]
+    named = [name for name in (*usual, *stages) if names_environment_input(name)]
+    return next(iter(named), stages[0] if len(stages) == 1 else "")
+
+
+def find_target(lookup: Lookup) -> str:
+    """Return the target that the caller of the workflow specifies, "" if there is none. Production counts if it is one
+    of several targets."""
+    node = lookup.node
+    while node.caller is not None:
+        passed = {name.lower() for name in node.caller.job.inputs}
+        for name in (*TARGET_INPUTS, *sorted(filter(names_environment_input, passed))):
+            texts = replace(lookup, node=node, call=None)(("inputs", name)).texts if name in passed else None
+            if texts and any(texts if name in TARGET_INPUTS else map(stages_of_name, texts)):
+                return next(filter(names_production, texts), texts[0]).strip()
+        node = node.caller
+    return ""
+
+
+def names_environment_input(name: str) -> bool:
+    """Return whether the name of an input shows that it contains an environment. `target` can also be a component."""
+    return _ENVIRONMENT_INPUT.search(name) is not None and _OTHER_INPUT.search(name) is None
+
+
+def find_target_choice(lookup: Lookup) -> str:
+    """Return the input of `workflow_dispatch` whose options select the target of a job, "" if there is none."""
+    inputs = {name: each.options for event in lookup.run.events for name, each in event.trigger.inputs.items()}
+    names = [name for name in inputs if name.lower() in TARGET_INPUTS or names_environment_input(name)]
+    names += [name for name, options in inputs.items() if any(map(names_production, options))]
+    return next((name for name in names if inputs[name] and uses_input(lookup, name)), "")
+
+
+def uses_input(lookup: Lookup, name: str) -> bool:
+    """Return whether an input of `workflow_dispatch` reaches the steps or variables of a job. In a called workflow,
+    `inputs` and `secrets` contain only the values that the caller passes."""
+    node, steps = lookup.node, lookup.node.job.steps
+    texts = [text.text for step in steps for text in (*step.inputs.values(), *step.env.values())]
+    texts += [step.run.text for step in steps if step.run is not None]
+    texts += [text.text for layer in lookup.env for text in layer.values()]
+    while True:
+        relevant = (text for text in map(str.lower, texts) if "inputs" in text or "secrets" in text)
+        read = {match.groups("") for text in relevant for match in _MEMBER.finditer(text)}
+        if ("event.", "inputs", name.lower()) in read:
+            return True
+        if node.caller is None:
+            return ("", "inputs", name.lower()) in read
+        node = node.caller
+        passed = {"inputs": node.job.inputs, "secrets": node.job.secrets}
+        texts = [text.text for kind in passed for key, text in passed[kind].items() if ("", kind, key.lower()) in read]

@@ -1,0 +1,1 @@
+"""Evaluate the steps of a job in order."""

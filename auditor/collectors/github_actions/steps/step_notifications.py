@@ -1,0 +1,80 @@
+"""Find the messages that the steps of a job send after a failure, also from composite actions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from msgspec import Struct
+
+from auditor.collectors.github_actions.known_actions.notifications import is_notification
+from auditor.collectors.github_actions.parsing.workflow import Step
+from auditor.collectors.github_actions.values.conditions import (
+    SUCCEEDED,
+    follows_failure,
+    is_possible,
+    reacts_to_failure,
+)
+from auditor.collectors.github_actions.values.lookup import Lookup
+from auditor.model.facts.actions import Touch
+from auditor.model.facts.pipelines import Notification
+
+Counts = tuple[int, int]
+"""The numbers of changes and of unknown commands before a step."""
+
+
+class StepNotifications(Struct):
+    """The notifications of a job. A level is the number of composite actions that contain a step."""
+
+    _sent: dict[int, list[tuple[Notification, Counts]]] = {}
+    """Level -> the notifications of the job (0) or of the current composite action."""
+    _inner_steps: dict[int, list[Step]] = {}
+    """Level -> the steps of the current composite action that run after a failure if the action does."""
+
+    def __iter__(self) -> Iterator[Notification]:
+        return (notification for notification, _ in self._sent.get(0, ()))
+
+    def add(self, step: Step, lookup: Lookup, level: int, touches: list[Touch], before: Counts) -> None:
+        """Record the notifications of an evaluated step. The steps of its composite action must be added first."""
+        sent, inner_steps = self._sent.pop(level + 1, None), self._inner_steps.pop(level + 1, ())
+        condition = step.condition
+        reacts = condition is not None and reacts_to_failure(step, lookup)
+        needs_success = condition is not None and not reacts and "success" in condition.text.lower()
+        # In a composite action, `failure()` is true only after a failure of its own steps.
+        if level and not needs_success and (condition is None or is_possible(condition, lookup, SUCCEEDED)):
+            self._inner_steps.setdefault(level, []).extend([step, *inner_steps])
+        if sent and not _reports_own_change(touches, before, sent[-1][1]):
+            sent = [each for each in sent if reacts and each[0].on == "always"]
+        if sent:
+            self._sent.setdefault(level, []).extend(sent)
+            return
+        if not reacts:  # an earlier failure skips the step, unless it occurs in another job
+            condition = None if level else lookup.node.job.condition
+        if condition is None or not (reacts or follows_failure(condition, lookup)):
+            return
+        is_always = is_possible(condition, lookup, SUCCEEDED)
+        if inner_steps and (needs_success or (is_always and _has_change(touches[before[0] if reacts else 0 :]))):
+            inner_steps = ()  # they are skipped if the change fails
+        for each in (step, *inner_steps):
+            if notification := _read_notification(each, is_always=is_always):
+                self._sent.setdefault(level, []).append((notification, before))
+
+
+def _read_notification(step: Step, *, is_always: bool) -> Notification | None:
+    name = step.uses.text.partition("@")[0] if step.uses is not None else ""
+    inputs = {key.lower(): value for key, value in step.inputs.items()}
+    if not is_notification(name.lower(), inputs, step.run.text if step.run is not None else "", step.env):
+        return None
+    return Notification(on="always" if is_always else "failure", plugin=name or "run", at=step.at)
+
+
+def _reports_own_change(touches: list[Touch], before_action: Counts, before_message: Counts) -> bool:
+    """Return whether a composite action may deploy before it sends a message."""
+    (start, earlier_unknown), (end, unknown) = before_action, before_message
+    has_deployed = any(touch.verb == "deploy" for touch in touches[:start])
+    own = [touch for touch in touches[start:end] if touch.verb != "rollback"]
+    return _has_change(own) or (unknown > earlier_unknown and not has_deployed)
+
+
+def _has_change(touches: list[Touch]) -> bool:
+    """Return whether a command changes something or waits for a deployment."""
+    return any(touch.verb != "observe" or touch.waits for touch in touches)

@@ -1,0 +1,1 @@
+"""Determine the values of expressions, variables and outputs."""

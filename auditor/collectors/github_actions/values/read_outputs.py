@@ -1,0 +1,56 @@
+"""Determine whether a later step can fail the job because of the output of a deployment whose exit code is ignored."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from auditor.collectors.github_actions.parsing.workflow import Step
+from auditor.collectors.github_actions.values.conditions import SUCCEEDED, is_possible
+from auditor.collectors.github_actions.values.lookup import Lookup
+from auditor.model.place import At
+from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
+
+_NAME = compile_lazily(r"[\w-]+(?:\.[\w-]+){0,2}")
+_WRITTEN_FILE = compile_lazily(r"""(?:>|\btee(?: -a)? ) ?["']?(?!/dev/)(?:[^\s>]{0,200}/)?([\w.-]+)""")
+_ASSIGNED = compile_lazily(r"\b(\w+)(?:=|<<)")
+_TESTS = compile_lazily(
+    r"(?m)^(?![ \t]*(?:#|$|(?:cat|cp|echo|gzip|head|printf|rm|tail) (?!.*(?:[|;]|&&)))).|(?:exit|return) [1-9]"
+)
+"""A line of a shell script that does more than print."""
+_EXITS = compile_lazily(r"\bexit (?!0\b)")
+_THROWS = compile_lazily(r"\b(?:assert|exit|exitCode|parse|reject|require|setFailed|throw)\b")
+_REPORTS = compile_lazily(r"(?i)comment|discord|notif|sentry|slack|status|summary|teams|telegram|upload-artifact")
+
+
+def find_tested_commands(script: str, commands: Sequence[Command]) -> set[At]:
+    """Return the locations of the commands whose output can fail their own script."""
+    exits = any(each.output_use == "decisive" for each in commands) and _EXITS.search(script) is not None
+    return {each.at for each in commands if each.is_output_tested or (exits and each.output_use == "decisive")}
+
+
+def is_output_tested(step: Step, later_steps: Iterable[Step], lookup: Lookup) -> bool:
+    """Return whether a later step reads an output, variable or file that a step writes, and can fail the job."""
+    script = step.run.text if step.run is not None else ""
+    names = {*_WRITTEN_FILE.findall(script), *([f"steps.{step.id}.outputs"] if step.id else [])}
+    for name in _ASSIGNED.findall(script) if "GITHUB_ENV" in script else ():
+        names |= {name, f"env.{name}", f"process.env.{name}"}
+    return bool(names) and any(_mentions(later, names) and _can_fail(later, lookup) for later in later_steps)
+
+
+def _mentions(step: Step, names: set[str]) -> bool:
+    texts = (step.run, step.condition, *step.inputs.values(), *step.env.values())
+    return any(not names.isdisjoint(_NAME.findall(text.text)) for text in texts if text is not None)
+
+
+def _can_fail(step: Step, lookup: Lookup) -> bool:
+    """Return whether a step runs in a job that has not failed, and does more than report."""
+    if step.continue_on_error is not None and not lookup.value_of(step.continue_on_error).can_be(False):
+        return False
+    if step.condition is not None and not is_possible(step.condition, lookup, SUCCEEDED):
+        return False
+    if step.uses is None:
+        return step.run is not None and _TESTS.search(step.run.text) is not None
+    if step.uses.text.lower().startswith("actions/github-script@") and "script" in step.inputs:
+        return _THROWS.search(step.inputs["script"].text) is not None
+    return _REPORTS.search(step.uses.text) is None
