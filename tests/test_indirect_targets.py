@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
-from auditor.analysis.vocabulary.secrets import gives_no_access
+from auditor.analysis.vocabulary.secrets import gives_no_access, is_confidential
 from tests.test_production_jobs import job, read_job, statuses, step, write
 from tests.test_steps_around_deployments import results
 

@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from auditor import collect, config
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.evidence.consistency import inconsistencies
 from auditor.readers.http.response_store import ResponseStore
 from tests import auditing

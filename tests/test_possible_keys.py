@@ -7,8 +7,7 @@ import subprocess
 
 import pytest
 
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
-from auditor.analysis.vocabulary.secrets import gives_no_access
+from auditor.analysis.vocabulary.secrets import gives_no_access, is_confidential
 from tests import auditing
 from tests.test_ordinary_deployments import messages, results
 from tests.test_production_jobs import job, step, write

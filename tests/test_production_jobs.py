@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from auditor import config
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.collect import defaults
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.pipelines import Job

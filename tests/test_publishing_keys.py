@@ -2,8 +2,7 @@
 
 import pytest
 
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
-from auditor.analysis.vocabulary.secrets import gives_no_access
+from auditor.analysis.vocabulary.secrets import gives_no_access, is_confidential
 from tests import auditing
 from tests.test_ordinary_deployments import messages, over_ssh, results
 from tests.test_production_jobs import job, step, write

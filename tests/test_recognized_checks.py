@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from auditor.analysis.steps.commands.checks.named_checks import find_named_checks
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
+from auditor.analysis.vocabulary.secrets import is_confidential
 from tests import auditing
 from tests.test_ordinary_deployments import messages, results
 from tests.test_production_jobs import job, step, write

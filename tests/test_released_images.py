@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.production.first_party import is_other_product
+from auditor.analysis.scope.first_party import is_other_product
 from auditor.collectors.github_actions.known_actions.image_tags import expand_tag_options
 from tests import auditing
 from tests.test_production_jobs import call, job, read_job, step, write

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
 from auditor.analysis.steps.scripts.printed_values import trace_output
 from auditor.analysis.steps.scripts.traced_values import EMPTY
-from auditor.analysis.vocabulary.secrets import gives_no_access
+from auditor.analysis.vocabulary.secrets import gives_no_access, is_confidential
 from tests.test_ordinary_deployments import messages
 from tests.test_production_jobs import job, step, write
 

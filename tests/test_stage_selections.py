@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from auditor import config
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.collect import defaults
 from auditor.model.configuration import Scope
 from auditor.model.facts.pipelines import Job, Pipeline

@@ -14,8 +14,8 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import collectors, config
-from auditor.analysis.production.declared import find_job_declaration
 from auditor.analysis.production.mentions import UNDECLARED, Mentions
+from auditor.analysis.scope.declared import find_job_declaration
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task, create_tasks, find_file_server

@@ -8,8 +8,8 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import on_production
-from auditor.analysis.vocabulary.access import is_harmless
+from auditor.analysis.scope.declared import on_production
+from auditor.analysis.vocabulary.secrets import is_harmless
 from auditor.collect.named_branches import add_branches, want_account_lists
 from auditor.collect.plan import Plan
 from auditor.collect.resolve.hosting import ENVIRONMENTS

@@ -15,7 +15,8 @@ from os.path import lexists, normpath
 from pathlib import Path
 
 from auditor.analysis.production.mentions import Mentions
-from auditor.analysis.vocabulary.stages import names_production
+from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS, STAGING_WORDS, names_production
+from auditor.analysis.vocabulary.words import split_words
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, is_in_dependencies, parents_of
 from auditor.readers.git.missing import submodule_names
@@ -44,7 +45,7 @@ WORKFLOW_MARKS = compile_lazily(rb"helm|apiVersion:|\0")
 """Matches workflows that may deploy a chart or contain a manifest, and files in UTF-16."""
 _DEPLOYMENTS = compile_lazily(
     r"(?i)k8s|kube|manifest|deploy|gitops|flux|argo|cluster|infra|helm|chart|kustom|polic|environ|platform|kyverno"
-    r"|admission|cosign|sigstore|connaisseur|(?<![a-z])(?:envs?|ops|live|prod|production|stag(?:e|ing)|apps(?!/))(?![a-z])"
+    r"|admission|cosign|sigstore|connaisseur|(?<![a-z])(?:envs?|ops|apps(?!/))(?![a-z])"
 )
 """Matches paths and addresses of repositories that may contain manifests or charts."""
 _OWNER = compile_lazily(r" (?:\w{1,20}://|\w{1,40}@)[^/: ]{1,200}[:/][^/ ]{1,200}/")
@@ -115,7 +116,10 @@ class Tree:
         if self._submodules is None:
             self._submodules = submodule_names(self.root)
         name = self._submodules.get(folder)
-        return name is None or _DEPLOYMENTS.search(_OWNER.sub(" ", name)) is not None
+        if name is None:
+            return True
+        name = _OWNER.sub(" ", name)
+        return bool(_DEPLOYMENTS.search(name) or (PRODUCTION_WORDS | STAGING_WORDS).intersection(split_words(name)))
 
     def in_use(self, path: Path) -> bool:
         """Return whether a file is outside examples, tests and archives, or a file in use refers to it. The name of a

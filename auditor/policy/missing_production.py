@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator
 import msgspec
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.vocabulary import purposes
 from auditor.analysis.vocabulary.stages import is_platform_namespace, names_other_environment, names_production
 from auditor.evidence.compressed import with_entries

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.model.control import Control
 from auditor.model.evidence import Evidence
 from auditor.model.record import ORGANIZATION

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 import msgspec
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.evidence import hashes
 from auditor.evidence.compressed import PackedRecords, candidates
 from auditor.model.evidence import Evidence

@@ -40,7 +40,7 @@ _is_guessed_setting(secret) if {
 
 _has_default_patterns if {pattern | some pattern in input.scope.production.secrets} == {"PROD_*", "COSIGN_*"}
 
-# These names also apply to evidence without `setting`. Add new nouns to `setting_names.py`.
+# These names also apply to evidence without `setting`. Add new nouns to `vocabulary/secrets.yaml`.
 _names_setting(name) if {
 	not _ends_like_credential(name)
 	regex.match(`(^|_)(ARN|[A-Z]*NAME)$|PGDATABASE$`, name)

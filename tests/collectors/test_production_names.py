@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.production.declared import is_other_environment
+from auditor.analysis.scope.declared import is_other_environment
 from auditor.analysis.vocabulary.stages import (
     names_other_environment,
     names_production,

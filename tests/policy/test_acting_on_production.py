@@ -6,7 +6,7 @@ import json
 import msgspec
 import pytest
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At

@@ -7,12 +7,12 @@ from collections.abc import Collection
 
 from msgspec import Struct
 
+from auditor.analysis.vocabulary.stages import OTHER_STAGE_WORDS, PRODUCTION_WORDS
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "releases.yaml")
-_DEPLOYMENTS = _LISTS.words("deployment_words")
-_TESTS = _LISTS.words("test_environment_words")
+_DEPLOYMENTS = _LISTS.words("deployment_words") | PRODUCTION_WORDS
 _BACKUPS = _LISTS.words("backup_words")
 _COMMIT = compile_lazily(r"(?P<of>(?:.*[^0-9A-Za-z])?)(?P<commit>[0-9a-f]{7,40})")
 _NUMBER = compile_lazily(r"\d+|(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])\d{0,6}[a-f]")
@@ -51,8 +51,10 @@ def find_other_tags(tags: Collection[str], components: Collection[str]) -> dict[
         by_commit = match is not None and (match["of"] in series or _NUMBER.fullmatch(match["commit"]) is None)
         prefix = (match["of"] if match is not None and by_commit else re.split(r"\d", tag, maxsplit=1)[0]).lower()
         words = set(_WORD.findall(prefix))
-        if by_commit or words & (_DEPLOYMENTS | _TESTS):
-            other_tags[tag] = OtherTag(by_commit, not words & _TESTS and _names_component(prefix, components))
+        if by_commit or words & (_DEPLOYMENTS | OTHER_STAGE_WORDS):
+            other_tags[tag] = OtherTag(
+                by_commit, not words & OTHER_STAGE_WORDS and _names_component(prefix, components)
+            )
         elif (date := _DATE.search(tag)) and _names_component(tag[: date.start()].lower(), components):
             dated.append(tag)
     return other_tags | dict.fromkeys(dated, OtherTag(False, len(dated) > 1))  # one tag shows no release process
@@ -60,7 +62,7 @@ def find_other_tags(tags: Collection[str], components: Collection[str]) -> dict[
 
 def names_test_environment(tag: str) -> bool:
     """Return whether a tag contains a word such as `staging`."""
-    return not _TESTS.isdisjoint(_WORD.findall(tag.lower()))
+    return not OTHER_STAGE_WORDS.isdisjoint(_WORD.findall(tag.lower()))
 
 
 def names_backup(tag: str) -> bool:

@@ -18,7 +18,7 @@ from msgspec import Struct
 from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
 from auditor.analysis.migrations.deployment_tags import find_other_tags, names_backup, names_test_environment
 from auditor.analysis.migrations.repository_reader import MAX_DUMP
-from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS, names_other_environment
 from auditor.readers import inputs
 from auditor.readers.filter_patterns import selects_tag
 from auditor.readers.git.checkout import find_branch, find_default_branch
@@ -59,10 +59,10 @@ _SAME_MERGE = 2
 """Seconds between commits that are merged together by a rebase. Only the last one is deployed."""
 MIN_PRERELEASE_AGE = 183 * 86_400
 """Seconds after which a pre-release counts as a release if no final release has followed."""
-_PLAIN = frozenset({"", "v", "ver", "version", "r", "rel", "release", "releases", "prod", "production"})
+_PLAIN = frozenset({"", "v", "ver", "version", "r", "rel", "release", "releases", *CLEAR_PRODUCTION_WORDS})
 COMPONENT_TAGS = "all version tags belong to components, and it is unknown which component runs the migrations"
 TAG_HINT = "Mark the release that production runs with a tag: `git tag v1.0.0 COMMIT`."
-_RELEASE_BRANCHES = ("production", "prod", "main", "master", "release")
+_RELEASE_BRANCHES = (*sorted(CLEAR_PRODUCTION_WORDS, reverse=True), "main", "master", "release")
 """Branches that can be deployed instead of the default branch, as in Git Flow."""
 
 

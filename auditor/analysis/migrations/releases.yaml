@@ -1,7 +1,7 @@
 # Words in the names of Git tags. Keep each list sorted.
 
 # Words of tags that name a build or deployment by its number, date or commit. Without tags that contain a version,
-# these are the releases.
+# these are the releases. The words for production count too.
 deployment_words:
   - build
   - builds
@@ -13,29 +13,10 @@ deployment_words:
   - deployments
   - deploys
   - image
-  - live
   - pipeline
-  - prd
-  - prod
-  - production
   - released
   - rollout
   - sha
-
-# Words for environments in which a version is tested. Their tags are never releases.
-test_environment_words:
-  - dev
-  - develop
-  - development
-  - preprod
-  - preview
-  - qa
-  - sandbox
-  - staging
-  - stg
-  - test
-  - testing
-  - uat
 
 # Words of tags that keep a state of the code, without releasing it.
 backup_words:

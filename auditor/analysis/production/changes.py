@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Literal, NamedTuple
 
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
-from auditor.analysis.vocabulary.access import may_deploy_with
 from auditor.analysis.vocabulary.purposes import (
     names_deployment,
     names_other_work,
@@ -15,6 +14,7 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_secret,
     stages_of_title,
 )
+from auditor.analysis.vocabulary.secrets import may_deploy_with
 from auditor.model.configuration import TARGET_SETTINGS, Scope
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily

@@ -17,15 +17,14 @@ from auditor.analysis.production.changes import (
     is_deployment,
     list_credentials,
 )
-from auditor.analysis.production.declared import list_targets, matches_any, on_production
 from auditor.analysis.production.other_stages import (
     is_preview,
     publishes_documentation,
 )
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.scope.declared import list_targets, matches_any, on_production
 from auditor.analysis.steps.commands.interpreting import DEPLOYMENT_TOOLS
 from auditor.analysis.steps.effects.deployment_repository import may_be_deployed
-from auditor.analysis.vocabulary.access import may_deploy_with
 from auditor.analysis.vocabulary.purposes import (
     Stage,
     names_deployment,
@@ -36,6 +35,7 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_name,
     stages_of_title,
 )
+from auditor.analysis.vocabulary.secrets import may_deploy_with
 from auditor.analysis.vocabulary.stages import (
     names_other_environment,
     names_production,

@@ -14,7 +14,6 @@ from auditor.analysis.production.changes import (
     is_deployment,
     list_credentials,
 )
-from auditor.analysis.production.declared import list_targets, on_production
 from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.other_stages import (
     has_early_branches,
@@ -24,6 +23,7 @@ from auditor.analysis.production.other_stages import (
     publishes_documentation,
 )
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.scope.declared import list_targets, on_production
 from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
 from auditor.analysis.vocabulary.purposes import names_backup, names_other_work, stages_of_arguments
 from auditor.analysis.vocabulary.stages import (

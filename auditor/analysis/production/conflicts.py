@@ -5,11 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from auditor.analysis.production.changes import has_declared_targets, is_deployment
-from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.questions import record_possible_change, record_question
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.credentials.login_names import names_database_login
-from auditor.analysis.vocabulary.access import may_deploy_with
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.vocabulary.purposes import (
     names_backup,
     names_other_work,
@@ -18,6 +16,8 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_name,
     stages_of_secret,
 )
+from auditor.analysis.vocabulary.secrets import may_deploy_with, names_database_login
+from auditor.analysis.vocabulary.stages import mentions_production
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.readers.text.regex import compile_lazily
@@ -26,8 +26,6 @@ _BUILD_MODE = compile_lazily(r"^--prod|\.env\.prod|\$")
 """Words that name production in other stages too, or whose value is unknown."""
 _BUILD_OPTION = compile_lazily(r"--build-target")
 _ANGULAR_OPTION = compile_lazily(r"--build-target|--configuration")
-_PRODUCTION = compile_lazily(r"(?i)pro?d")
-"""A word such as `live` can also belong to the name of a product."""
 _SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|php|py|rb|sh)(?: |$)")
 
 
@@ -75,7 +73,7 @@ def _names_only_production(touch: Touch, job: JobSigns) -> bool:
     option = _ANGULAR_OPTION if touch.tool == "ng" else _BUILD_OPTION
     pairs = zip(["", *arguments], arguments, strict=False)
     others = (word for before, word in pairs if not (option.fullmatch(before) or option.match(word)))
-    words = (word if word[:1] == "-" or _PRODUCTION.search(word) else "" for word in others)
+    words = (word if word[:1] == "-" or mentions_production(word) else "" for word in others)
     return bool(stages_of_arguments("" if _BUILD_MODE.search(word) else word for word in words))
 
 

@@ -16,6 +16,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from msgspec.structs import replace
@@ -37,7 +38,6 @@ from auditor.analysis.production.comparison import (
     find_assumption,
 )
 from auditor.analysis.production.conflicts import ask_about_conflicts
-from auditor.analysis.production.declared import list_targets, matches_any, on_production
 from auditor.analysis.production.named_deployments import mark_deploying_restarts
 from auditor.analysis.production.only_deployments import assume_only_deployments, is_for_users
 from auditor.analysis.production.operations import mark_byproducts, mark_operations
@@ -69,6 +69,7 @@ from auditor.analysis.production.same_targets import list_same_targets
 from auditor.analysis.production.side_work import is_side_work
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
+from auditor.analysis.scope.declared import list_targets, matches_any, on_production
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.vocabulary.purposes import (
     names_cleanup,
@@ -78,6 +79,7 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_title,
 )
 from auditor.analysis.vocabulary.stages import (
+    DISTINCT_WORDS,
     ends_with_other_environment,
     is_platform_namespace,
     may_be_product_name,
@@ -85,6 +87,7 @@ from auditor.analysis.vocabulary.stages import (
     resembles_production,
     undeclared_reason,
 )
+from auditor.analysis.vocabulary.words import split_words
 from auditor.model.configuration import Scope
 from auditor.model.evidence import PRODUCTION_JOB, Assumed
 from auditor.model.facts.actions import Touch
@@ -93,7 +96,7 @@ from auditor.readers.text.regex import compile_lazily
 
 _DOUBTFUL = frozenset({"unnamed", "question"})
 _NAME = compile_lazily(r"\w[\w-]*")
-_DOMAIN = compile_lazily(r"(://(?:[\w-]+\.){0,5})(?![\w-]*(?:staging|\b(?:qa|stg|uat)\b))[\w-]+\.[a-z]+(?![\w.-])")
+_DOMAIN = compile_lazily(r"(://(?:[\w-]+\.){0,5})([\w-]+\.[a-z]+)(?![\w.-])")
 """A registered domain that can be named after its owner, such as `acme-dev.com`."""
 _PHASE = compile_lazily(r"(?i)(?<! to)(?<! on) stage$")
 
@@ -339,10 +342,15 @@ def _reconsider(change: Change, scope: Scope) -> Status:
     return "unnamed" if names or job.named_stages == {"production"} else "question"
 
 
+def _remove_domain(url: re.Match[str]) -> str:
+    """Return the start of a URL without its registered domain, unless the domain has a word such as `staging`."""
+    return url[1] if DISTINCT_WORDS.isdisjoint(split_words(url[2])) else url[0]
+
+
 def _has_stage_only_in_domain(touch: Touch, job: JobSigns) -> bool:
     """Return whether only the registered domain in a URL names another stage. It can be the name of the owner."""
     clues = job.clues(touch.at)
-    renamed = replace(clues, arguments=[_DOMAIN.sub(r"\1", word) for word in clues.arguments])
+    renamed = replace(clues, arguments=[_DOMAIN.sub(_remove_domain, word) for word in clues.arguments])
     context = replace(job.context, actions=Actions(clues={touch.at: renamed}))
     return renamed != clues and replace(job, context=context).find_stage(touch.at) is None
 

@@ -12,7 +12,6 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from auditor.analysis.production.changes import PAGES_TOOLS, Change, is_deployment, list_credentials
-from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.other_stages import are_side_branches, publishes_documentation
 from auditor.analysis.production.pushed_images import list_jobs_without_handover, record_pushed_image
 from auditor.analysis.production.signs import JobSigns
@@ -20,9 +19,10 @@ from auditor.analysis.production.unread_purposes import is_production_deployment
 from auditor.analysis.production.unread_ratings import UnreadStep
 from auditor.analysis.production.unread_records import record_unread_steps
 from auditor.analysis.production.unread_steps import find_unread_steps, has_unread_deployment
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.steps.effects.deployment_repository import may_be_deployed
-from auditor.analysis.vocabulary.access import list_decryption_keys, may_deploy_with
 from auditor.analysis.vocabulary.purposes import names_deployment, names_documentation
+from auditor.analysis.vocabulary.secrets import list_decryption_keys, may_deploy_with
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from auditor.analysis.production.changes import Change, has_declared_targets
-from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.vocabulary.purposes import names_deployment, names_publication
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch

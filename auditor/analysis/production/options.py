@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 
 from auditor.analysis.production.changes import Change, list_credentials
-from auditor.analysis.production.declared import list_targets, matches_any, on_production
+from auditor.analysis.scope.declared import list_targets, matches_any, on_production
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed

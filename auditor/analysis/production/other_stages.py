@@ -7,12 +7,10 @@ from itertools import pairwise
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import list_targets, on_production
 from auditor.analysis.production.operations import mark_stored_archives
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.steps.credentials.public_names import is_public_name
+from auditor.analysis.scope.declared import list_targets, on_production
 from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS
-from auditor.analysis.vocabulary.access import is_for_infrastructure, may_deploy_with
 from auditor.analysis.vocabulary.purposes import (
     names_documentation_site,
     names_pull_request,
@@ -21,6 +19,7 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_name,
     stages_of_title,
 )
+from auditor.analysis.vocabulary.secrets import is_for_infrastructure, is_public_name, may_deploy_with
 from auditor.analysis.vocabulary.stages import (
     ends_with_other_environment,
     may_be_product_name,

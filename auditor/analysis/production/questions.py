@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Collection, Container, Sequence
 
 from auditor.analysis.production.changes import has_declared_targets
-from auditor.analysis.production.declared import list_targets
-from auditor.analysis.production.first_party import is_well_known
 from auditor.analysis.production.pushed_images import list_jobs_without_handover
 from auditor.analysis.production.side_work import is_side_work
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.production.unread_purposes import is_production_deployment
-from auditor.analysis.steps.context import REGISTRY, UnknownList
+from auditor.analysis.scope.declared import list_targets
+from auditor.analysis.scope.first_party import is_well_known
+from auditor.analysis.steps.context import UnknownList
 from auditor.analysis.steps.effects.clues import list_settings
 from auditor.analysis.steps.job_fields import find_unknown_publication
 from auditor.analysis.vocabulary.purposes import (
@@ -25,6 +25,7 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_arguments,
     stages_of_title,
 )
+from auditor.analysis.vocabulary.secrets import is_for_image_registry
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import PossibleChange, Touch
@@ -142,7 +143,7 @@ def _find_building_deployment(job: JobSigns) -> Question | None:
     if not job.is_releasing or actions.builds:
         return None
     has_login = any(login.target == "registry" for login in actions.logins)
-    has_login = has_login or any(map(REGISTRY.search, job.context.secrets))
+    has_login = has_login or any(map(is_for_image_registry, job.context.secrets))
     found = []
     if (release := actions.possible_release) and release.at in job.doubted:
         found.append(Question(release.message, "Add the repository of the workflow to the audit.", release.at))

@@ -10,12 +10,12 @@ from collections.abc import Collection
 
 from auditor.analysis.production.other_stages import publishes_documentation
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.vocabulary.access import is_for_infrastructure, may_deploy_with
 from auditor.analysis.vocabulary.purposes import (
     names_database,
     names_deployment,
     stages_of_secret,
 )
+from auditor.analysis.vocabulary.secrets import is_for_infrastructure, may_deploy_with
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
 

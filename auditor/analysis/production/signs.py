@@ -7,9 +7,8 @@ from typing import Literal, NamedTuple
 
 from msgspec import Struct
 
-from auditor.analysis.production.declared import find_job_declaration, remove_variants
+from auditor.analysis.scope.declared import find_job_declaration, remove_variants
 from auditor.analysis.steps.context import Actions, Clues, JobContext
-from auditor.analysis.vocabulary.access import is_for_infrastructure
 from auditor.analysis.vocabulary.purposes import (
     Stage,
     names_cleanup,
@@ -23,6 +22,7 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_secret,
     stages_of_title,
 )
+from auditor.analysis.vocabulary.secrets import is_for_infrastructure
 from auditor.analysis.vocabulary.stages import has_production_twin, names_stage, production_counterparts
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed, declare_job

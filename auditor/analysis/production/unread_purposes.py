@@ -7,9 +7,6 @@ from auditor.analysis.steps.commands.migrations.migration_names import requests_
 from auditor.analysis.steps.commands.platforms import find_target
 from auditor.analysis.steps.context import Clues
 from auditor.analysis.tools.hooks.ssh.server_effects import SERVICE_MANAGERS
-from auditor.analysis.vocabulary.access import (
-    is_for_infrastructure,
-)
 from auditor.analysis.vocabulary.purposes import (
     names_deployment,
     names_dns,
@@ -22,6 +19,7 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_name,
     stages_of_title,
 )
+from auditor.analysis.vocabulary.secrets import is_for_infrastructure
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.text.regex import compile_lazily
 

@@ -25,18 +25,8 @@ from auditor.analysis.production.unread_purposes import (
 )
 from auditor.analysis.steps.commands.interpreting import DEPLOYMENT_TOOLS
 from auditor.analysis.steps.commands.platforms import find_target
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
-from auditor.analysis.steps.credentials.public_names import is_public_name
 from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
 from auditor.analysis.tools.hooks.ssh.inspections import reads_state
-from auditor.analysis.vocabulary.access import (
-    is_for_git_host,
-    is_for_hosting,
-    is_for_infrastructure,
-    is_harmless,
-    may_be_deploy_hook,
-    may_deploy_with,
-)
 from auditor.analysis.vocabulary.purposes import (
     find_action_tool,
     names_backup,
@@ -50,6 +40,16 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_arguments,
     stages_of_copy,
     stages_of_name,
+)
+from auditor.analysis.vocabulary.secrets import (
+    is_confidential,
+    is_for_git_host,
+    is_for_hosting,
+    is_for_infrastructure,
+    is_harmless,
+    is_public_name,
+    may_be_deploy_hook,
+    may_deploy_with,
 )
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.text.regex import compile_lazily

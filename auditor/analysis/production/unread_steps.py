@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from auditor.analysis.production.changes import list_credentials
-from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.operations import is_byproduct
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_purposes import (
@@ -15,13 +14,9 @@ from auditor.analysis.production.unread_purposes import (
     targets_production,
 )
 from auditor.analysis.production.unread_ratings import DEPLOY_ACTION, RUNNER, UnreadStep, rate_command
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.steps.context import Clues
 from auditor.analysis.tools.hooks.docker.containers import RESTART_POLICY
-from auditor.analysis.vocabulary.access import (
-    is_for_hosting,
-    is_for_infrastructure,
-    may_deploy_with,
-)
 from auditor.analysis.vocabulary.purposes import (
     find_program,
     names_deployment,
@@ -29,6 +24,7 @@ from auditor.analysis.vocabulary.purposes import (
     names_secret_reading,
     names_start_of_deployment,
 )
+from auditor.analysis.vocabulary.secrets import is_for_hosting, is_for_infrastructure, may_deploy_with
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.readers.text.regex import compile_lazily

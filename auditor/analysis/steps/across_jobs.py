@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection
 
 import msgspec
 
-from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.steps.commands.checks.smoke_targets import check_target
 from auditor.analysis.steps.commands.checks.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions
-from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.analysis.vocabulary.stages import OTHER_STAGE_WORDS, names_other_environment
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Check, Publish, Smoke
 from auditor.readers.text.references import mask_references
@@ -23,11 +22,7 @@ _TEMPORARY_TAG = compile_lazily(
     r"(?i)(?<![a-z])(?:alpha|beta|branch|build|cache|candidate|edge|next|nightly|pr|pre|rc|snapshot|temp|tmp|unsigned)(?![a-z])"
 )
 _BACKUP_TAG = compile_lazily(r"(?:([\w.-]+)[-_.])?(?:backup|prev|previous|rollback)")
-_TEST_TAG = compile_lazily(
-    r"(?:.*[-_.])?(?:edge|nightly|snapshot|dev|develop|test|next|stage|staging|preview|main|master|trunk|\{\{branch\}\})"
-    r"|(?:alpha|beta)(?:-latest)?",
-    re.IGNORECASE,
-)
+_TEST_CHANNELS = OTHER_STAGE_WORDS | {"edge", "main", "master", "next", "nightly", "snapshot", "trunk", "{{branch}}"}
 
 
 def add_smoke_tests(actions: Actions, earlier_jobs: Collection[Actions], scope: Scope) -> None:
@@ -157,9 +152,15 @@ def _restores_image(publish: Publish) -> bool:
     return backup is not None and publish.tag.startswith(backup[1] or "")
 
 
+def _is_test_tag(tag: str) -> bool:
+    """Return whether a tag ends with a channel or stage for tests, as `shop-nightly` does."""
+    last = tag.lower().replace("_", "-").replace(".", "-").rpartition("-")[2]
+    return last in _TEST_CHANNELS or tag.lower().removesuffix("-latest") in {"alpha", "beta"}
+
+
 def _is_preview_tag(tag: str) -> bool:
     """Return whether a tag names a selected branch, or a channel such as `edge`. Production may follow `main`."""
-    return "branch" in tag.lower() or (_TEST_TAG.fullmatch(tag) is not None and tag not in {"main", "master", "trunk"})
+    return "branch" in tag.lower() or (_is_test_tag(tag) and tag not in {"main", "master", "trunk"})
 
 
 def _may_deploy(jobs: Collection[Actions], publish: Publish) -> bool:
@@ -173,7 +174,7 @@ def _may_deploy(jobs: Collection[Actions], publish: Publish) -> bool:
 
 def _is_release_tag(publish: Publish, scope: Scope) -> bool:
     images = scope.production.images
-    is_test = _TEST_TAG.fullmatch(publish.tag) is not None or names_other_environment(mask_references(publish.tag))
+    is_test = _is_test_tag(publish.tag) or names_other_environment(mask_references(publish.tag))
     return (publish.tag_kind == "moving" or not publish.tag) and (
         matches_any(images, publish.image) if images else not is_test
     )

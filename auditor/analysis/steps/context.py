@@ -7,7 +7,6 @@ command, `${{ ... }}` for an expression of the CI product. The collector of the 
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Mapping
 from typing import Literal, NamedTuple
 
@@ -16,6 +15,12 @@ from msgspec import Struct, field
 from auditor.analysis.steps.files.storage import Sbom, Storage
 from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.analysis.steps.inputs.fetched import Fetched
+from auditor.analysis.vocabulary.secrets import (
+    is_for_cluster,
+    is_for_image_registry,
+    is_for_kubernetes,
+    mentions_infrastructure,
+)
 from auditor.model.facts.actions import (
     Attest,
     Build,
@@ -59,17 +64,6 @@ _NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
 _OUTPUT_OF_JOB = compile_lazily(r"\$\{\{ jobs\.(?:[^\s{}]*/)?")
 _STEP_OF_ACTION = compile_lazily(r"\bsteps\.(?:[\w -]{1,100}/){1,10}(?=[\w-]+\.)")
 TagKind = Literal["release", "candidate", "commit", "pull_request", "moving", "other"]
-_KUBE = compile_lazily(r"KUBE", re.IGNORECASE)
-_CLOUD = compile_lazily(
-    r"GCP|GCLOUD|GOOGLE|AWS|AZURE|EKS|GKE|AKS|DEPLOY|SERVICE_ACCOUNT|OPENSHIFT|CLUSTER", re.IGNORECASE
-)
-_PRODUCTION_ACCESS = compile_lazily(
-    r"KUBE|SSH|DEPLOY|CLUSTER|ARGO|HELM|AWS|GCP|GCLOUD|GOOGLE|AZURE|ARM_|TERRAFORM|TF_|PULUMI|VAULT|SERVICE_ACCOUNT",
-    re.IGNORECASE,
-)
-REGISTRY = compile_lazily(
-    r"GHCR|DOCKER|^(?!.*(?:CARGO|MAVEN|NPM|NUGET|PYPI)).*REGISTRY|QUAY|HARBOR|COSIGN", re.IGNORECASE
-)
 
 
 class UnknownValue(Unreadable):
@@ -560,7 +554,12 @@ class JobContext(Struct, kw_only=True):
         variables = self.names_in(path) if not secrets and kubeconfig.startswith("${{") else []
         if secrets or variables or self.cluster is not None:
             return list(dict.fromkeys(secrets or variables)) or [""]
-        return self.login_credentials() or self.secrets_like(_KUBE) or self.secrets_like(_CLOUD) or [""]
+        return (
+            self.login_credentials()
+            or self.secrets_like(is_for_kubernetes)
+            or self.secrets_like(is_for_cluster)
+            or [""]
+        )
 
     def login_credentials(self) -> list[str]:
         """Return the secret of the last login at a cluster or cloud, [""] for a login without one, [] if there is no
@@ -569,7 +568,7 @@ class JobContext(Struct, kw_only=True):
 
     def kubeconfigs(self) -> list[str]:
         """Return the secrets whose names suggest a kubeconfig."""
-        return self.secrets_like(_KUBE)
+        return self.secrets_like(is_for_kubernetes)
 
     @property
     def folder(self) -> str:
@@ -594,10 +593,10 @@ class JobContext(Struct, kw_only=True):
             return written[name]
         return self.workspace.text(self.resolve_path(name), written)
 
-    def secrets_like(self, pattern: re.Pattern[str]) -> list[str]:
-        """Return the secrets whose names match a pattern, except those for registries. All commands of the job can
+    def secrets_like(self, is_wanted: Callable[[str], bool]) -> list[str]:
+        """Return the secrets whose names have a meaning, except those for registries. All commands of the job can
         read them from the environment."""
-        return [name for name in sorted(self.secrets) if pattern.search(name) and not REGISTRY.search(name)]
+        return [name for name in sorted(self.secrets) if is_wanted(name) and not is_for_image_registry(name)]
 
     def production_credentials(self) -> list[str]:
         """Return the secrets and identity tokens with which the job may be able to change production."""
@@ -605,7 +604,7 @@ class JobContext(Struct, kw_only=True):
         secrets = [
             name
             for name in sorted(self.secrets)
-            if (_PRODUCTION_ACCESS.search(name) or name in self.production_secrets) and not REGISTRY.search(name)
+            if (mentions_infrastructure(name) or name in self.production_secrets) and not is_for_image_registry(name)
         ]
         return secrets or [name or "an ID token" for name in self.identity_tokens]
 

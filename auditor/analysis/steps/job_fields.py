@@ -10,9 +10,10 @@ from typing import Any, Literal
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.steps.context import REGISTRY, Actions, UnknownList
+from auditor.analysis.steps.context import Actions, UnknownList
 from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
 from auditor.analysis.steps.images.images import UNNAMED_IMAGE
+from auditor.analysis.vocabulary.secrets import is_for_image_registry
 from auditor.model.facts.actions import Touch
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
@@ -206,7 +207,7 @@ def find_unknown_publication(actions: Actions, secrets: Collection[str]) -> Rema
         return next((Remark(message=message, at=publish.at) for publish in unnamed), None)
     if actions.publishes or not actions.unknown_effects:
         return None
-    has_access = any(map(REGISTRY.search, secrets))
+    has_access = any(map(is_for_image_registry, secrets))
     deployments = {touch.at for touch in actions.touches if touch.verb == "deploy" and actions.follows_push}
     effects = (
         effect

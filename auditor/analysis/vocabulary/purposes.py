@@ -10,19 +10,21 @@ from collections.abc import Iterable
 from itertools import takewhile, zip_longest
 from typing import Literal
 
-from auditor.analysis.production.translations import translate
 from auditor.analysis.vocabulary.stages import (
+    ACTIVITIES,
     WHOLE_NAMES,
     ends_with_other_environment,
     names_other_environment,
     names_production,
     resembles_production,
 )
+from auditor.analysis.vocabulary.words import WordGroups, split_words, translate
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
 Stage = Literal["production", "other"]
+Purpose = Literal["deployment", "deployment_tool", "migration", "publication", "push", "release", "upload"]
 
 _LISTS = WordLists(__file__, "purposes.yaml")
 _DEPLOYMENT = _LISTS.words("deployment")
@@ -37,8 +39,10 @@ _SECRET_READING = _LISTS.words("secret_reading")
 _SECRET_WRITING = _LISTS.words("secret_writing")
 _LAUNCHERS = _LISTS.words("launchers")
 _AROUND_TOOLS = _LISTS.words("around_tools")
+_OPERATIONS = _LISTS.words("operations")
+_REPORTING_JOBS = _LISTS.words("reporting_jobs")
+_STEMS = WordGroups({purpose: [*stems.split()] for purpose, stems in _LISTS.mapping("stems").items()})
 
-_WORD = compile_lazily(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _SOURCE_SLOT = frozenset({"--app", "--slot", "-a", "-s", "-SourceSlotName"})
 """Options with the source of a swap in Azure App Service or a promotion on Heroku. The default target is production."""
 _DEPLOY = ("autodeploy", "deploy", "redeploy")
@@ -68,9 +72,6 @@ _SETUP = compile_lazily(
 _DEV_OPS = compile_lazily(r"(?i)dev[_-]?(?:sec[_-]?)?ops")
 _HASH = compile_lazily(r"\b[0-9a-f]{12,}\b")
 """A commit or digest. Its letters can form words such as `cd`."""
-_ACTIVITIES = frozenset({"acc", "acceptance", "ci", "int", "integration", "review", "test", "testing", "tests"})
-_ACTIVITIES |= WHOLE_NAMES
-"""Words that name an environment or an activity."""
 _ENVIRONMENT_WORDS = frozenset({"env", "environment", "environments", "envs"})
 _PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
 """Work that a command such as `make build deploy` does before it deploys."""
@@ -115,13 +116,18 @@ _PULL_REQUEST = compile_lazily(
 def _words(text: str) -> list[str]:
     """Return the words of a text, without `deployment` where it only describes another noun: "deployment status"."""
     text = _SETUP.sub("setup", _CHANGELOG.sub("changelog", translate(text)))
-    words = [word.lower() for word in _WORD.findall(_HASH.sub("", text))]
+    words = split_words(_HASH.sub("", text))
     pairs = zip_longest(words, words[1:])
     return [word for word, following in pairs if word != "deployment" or following not in _AROUND_DEPLOYMENTS]
 
 
 def _is_deployment_word(word: str) -> bool:
     return (word.startswith(_DEPLOY) and not word.endswith(("able", "ed"))) or word in _DEPLOYMENT
+
+
+def mentions(text: str, *purposes: Purpose) -> bool:
+    """Return whether a text contains a word for one of the purposes, even as part of a longer word or beside other work."""
+    return _STEMS.occur_in(text, *purposes)
 
 
 @cache_by_text
@@ -177,6 +183,18 @@ def names_maintenance(text: str) -> bool:
     """Return whether a command or title names a change that is no deployment, such as a migration."""
     is_named = not _MAINTENANCE.isdisjoint(_words(text)) or bool(_MAINTENANCE_PHRASE.search(" ".join(_words(text))))
     return is_named and not names_deployment(text)
+
+
+def names_operation(name: str) -> bool:
+    """Return whether a name contains a word for an operation, such as a deployment or a restart."""
+    return not _OPERATIONS.isdisjoint(split_words(name.lower().replace("clean-up", "cleanup")))
+
+
+def names_reporting_job(identity: str) -> bool:
+    """Return whether the ID of a job consists of words for reports and notifications, as `notify-on-failure` does."""
+    words = split_words(identity)
+    words = words[1:] if words[:1] == ["test"] else words
+    return bool(words) and all(word in _REPORTING_JOBS or word.startswith("notif") for word in words)
 
 
 def names_database(text: str) -> bool:
@@ -263,7 +281,7 @@ def stages_of_name(name: str) -> set[Stage]:
 @cache_by_text
 def stages_of_secret(name: str) -> set[Stage]:
     """Return what the name of a secret indicates. `CI_KEY` is a key of the CI system, for any environment."""
-    return stages_of_name(" ".join(word for word in _words(name) if word not in _ACTIVITIES - {"test"}))
+    return stages_of_name(" ".join(word for word in _words(name) if word not in ACTIVITIES - {"test"}))
 
 
 def stages_of_role(role: str) -> set[Stage]:
@@ -281,7 +299,7 @@ def stages_of_title(title: str) -> set[Stage]:
         starts = (index for index, word in enumerate(words) if _is_deployment_word(word) or word == "apply")
         is_environment = len(words) > 2 and words[-1] in _ENVIRONMENT_WORDS and words[0] != "smoke"
         start = min(next(starts, len(words)), len(words) - 3 if is_environment else len(words))
-        kept = [word for index, word in enumerate(words) if word not in _ACTIVITIES or (index > start and word != "ci")]
+        kept = [word for index, word in enumerate(words) if word not in ACTIVITIES or (index > start and word != "ci")]
         stages |= stages_of_name(" ".join(kept))
     return stages
 
@@ -353,4 +371,4 @@ def _stages_of_path(path: str) -> set[Stage]:
     last = "".join(_words(name)[-1:])
     if ends_with_other_environment(name.rpartition("/")[2]) and last not in {"ci", "tests", *WHOLE_NAMES}:
         return {"other"}
-    return stages_of_name(" ".join(word for word in _words(name) if word not in _ACTIVITIES))
+    return stages_of_name(" ".join(word for word in _words(name) if word not in ACTIVITIES))

@@ -49,3 +49,19 @@ launchers: [bash, bun, bundle, bunx, dlx, exec, node, npx, pipx, poetry, python,
 
 # Words in the name of an action that leave its tool unchanged, as in `netlify-deploy-action`.
 around_tools: [action, actions, aws, cli, deploy, deployment, elastic, gh, gha, github, hosting, run, sync, to, upload]
+
+# Words in the name of a called workflow that show an operation, and not a check.
+operations: [bump, cleanup, create, deploy, deployment, destroy, promote, restart, rollback, teardown, version]
+
+# Words in the ID of a job that releases nothing. Every word that starts with `notif` counts too.
+reporting_jobs: [clean, cleanup, coverage, failure, "on", report, send, slack, status, summary, up]
+
+# Purpose -> words that also count inside longer words. `_` stands for the start or end of a word.
+stems:
+  deployment: DEPLOY PROMOTE ROLLOUT _SHIP_ SHIPIT
+  deployment_tool: ARGOCD HELM KUBECTL TERRAFORM
+  migration: MIGRAT
+  publication: PUBLISH
+  push: PUSH
+  release: RELEASE
+  upload: UPLOAD

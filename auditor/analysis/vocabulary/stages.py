@@ -1,13 +1,7 @@
 """Determine from the name of a namespace, environment or branch whether it is production, staging or another
-environment. All words with such a meaning are defined here.
+environment. `stages.yaml` has the words. Only whole words count: `product` and `delivery` have no meaning.
 
-Names are split at all characters other than letters, and before capitals: `shop-prod`, `prod2`, `shopProd`. Only whole
-words count: `product` and `delivery` have no meaning.
-
-- `prod`, `prd`, `production`, `live` and `mainnet` indicate production, except after `pre`, `non`, `no` or `not`
-  (`pre-prod`), and before `like` (`prod-like`).
-- The words in _OTHER_ENVIRONMENTS indicate another environment, such as staging, test or development.
-  Those in WHOLE_NAMES do so only without other words.
+- A word for production names another environment after `pre`, `non`, `no` or `not` (`pre-prod`), and before `like`.
 - If a name contains both, the last word counts: `review-prod` and `stage-live` are production. `prod-preview` is
   therefore not production, and the effects of jobs there are unknown until it is declared.
 """
@@ -17,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable
 
-from auditor.analysis.production.translations import translate
+from auditor.analysis.vocabulary.words import split_words, translate
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
@@ -25,23 +19,26 @@ from auditor.words import clip
 
 _LISTS = WordLists(__file__, "stages.yaml")
 
-_WORD = compile_lazily(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
-PRODUCTION_WORDS = frozenset({"prod", "prd", "production", "live", "mainnet"})
-_OTHER_ENVIRONMENTS = _LISTS.words("other_environments")
+CLEAR_PRODUCTION_WORDS = _LISTS.words("production")
+PRODUCTION_WORDS = CLEAR_PRODUCTION_WORDS | _LISTS.words("production_or_product")
+DEVELOPMENT_WORDS = _LISTS.words("development")
+STAGING_WORDS = _LISTS.words("staging")
+OTHER_STAGE_WORDS = DEVELOPMENT_WORDS | STAGING_WORDS | _LISTS.words("testing")
+"""The common words for environments other than production."""
+STAGE_WORDS = PRODUCTION_WORDS | OTHER_STAGE_WORDS
+DISTINCT_WORDS = _LISTS.words("distinct")
+_OTHER_ENVIRONMENTS = OTHER_STAGE_WORDS | _LISTS.words("rare")
 WHOLE_NAMES = _LISTS.words("whole_names")
 _READ_ONLY = frozenset(
     {"plan", "planner", "read", "reader", "readonly", "ro", "view", "viewer", "audit", "auditor", "drift"}
 )
-_AMBIGUOUS_WORDS = frozenset(
-    {"integration", "int", "ci", "review", "preview", "previews", "acc", "acceptance", "demo", "playground"}
-)
-"""Words of _OTHER_ENVIRONMENTS that are also used in the names of services."""
+ACTIVITIES = _LISTS.words("activities") | WHOLE_NAMES
+_SERVICES = _LISTS.words("services")
 _SHARED = frozenset({"all", "base", "bases", "common", "components", "default", "global", "lib", "shared", "templates"})
-_STAGE = compile_lazily(r"\b(?:stage|staging|stg|pre ?(?:prd|prod|production))\b")
 _REGION = compile_lazily(
     r"(?i)\d+[a-z]?|(?:eu|us|uk|ap|emea|apac|latam|europe|asia|america|(?:north|south|east|west|central)+)\d*"
 )
-_FOR_BUILDS = compile_lazily(r"(?i)(?<![a-z])(?:base|builder|buildenv|devcontainer|runner|toolchain|tools)(?![a-z])")
+_FOR_BUILDS = frozenset({"base", "builder", "buildenv", "devcontainer", "runner", "toolchain", "tools"})
 _NEGATIONS = frozenset({"pre", "non", "no", "not"})
 _PLATFORM = compile_lazily(
     r"(?:kube-.*|.*-system|argocd|argo(?:-cd|-rollouts|-events)?|flux|kyverno|cert-manager|external-(?:dns|secrets)"
@@ -60,7 +57,7 @@ ENVIRONMENT_PARENTS = frozenset(
 @cache_by_text
 def _find_environment_words(name: str) -> list[bool]:
     """Return for each word that indicates an environment whether it indicates production."""
-    words = [word.lower() for word in _WORD.findall(translate(name))]
+    words = split_words(translate(name))
     if len(words) == 1 and words[0] in WHOLE_NAMES:
         return [False]
     results = []
@@ -84,12 +81,12 @@ def names_other_environment(name: str) -> bool:
 
 def names_build_image(name: str) -> bool:
     """Return whether the name indicates an image for builds, such as a base image."""
-    return _FOR_BUILDS.search(name) is not None
+    return not _FOR_BUILDS.isdisjoint(split_words(name.lower()))
 
 
 def names_reader(name: str) -> bool:
     """Return whether the name indicates that something only reads production."""
-    return not _READ_ONLY.isdisjoint(word.lower() for word in _WORD.findall(name))
+    return not _READ_ONLY.isdisjoint(split_words(name))
 
 
 def ends_with_other_environment(name: str) -> bool:
@@ -128,7 +125,7 @@ def has_production_twin(name: str, others: Iterable[str]) -> bool:
     ambiguous word such as `ci` then names an environment."""
 
     def mask(text: str) -> list[str]:
-        return ["" if _find_environment_words(word) else word.lower() for word in _WORD.findall(text)]
+        return ["" if _find_environment_words(word) else word for word in split_words(text)]
 
     if not names_other_environment(name) or resembles_production(name) or not any(words := mask(name)):
         return False
@@ -138,13 +135,13 @@ def has_production_twin(name: str, others: Iterable[str]) -> bool:
 def may_be_product_name(name: str) -> bool:
     """Return whether the name indicates another environment only by a word that is also used for services, such as
     `apps/integration`."""
-    words = {word.lower() for word in _WORD.findall(name)}
-    return names_other_environment(name) and words & _OTHER_ENVIRONMENTS <= _AMBIGUOUS_WORDS
+    words = set(split_words(name))
+    return names_other_environment(name) and words & _OTHER_ENVIRONMENTS <= _SERVICES
 
 
 def is_shared(name: str) -> bool:
     """Return whether the name of a folder indicates that all environments use its content, such as `base`."""
-    return not _SHARED.isdisjoint(word.lower() for word in _WORD.findall(name))
+    return not _SHARED.isdisjoint(split_words(name))
 
 
 def is_platform_namespace(name: str) -> bool:
@@ -154,7 +151,14 @@ def is_platform_namespace(name: str) -> bool:
 
 def names_stage(name: str) -> bool:
     """Return whether the name indicates staging, and not production."""
-    return _STAGE.search(" ".join(_WORD.findall(name)).lower()) is not None and names_other_environment(name)
+    words = " ".join(split_words(name)).replace("pre pr", "prepr").split()
+    return not STAGING_WORDS.isdisjoint(words) and names_other_environment(name)
+
+
+def mentions_production(text: str) -> bool:
+    """Return whether a text contains a clear word for production, even in `nonprod` or `proddb`, but not in `product`."""
+    words = split_words(text)
+    return any(word == "prd" or "production" in word or "prod" in word.replace("produc", "") for word in words)
 
 
 def resembles_production(name: str) -> bool:

@@ -1,71 +1,34 @@
-# Names of environments. Keep each list sorted.
+# Words for environments, in lowercase. Only whole words count. Keep each list sorted.
 
-# Words that name an environment other than production.
-other_environments:
-  - acc
-  - acceptance
-  - acceptatie
-  - autopush
-  - candidate
-  - ci
-  - demo
-  - dev
-  - devel
-  - develop
-  - development
-  - devnet
-  - devtest
-  - goerli
-  - hml
-  - homolog
-  - homologacao
-  - homologation
-  - int
-  - integration
-  - intg
-  - inttest
-  - iqa
-  - loadtest
-  - loadtesting
-  - loadtests
-  - nonprd
-  - nonprod
-  - nonproduction
-  - noprod
-  - pentest
-  - perftest
-  - playground
-  - preprd
-  - preprod
-  - preproduction
-  - preview
-  - previews
-  - prodlike
-  - pullpreview
-  - qa
-  - qat
-  - review
-  - sandbox
-  - sandpit
-  - sbx
-  - sepolia
-  - sit
-  - stage
-  - staging
-  - stg
-  - stresstest
-  - systest
-  - test
-  - testing
-  - testnet
-  - tests
-  - training
-  - tst
-  - uat
+production: [prd, prod, production]
 
-# Words that name such an environment only if they are the whole name. `perf-api` can be a product.
-whole_names:
-  - ephemeral
-  - perf
-  - sbox
-  - stag
+# Words for production that also occur in the names of products, such as `live-chat`.
+production_or_product: [live, mainnet]
+
+# The common words for other environments. They also count in tags and in the names of secrets.
+# `policies/lib/stages.rego` has the same words.
+development: [dev, develop, development]
+staging: [preprd, preprod, preproduction, stage, staging, stg]
+testing: [nonprod, preview, qa, sandbox, test, testing, uat]
+
+# Further words for other environments. They count in the names of environments, folders, jobs and steps.
+rare: [
+  acc, acceptance, acceptatie, autopush, candidate, ci, demo, devel, devnet, devtest, goerli, hml, homolog,
+  homologacao, homologation, int, integration, intg, inttest, iqa, loadtest, loadtesting, loadtests, nonprd,
+  nonproduction, noprod, pentest, perftest, playground, previews, prodlike, pullpreview, qat, review, sandpit, sbx,
+  sepolia, sit, stresstest, systest, testnet, tests, training, tst,
+]
+
+# Words that name another environment only if they are the whole name. `perf-api` can be a product.
+whole_names: [ephemeral, perf, sbox, stag]
+
+# The remaining lists describe the words above.
+
+# Words without a second meaning. They count even in the name of a domain.
+distinct: [nonprod, preprd, preprod, preproduction, qa, staging, stg, uat]
+
+# Words that are also used in the names of services.
+services: [acc, acceptance, ci, demo, int, integration, playground, preview, previews, review]
+
+# Words that also name an activity, as in "Test and deploy".
+activities: [acc, acceptance, ci, int, integration, review, test, testing, tests]

@@ -9,7 +9,7 @@ from typing import Any, Literal, NamedTuple, get_args
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collect.access.snapshots import Held, Snapshot
 from auditor.model.configuration import Scope
 from auditor.model.facts.reviews import Leaver, SecretAccess

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.evidence.compressed import candidates
 from auditor.model.configuration import Scope
 from auditor.model.facts.pipelines import Job, Pipeline

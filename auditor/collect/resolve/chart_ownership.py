@@ -6,15 +6,15 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any
-from auditor.analysis.production.first_party import (
+from auditor.analysis.rollouts import rollout_mode
+from auditor.analysis.scope.declared import matches_any
+from auditor.analysis.scope.first_party import (
     declares_images,
     derive_publishers,
     is_other_product,
     publisher,
     unknown_publishers_gap,
 )
-from auditor.analysis.rollouts import rollout_mode
 from auditor.model.configuration import Scope
 from auditor.model.facts.charts import Chart, RenderedObject
 from auditor.model.facts.kubernetes import Workload

@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 
 import msgspec
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.collect.resolve.gaps import build_gap
 from auditor.evidence.context import ChartDeployment
 from auditor.model.configuration import Scope

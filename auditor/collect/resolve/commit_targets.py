@@ -15,9 +15,9 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.production.changes import has_declared_targets
-from auditor.analysis.production.declared import find_job_declaration, matches_any, on_production
 from auditor.analysis.production.mentions import stages_of_job
 from auditor.analysis.production.signs import describe_answer
+from auditor.analysis.scope.declared import find_job_declaration, matches_any, on_production
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.gaps import GapIndex, build_gap

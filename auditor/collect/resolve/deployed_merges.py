@@ -7,9 +7,9 @@ from functools import cache, lru_cache
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.vocabulary.purposes import names_documentation
-from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.analysis.vocabulary.stages import DEVELOPMENT_WORDS, names_other_environment
 from auditor.evidence.compressed import candidates, with_entries
 from auditor.evidence.context import DeployedMerges
 from auditor.model.configuration import Scope
@@ -98,7 +98,9 @@ def _find_versioned_pipelines(jobs: Mapping[str, Job]) -> set[str]:
 
 def _select_merges(job: Job, start: Start, *, is_certain: bool) -> DeployedMerges:
     pulled = next((touch.branch for touch in job.touches or () if touch.verb == "deploy" and touch.branch), "")
-    is_behind = pulled and not names_other_environment(pulled) and {"develop", "main", "master"} & {*start.branches}
+    is_behind = (
+        pulled and not names_other_environment(pulled) and {*DEVELOPMENT_WORDS, "main", "master"} & {*start.branches}
+    )
     if is_behind or pulled in start.branches:  # any other branch can be far ahead of the last run
         return DeployedMerges([pulled], [], is_certain=is_certain)
     excluded = [*job.excluded_branches, *(name[1:] for name in start.branches if name.startswith("!"))]

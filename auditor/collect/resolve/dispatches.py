@@ -13,8 +13,8 @@ from typing import Any
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.signs import describe_answer
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.steps.effects.unknown_effects import suggests_deployment
 from auditor.analysis.vocabulary.purposes import (
     names_deployment,

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 import msgspec
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.hosting import ENVIRONMENTS, PULL_REQUEST, Hosting
 from auditor.model.configuration import Scope

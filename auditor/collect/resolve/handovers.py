@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope

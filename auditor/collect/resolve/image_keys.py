@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Literal
 
-from auditor.analysis.production.declared import on_production
 from auditor.analysis.production.mentions import stages_of_job
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.vocabulary.secrets import platform_of_tool
 from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS, names_other_environment
 from auditor.collect.resolve.production_roles import list_push_roles

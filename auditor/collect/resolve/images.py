@@ -9,7 +9,7 @@ from posixpath import basename
 
 import msgspec
 
-from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collect.resolve.gaps import hides_steps
 from auditor.evidence.compressed import candidates

@@ -16,13 +16,20 @@ from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.production.changes import has_declared_targets
-from auditor.analysis.production.declared import matches_any, on_production
 from auditor.analysis.production.mentions import stages_of_job
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
-from auditor.analysis.steps.credentials.public_names import is_public_name
-from auditor.analysis.vocabulary.access import is_for_infrastructure, list_decryption_keys, may_deploy_with
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.vocabulary.purposes import stages_of_name
-from auditor.analysis.vocabulary.secrets import APPLICATION, POSSIBLE_KEY, SECRET_MANAGER, names_key
+from auditor.analysis.vocabulary.secrets import (
+    APPLICATION,
+    POSSIBLE_KEY,
+    SECRET_MANAGER,
+    is_for_infrastructure,
+    is_public_name,
+    list_decryption_keys,
+    may_deploy_with,
+    names_key,
+)
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production, names_reader
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys

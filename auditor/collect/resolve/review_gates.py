@@ -12,7 +12,7 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.steps.effects.unknown_effects import may_deploy
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.gaps import GapIndex, build_gap

@@ -11,7 +11,7 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.gaps import hides_steps
 from auditor.collect.resolve.hosting import ENVIRONMENTS, Hosting
 from auditor.collect.resolve.oidc_tokens import (

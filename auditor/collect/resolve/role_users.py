@@ -15,7 +15,7 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collect.resolve.oidc_tokens import ANY_BRANCH, PULL_REQUEST, AcceptedTokens, Token, example, is_literal
 from auditor.model.configuration import Scope

@@ -15,7 +15,7 @@ from typing import Any
 import msgspec
 
 from auditor.analysis.oidc_subjects import remove_ids
-from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.uncertain_scope import may_hide_targets

@@ -11,8 +11,8 @@ from typing import Any
 
 import msgspec
 
-from auditor.analysis.production.declared import list_targets, on_production
 from auditor.analysis.production.mentions import stages_of_job
+from auditor.analysis.scope.declared import list_targets, on_production
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch

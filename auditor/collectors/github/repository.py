@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.github import collaborators
 from auditor.collectors.github.api import Api, encode_path
 from auditor.collectors.github.collaborators import Collaborators

@@ -13,9 +13,9 @@ import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any
 from auditor.analysis.production.mentions import UNDECLARED
 from auditor.analysis.production.unread_steps import find_unread_steps
+from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.steps.context import Actions, UnknownList
 from auditor.collectors.github_actions.events.pipelines import Pipeline
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository

@@ -7,7 +7,7 @@ from functools import cached_property
 
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.steps.context import Actions, Artifacts, Checkout, JobContext, Reference, TagKind
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.gocdnext import Version, expressions

@@ -8,7 +8,7 @@ from typing import Literal
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.credentials.leaked_secrets import record_disclosure
-from auditor.analysis.steps.credentials.public_names import is_public_name
+from auditor.analysis.vocabulary.secrets import is_public_name
 from auditor.collectors.gocdnext.expressions import job_texts
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.model.facts.actions import Touch

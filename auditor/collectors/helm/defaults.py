@@ -13,7 +13,7 @@ from os.path import relpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.values_names import SUFFIXES, VALUES_FOLDERS, is_named_like_values
-from auditor.analysis.production.first_party import official_images
+from auditor.analysis.scope.first_party import official_images
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_production
 from auditor.collectors.helm import gitops
 from auditor.collectors.helm.deliveries import CHART_FILE, EXTERNAL_FILE, Delivery

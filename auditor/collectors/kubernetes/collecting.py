@@ -10,7 +10,7 @@ from auditor.analysis import rollouts
 from auditor.analysis.kubernetes import releases
 from auditor.analysis.kubernetes.installation import CHART, CHARTS
 from auditor.analysis.kubernetes.objects import Manifests
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes import KINDS, WORKLOAD_KINDS, Config, excluded_kinds
 from auditor.collectors.kubernetes.cluster_scope import covers_whole_cluster, in_repository_of, manages_cluster

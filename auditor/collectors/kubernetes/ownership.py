@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Manifests
-from auditor.analysis.production.declared import matches_any
-from auditor.analysis.production.first_party import (
+from auditor.analysis.scope.declared import matches_any
+from auditor.analysis.scope.first_party import (
     declares_images,
     derive_publishers,
     is_other_product,

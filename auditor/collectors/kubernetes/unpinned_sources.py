@@ -13,8 +13,8 @@ from auditor.analysis.kubernetes.installation import CHARTS, HELMFILE
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open, items
-from auditor.analysis.production.declared import matches_any
-from auditor.analysis.production.first_party import official_images
+from auditor.analysis.scope.declared import matches_any
+from auditor.analysis.scope.first_party import official_images
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_other_environment, names_production
 from auditor.collectors.kubernetes import image_updaters
 from auditor.collectors.kubernetes.cluster_scope import address_of

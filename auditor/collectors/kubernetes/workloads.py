@@ -8,8 +8,8 @@ from msgspec import structs
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
-from auditor.analysis.production.declared import matches_any
 from auditor.analysis.rollouts import rollout_mode
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.facts.kubernetes import Workload, WorkloadContainer
 from auditor.model.gap import Gap, gap_at

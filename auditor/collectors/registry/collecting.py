@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 import msgspec
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors import Access
 from auditor.collectors.registry import Config, declared
 from auditor.collectors.registry.declared import HINT, ROOT, WantedImage

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 import msgspec
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.registry import LATEST, Config
 from auditor.evidence.context import CollectContext, NamedImage
 from auditor.model.gap import Gap, gap_at

@@ -9,7 +9,7 @@ from functools import cached_property
 import msgspec
 from msgspec import Struct
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.model.evidence import Evidence
 from auditor.model.facts.hosting import Change
 from auditor.model.facts.images import Image, ImageAttestation, ImageSignature

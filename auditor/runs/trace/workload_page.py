@@ -8,7 +8,7 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.evidence.views import evidence_for_origin
 from auditor.model.evidence import Evidence
 from auditor.model.facts.images import Image

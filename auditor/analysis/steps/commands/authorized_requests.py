@@ -5,10 +5,9 @@ from __future__ import annotations
 from auditor.analysis.steps.commands import triggers
 from auditor.analysis.steps.commands.checks import smoke_targets, smoke_tests
 from auditor.analysis.steps.context import Clues, JobContext
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
 from auditor.analysis.steps.effects import messages
 from auditor.analysis.steps.effects.deployments import record_touch
-from auditor.analysis.vocabulary.access import may_deploy_with
+from auditor.analysis.vocabulary.secrets import is_confidential, may_deploy_with
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily

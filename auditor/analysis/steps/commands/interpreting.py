@@ -35,8 +35,8 @@ from auditor.analysis.tools.hooks.docker import builders, compose, images, remot
 from auditor.analysis.tools.hooks.kubectl import kube_contexts
 from auditor.analysis.tools.hooks.scanners import scanning
 from auditor.analysis.tools.hooks.ssh import servers
-from auditor.analysis.vocabulary.access import may_be_deploy_hook
 from auditor.analysis.vocabulary.purposes import is_sentence, names_deployment
+from auditor.analysis.vocabulary.secrets import may_be_deploy_hook
 from auditor.readers.shell import powershell
 from auditor.readers.shell.expand import certain_values
 from auditor.readers.shell.runners import RUNNERS

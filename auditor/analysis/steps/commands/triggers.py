@@ -11,6 +11,7 @@ from auditor.analysis.steps.effects import messages
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.hooks.ssh import dokku
 from auditor.analysis.vocabulary.purposes import names_deployment, names_other_work, names_start_of_deployment
+from auditor.analysis.vocabulary.secrets import names_chat_service
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
@@ -32,7 +33,6 @@ _HOOK_URL = compile_lazily(
 )
 _NO_HOOK = compile_lazily(r"(?i)health|/(?:ping|ready|status|version)\b|github|gitlab|/api/v[34]/|bitbucket")
 _AUTOMATIC = compile_lazily(r"(?i)\bauto(?:matic(?:ally)?)?\b")
-_CHAT = compile_lazily(r"(?i)SLACK|DISCORD|TEAMS|NOTIF")
 
 
 def record_platform_push(command: Command, remote: str, context: JobContext) -> bool:
@@ -56,10 +56,10 @@ def record_hook(command: Command, context: JobContext) -> bool:
     """Record a request to a secret URL that starts a deployment and does not wait for it. Return whether the request has
     such a URL."""
     secrets = context.secrets_in(" ".join(command.words))
-    hooks = [name for name in secrets if _is_hook(name, command, context) and not _CHAT.search(name)]
+    hooks = [name for name in secrets if _is_hook(name, command, context) and not names_chat_service(name)]
     hooks = hooks or (secrets or [""] if any(map(_HOOK_URL.search, command.words)) else [])
     variables = sorted(_STORED_VARIABLE.findall(" ".join(command.words)), key=lambda name: "TOKEN" not in name)
-    hooks = hooks or [name for name in variables if _HOOK.search(name) and not _CHAT.search(name)]
+    hooks = hooks or [name for name in variables if _HOOK.search(name) and not names_chat_service(name)]
     if hooks:
         record_touch(context, command.at, "deploy", command.name, credentials=hooks, unread=True, platform="other")
     return bool(hooks)
@@ -69,10 +69,10 @@ def find_url_secrets(url: str, context: JobContext) -> list[str]:
     """Return the secrets in a URL that a step calls to start a deployment, according to the name of the step.
     The name of the job counts if nothing else can have deployed."""
     title = context.actions.current.get(smoke_tests.STEP_NAME, "")
-    is_other = _NO_HOOK.search(mask_references(url)) or _CHAT.search(url) or "HEALTH" in url
+    is_other = _NO_HOOK.search(mask_references(url)) or names_chat_service(url) or "HEALTH" in url
     is_named = names_start_of_deployment(title) or (
         names_start_of_deployment(context.identity.rpartition("/")[2])
-        and all(map(_CHAT.search, context.secrets - set(context.secrets_in(url))))
+        and all(map(names_chat_service, context.secrets - set(context.secrets_in(url))))
         and not (context.actions.unknown_effects or context.actions.logins)
         and not any(job.touches for job in context.earlier_jobs.values())
     )

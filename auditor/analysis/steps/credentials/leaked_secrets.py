@@ -10,15 +10,17 @@ from itertools import pairwise
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.credentials import loaded_secrets
 from auditor.analysis.steps.credentials.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
-from auditor.analysis.steps.credentials.public_names import CREDENTIAL_WORD, is_public_name, names_switch
-from auditor.analysis.steps.credentials.setting_names import (
-    has_setting_noun,
-    is_browser_variable,
-    may_be_browser_value,
-    names_public_value,
-    normalize,
-)
 from auditor.analysis.steps.options import HTTP_CLIENTS
+from auditor.analysis.vocabulary.secrets import (
+    CREDENTIAL_WORD,
+    is_browser_variable,
+    is_chat_webhook,
+    is_confidential,
+    is_public_name,
+    may_be_browser_value,
+    names_messages,
+    names_public_value,
+)
 from auditor.model.facts.actions import Disclosure
 from auditor.model.place import At
 from auditor.readers.shell import powershell
@@ -36,23 +38,6 @@ MAX_COMMAND = 120
 MAX_WORD = 8192
 BUILTINS = _LISTS.words("shell_builtins")
 _TEXT_FILTERS = _LISTS.words("text_filters")
-# Names of resources, which commands take as arguments. Their keys are passed in files.
-# A DSN of Sentry, the project key of PostHog and publishable keys are made for browsers.
-_RESOURCE = compile_lazily(
-    r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"
-    r"|ARN|PATH|DIR|SENTRY_(?:LARAVEL_)?DSN|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
-    r"|CA_(?:BUNDLE|CERT(?:IFICATE)?|CRT)|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
-    r"|(?:^POSTHOG|POSTHOG_PROJECT(?:_API)?|PUBLISHABLE)_KEY$"
-    r"|(?:^|_)SENTRY_DSN_(?!.*(?:AUTH|DATABASE|DB|KEY|PASS|POSTGRES|PRIVATE|REDIS|SECRET|SQL|TOKEN))"
-    r"|^(?!.*(?:KEY|PASS|PAT_|SECRET|TOKEN))(?:.*_)?(?:(?<=_)ENVIRONMENT|API_URL)$",
-    re.IGNORECASE,
-)
-# Words for a setting, anywhere in a name, unless another word indicates a key or a URL with a password.
-_SETTING = compile_lazily(
-    r"(?<![A-Z])(?:BACKENDS|VERIFY|(?:ACCOUNT|GROUP)_SID|(?:API_GATEWAY|BUCKET|CLUSTER|DOMAIN|HOST)_UR[IL]"
-    r"|(?:API|APP|AUTH|BACKEND|BASE|CALLBACK|CDN|ENDPOINT|FRONTEND|HEALTH|REDIRECT|SERVER|SITE|SUPABASE|TEST|WEB"
-    r"|ARGOCD|GRAFANA|ISSUER|JIRA|SENTRY|SONAR|VAULT|WEBSITE|^PROD|^PRODUCTION|^STAGING)_?UR[IL])(?![A-Z])"
-)
 # `ENV` is either the name of an environment or a file with all its keys. Only the use shows which.
 _ENVIRONMENT = compile_lazily(r"(?<![A-Z])ENV(?![A-Z])")
 _EXPRESSION = compile_lazily(r"\$\{\{(?:[^{}]|\{\d\})*\}\}")
@@ -60,6 +45,10 @@ _COMPUTED = compile_lazily(r"\$\{\{\s*(secrets\[(?:[^{}]|\{\d\}){1,200}\])\s*\}\
 _NAME_IN_INDEX = compile_lazily(r"'([^']*)'|(\w+)\s*\]$")
 _OPTIONS = compile_lazily(r"(?i)(?:ARGS|FLAGS|HEADERS?|OPTIONS|OPTS)$")
 _TAKES_KEY = compile_lazily(r"--(?:(?:access-|api-|auth-)?(?:key|token)|password|secret)")
+_LOGIN_VALUE = compile_lazily(
+    r"(?:--(?:(?:access-|api-|auth-)?token|api-key|password)|Bearer|(?:sshpass|\blogin\b[^\n;|&]{0,200}) -p)"
+    r"[ =][\"']?(\$\{\{[^{}]*\}\}|\$\{?\w+)"
+)
 _LOGIN = compile_lazily(r"(?:az|buildah|cf|crane auth|docker|helm registry|oc|oras|podman|skopeo) login\b")
 _PASSWORD_OUTPUT = r"(?i)\$\{\{\s*steps\.[\w-]+\.outputs\.(?:[\w-]*password|access_token\b)"  # noqa: S105
 _PIPED_PASSWORD = compile_lazily(_PASSWORD_OUTPUT + r"[^\n]{0,200}--password-stdin")
@@ -92,38 +81,23 @@ _SERVICE_URL = compile_lazily(r"(?!.*(?:BROKER|PG|PROXY|SMTP))(\w+_)UR[IL]")
 _PASSWORDS = frozenset({"API_KEY", "API_TOKEN", "KEY", "PASS", "PASSWORD", "PSK", "PWD", "SECRET", "TOKEN"})
 _NAMES_KEY = compile_lazily(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$")
 """Secrets that only say where a key is."""
-_STAGE_SUFFIX = compile_lazily(
-    r"(?<!ACCOUNT)(?<!DATABASE)(?<!LOGIN)_(?:DEV|PRD|PROD|PRODUCTION|QA|STAGE|STAGING|STG|TEST|UAT)$"
-)
 _EXTRACTS_SETTING = compile_lazily(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
 _KEEPS_CONTENT = compile_lazily(r"(?:base64|cat|grep -v|paste|sort|tr|uniq)(?: |$)|xargs$")
 ALL_SECRETS = "toJSON(secrets)"
 _ALL_SECRETS = compile_lazily(r"(?i)\$\{\{ ?toJSON\( ?secrets ?\)")
-_CHAT_HOOK = compile_lazily(r"(?i)(?:SLACK|TEAMS|DISCORD|MATTERMOST|CHAT)\w*HOOK(?!\w*(?:KEY|SECRET|TOKEN))")
 _URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://")
 _NEXT_ASSIGNMENT = compile_lazily(r"[,|;@~#](?=[A-Z_][A-Z0-9_]{0,79}=)")
 _VALUE = compile_lazily(r"""(?:\$\{\{[^{}]*\}\}|\$\([^()]*\)|[^\s"'])+""")
 """One value in a text with several, such as the body of a request."""
-_HOOK = compile_lazily(r"SLACK|TEAMS|DISCORD|HOOK|MATTERMOST|GOOGLE_CHAT|NOTIF|ALERT", re.IGNORECASE)
 _MEMBER = compile_lazily(r"\$\((?:Get-Value|echo) (\$\{\w+\}) (?:\| grep )?(\.\w+)\)")
 """The translation of `$object.member` in PowerShell."""
 _SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 
 @cache_by_text
-def is_confidential(name: str) -> bool:
-    """Return whether a secret must not be in arguments: its name suggests neither a public value nor a resource."""
-    name = name if CREDENTIAL_WORD.search(name.upper().replace("SSH", "")) else _STAGE_SUFFIX.sub("", name)
-    words = normalize(name)
-    is_setting = (
-        has_setting_noun(name) or names_switch(name) or (_SETTING.search(words) and not CREDENTIAL_WORD.search(words))
-    )
-    return not (is_public_name(name) or _RESOURCE.search(name) or is_setting)
-
-
-def is_chat_webhook(name: str) -> bool:
-    """Return whether a secret is the address for messages to a chat."""
-    return _CHAT_HOOK.search(name) is not None
+def list_login_names(script: str) -> set[str]:
+    """Return the names of the secrets and variables that a script passes as a token or password."""
+    return set(re.findall(r"\w+", " ".join(_LOGIN_VALUE.findall(script))))
 
 
 def may_be_identifier(name: str) -> bool:
@@ -418,8 +392,8 @@ def exposure_type(word: str, words: list[str], index: int, secret: str) -> str:
             or before in {"-f", "-s", "-S", "-L", "-fsS", "-fsSL", "-sS", "-sSf", "-sSL", "-k", "-v", "-i"}
         )
     )
-    if addressed or _CHAT_HOOK.search(secret):
-        return "webhook" if _HOOK.search(secret) else "url"
+    if addressed or is_chat_webhook(secret):
+        return "webhook" if "HOOK" in secret.upper() or names_messages(secret) else "url"
     parts = [part for value in _NEXT_ASSIGNMENT.split(word[:MAX_WORD]) for part in _VALUE.findall(value)]
     values = [part for part in parts if secret in part] or [part for part in parts if "$" in part]
     return "url" if word.startswith(("http://", "https://")) or any(map(_URL.search, values)) else "argument"

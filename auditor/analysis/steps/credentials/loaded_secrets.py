@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.credentials.login_names import names_database_login, names_secret_manager
+from auditor.analysis.vocabulary.secrets import names_database_login, names_secret_manager
 from auditor.readers.text.regex import compile_lazily
 
 ASSIGNMENT = compile_lazily(r"(?m)^(?:export )?(\w+) ?:?=(.*)$")

@@ -12,14 +12,21 @@ from auditor.analysis.steps.context import Checkout, Edit, JobContext, remove_ma
 from auditor.analysis.steps.files.manifest_edits import workspace_path
 from auditor.analysis.steps.images.tag_values import list_tag_values
 from auditor.analysis.vocabulary.purposes import stages_of_name, stages_of_title
-from auditor.analysis.vocabulary.stages import names_other_environment, names_production, names_stage
+from auditor.analysis.vocabulary.stages import (
+    DEVELOPMENT_WORDS,
+    PRODUCTION_WORDS,
+    mentions_production,
+    names_other_environment,
+    names_production,
+    names_stage,
+)
 from auditor.model.facts.actions import Commit, ImageSetting, Merge, Touch
 from auditor.model.place import At
 from auditor.readers.text.located import Text
 from auditor.readers.text.references import is_reference, list_references, mask_references
 from auditor.readers.text.regex import compile_lazily
 
-_DEPLOYED = compile_lazily(r"gitops|deploy|infra|manifest|chart|flux|argo|prod|k8s|kube|cluster", re.IGNORECASE)
+_DEPLOYED = compile_lazily(r"gitops|deploy|infra|manifest|chart|flux|argo|k8s|kube|cluster", re.IGNORECASE)
 _URL = compile_lazily(r"(?:[a-z+]+://[^/]*/|[^/]*@[^/]*:|[\w-]+\.[\w.-]+/(?=.*/))(?:scm/)?")
 _WORD = compile_lazily(r"[A-Za-z][\w-]{2,60}")
 _OWN = ("${{ github.repository }}", "${GITHUB_REPOSITORY}", "$GITHUB_REPOSITORY", "{owner}/{repo}", ":owner/:repo")
@@ -34,11 +41,11 @@ _OWN_REFS = (
 )
 BRANCH_PUSH = "git push to "
 """The start of the unknown command for the push of a branch that a hosting platform may deploy."""
-_HOSTED_BRANCH = compile_lazily(r"deploy|gh-pages|live|prod|production|release|stable")
+_HOSTED_BRANCHES = PRODUCTION_WORDS | {"deploy", "gh-pages", "release", "stable"}
 _CHANGES_BRANCH = compile_lazily(r"forward|merge|push")
 _BRANCH_INPUT = compile_lazily(r"branch|(?:base|destination|into|target|to)(?:[-_]?(?:branch|ref))?")
 _USUAL_BRANCHES = frozenset({"", "main", "master"})
-_MAY_BE_DEFAULT = frozenset({"dev", "develop", "development"})
+_MAY_BE_DEFAULT = DEVELOPMENT_WORDS
 """Branches that are named like a stage, but can contain the folders of all stages."""
 _MAX_STAGE_NAMES = 32
 _UNNAMED_CLONE = "unnamed clone"
@@ -57,7 +64,7 @@ def repository_name(written: str, context: JobContext) -> str:
 
 def may_be_deployed(repository: str) -> bool:
     """Return whether the name of a repository is unknown, or suggests that it contains manifests."""
-    return not repository or "$" in repository or _DEPLOYED.search(repository) is not None
+    return not repository or "$" in repository or bool(_DEPLOYED.search(repository)) or mentions_production(repository)
 
 
 def branch_name(ref: str) -> str:
@@ -129,7 +136,7 @@ def note_branch_action(action: str, inputs: Mapping[str, Text], at: At, context:
 
 
 def _record_hosted_branch(context: JobContext, at: At, branch: str) -> None:
-    if _HOSTED_BRANCH.fullmatch(branch):
+    if branch in _HOSTED_BRANCHES:
         message = f"a hosting platform may deploy the pushed branch `{branch}`"
         context.add_unknown_effect(message, at, BRANCH_PUSH + branch)
 
@@ -155,7 +162,8 @@ def record_pull_request(context: JobContext, at: At, checkout: Checkout, tool: s
         context.actions.touches.remove(touch)
     files = {file for touch in pushes for commit in touch.commits for file in commit.files}
     edits = [edit for edit in edits if edit.path in files] or edits
-    may_deploy = _DEPLOYED.search(checkout.repository) or any(_environment(edit.path) for edit in edits)
+    may_deploy = _DEPLOYED.search(checkout.repository) or mentions_production(checkout.repository)
+    may_deploy = may_deploy or any(_environment(edit.path) for edit in edits)
     if any(edit.images for edit in edits) or (checkout.repository and may_deploy):
         commit = Commit(repository=checkout.repository, branch=branch_name(base), way="pull request")
         _record_commit(context, at, commit, checkout, edits, is_foreign=bool(checkout.repository))
@@ -168,7 +176,7 @@ def record_merge_request(context: JobContext, checkout: Checkout, base: str, hea
     """Turn the push of the branch `head` to another repository into a merge request on GitLab. Return False if there is
     no such push, or if the branch itself may be deployed."""
     head, touches, is_found = branch_name(head) or checkout.branch, context.actions.touches, False
-    if "$" not in head and (_environment(head) or _HOSTED_BRANCH.fullmatch(head)):
+    if "$" not in head and (_environment(head) or head in _HOSTED_BRANCHES):
         return False
     for index, touch in enumerate(touches):
         for commit in touch.commits:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import re
-
 from auditor.analysis.steps.options import HTTP_CLIENTS
+from auditor.analysis.vocabulary.secrets import names_messages
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
@@ -12,7 +11,6 @@ _MESSENGERS = WordLists(__file__, "messages.yaml").words("messengers")
 _MAILERS = frozenset({"mail", "mailx", "mutt", "sendmail", "msmtp", "swaks", "apprise", "slack", "telegram-send"})
 # The body of a message, such as `{"text": "..."}`. Quotes can be escaped.
 _BODY = compile_lazily(r"[{,]\s*\\?[\"']?(?:text|content|attachments|blocks|embeds)\\?[\"']?\s*:")
-_HOOK = compile_lazily(r"\$\{?\{?[^}]*(?:HOOK|SLACK|TEAMS|DISCORD|MATTERMOST|CHAT|NOTIF|ALERT|PAGER)", re.IGNORECASE)
 _MARKER = compile_lazily(
     r"(?:airbrake|appsignal|honeybadger|rollbar(?:-cli)?) (?:deploys?|notify\S*)(?: |$)|bugsnag-(?:build|cli|source)"
     r"|rake (?:airbrake|bugsnag|honeybadger|rollbar):deploy(?: \w+=|$)|sentry-cli (?:deploys|releases|sourcemaps) "
@@ -45,4 +43,5 @@ def is_message(words: list[str]) -> bool:
 
 def _has_hook(words: list[str]) -> bool:
     """Return whether the address of a request is in a variable for a chat."""
-    return any(_HOOK.match(word.strip("'\"")) is not None for word in words[1:])
+    values = (word.strip("'\"").partition("}")[0].upper() for word in words[1:])
+    return any(value[:1] == "$" and ("HOOK" in value or "PAGER" in value or names_messages(value)) for value in values)

@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-import re
-
+from auditor.analysis.vocabulary.purposes import mentions
+from auditor.analysis.vocabulary.stages import mentions_production
 from auditor.model.facts.actions import UnknownCommand
-from auditor.readers.text.regex import compile_lazily
-
-_DEPLOYMENT_WORDS = compile_lazily(
-    r"deploy|prod|release|publish|promote|rollout|ship|push|helm|kubectl|argocd|terraform", re.IGNORECASE
-)
 
 
 def suggests_deployment(text: str) -> bool:
     """Return whether the words of a command or name suggest a deployment."""
-    return _DEPLOYMENT_WORDS.search(text) is not None
+    return mentions(text, "deployment", "deployment_tool", "publication", "push", "release") or mentions_production(
+        text
+    )
 
 
 def may_deploy(effect: UnknownCommand) -> bool:

@@ -8,7 +8,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks.smoke_tests import mark_later_probes
-from auditor.analysis.steps.context import REGISTRY, Actions, Clues, JobContext, remove_marks
+from auditor.analysis.steps.context import Actions, Clues, JobContext, remove_marks
 from auditor.analysis.steps.effects.deployments import assigned_images, image_setting
 from auditor.analysis.steps.images.digest_access import SCRIPT, may_receive_digest, names_digest, run_has_digest
 from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
@@ -16,7 +16,8 @@ from auditor.analysis.steps.images.images import UNNAMED_IMAGE, record_builds
 from auditor.analysis.steps.images.passed_tags import find_option_images, find_passed_tag, list_options
 from auditor.analysis.steps.images.tag_values import list_tag_values
 from auditor.analysis.steps.scripts.origins import SOUND
-from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.analysis.vocabulary.secrets import is_for_image_registry
+from auditor.analysis.vocabulary.stages import DEVELOPMENT_WORDS, names_other_environment
 from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -72,7 +73,7 @@ _TEMPLATE_TOOL = compile_lazily(r"\b(?:aws|az|azure|cdk|dokku|dotnet|git|pm2|pul
 _APP_RESTART = compile_lazily(r"az (?:functionapp|webapp) restart")
 _REMOVALS = frozenset({"-destroy", "-refresh-only", "delete", "destroy", "import", "refresh", "state"})
 _TARGET_INPUT = compile_lazily(r"(?i)(?:build|docker|dockerfile|image)[-_]?(?:stage|target)")
-_TEST_TARGETS = frozenset({"ci", "debug", "dev", "devcontainer", "development", "e2e", "lint", "test", "tests"})
+_TEST_TARGETS = DEVELOPMENT_WORDS | {"ci", "debug", "devcontainer", "e2e", "lint", "test", "tests"}
 MAX_INPUT = 8192
 _SEPARATOR = compile_lazily(r"[-_.]")
 
@@ -361,7 +362,7 @@ def note_script_images(command: Command, context: JobContext) -> None:
     if not name:
         return
     has_login = any(login.target == "registry" for login in actions.logins) or any(
-        map(REGISTRY.search, context.secrets)
+        map(is_for_image_registry, context.secrets)
     )
     has_pushed = any(job.publishes or job.possible_pushes for job in (*context.earlier_jobs.values(), actions))
     may_log_in = has_login or bool(context.secrets - {"GITHUB_TOKEN"}) or bool(context.identity_tokens)

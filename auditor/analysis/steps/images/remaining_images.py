@@ -9,8 +9,8 @@ from collections.abc import Collection, Iterator
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any, on_production
-from auditor.analysis.production.first_party import is_well_known, official_images
+from auditor.analysis.scope.declared import matches_any, on_production
+from auditor.analysis.scope.first_party import is_well_known, official_images
 from auditor.analysis.steps.commands.checks.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues, Services
 from auditor.analysis.steps.images.digest_access import list_words, may_look_up_digest, run_has_digest

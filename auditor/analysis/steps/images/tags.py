@@ -6,15 +6,13 @@ import re
 from collections.abc import Iterable, Mapping
 
 from auditor.analysis.steps.context import UNRESOLVED, JobContext, Reference, TagKind
+from auditor.analysis.vocabulary.stages import STAGE_WORDS
 from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference, mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
 
 _MOVING = compile_lazily(
-    r"(?:.*[-_.])?(?:latest|stable|edge|nightly|snapshot|current|lts)|main|master|trunk|develop|dev|test"
-    r"|next|prod|production|stage|staging|preview|release"
-    r"|v?\d+(?:\.\d+)?",
-    re.IGNORECASE,
+    r"(?i)(?:.*[-_.])?(?:latest|stable|edge|nightly|snapshot|current|lts)|main|master|trunk|next|release|v?\d+(?:\.\d+)?"
 )
 _VERSION = compile_lazily(r"v?\d+\.\d+\.\d+(?:\.\d+)?(?:\+[0-9A-Za-z.]+)?")
 _PRERELEASE = compile_lazily(r"(?:[a-z]+[-_.])?v?\d+\.\d+\.\d+(?:[-_.].+)?", re.IGNORECASE)
@@ -103,7 +101,7 @@ def _template_kind(tag: str) -> TagKind | None:
 def _literal_kind(tag: str) -> TagKind:
     if _VERSION.fullmatch(tag):
         return "release"
-    if _MOVING.fullmatch(tag):
+    if _MOVING.fullmatch(tag) or tag.lower() in STAGE_WORDS:
         return "moving"
     if _PULL_REQUEST.fullmatch(tag):
         return "pull_request"

@@ -6,8 +6,8 @@ from collections.abc import Collection
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any
-from auditor.analysis.production.first_party import is_named_after_publisher, is_well_known, official_images
+from auditor.analysis.scope.declared import matches_any
+from auditor.analysis.scope.first_party import is_named_after_publisher, is_well_known, official_images
 from auditor.analysis.steps.context import Actions
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ImageSetting, Release, Touch

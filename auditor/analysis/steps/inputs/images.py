@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.steps.context import Actions, JobContext, remove_marks
 from auditor.analysis.steps.files.path_patterns import matches
 from auditor.analysis.steps.images.images import SKIPPED_PUSH

@@ -11,7 +11,7 @@ from operator import attrgetter
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import list_targets
+from auditor.analysis.scope.declared import list_targets
 from auditor.analysis.steps.commands.interpreting import HARMLESS
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production

@@ -5,22 +5,20 @@ The commands of a task determine its effects. Its name only counts for commands 
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Sequence
 
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
 from auditor.analysis.steps.effects.unknown_effects import may_deploy
-from auditor.analysis.vocabulary.access import is_for_infrastructure, may_deploy_with
+from auditor.analysis.vocabulary.purposes import mentions
+from auditor.analysis.vocabulary.secrets import is_confidential, is_for_infrastructure, may_deploy_with
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import SOMETIMES, Command, TaskShell
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 _IDLE = frozenset({":", "echo", "printf", "true"})
-_DELIVERS = compile_lazily(r"deploy|publish|promote|rollout|upload|push|\bship", re.IGNORECASE)
 _INSTALLS = compile_lazily(r"(?:p?npm|yarn) (?:ci|i|install)|yarn")
 _SETS_UP = compile_lazily(
     r"\b(?:build|codegen|generate|git-hooks|husky|install|is-ci|ngcc|only-allow|patch-package|prepare|svelte-kit)\b"
@@ -98,6 +96,11 @@ def _has_deployment_key(context: JobContext) -> bool:
     )
 
 
+def _may_deliver(command: str) -> bool:
+    """Return whether the words of a command suggest that something leaves the job. `release` is also a build mode."""
+    return mentions(command, "deployment", "publication", "push", "upload")
+
+
 def _interpret_runner(
     runner: Command, started: Sequence[Command], context: JobContext, interpret: Callable[[Command], None]
 ) -> None:
@@ -111,8 +114,7 @@ def _interpret_runner(
         unknown = [
             effect
             for effect in unknown
-            if _DELIVERS.search(effect.command)
-            or (_has_deployment_key(context) and not _SETS_UP.search(effect.command))
+            if _may_deliver(effect.command) or (_has_deployment_key(context) and not _SETS_UP.search(effect.command))
         ]
     places, count = {command.at for command in started}, len(actions.checks)
     own_checks = [check for check in actions.checks if check.at in places]
@@ -132,15 +134,15 @@ def _interpret_runner(
         named = [check for check in named if check.of != "tests"]
     may_check = any(command.fails and command.at == effect.at for command in working for effect in unknown)
     actions.checks[count:] = [check for check in named if _is_needed(check, own_checks, may_check=may_check)]
-    if named and not _DELIVERS.search(" ".join(runner.words)):  # the unknown commands are tools for this check
-        unknown = [effect for effect in unknown if effect.runs or _DELIVERS.search(effect.command)]
+    if named and not _may_deliver(" ".join(runner.words)):  # the unknown commands are tools for this check
+        unknown = [effect for effect in unknown if effect.runs or _may_deliver(effect.command)]
     effect_places = {effect.at for effect in unknown} | {touch.at for touch in actions.touches}
     for at in places & effect_places:  # `deploy:staging` names their target
         actions.clues.setdefault(at, Clues()).titles.append(remove_marks(" ".join(runner.words[1:])))
     if len(unknown) == 1 and actions.clues.get(unknown[0].at, Clues()).waits is not None:
         actions.unknown_effects = []  # the script that was read stands for the task
     task, separator, arguments = " ".join(runner.words).partition(" -- ")
-    if separator and not _DELIVERS.search(task) and any(effect.command.endswith(arguments) for effect in unknown):
+    if separator and not _may_deliver(task) and any(effect.command.endswith(arguments) for effect in unknown):
         actions.unknown_effects = []  # the command that gets the arguments stands for the task
     if unknown and "deploy" in unknown[-1].command.split()[1:]:  # so does its last command, as in `TOOL deploy`
         actions.unknown_effects = []

@@ -6,8 +6,8 @@ from itertools import dropwhile
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
 from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.vocabulary.secrets import is_confidential
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import platforms
 from auditor.analysis.steps.context import JobContext

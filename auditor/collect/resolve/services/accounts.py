@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Account, Group, People, Unread
 from auditor.analysis.people.words import join_alternatives
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.model.configuration import DEPLOY_KEY
 from auditor.model.facts.hosting import RepositoryAccess

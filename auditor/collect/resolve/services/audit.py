@@ -9,7 +9,7 @@ from functools import cached_property, partial
 from typing import Any
 
 from auditor.analysis.people.permissions import Unread
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.evidence.compressed import with_entries
 from auditor.model.facts.pipelines import Job

@@ -7,7 +7,7 @@ from functools import cache
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import DirectAccess, Fix, Group
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.services.accounts import CLUSTER, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.clusters import MAYBE_CLUSTER, SOME_NAMESPACE

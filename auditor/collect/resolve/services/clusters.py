@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import HOSTS, Touch
 

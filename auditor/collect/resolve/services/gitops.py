@@ -8,7 +8,7 @@ from functools import cached_property
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Fix, Job, Unread
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.clusters import SOME_NAMESPACE
 from auditor.collect.resolve.services.handovers import Handovers

@@ -13,7 +13,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Group, Job, JobInput, Machine, Right, Unread
-from auditor.analysis.vocabulary.access import is_for_git_host
+from auditor.analysis.vocabulary.secrets import is_for_git_host
 from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.handovers import Handovers

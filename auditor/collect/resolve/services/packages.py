@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from auditor.analysis.people.permissions import Fix
-from auditor.analysis.production.declared import matches_any
-from auditor.analysis.vocabulary.access import is_for_git_host, is_harmless
+from auditor.analysis.scope.declared import matches_any
+from auditor.analysis.vocabulary.secrets import is_for_git_host, is_for_registry, is_harmless, is_signing_key
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.entrances import Entrance
@@ -19,10 +19,6 @@ from auditor.readers.text.regex import compile_lazily
 
 OTHER_CREDENTIALS = "whether the registry accepts tokens or trusted publishers outside of the job's environment"
 _TEST_REGISTRY = compile_lazily(r"(?i)test[._-]?pypi|pypi[._-]?test|localhost|127\.0\.0\.1")
-_REGISTRY_KEY = compile_lazily(
-    r"(?i)GHCR|DOCKER|REGISTRY|QUAY|NPM|NODE_AUTH|PYPI|TWINE|CARGO|CRATES|GEM|NUGET|MAVEN|OSSRH|SONATYPE|PUBLISH"
-)
-_SIGNING_KEY = compile_lazily(r"(?i)COSIGN|GPG|PGP|SIGNING")
 
 
 def select_publishers(
@@ -70,8 +66,8 @@ def _is_preview(job: Job, audit: Audit) -> bool:
 
 def find_key(job: Job) -> Secret | None:
     """Return the stored secret with which a job publishes."""
-    keys = [key for key in job.secrets if not is_harmless(key.name) and not _SIGNING_KEY.search(key.name)]
-    named = [key for key in keys if _REGISTRY_KEY.search(key.name)]
+    keys = [key for key in job.secrets if not is_harmless(key.name) and not is_signing_key(key.name)]
+    named = [key for key in keys if is_for_registry(key.name) or "PUBLISH" in key.name.upper()]
     has_other_access = job.id_tokens or job.cloud_logins or {"packages", "*"} & set(job.token_writes)
     return next(iter(named or [key for key in keys if not has_other_access and not is_for_git_host(key.name)]), None)
 

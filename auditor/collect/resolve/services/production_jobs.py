@@ -7,10 +7,9 @@ from collections.abc import Iterator, Mapping
 from msgspec import Struct
 
 from auditor.analysis.people.permissions import Unread
-from auditor.analysis.production.declared import matches_any, on_production
-from auditor.analysis.steps.credentials.login_names import names_database_login
-from auditor.analysis.steps.credentials.public_names import is_public_name
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.vocabulary.purposes import names_deployment
+from auditor.analysis.vocabulary.secrets import is_public_name, names_database_login
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.entrances import Entrance

@@ -10,7 +10,7 @@ from functools import cached_property
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Fix, Job, JobInput, Unread
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collect.resolve.oidc_tokens import ANY_BRANCH, OTHER_WORKFLOW, Token
 from auditor.collect.resolve.role_users import Role

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from auditor.analysis.people.permissions import Fix, Gate, Job, JobInput, Unread
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary.secrets import gives_no_access, names_key
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.production_jobs import SelectedJob

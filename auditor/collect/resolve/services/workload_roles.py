@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collect.resolve.role_users import Role
 from auditor.collect.resolve.services.clusters import MAYBE_CLUSTER, SOME_NAMESPACE, list_namespaces

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.analysis.production.first_party import is_well_known
+from auditor.analysis.scope.first_party import is_well_known
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.images.digest_access import names_digest
 from auditor.analysis.steps.images.implied_images import find_input_images, has_build_inputs

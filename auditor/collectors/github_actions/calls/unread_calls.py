@@ -11,22 +11,29 @@ from auditor.analysis.production.other_stages import is_for_developer_branches
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.production.unread_ratings import UnreadStep
 from auditor.analysis.production.unread_records import limit_question
-from auditor.analysis.steps.context import REGISTRY, Clues, JobContext
-from auditor.analysis.steps.credentials.leaked_secrets import is_chat_webhook, is_confidential
+from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.effects.unknown_effects import suggests_deployment
 from auditor.analysis.steps.images.implied_images import NAMES_IMAGE_PUSH, disables_push
-from auditor.analysis.vocabulary.access import is_for_infrastructure, is_harmless, may_deploy_with
 from auditor.analysis.vocabulary.purposes import (
     names_database,
     names_deployment,
     names_documentation,
     names_documentation_site,
     names_maintenance,
+    names_operation,
     names_other_work,
     stages_of_arguments,
     stages_of_name,
     stages_of_title,
+)
+from auditor.analysis.vocabulary.secrets import (
+    is_chat_webhook,
+    is_confidential,
+    is_for_image_registry,
+    is_for_infrastructure,
+    is_harmless,
+    may_deploy_with,
 )
 from auditor.analysis.vocabulary.stages import resembles_production
 from auditor.collectors.github_actions import DeclaredAction, known_actions
@@ -81,9 +88,6 @@ _LINTER = compile_lazily(
     r"(?i)(?:reusable.)?(?:(?:action|es|hado|yaml)lint|flake8|mypy|prettier|rubocop|ruff|shellcheck)\.ya?ml"
 )
 _CODE_CHECK = compile_lazily(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
-_OPERATION = compile_lazily(
-    r"(?i)(?<![a-z])(?:bump|clean-?up|create|deploy(?:ment)?|destroy|promote|restart|rollback|teardown|version)(?![a-z])"
-)
 _WHOLE_PIPELINE = compile_lazily(r"(?i)audit|build|check|cicd|lint|pipeline|release|valid|verif")
 _BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
 
@@ -167,7 +171,7 @@ def _has_known_purpose(file_name: str, job: JobSigns) -> bool:
     names = " ".join([file_name, *job.names, *job.context.secrets])
     may_check = _CODE_CHECK.search(names) or _WHOLE_PIPELINE.search(names) or suggests_scan(names)
     tests_service = _SERVICE_TEST.fullmatch(file_name) and not suggests_scan(names)
-    return bool((_OPERATION.search(file_name) and not may_check) or tests_service) or _checks_text(file_name)
+    return bool((names_operation(file_name) and not may_check) or tests_service) or _checks_text(file_name)
 
 
 def _checks_text(file_name: str) -> bool:
@@ -180,7 +184,7 @@ def _checks_text(file_name: str) -> bool:
 def _record_possible_push(node: JobNode, job: JobSigns, at: At) -> None:
     """Record that a call which builds or deploys may push an image, if it can reach a registry."""
     context = job.context
-    has_registry = permissions_of(node).allows_write("packages") or any(map(REGISTRY.search, context.secrets))
+    has_registry = permissions_of(node).allows_write("packages") or any(map(is_for_image_registry, context.secrets))
     if has_registry and "pull_request" in job.causes:
         context.mark_unknown(("uploads",), node.problem, at, node.hint)
     may_log_in = job.is_unread_deployment or node.job.inherits_secrets

@@ -5,15 +5,15 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.credentials.login_names import names_database_login
 from auditor.analysis.vocabulary import secrets as secret_names
-from auditor.analysis.vocabulary.access import is_for_infrastructure
+from auditor.analysis.vocabulary.secrets import is_for_infrastructure, names_database_login
+from auditor.analysis.vocabulary.stages import mentions_production, resembles_production
 from auditor.model.facts.actions import Credential, Touch
 from auditor.readers.text.regex import compile_lazily
 
 _API_KEY = compile_lazily(r"(?i)(?:\w+_)?API_?(?:KEY|TOKEN)|TOKEN")
 _PRIVILEGED = compile_lazily(
-    r"(?i)ADMIN|MANAGE|MASTER|ROOT|SECRET|SERVICE|WRITE|PRO?D|LIVE|DATABASE|(?<![A-Z])DB|NEON|SUPABASE|TURSO|UPSTASH"
+    r"(?i)ADMIN|MANAGE|MASTER|ROOT|SECRET|SERVICE|WRITE|DATABASE|(?<![A-Z])DB|NEON|SUPABASE|TURSO|UPSTASH"
     r"|COCKROACH|CONVEX|HASURA|PLANETSCALE|PRISMA|XATA"
 )
 """Words for keys that can change the application or its data."""
@@ -48,5 +48,7 @@ def _is_api_key(credential: Credential) -> bool:
     """Return whether a secret is named like the key of an API, and after no platform or privilege."""
     name = credential.name
     if credential.kind != "secret" or credential.platform or not _API_KEY.fullmatch(name) or _PRIVILEGED.search(name):
+        return False
+    if mentions_production(name) or resembles_production(name):
         return False
     return not (is_for_infrastructure(name) or secret_names.platform_of_name(name) or names_database_login(name))

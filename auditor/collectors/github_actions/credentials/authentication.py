@@ -12,23 +12,21 @@ from msgspec.structs import replace
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.steps.context import Actions, Login
 from auditor.analysis.steps.credentials import login_names
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
-from auditor.analysis.steps.credentials.setting_names import (
+from auditor.analysis.steps.credentials.leaked_secrets import list_login_names
+from auditor.analysis.vocabulary import secrets as secret_names
+from auditor.analysis.vocabulary.purposes import names_secret_reading, stages_of_name
+from auditor.analysis.vocabulary.secrets import (
     has_setting_noun,
     is_browser_variable,
-    list_login_names,
-    may_be_browser_value,
-)
-from auditor.analysis.vocabulary import secrets as secret_names
-from auditor.analysis.vocabulary.access import (
+    is_confidential,
     is_for_git_host,
     is_for_infrastructure,
     is_harmless,
     list_decryption_keys,
+    may_be_browser_value,
     may_be_deploy_hook,
 )
-from auditor.analysis.vocabulary.purposes import names_secret_reading, stages_of_name
-from auditor.analysis.vocabulary.stages import names_other_environment, names_production
+from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS, names_other_environment, names_production
 from auditor.collectors.github_actions.credentials.chained_roles import list_current_chain
 from auditor.collectors.github_actions.credentials.key_uses import Received, list_tool_options, names_key_parameter
 from auditor.collectors.github_actions.credentials.passed_roles import list_passed_roles
@@ -77,7 +75,7 @@ _DECRYPTING_TOOL = compile_lazily(r"(?i)ANSIBLE_VAULT|SOPS")
 _OVER_SSH = frozenset({"docker", "fab", "mina", "pm2"})
 _TARGET = compile_lazily(r" to (?!cloud\b|cluster|host\b|remote|server)([a-z0-9]{3,})")
 """The platform in the name of a step, as in "Deploy to Render"."""
-_GENERAL_WORDS = frozenset({"api", "app", "key", "prod", "production", "secret", "the", "token"})
+_GENERAL_WORDS = CLEAR_PRODUCTION_WORDS | {"api", "app", "key", "secret", "the", "token"}
 
 
 class Runner(Struct, frozen=True):

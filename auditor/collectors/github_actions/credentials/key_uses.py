@@ -10,11 +10,16 @@ from msgspec import Struct
 
 from auditor.analysis.steps.credentials.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.credentials.leaked_secrets import may_be_identifier
-from auditor.analysis.steps.credentials.login_names import names_secret_manager
-from auditor.analysis.steps.credentials.setting_names import normalize
-from auditor.analysis.vocabulary.access import is_harmless, may_deploy_with
-from auditor.analysis.vocabulary.secrets import gives_no_access, names_key, platform_of_tool
+from auditor.analysis.vocabulary.secrets import (
+    gives_no_access,
+    is_harmless,
+    may_deploy_with,
+    names_key,
+    names_secret_manager,
+    platform_of_tool,
+)
 from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.analysis.vocabulary.words import normalize
 from auditor.model.place import At
 from auditor.readers.text.memo import remember
 from auditor.readers.text.regex import compile_lazily

@@ -7,8 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
-from auditor.analysis.vocabulary.secrets import names_key
+from auditor.analysis.vocabulary.secrets import is_confidential, names_key
 from auditor.collectors.github_actions.credentials.secrets import find_secrets
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup

@@ -10,16 +10,14 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.credentials.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
-from auditor.analysis.steps.credentials.leaked_secrets import is_chat_webhook, may_be_identifier
-from auditor.analysis.steps.credentials.login_names import names_database_login
-from auditor.analysis.steps.credentials.setting_names import (
-    has_setting_noun,
-    is_browser_variable,
-    list_login_names,
-    may_be_browser_value,
-)
+from auditor.analysis.steps.credentials.leaked_secrets import list_login_names, may_be_identifier
 from auditor.analysis.vocabulary.secrets import (
     HOSTS,
+    has_setting_noun,
+    is_browser_variable,
+    is_chat_webhook,
+    may_be_browser_value,
+    names_database_login,
     names_key,
     platform_of_tool,
     platform_of_variable,

@@ -10,9 +10,13 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions, JobContext, Login
-from auditor.analysis.steps.credentials.login_names import names_secret_manager
-from auditor.analysis.vocabulary.access import is_for_infrastructure
-from auditor.analysis.vocabulary.secrets import gives_no_access, names_key, platform_of_tool
+from auditor.analysis.vocabulary.secrets import (
+    gives_no_access,
+    is_for_infrastructure,
+    names_key,
+    names_secret_manager,
+    platform_of_tool,
+)
 from auditor.collectors.github_actions.credentials import key_uses
 from auditor.collectors.github_actions.credentials.chained_roles import list_script_logins
 from auditor.collectors.github_actions.credentials.key_uses import Received

@@ -14,7 +14,7 @@ from functools import partial
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.vocabulary.stages import names_other_environment, names_production
+from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS, names_other_environment, names_production
 from auditor.collectors.github_actions.budget import MAX_PAIRS, MAX_RUN_STEPS, Budget, TooLargeError
 from auditor.collectors.github_actions.calls.expand import FindWorkflow, JobNode, expand_jobs
 from auditor.collectors.github_actions.events.event_scripts import EventScripts, Summary
@@ -33,7 +33,7 @@ from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 _WITH_PREVIEWS = frozenset({"azure/static-web-apps-deploy", "cloudflare/pages-action", "nwtgck/actions-netlify"})
-_SWITCHES = frozenset({"push", "load", "publish", "dry-run", "dry_run", "skip", "prod", "production", "deploy"})
+_SWITCHES = CLEAR_PRODUCTION_WORDS | {"push", "load", "publish", "dry-run", "dry_run", "skip", "deploy"}
 """Inputs of actions whose value changes what a step does."""
 _REF_AS_TAG = compile_lazily(r"[\w}](?<!HEAD):\$(?:\{\{ *github\.ref_name|\{?GITHUB_REF_NAME)")
 _TAGS = compile_lazily(r"(?i)refs/(?:tags|\*|heads/\*)|ref_type|ref_name|GITHUB_REF##|git describe")

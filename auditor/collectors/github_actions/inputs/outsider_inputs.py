@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.inputs.checked_out_code import ANY_RUN, Audience, CheckedOutCode
 from auditor.analysis.steps.scripts.traced_values import FORK_ONLY, ValueOrigin, chosen
-from auditor.analysis.vocabulary.access import only_reports
+from auditor.analysis.vocabulary.secrets import only_reports
 from auditor.collectors.github_actions import known_actions
 from auditor.collectors.github_actions.credentials.account_uses import AGENTS
 from auditor.collectors.github_actions.credentials.permissions import list_token_writes

@@ -10,6 +10,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions
+from auditor.analysis.vocabulary.purposes import names_reporting_job
 from auditor.collectors.github_actions.jobs.outcomes import JobGraph
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.conditions import FAILED, SUCCEEDED, can_be_skipped, is_possible
@@ -26,7 +27,6 @@ _SWITCH = compile_lazily(
     r"(?<![\w.])(?:(?:vars|env|(?:github\.event\.)?inputs)\.[\w-]+|github\.event\.head_commit\.message)"
 )
 _LITERAL = compile_lazily(r"'([^']*)'")
-_REPORTING_JOB = compile_lazily(r"(?i)(?:(?:clean-?up|failure|notif[a-z]+|on|report|slack|status|summary)[_-]?){1,4}")
 
 
 class _Effects(Struct):
@@ -106,7 +106,7 @@ class _Steps:
         jobs = node.workflow.jobs
         lookup.run.budget.spend((len(self._delivering) + len(self._scanning)) // _COMPARISONS)
         needed = {need.text for job in jobs.values() for need in job.needs}
-        others = (job for name, job in jobs.items() if name in needed or not _REPORTING_JOB.fullmatch(name))
+        others = (job for name, job in jobs.items() if name in needed or not names_reporting_job(name))
         later = [job for job in others if any(jobs.get(need.text) is node.job for need in job.needs)]
         delivering = [each.step for each in self._delivering]
         following = [each.step for each in self._delivering if each.position > scan.position]

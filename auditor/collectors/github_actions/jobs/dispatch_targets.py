@@ -8,7 +8,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.effects.dispatches import TARGET_KEY
-from auditor.analysis.vocabulary.access import is_for_git_host, is_harmless
 from auditor.analysis.vocabulary.purposes import (
     names_deployment,
     names_other_work,
@@ -17,6 +16,7 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_name,
     stages_of_title,
 )
+from auditor.analysis.vocabulary.secrets import is_for_git_host, is_harmless
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, ends_with_production
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Credential, Dispatch, ImageSetting, Touch

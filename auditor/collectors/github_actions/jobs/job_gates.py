@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.analysis.steps.job_fields import job_gap
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.jobs.preview_environments import has_preview_environment

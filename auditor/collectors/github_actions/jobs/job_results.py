@@ -8,6 +8,7 @@ from collections.abc import Iterator
 import msgspec
 
 from auditor.analysis.steps.context import Actions
+from auditor.analysis.vocabulary.purposes import names_reporting_job
 from auditor.collectors.github_actions.jobs.outcomes import JobGraph
 from auditor.collectors.github_actions.parsing.workflow import Job
 from auditor.collectors.github_actions.steps.weakening import weaken
@@ -18,8 +19,6 @@ from auditor.readers.text.regex import compile_lazily
 _CHOSEN = compile_lazily(r"github\.event\.pull_request\.(?:labels|title|body)\b", re.IGNORECASE)
 # The results of earlier jobs, as in `needs.test.result` and `toJSON(needs)`.
 _RESULTS = compile_lazily(r"\bneeds\b(?!\.[\w-]+\.outputs)", re.IGNORECASE)
-_REPORTS = compile_lazily(r"(?i)(?:(?:send|slack|test)[_-])?(?:coverage|notif[a-z]+|report|slack|summary)")
-"""IDs of jobs that release nothing."""
 
 
 def weaken_job(actions: Actions, counts: dict[str, int], lookup: Lookup, graph: JobGraph) -> None:
@@ -53,7 +52,7 @@ def _explain_skipping(lookup: Lookup, graph: JobGraph) -> str:
 
 def _is_report(identity: str, graph: JobGraph) -> bool:
     """Return whether a job is named like a report or notification, and no other job needs it."""
-    return bool(_REPORTS.fullmatch(identity)) and all(identity not in each.needs for each in graph.nodes.values())
+    return names_reporting_job(identity) and all(identity not in each.needs for each in graph.nodes.values())
 
 
 def list_ignored_failures(identity: str, graph: JobGraph) -> Iterator[str]:

@@ -8,8 +8,8 @@ from pathlib import PurePosixPath
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.context import Clues, JobContext, Login, remove_marks
 from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS, list_settings
-from auditor.analysis.vocabulary.access import is_for_hosting
 from auditor.analysis.vocabulary.purposes import names_cleanup, names_deployment
+from auditor.analysis.vocabulary.secrets import is_for_hosting
 from auditor.analysis.vocabulary.stages import names_production, names_stage
 from auditor.collectors.github_actions.calls.call_stages import is_called_for_other_stage
 from auditor.collectors.github_actions.calls.expand import JobNode

@@ -8,11 +8,11 @@ from typing import Any
 import msgspec
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import find_job_declaration, matches_any, on_production
 from auditor.analysis.production.mentions import UNDECLARED
 from auditor.analysis.production.other_stages import omit_other_stages
 from auditor.analysis.production.unread_records import record_unread_steps
 from auditor.analysis.production.unread_steps import find_unread_steps
+from auditor.analysis.scope.declared import find_job_declaration, matches_any, on_production
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.images.implied_images import (
@@ -28,8 +28,8 @@ from auditor.analysis.steps.images.repository_images import PushedImages, add_re
 from auditor.analysis.steps.images.third_party_images import mark_third_party
 from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
-from auditor.analysis.vocabulary.access import only_reports
 from auditor.analysis.vocabulary.purposes import stages_of_title
+from auditor.analysis.vocabulary.secrets import names_messages, only_reports
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.calls.calls import call_facts, find_other_workflow
 from auditor.collectors.github_actions.calls.expand import JobNode
@@ -108,7 +108,7 @@ from auditor.model.record import Fact
 from auditor.readers.text.regex import compile_lazily
 
 _STANDARD_RUNNER = compile_lazily(r"(?:macos|ubuntu|windows)-(?:latest|slim|\d[\d.]*)(?:-\w+)?")
-_NOTIFIES = compile_lazily(r"(?i)[\w.-]+/[\w./-]*(?:alert|discord|notif|slack|telegram)[\w./-]*@")
+_ACTION_NAME = compile_lazily(r"[\w.-]+/([\w./-]*)@")
 _RESTORES = compile_lazily(
     r"(?i)roll(?:ing)?[ _-]?back|revert|restore|previous(?:[ _-][a-z]+)?[ _-]?(?:commit|image|release|revision|sha|tag|version)"
     r"(?! (?:\w+ )?fail(?:ed|s))|deploy(?: the)?[ _-]?previous"
@@ -383,7 +383,8 @@ def _only_notifies(job: AnalyzedJob) -> bool:
     secrets = job.signs.context.secrets
     has_access = job.actions.logins or job.actions.has_identity or not job.actions.has_temporary_machine
     return not has_access and all(
-        _NOTIFIES.match(effect.command)
+        (action := _ACTION_NAME.match(effect.command))
+        and names_messages(action[1])
         and not _RESTORES.search(effect.command)
         and all(only_reports(name, effect.command) for name in secrets)
         for effect in job.actions.unknown_effects

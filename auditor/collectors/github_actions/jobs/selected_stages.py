@@ -8,8 +8,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.vocabulary.access import is_for_infrastructure, may_deploy_with
 from auditor.analysis.vocabulary.purposes import Stage, stages_of_secret, stages_of_title
+from auditor.analysis.vocabulary.secrets import is_for_infrastructure, may_deploy_with
 from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS, ends_with_other_environment, names_production
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.credentials.secrets import find_secrets, secret_names

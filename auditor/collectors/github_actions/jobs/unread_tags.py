@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.vocabulary.access import is_for_git_host
+from auditor.analysis.vocabulary.secrets import is_for_git_host
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.credentials.permissions import permissions_of
 from auditor.readers.text.regex import compile_lazily

@@ -10,8 +10,8 @@ from typing import Literal
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Login
-from auditor.analysis.steps.credentials.public_names import is_public_name
 from auditor.analysis.tools.hooks.kubectl import kube_contexts
+from auditor.analysis.vocabulary.secrets import is_public_name
 from auditor.collectors.github_actions.known_actions.running import run_program
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.federation import CloudLogin

@@ -11,10 +11,11 @@ from auditor.analysis.steps.commands.checks.named_checks import find_named_check
 from auditor.analysis.steps.commands.checks.r_checks import find_r_checks
 from auditor.analysis.steps.commands.checks.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import Clues, JobContext
-from auditor.analysis.steps.credentials.leaked_secrets import BUILTINS, is_confidential, record_arguments
+from auditor.analysis.steps.credentials.leaked_secrets import BUILTINS, record_arguments
 from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.effects.uploading import record_powershell_uploads
 from auditor.analysis.steps.inputs.downloads import record_powershell_downloads
+from auditor.analysis.vocabulary.secrets import is_confidential
 from auditor.collectors.github_actions.parsing.workflow import Script
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.place import At

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from auditor.analysis.vocabulary.secrets import names_chat_service
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.conditions import SUCCEEDED, is_possible
 from auditor.collectors.github_actions.values.lookup import Lookup
@@ -20,7 +21,7 @@ _TESTS = compile_lazily(
 """A line of a shell script that does more than print."""
 _EXITS = compile_lazily(r"\bexit (?!0\b)")
 _THROWS = compile_lazily(r"\b(?:assert|exit|exitCode|parse|reject|require|setFailed|throw)\b")
-_REPORTS = compile_lazily(r"(?i)comment|discord|notif|sentry|slack|status|summary|teams|telegram|upload-artifact")
+_REPORTS = compile_lazily(r"(?i)comment|sentry|status|summary|upload-artifact")
 
 
 def find_tested_commands(script: str, commands: Sequence[Command]) -> set[At]:
@@ -53,4 +54,4 @@ def _can_fail(step: Step, lookup: Lookup) -> bool:
         return step.run is not None and _TESTS.search(step.run.text) is not None
     if step.uses.text.lower().startswith("actions/github-script@") and "script" in step.inputs:
         return _THROWS.search(step.inputs["script"].text) is not None
-    return _REPORTS.search(step.uses.text) is None
+    return not (_REPORTS.search(step.uses.text) or names_chat_service(step.uses.text))

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 from msgspec.structs import replace
 
-from auditor.analysis.vocabulary.purposes import names_other_work
+from auditor.analysis.vocabulary.purposes import mentions, names_other_work
 from auditor.collectors.github_actions.parsing.workflow import Script, Step
 from auditor.collectors.github_actions.values.conditions import SUCCEEDED, is_possible
 from auditor.collectors.github_actions.values.lookup import Lookup
@@ -29,7 +29,7 @@ _ONLY_REPORTS = compile_lazily(r"\s*(?:$|[#{}]|(?:cat|echo|else|fi|head|ls|print
 _PREPARES = compile_lazily(r"\s*(?:cd|mkdir|popd|pushd|npm ci|uv sync)(?: [\w ./=-]*)?")
 _ONLY_WAITS = compile_lazily(r"(?:(?:echo|sleep) [^\n;&|>]*(?:\n|$))+")
 _SETS_FAILED = compile_lazily(r"\s*core\.setFailed\(")
-_DELIVERS = compile_lazily(r"(?i)deploy|publish|release|migrat|\b(?:apply|push|ssh|tag|upgrade)\b")
+_CHANGES = compile_lazily(r"(?i)\b(?:apply|push|ssh|tag|upgrade)\b")
 
 
 def raise_saved_code(identity: str, script: Script, later_steps: Iterable[Step], lookup: Lookup) -> Script:
@@ -38,7 +38,7 @@ def raise_saved_code(identity: str, script: Script, later_steps: Iterable[Step],
     if "GITHUB_OUTPUT" not in script.text:
         return script
     saved = next((each for each in list(_SAVED.finditer(script.text))[:20] if _is_final_code(each)), None)
-    if saved is None or _DELIVERS.search(script.text):
+    if saved is None or _names_delivery(script.text):
         return script
     for step in later_steps:
         if _fails_for_code(step, f"steps.{identity}.outputs.{saved[1]}", lookup):
@@ -56,11 +56,15 @@ def _is_final_code(saved: re.Match[str]) -> bool:
     )
 
 
+def _names_delivery(text: str) -> bool:
+    return mentions(text, "deployment", "migration", "publication", "release") or _CHANGES.search(text) is not None
+
+
 def _may_deliver(text: str) -> bool:
     """Return whether a script or the name of an action suggests more than checks and reports."""
     lines = (line for line in text.splitlines() if not _PREPARES.fullmatch(line))
     is_known = all(_ONLY_REPORTS.match(line) or names_other_work(line) for line in lines)
-    return _DELIVERS.search(text) is not None or not (is_known or text.startswith(("actions/", "codecov/", "github/")))
+    return _names_delivery(text) or not (is_known or text.startswith(("actions/", "codecov/", "github/")))
 
 
 def _fails_for_code(step: Step, output: str, lookup: Lookup) -> bool:

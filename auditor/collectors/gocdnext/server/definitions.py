@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 
 from auditor.analysis.production.decision import decide
-from auditor.analysis.production.declared import matches_any, on_production
+from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.gocdnext import Version, files
 from auditor.collectors.gocdnext.context import PipelineContext

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.gocdnext import Config
 from auditor.collectors.gocdnext.server.collecting import find_checkouts, missing_checkout
 from auditor.collectors.gocdnext.server.deployments import Deployments

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open
-from auditor.analysis.production.declared import is_other_environment, matches_any
+from auditor.analysis.scope.declared import is_other_environment, matches_any
 from auditor.collectors.kubernetes.gitops.applications import Application, Applications
 from auditor.collectors.kubernetes.gitops.contents import Contents
 from auditor.collectors.kubernetes.gitops.images import Images

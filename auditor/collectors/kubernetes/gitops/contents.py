@@ -11,7 +11,7 @@ from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.releases import deployed_sources, releases
 from auditor.analysis.kubernetes.values import is_open, items
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes.gitops.applications import Application, Chart
 from auditor.collectors.kubernetes.gitops.images import Images
 from auditor.collectors.kubernetes.gitops.origins import Origin, Origins

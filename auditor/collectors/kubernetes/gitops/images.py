@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open, items
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes.gitops.applications import Application, Applications
 from auditor.collectors.kubernetes.gitops.origins import Origins, image_input, unknown
 from auditor.collectors.kubernetes.image_updaters import list_updates

@@ -21,7 +21,7 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open, items
-from auditor.analysis.production.declared import is_other_environment, matches_any
+from auditor.analysis.scope.declared import is_other_environment, matches_any
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collectors.kubernetes.gitops.applications import Application, Applications
 from auditor.collectors.kubernetes.gitops.origins import Origins, unknown

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes.engines import is_any_controller
 from auditor.collectors.kubernetes.kyverno.kinds import GROUP as KYVERNO_GROUP
 from auditor.collectors.kubernetes.live.escalation import (

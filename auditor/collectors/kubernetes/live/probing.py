@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes import Config, Probe
 from auditor.collectors.kubernetes.live.admission_errors import refusal
 from auditor.collectors.kubernetes.live.api import Api, open_connection

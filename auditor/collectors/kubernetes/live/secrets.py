@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.live.api import Api
 from auditor.collectors.kubernetes.live.secret_metadata import OPTIONS, WITHHELD, secrets_path

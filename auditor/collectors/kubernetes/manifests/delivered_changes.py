@@ -12,7 +12,7 @@ from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import possible_paths
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object
-from auditor.analysis.production.declared import is_other_environment
+from auditor.analysis.scope.declared import is_other_environment
 from auditor.analysis.vocabulary.stages import (
     may_be_product_name,
     names_other_environment,

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator
 from os.path import relpath
 from pathlib import Path
 
-from auditor.analysis.production.declared import is_other_environment, matches_any
+from auditor.analysis.scope.declared import is_other_environment, matches_any
 from auditor.analysis.vocabulary.stages import (
     ENVIRONMENT_PARENTS,
     ends_with_other_environment,

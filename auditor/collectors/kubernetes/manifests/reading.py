@@ -22,8 +22,8 @@ from auditor.analysis.kubernetes.installation import (
 )
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, TEST_GROUPS, TESTS, is_kustomization
 from auditor.analysis.kubernetes.objects import LIST_IT, WORKLOADS, Manifests, Object, Trouble
-from auditor.analysis.production.declared import matches_any
 from auditor.analysis.rollouts import OBJECTS, is_supported
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes.engines import configures_controller
 from auditor.collectors.kubernetes.manifests import (
     delivered_changes,

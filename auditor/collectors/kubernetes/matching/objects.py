@@ -7,7 +7,7 @@ from posixpath import basename
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes.admission import applied
 from auditor.collectors.kubernetes.matching.compared_fields import COMPARED_KINDS
 from auditor.collectors.kubernetes.matching.differences import FieldDifference, differences

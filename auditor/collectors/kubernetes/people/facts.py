@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from auditor.analysis.kubernetes.objects import Manifests, Trouble
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.namespaces import production_views
 from auditor.collectors.kubernetes.live.deployers import EXEC_REQUIRES_CREATE, namespaces

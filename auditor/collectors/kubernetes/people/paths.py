@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes.live.escalation import MASTERS, approves_users, bindable_roles, code, full_access
 from auditor.collectors.kubernetes.live.permissions import can_change_workloads
 from auditor.collectors.kubernetes.live.roles import READ, Grant, Roles, service_account

@@ -12,8 +12,9 @@ from auditor.analysis.steps.commands.checks import exit_codes, ineffective_check
 from auditor.analysis.steps.commands.checks.named_checks import Kind, find_named_checks
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.hooks.docker import compose
-from auditor.analysis.vocabulary.access import is_for_infrastructure
-from auditor.analysis.vocabulary.purposes import find_action_tool, names_deployment, names_documentation
+from auditor.analysis.vocabulary.purposes import find_action_tool, mentions, names_deployment, names_documentation
+from auditor.analysis.vocabulary.secrets import is_for_infrastructure
+from auditor.analysis.vocabulary.stages import mentions_production
 from auditor.model.facts.actions import Check
 from auditor.model.place import At
 from auditor.readers.shell.simple import SHELLS
@@ -77,7 +78,6 @@ _KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
 )
 _CHECKING_FILE = compile_lazily(r"^(?:check|verify)[_-](?=[\w-]+\.(?:py|[cm]?[jt]s)$)")
 """The verb in a name such as `verify-env.ts`, which does not indicate tests."""
-_DEPLOYS = compile_lazily(r"deploy|prod(?!uct)|release|promote|rollout|ship", re.IGNORECASE)
 _DEPLOY_TASK = compile_lazily(r"(?:[\w:-]*:(?<!test:)(?<!build:))?(?:deploy[\w-]*|(?!pre(?:pare)?[A-Z])[a-z]\w*Deploy)")
 _MAVEN_CHECKS = frozenset({"package", "install", "verify", "deploy"})
 _MAVEN_LINTER = compile_lazily(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
@@ -180,7 +180,7 @@ def record_check(command: Command, context: JobContext) -> bool:
         _add_check("lint", command, context, tool="sonar")
     tasks = [word for word in words if not word.startswith("-")]
     if not (_kinds(tasks[0]) if name in _MANY_TASKS and tasks[1:] and tasks[0] != "run" else kinds) and any(
-        _DEPLOYS.search(task) or names_deployment(task) for task in tasks
+        mentions(task, "deployment", "release") or mentions_production(task) or names_deployment(task) for task in tasks
     ):
         return False
     return bool(kinds) or (name in _HARMLESS_BUILDS and not runs_own_program(command))

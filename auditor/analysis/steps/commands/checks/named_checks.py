@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
+from auditor.analysis.vocabulary.words import split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
@@ -17,7 +18,6 @@ _WORDS: dict[Kind, frozenset[str]] = {
     "tests": _LISTS.words("tests"),
     "build": _LISTS.words("build"),
 }
-_WORD = compile_lazily(r"e2e|E2E|ESLint|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])and(?![a-z])|[,&+/]")
 _DETAILS = compile_lazily(r"(?i)\(.*|\$\{\{.*| (?:for|in|on|using|with) .*|\.\w{1,3}$")
 MAX_NAME = 200
@@ -27,7 +27,7 @@ def find_named_checks(name: str) -> list[Kind]:
     """Return the checks that a name ends with, such as "Run unit tests" or `build-and-test.py`. A build or linter can
     also come first, as in "Lint templates". "Upload test results" and "Test connection" name no check."""
     parts = [
-        [word for word in map(str.lower, _WORD.findall(part)) if word not in _FILLERS]
+        [word for word in split_words(part.replace("ESLint", "Eslint")) if word not in _FILLERS]
         for part in _CONJUNCTION.split(_DETAILS.sub("", name[:MAX_NAME]))
     ]
     parts = [words for words in parts if words and _OTHER_WORK.isdisjoint(words)]

@@ -10,6 +10,7 @@ from auditor.analysis.steps.commands.checks import smoke_tests
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.options import HTTP_CLIENTS
+from auditor.analysis.vocabulary.purposes import mentions
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
@@ -27,7 +28,6 @@ _OTHER_WORK = compile_lazily(
     r"|(?<!get-)job|migration|pipeline|scan|snapshot|task|test|upload|workflow)s?|runs)\b"
 )
 _HOST = compile_lazily(r"https?://[^/ ]*")
-_NAMES_DEPLOYMENT = compile_lazily(r"(?i)deploy|release|rollout")
 _READS = compile_lazily(r"\b(?:describe|get|info|inspect|list|show|status|view)\b")
 _CLIENTS_WITH_SERVICES = frozenset({"aws", "az", "gcloud"})
 
@@ -102,9 +102,9 @@ def record_poll(read: Command, context: JobContext) -> bool:
     actions, resource = context.actions, _name_resource(read)
     secrets = context.secrets_in(" ".join(read.words))
     if read.name in HTTP_CLIENTS:
-        is_read = bool(secrets and _NAMES_DEPLOYMENT.search(resource)) and not smoke_tests.sends_data(read)
+        is_read = bool(secrets and mentions(resource, "deployment", "release")) and not smoke_tests.sends_data(read)
     else:
-        is_read = resource == "status" or bool(_READS.search(resource) and _NAMES_DEPLOYMENT.search(resource))
+        is_read = resource == "status" or bool(_READS.search(resource) and mentions(resource, "deployment", "release"))
     if not is_read or names_other_environment(_HOST.sub("", resource)):
         return False
     changes = [(each.tool, each.at) for each in actions.touches if each.verb in {"change", "deploy"}]

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 import msgspec
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Smoke, Touch
 from auditor.readers.text.regex import compile_lazily

@@ -12,6 +12,8 @@ from auditor.analysis.steps.commands.checks import smoke_targets
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.tools.hooks.ssh import server_effects
+from auditor.analysis.vocabulary.stages import STAGE_WORDS
+from auditor.analysis.vocabulary.words import normalize
 from auditor.model.facts.actions import Smoke, UnknownCommand
 from auditor.model.place import At
 from auditor.readers.shell.state import SOMETIMES, Command
@@ -24,7 +26,6 @@ _HIDES_EXIT_CODE = compile_lazily(r"[|;\n]|(?<!&)&(?:\s|$)")
 NO_FAIL = "without `--fail`, error responses count as success"
 _SENDS = compile_lazily(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
 _POSTS = compile_lazily(r"--(?:post|body)-.*")  # options of wget
-_WORD_BREAK = compile_lazily(r"[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])")
 _SERVICE_TEST = compile_lazily(
     r"\b(?:smoke\w*|e2e|end to end|acceptance|health(?:check|y|z)?|synthetics?|cypress|playwright|newman|k6|hurl"
     r"|(?:ping|check|test|wait for|wait on) (?:url|endpoint|site|website|http|response)|(?:url|http|site) (?:check|status))\b"
@@ -38,7 +39,7 @@ _AROUND_TESTS = compile_lazily(
     r"\b(?:install|setup|set up|cache|upload|download|report|results?|notify|notification|slack|comment|summary|seed"
     r"|check out|checkout|login|credentials|create|delete|clean ?up|disable|enable|update|npm ci)\b"
 )
-_TEST_WORDS = frozenset({"api", "check", "checks", "prod", "production", "run", "staging", "test", "tests", "the"})
+_TEST_WORDS = STAGE_WORDS | {"api", "check", "checks", "run", "tests", "the"}
 _OTHER_REQUEST = compile_lazily(r"\b(?:ping url|purge|(?:in|re)validate|notify|sitemap|(?:clear|flush) cache)\b")
 _SUBSTITUTION = compile_lazily(r"\$\((?!git rev-parse).*\)")
 _VERSION = compile_lazily(
@@ -255,7 +256,7 @@ def _split_names(names: Iterable[str]) -> str:
 
 @cache_by_text
 def _split_text(text: str) -> str:
-    return _WORD_BREAK.sub(" ", text).lower()
+    return normalize(text).replace("_", " ").lower()
 
 
 def mark_later_probes(deployment: At, actions: Actions) -> None:

@@ -6,6 +6,7 @@ from auditor.analysis.steps.commands.checks import smoke_targets
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.hooks.docker import compose
 from auditor.analysis.vocabulary.purposes import stages_of_arguments
+from auditor.analysis.vocabulary.stages import mentions_production
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
@@ -19,7 +20,7 @@ _PROXY = compile_lazily(r"proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
 _SETTING = compile_lazily(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGRES|^PG|MYSQL|JDBC")
 _ADDRESS = compile_lazily(r"(?i)(?:HOST(?:NAME)?|UR[IL]|DSN|STRING)$")
 _LOCAL_HOST = compile_lazily(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
-_MAY_SELECT_HOST = compile_lazily(r"(?i)[$@]|://|conf|host|prod|server|(?:^| )-[hS]")
+_MAY_SELECT_HOST = compile_lazily(r"(?i)[$@]|://|conf|host|server|(?:^| )-[hS]")
 _MODES = ("APP_ENV", "MIX_ENV", "NODE_ENV", "RACK_ENV", "RAILS_ENV")
 _LOCAL_PORTS = "local ports"
 """Key in `Actions.current`: `database` after the job has started one, `elsewhere` behind a tunnel or on a server."""
@@ -84,7 +85,8 @@ def is_temporary(command: Command, text: str, context: JobContext) -> bool:
     addresses = [command.variable(name) for name in names if _ADDRESS.search(name)]
     is_local = bool(_LOCAL_HOST.search(text) or (addresses and all(map(_LOCAL_HOST.search, addresses))))
     settings = [text, *map(command.variable, _MODES), command.files.get(".env", "")]
-    is_local = is_local or not (addresses or any(map(_MAY_SELECT_HOST.search, settings)) or _may_have_access(context))
+    may_select_host = any(_MAY_SELECT_HOST.search(each) or mentions_production(each) for each in settings)
+    is_local = is_local or not (addresses or may_select_host or _may_have_access(context))
     if not is_local or "production" in stages_of_arguments(command.words):
         return False
     values = [value for name, each in context.variables.items() if _SETTING.search(name) for value in each]

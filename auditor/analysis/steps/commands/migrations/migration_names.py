@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from auditor.analysis.vocabulary.purposes import names_deployment
+from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
 MAX_NAME = 200
 _LISTS = WordLists(__file__, "migrations.yaml")
-_FORWARD = _LISTS.words("forward_words")
+_FORWARD = _LISTS.words("forward_words") | PRODUCTION_WORDS
 _DATABASE = _LISTS.words("database_words")
 _OTHER_WORK = _LISTS.words("other_work")
 _MIGRATE = frozenset({"migrate", "migrating", "migration", "migrations", "migrator"})

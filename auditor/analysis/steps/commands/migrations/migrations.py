@@ -9,6 +9,7 @@ from auditor.analysis.steps.commands.migrations import local_databases
 from auditor.analysis.steps.commands.migrations.timeouts import disabled_timeouts
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.vocabulary.secrets import is_for_database
 from auditor.model.record import Remark
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
@@ -16,9 +17,6 @@ from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "migrations.yaml")
 
-_DATABASE = compile_lazily(
-    r"(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGRES|PG_?|MYSQL|JDBC|SQL|MIGRAT", re.IGNORECASE
-)
 # Tool -> verbs that change the schema, revert migrations or change the migration history.
 _RAILS = (
     "db:migrate db:rollback db:migrate:down db:migrate:redo db:migrate:reset db:schema:load "
@@ -280,8 +278,8 @@ def _has_database_settings(command: Command, context: JobContext) -> bool:
     names = [*command.variables, *command.prefix]
     return (
         context.actions.has_tunnel
-        or bool(context.secrets_like(_DATABASE))
-        or any(_DATABASE.search(name) or _STAGE.search(name) for name in names)
+        or bool(context.secrets_like(is_for_database))
+        or any(is_for_database(name) or _STAGE.search(name) for name in names)
         or any(word.startswith("-") or set(word) & set("$=:") for word in command.words[1:])
     )
 
@@ -312,7 +310,7 @@ def record_change(
         command.at,
         kind,
         tool,
-        credentials=secrets or variable_secrets or context.secrets_like(_DATABASE),
+        credentials=secrets or variable_secrets or context.secrets_like(is_for_database),
         command=verbs,
         why="" if command.fails else command.why,
         disabled=[*disabled_timeouts(command), *(disabled or [])],

@@ -28,9 +28,9 @@ reporting_options:
 script_runners: [bun, deno, go, just, make, node, npm, php, pnpm, python, python3, ruby, task, ts-node, tsx, yarn]
 
 # Words beside `migrate` in the name or the arguments of a script that applies migrations. Add only words that cannot
-# mean that the script creates, checks or reverts a migration.
-forward_words: [all, any, apply, applying, cd, ci, deploy, ecs, exec, execute, for, in, job, latest, live, "on",
-  perform, prod, production, remote, run, running, script, scripts, start, task, the, to, up, upgrade]
+# mean that the script creates, checks or reverts a migration. The words for production count too.
+forward_words: [all, any, apply, applying, cd, ci, deploy, ecs, exec, execute, for, in, job, latest, "on",
+  perform, remote, run, running, script, scripts, start, task, the, to, up, upgrade]
 
 # Words for a database. Beside `migrate`, they indicate a migration even if the name has unknown words.
 database_words: [alembic, database, databases, db, django, drizzle, ef, flyway, knex, liquibase, mongo, mongodb,

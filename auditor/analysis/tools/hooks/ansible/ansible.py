@@ -14,8 +14,8 @@ from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.files.workspace import join_path
 from auditor.analysis.tools.hooks.ansible.playbooks import IGNORES_FAILURE, UNREAD_TASKS, Playbook
 from auditor.analysis.tools.hooks.ssh import servers
-from auditor.analysis.tools.hooks.ssh.remote import SSH_KEY
 from auditor.analysis.vocabulary.purposes import names_deployment
+from auditor.analysis.vocabulary.secrets import is_ssh_key
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -30,7 +30,7 @@ _ONLY_READS = ("--check", "--list-hosts", "--list-tasks", "--syntax-check", "--v
 
 def ansible(command: Command, context: JobContext) -> None:
     """Record `ansible` or `ansible-playbook`. It deploys if a task starts a new version, or a name says so."""
-    arguments, credentials = options.parse(command.words[1:], _OPTIONS), context.secrets_like(SSH_KEY)
+    arguments, credentials = options.parse(command.words[1:], _OPTIONS), context.secrets_like(is_ssh_key)
     if arguments.has(*_ONLY_READS):
         record_touch(context, command.at, "observe", "ansible", credentials=credentials)
         return

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from itertools import takewhile
 from typing import Any
 
@@ -20,6 +19,7 @@ from auditor.analysis.steps.effects import messages
 from auditor.analysis.steps.effects.deployments import record_touch, referenced_images
 from auditor.analysis.tools.hooks.docker import cloud_registries
 from auditor.analysis.tools.hooks.ssh import dokku, server_files, servers
+from auditor.analysis.vocabulary.secrets import is_for_cloud, is_ssh_key
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import is_reference, mask_references
@@ -39,8 +39,6 @@ _KAMAL = _LISTS.mapping("kamal_effects")
 _BUILDS = frozenset({"cdk synth", "netlify build", "sam build", "serverless package", "sls package"})
 _VERCEL_LOCAL = frozenset({"build", "dev", "link", "pull", "whoami"})
 
-SSH_KEY = compile_lazily(r"SSH|DEPLOY.*KEY|ID_RSA|PRIVATE_KEY", re.IGNORECASE)
-CLOUD_KEY = compile_lazily(r"GCP|GCLOUD|GOOGLE|AWS|AZURE|ARM_|CLOUD|TF_|TERRAFORM|PULUMI|DEPLOY", re.IGNORECASE)
 _HOST = compile_lazily(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)|(?:scp|rsync)://")
 _OUTSIDE_JOB = compile_lazily(r"(?i)\$(?![{ ]*(?:github.workspace|runner.temp))|~|/(?!(?:tmp|workspace)\b)")
 """On a self-hosted runner, such a folder can be served."""
@@ -97,7 +95,7 @@ def ssh(
             verb, details = "rollback", {}
         elif not verb and command in context.actions.failure_handlers and command.precedes_failure:
             details = {}  # an attempt to repair the deployment is no further one
-        verb, credentials = verb or ("deploy" if details else "change"), secrets or context.secrets_like(SSH_KEY)
+        verb, credentials = verb or ("deploy" if details else "change"), secrets or context.secrets_like(is_ssh_key)
         details |= {"program": program} if program else {}
         record_touch(context, command.at, verb, command.name, cluster=cluster, credentials=credentials, **details)
 
@@ -119,7 +117,7 @@ def _copies_to_host(paths: list[str], command: Command, context: JobContext) -> 
         return True
     target = "".join(paths[-1:])
     is_unknown = bool(is_reference(target) or _STORED.match(target)) and not _LOCAL_FOLDER.search(target.split("/")[0])
-    return is_unknown and (command.name == "scp" or bool(context.secrets_like(SSH_KEY)))
+    return is_unknown and (command.name == "scp" or bool(context.secrets_like(is_ssh_key)))
 
 
 def _normalize(command: Command) -> Command:
@@ -307,7 +305,7 @@ def cloud_credentials(command: Command, context: JobContext) -> list[str]:
         _used_secrets(command, context)
         or context.secrets_in(context.actions.current.get("credential", ""))
         or context.login_credentials()
-        or context.secrets_like(CLOUD_KEY)
+        or context.secrets_like(is_for_cloud)
     )
 
 

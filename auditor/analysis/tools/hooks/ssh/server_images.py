@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from auditor.analysis.production.first_party import is_well_known, official_images
+from auditor.analysis.scope.first_party import is_well_known, official_images
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import referenced_images

@@ -9,9 +9,10 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.images.digest_origin import locate_file
 from auditor.analysis.steps.inputs import remote_manifests
-from auditor.analysis.tools.hooks.ssh.remote import CLOUD_KEY, record_variable_command
+from auditor.analysis.tools.hooks.ssh.remote import record_variable_command
 from auditor.analysis.tools.hooks.terraform import terraform_images, terraform_variables
 from auditor.analysis.tools.hooks.terraform.terraform_modules import Module, note_package, read_module
+from auditor.analysis.vocabulary.secrets import is_for_cloud
 from auditor.readers.shell.state import Command
 from auditor.readers.text.word_lists import WordLists
 
@@ -59,7 +60,7 @@ def terraform(command: Command, context: JobContext) -> None:
             command.at,
             "deploy" if deploys else verb,
             "terraform" if command.name in {"tofu", "terragrunt"} else command.name,
-            credentials=context.login_credentials() or context.secrets_like(CLOUD_KEY),
+            credentials=context.login_credentials() or context.secrets_like(is_for_cloud),
             images=images,
             folder=folder if verb == "change" and words[:1] == ["apply"] else "",
             platform="task" if deploys and module.runs_only_tasks() else UNSET,

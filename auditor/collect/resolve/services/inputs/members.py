@@ -7,8 +7,7 @@ from collections.abc import Iterable, Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Unread
-from auditor.analysis.steps.credentials.public_names import is_public_name
-from auditor.analysis.vocabulary.access import is_harmless
+from auditor.analysis.vocabulary.secrets import is_harmless, is_public_name
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs.registries import list_publishers
 from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe, name_of

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.analysis.people.permissions import Unread
-from auditor.analysis.production.declared import on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs import third_parties
 from auditor.collect.resolve.services.inputs.writes import (

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Unread
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs import outsiders
 from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, describe

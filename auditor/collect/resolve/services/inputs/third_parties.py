@@ -8,7 +8,7 @@ from typing import Literal
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs.writes import Use, Write, by_any_writer, name_of
 from auditor.readers.text.word_lists import WordLists

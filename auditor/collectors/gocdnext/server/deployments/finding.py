@@ -9,7 +9,7 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary.stages import names_production, undeclared_reason
 from auditor.collectors.gocdnext.server.admin import LOOKBACK
 from auditor.collectors.gocdnext.server.definitions import Definition

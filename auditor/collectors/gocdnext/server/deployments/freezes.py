@@ -13,7 +13,7 @@ from itertools import pairwise
 
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary.stages import names_production
 from auditor.collectors.gocdnext.server.admin import MISSING_EVENTS_HINT
 from auditor.collectors.gocdnext.server.deployments.finding import Finder, PastDeployment

@@ -8,7 +8,7 @@ from datetime import datetime
 
 from msgspec import Struct
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.gocdnext.server.definitions import POLICY_PREFIX
 from auditor.collectors.gocdnext.server.deployments.approvals import Vote
 from auditor.collectors.gocdnext.server.deployments.attempts import read_attempts

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import cache
 
-from auditor.analysis.production.declared import matches_any
+from auditor.analysis.scope.declared import matches_any
 from auditor.model.configuration import UNEDITED_IMAGES, Scope
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
