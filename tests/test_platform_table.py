@@ -1,35 +1,14 @@
-"""The rows of platforms.yaml, which determine whether a deployment tool waits."""
-
-import re
-from pathlib import Path
+"""The rows of the catalog that determine whether a deployment tool waits."""
 
 import pytest
-import yaml
 
-from auditor.analysis.steps.commands import platforms
 from tests.test_production_jobs import job, write
 from tests.test_steps_around_deployments import CHECKOUT, results
-
-TABLE = Path(platforms.__file__).with_name("platforms.yaml").read_text(encoding="utf-8")
 
 
 def deploy(text):
     key = {"DEPLOY_KEY": "${{ secrets.DEPLOY_KEY }}"}
     return {"name": "Deploy", "uses" if text.endswith("@v1") else "run": text, "env": key}
-
-
-def test_rows_are_sorted_and_unique():
-    keys = [key.value for key, _ in yaml.compose(TABLE).value]
-    assert keys == sorted(set(keys))
-
-
-def test_each_row_can_match_and_has_a_valid_rule():
-    for key, row in yaml.safe_load(TABLE).items():
-        program, *words = key.split()
-        assert set(row) <= set(platforms.Target.__struct_fields__), key
-        assert platforms.find_target(program, words).waits == row.get("waits", ""), key
-        assert re.fullmatch(r"|always|never|(?:unless|with)(?: \S+)+", row.get("waits", "")), key
-        assert "/" not in key or key.islower(), key
 
 
 @pytest.mark.parametrize(

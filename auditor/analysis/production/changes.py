@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Literal, NamedTuple
 
 from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
+from auditor.analysis.tools.loading import has_trait
 from auditor.analysis.vocabulary.purposes import (
     names_deployment,
     names_other_work,
@@ -18,10 +19,11 @@ from auditor.analysis.vocabulary.secrets import may_deploy_with
 from auditor.model.configuration import TARGET_SETTINGS, Scope
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.word_lists import WordLists
 
-_GENERAL_TOOLS = WordLists(__file__, "changes.yaml").words("general_tools") | {TYPED_COMMAND}
-_DEPLOYING_COMMANDS = WordLists(__file__, "changes.yaml").words("deploying_commands")
+_DEPLOYING_COMMANDS = frozenset(
+    {"create-invalidation", "run-command", "send-command", "ssh", "start-instance-refresh", "update-container"}
+)
+"""Commands of cloud clients that run commands on servers, replace servers, or publish the files of a site."""
 OUTPUTS = "(?:_site|build|dist|out|public)"
 _FILLS_BUCKET = compile_lazily(rf"sync (?:-\S+ ){{0,4}}(?:\S{{1,200}}/)?{OUTPUTS}/? (?:gs|s3)://[\w.-]+/?(?: |$)")
 """The output of a build becomes the content of a whole bucket, as for a site."""
@@ -57,7 +59,9 @@ def is_deployment(touch: Touch, job: JobSigns) -> bool:
         return False
     return (
         touch.verb != "change"
-        or touch.tool in _GENERAL_TOOLS
+        or has_trait(touch.tool, "changes_services")
+        or touch.tool == TYPED_COMMAND
+        or touch.tool.startswith("wrangler ")
         or bool(touch.commits or touch.environment)
         or any(map(names_deployment, [*titles, *job.pipeline_names]))
         or not _DEPLOYING_COMMANDS.isdisjoint(job.clues(touch.at).arguments[:4])

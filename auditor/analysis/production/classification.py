@@ -23,8 +23,8 @@ from auditor.analysis.production.other_stages import (
 )
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.scope.declared import list_targets, matches_any, on_production
-from auditor.analysis.steps.commands.interpreting import DEPLOYMENT_TOOLS
 from auditor.analysis.steps.effects.deployment_repository import may_be_deployed
+from auditor.analysis.tools.loading import is_deployment_tool
 from auditor.analysis.vocabulary.purposes import (
     Stage,
     names_deployment,
@@ -105,7 +105,7 @@ def _restarts_service(touch: Touch, job: JobSigns) -> bool:
     """Return whether a deployment tool restarts a service of an unnamed stage."""
     if {"ps:restart", "restart"}.isdisjoint(job.clues(touch.at).arguments):
         return False
-    if touch.verb != "change" or touch.tool not in DEPLOYMENT_TOOLS or job.is_for_requests or is_preview(touch, job):
+    if touch.verb != "change" or not is_deployment_tool(touch.tool) or job.is_for_requests or is_preview(touch, job):
         return False
     is_explained = any(map(names_other_work, job.telling_names))
     is_elsewhere = _find_target_stage(touch) == "other" or job.is_elsewhere(touch.at)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.commands.migrations.migration_names import requests_migration
-from auditor.analysis.steps.commands.platforms import find_target
 from auditor.analysis.steps.context import Clues
 from auditor.analysis.tools.hooks.ssh.server_effects import SERVICE_MANAGERS
+from auditor.analysis.tools.unread import find_target
 from auditor.analysis.vocabulary.purposes import (
     names_deployment,
     names_dns,
@@ -125,7 +125,7 @@ def is_named_deployment(effect: UnknownCommand, job: JobSigns) -> bool:
 
 
 def _is_listed_deployment(command: str) -> bool:
-    """Return whether platforms.yaml lists a command as a deployment, although its verb does not indicate one."""
+    """Return whether the catalog lists a command as a deployment, although its verb does not indicate one."""
     program, _, arguments = command.partition(" ")
     return find_target(program, arguments.split()).deploys and "--dry-run" not in arguments
 

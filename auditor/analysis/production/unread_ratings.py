@@ -23,10 +23,10 @@ from auditor.analysis.production.unread_purposes import (
     targets_production,
     writes_file,
 )
-from auditor.analysis.steps.commands.interpreting import DEPLOYMENT_TOOLS
-from auditor.analysis.steps.commands.platforms import find_target
 from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
 from auditor.analysis.tools.hooks.ssh.inspections import reads_state
+from auditor.analysis.tools.loading import is_deployment_tool
+from auditor.analysis.tools.unread import find_target
 from auditor.analysis.vocabulary.purposes import (
     find_action_tool,
     names_backup,
@@ -146,7 +146,7 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         return UnreadStep(effect, credentials, False)
     if job.is_elsewhere(effect.at):
         return None
-    may_deploy = effect.command.partition(" ")[0] in DEPLOYMENT_TOOLS and not any(map(names_test, job.names[:1]))
+    may_deploy = is_deployment_tool(effect.command.partition(" ")[0]) and not any(map(names_test, job.names[:1]))
     if may_deploy and any(map(is_for_infrastructure, credentials)):
         is_possible = True  # a name such as `build` does not explain an unknown subcommand
     elif is_other_work:

@@ -16,13 +16,13 @@ from auditor.analysis.production.unread_purposes import (
 )
 from auditor.analysis.production.unread_ratings import UnreadStep
 from auditor.analysis.steps.commands.checks.smoke_tests import mark_later_probes
-from auditor.analysis.steps.commands.platforms import builds_image, find_action_target, find_target
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.hooks.ssh import dokku
 from auditor.analysis.tools.hooks.ssh.servers import find_waiting
+from auditor.analysis.tools.unread import builds_image, find_action_target, find_target
 from auditor.analysis.vocabulary.purposes import (
     find_program,
     names_database,

@@ -18,10 +18,10 @@ except ImportError:  # PyYAML without libyaml
 def load_table(file: Path) -> object:
     """Return the content of a YAML file of this package, without locations. All scalars are strings."""
     data = file.read_bytes()
-    return prepare(__file__, data, lambda: _parse(data))
+    return prepare(__file__, data, lambda: parse_table(data))
 
 
-def _parse(data: bytes) -> object:
+def parse_table(data: bytes) -> object:
     """Parse a table in half the time of `yaml.load`."""
     anchors: dict[str | None, object] = {}
     levels: list[tuple[str | None, list[object]]] = [(None, [])]

@@ -5,24 +5,21 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from functools import cache
-from importlib import import_module
 from itertools import filterfalse
 from typing import Any
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps import options
-from auditor.analysis.steps.commands import authorized_requests, launchers, local_commands, nested, triggers
+from auditor.analysis.steps.commands import authorized_requests, described, launchers, local_commands, nested, triggers
 from auditor.analysis.steps.commands.checks import checks, polls, smoke_targets, smoke_tests
 from auditor.analysis.steps.commands.checks.run_checks import record_run_check
 from auditor.analysis.steps.commands.migrations import indirect_migrations, local_databases, migrations
-from auditor.analysis.steps.context import Clues, JobContext
+from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects import messages, sboms, uploading
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.effects.github_writes import is_auto_release, record_github_write
 from auditor.analysis.steps.files import file_text
 from auditor.analysis.steps.files.manifest_edits import record_image_edit, record_manifest_command
-from auditor.analysis.steps.files.manifests import TemplateImages
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.images.digest_checks import record_comparison
 from auditor.analysis.steps.images.digest_origin import note_lookup
@@ -31,10 +28,11 @@ from auditor.analysis.steps.inputs.verifications import record_image_verificatio
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.scripts import tasks
 from auditor.analysis.tools.hooks import git
-from auditor.analysis.tools.hooks.docker import builders, compose, images, remote_docker
-from auditor.analysis.tools.hooks.kubectl import kube_contexts
+from auditor.analysis.tools.hooks.docker import builders, remote_docker
 from auditor.analysis.tools.hooks.scanners import scanning
 from auditor.analysis.tools.hooks.ssh import servers
+from auditor.analysis.tools.loading import has_trait, is_evaluated, load_hook
+from auditor.analysis.tools.matching import find_tool
 from auditor.analysis.vocabulary.purposes import is_sentence, names_deployment
 from auditor.analysis.vocabulary.secrets import may_be_deploy_hook
 from auditor.readers.shell import powershell
@@ -48,96 +46,32 @@ from auditor.words import clip
 
 _LISTS = WordLists(__file__, "programs.yaml")
 
-Handler = Callable[[Command, JobContext], None]
-
-
-def _load_lazily(module: str, function: str) -> Callable[..., Any]:
-    """Return a function that imports its module on first use, because most repositories do not use the tool."""
-
-    def run(*arguments: object) -> object:
-        return getattr(import_module(f"auditor.analysis.tools.hooks.{module}"), function)(*arguments)
-
-    return run
-
 
 def values_reader(workspace: Workspace) -> Callable[[str], dict[str, str] | None]:
     """Return `helm_settings.read_values_file` for a repository. It reads each file once."""
-    return cache(lambda name: _load_lazily("helm.helm_settings", "read_values_file")(name, workspace))
+    return cache(lambda name: load_hook("helm.helm_settings.read_values_file")(name, workspace))
 
 
-template_images: TemplateImages = _load_lazily("helm.helm_images", "template_images")
-run_cloud_client: Handler = _load_lazily("ssh.remote", "cloud")
-TOOLS: dict[str, Handler] = {
-    **dict.fromkeys(("helm", "helm3"), _load_lazily("helm.helm", "helm")),
-    **dict.fromkeys(("kubectl", "oc", "k3s", "kubecolor"), _load_lazily("kubectl.cluster", "kubectl")),
-    **dict.fromkeys(("kubectl-argo-rollouts", "argo-rollouts"), _load_lazily("kubectl.cluster", "argo_rollouts")),
-    "kustomize": _load_lazily("kubectl.cluster", "kustomize"),
-    "argocd": _load_lazily("kubectl.cluster", "argocd"),
-    "flux": _load_lazily("kubectl.cluster", "flux"),
-    **dict.fromkeys(("kubectx", "kubens"), kube_contexts.kubectx),
-    **dict.fromkeys(("kind", "k3d", "minikube", "k0s", "microk8s"), kube_contexts.create_cluster),
-    "helmfile": _load_lazily("kubectl.cluster", "helmfile"),
-    **dict.fromkeys(("ssh", "scp", "rsync", "sftp"), _load_lazily("ssh.remote", "ssh")),
-    **dict.fromkeys(("ansible-playbook", "ansible"), _load_lazily("ansible.ansible", "ansible")),
-    **dict.fromkeys(("terraform", "tofu", "terragrunt", "pulumi"), _load_lazily("terraform.terraform", "terraform")),
-    **dict.fromkeys(
-        _LISTS.words("cloud_clients"),
-        run_cloud_client,
-    ),
-    "wrangler": _load_lazily("wrangler", "wrangler"),
-    **dict.fromkeys(
-        ("docker", "podman", "nerdctl", "buildah", "img"),
-        lambda command, context: images.docker(command, context, _run_image_tool),
-    ),
-    **dict.fromkeys(("executor", "kaniko"), images.kaniko),
-    **dict.fromkeys(("crane", "gcrane", "skopeo", "regctl", "oras"), images.crane),
-    "ko": images.ko,
-    "pack": builders.pack,
-    **dict.fromkeys(("buildctl", "buildctl-daemonless.sh", "depot"), builders.build_like_docker),
-    "cosign": _load_lazily("signing", "cosign"),
-    "notation": _load_lazily("signing", "notation"),
-    "syft": _load_lazily("signing", "syft"),
-    "trivy": scanning.trivy,
-    "grype": scanning.grype,
-    "snyk": scanning.snyk,
-    "dependency-check.sh": lambda command, context: scanning.record_other_scan(
-        replace(command, words=["dependency-check", *command.words[1:]]), context
-    ),
-    **dict.fromkeys(("gitleaks", "trufflehog", "detect-secrets", "detect-secrets-hook", "ggshield"), scanning.secrets),
-    **dict.fromkeys(
-        _LISTS.words("scanners"),
-        scanning.record_other_scan,
-    ),
-    "git": git.git,
-    **dict.fromkeys(("gh", "glab", "hub"), git.gh),
-    **dict.fromkeys(
-        ("semantic-release", "goreleaser", "release-it", "standard-version", "release-please"), git.release_tool
-    ),
-}
+def template_images(*arguments: Any) -> Any:
+    """Call `helm_images.template_images`, which is imported on first use."""
+    return load_hook("helm.helm_images.template_images")(*arguments)
+
 
 HARMLESS = _LISTS.words("harmless")
-_SUBCOMMANDS = _LISTS.mapping("subcommands")
-_GROUPS = _LISTS.mapping("groups")
-_GROUP_OPTIONS = _LISTS.words("group_options")
-_GENERAL_CLIENTS = frozenset({"aws", "az", "gcloud", "gsutil"})
-DEPLOYMENT_TOOLS = frozenset({*_SUBCOMMANDS, *_LISTS.words("cloud_clients"), "terragrunt", "tofu"}) - _GENERAL_CLIENTS
 _BASIC = _LISTS.words("basic")
 _INTERPRETERS = _LISTS.words("interpreters")
-_PREPARES = compile_lazily(r"(?:cd|set|(?:bun|bundle|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|install|sync))(?: |$)")
 _AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
 _INSTALLS_PACKAGES = compile_lazily(r"((?:p?npm|yarn)(?: global)? (?:add|i|install))(?: [\w@-]\S*)+")
 """The name of a package, such as `ftp-deploy`, does not show what its installation does."""
 _PACKAGE_MANAGERS = frozenset({"bundle", "cargo", "npm", "pnpm", "uv", "yarn"})
-_RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
+RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
 _TASKS_OR_PROGRAMS = frozenset({"hatch", "pdm", "pipenv", "pixi", "rye"})
 _TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
-_BUILD_SECRET = compile_lazily(r" --(?:build-arg[ =]\w+=\$|(?:build-)?secret)")
 _TEST_SCRIPT = compile_lazily(
     rf"(?:^|/)(?:(?:run|check|verify)[-_]?)?(?i:test(?![-_]?data)|{_TESTS.pattern})[^/]*\.\w+$"
     r"|(?<![-_]to)(?:[-_.](?:tests?|e2e|smoke)|Tests?)\.\w+$"
 )
 """A file whose name begins or ends with a word for tests. `seed_test_data.py` is no test."""
-_VERSION = compile_lazily(r"[-_]?v?\d[\d.]*$")  # in program names such as kubectl-1.29
 
 
 def interpret(command: Command, context: JobContext) -> None:
@@ -168,134 +102,46 @@ def interpret(command: Command, context: JobContext) -> None:
         return
     if name in _BASIC and name == command.words[0]:
         return
-    if name == "docker" and command.words[1:2] == ["scout"]:
-        scanning.docker_scout(command, context)
-        return
     for nested_command in (
         nested.nested_commands(command, context) if name != "ssh" else ()
     ):  # its handler reads the script
         migrations.forget_local_database(context)
-        migrations.record_migration(_started_tool(nested_command) or nested_command, context)
-        if name in {"fly", "flyctl", "heroku", "kamal"} and nested_command.name in HTTP_CLIENTS:
+        migrations.record_migration(started_tool(nested_command) or nested_command, context)
+        if nested_command.name in HTTP_CLIENTS and has_trait(name, "remote_requests"):
             smoke_tests.record_remote_request(nested_command, command, context)
     contained = nested.container_command(command)
     for inner in nested.unwrap_command(contained, contained.words, context) if contained is not None else ():
-        checks.record_container_check(_started_tool(inner) or inner, context)
-    started = _started_tool(command)
+        checks.record_container_check(started_tool(inner) or inner, context)
+    started = started_tool(command)
     if started is not None:
-        before = _count_effects(context)
+        before = described.count_effects(context)
         context.actions.launchers.append(" ".join(command.words[: -len(started.words)]))
         interpret(started, context)
         context.actions.launchers.pop()
-        if _is_known(name) or launchers.started_program(command) is not None or _count_effects(context) != before:
+        if (
+            _is_known(name)
+            or launchers.started_program(command) is not None
+            or described.count_effects(context) != before
+        ):
             return  # otherwise, an unknown launcher may run a harmless command on a server
     uploading.record_package_upload(command, context, launchers.own_arguments(command))
     checks.record_check_command(command, context)
-    if name in {"pre-commit", "pre_commit", "prek"}:
-        record_hooks(command, context)
-    if name in {"fly", "flyctl"} and "--build-only" in command.words:
-        from auditor.analysis.tools.hooks.docker.dockerfiles import record_fly_checks
-
-        record_fly_checks(command, context)
-    if name == "cap" or (name in {"docker", "fly", "flyctl"} and _BUILD_SECRET.search(" ".join(command.words))):
-        from auditor.analysis.steps.commands.migrations import configured_migrations
-
-        configured_migrations.record_migrations(command, context)
     migrations.record_hosted_migration(command, context)
     indirect_migrations.record_named_migration(command, context)
-    if name not in remote_docker.CLIENTS or not remote_docker.record_command(command, context):
-        _run_tool(command, context)
-
-
-def _run_tool(command: Command, context: JobContext) -> None:
-    """Record the effects that depend on the program of a command."""
-    name = command.name
-    handler = TOOLS.get(name) or TOOLS.get(_VERSION.sub("", name))
-    if name == "dotnet" and _builds_local_image(command, context):
-        context.add_unknown_command(clip(" ".join(command.words)), command.at)
-    elif is_auto_release(command):
+    if name in remote_docker.CLIENTS and remote_docker.record_command(command, context):
+        return
+    if is_auto_release(command):
         git.release_tool(replace(command, words=command.words[:2]), context)  # its `-v` means verbose
-    elif handler is not None:
-        before = _count_effects(context)
-        if name == "kamal":
-            from auditor.analysis.tools.hooks.kamal import kamal_hooks
-
-            kamal_hooks.run_with_hooks(command, context, handler)
-        else:
-            handler(command, context)
-        if _count_effects(context) == before and _has_unlisted_subcommand(command):
-            context.add_unknown_command(clip(" ".join(command.words)), command.at)
     elif not (
-        _run_dependency_audit(command, context)
-        or (name == "rclone" and _run_rclone(command, context))
+        described.record_command(command, context, interpret)
+        or _run_dependency_audit(command, context)
         or migrations.record_migration(command, context)
         or checks.record_check(command, context)
     ):
         _run_other_program(command, context)
 
 
-def _run_rclone(command: Command, context: JobContext) -> bool:
-    from auditor.analysis.tools.hooks import rclone
-
-    return rclone.record_upload(command, context)
-
-
-def _has_unlisted_subcommand(command: Command) -> bool:
-    """Return whether the subcommand of a deployment tool is unknown. After an option, each word can be the subcommand."""
-    listed = _SUBCOMMANDS.get("terraform" if command.name in {"terragrunt", "tofu"} else command.name)
-    arguments = command.words[1:]
-    if group := _GROUPS.get(" ".join(["flyctl" if command.name == "fly" else command.name, *arguments[:1]])):
-        listed, arguments = group, options.parse(arguments[1:], _GROUP_OPTIONS).positional
-    if not listed or {"--dry-run", "--export", "--help", "-h"}.intersection(command.words):
-        return False
-    words = [word.partition(":")[0] for word in arguments if word not in {"", "run", "run-all"}]
-    words = [word for word in words if word[:1] != "-"] if words and words[0][:1] == "-" else words[:1]
-    return bool(words) and {"help", "version", *listed.split()}.isdisjoint(words)
-
-
-def _builds_local_image(command: Command, context: JobContext) -> bool:
-    """Return whether .NET builds an image in a job that has neither a registry nor the credentials for one."""
-    actions, text = context.actions, " ".join([*command.words, *command.variables, *context.variables])
-    has_access = actions.logins or context.identity_tokens or context.secrets - {"GITHUB_TOKEN"}
-    is_local = actions.has_temporary_machine and not has_access and not re.search("(?i)container_?re", text)
-    return is_local and any(word.endswith(("PublishContainer", "DefaultContainer")) for word in command.words)
-
-
-def record_hooks(command: Command, context: JobContext) -> None:
-    """Record the checks of `pre-commit run`."""
-    from auditor.analysis.tools.hooks import pre_commit
-
-    pre_commit.record_hooks(command, context, TOOLS)
-
-
-def _count_effects(context: JobContext) -> int:
-    actions = context.actions
-    return len(actions.touches) + len(actions.unknown_effects) + len(actions.checks)
-
-
-def _run_image_tool(command: Command, image_name: str, context: JobContext) -> bool:
-    """Record the effects of the tool that a container runs, as `containers.RunTool` describes."""
-    inner = _started_tool(command) or command
-    is_tool_image = image_name in TOOLS or image_name in migrations.CHANGES
-    if inner.name in SHELLS:
-        return _run_migration_script(inner, context)
-    if is_tool_image and inner.name != image_name:
-        interpret(replace(command, words=[image_name, *command.words]), context)
-    elif inner.name in TOOLS or inner.name in migrations.TOOLS:
-        interpret(inner, context)
-    else:
-        return not image_name and inner.name in HARMLESS and inner.name not in _RUNS_CODE
-    return True
-
-
-def _run_migration_script(shell: Command, context: JobContext) -> bool:
-    """Record `sh -c` if it only installs packages and runs one migration tool. Return whether it does."""
-    commands = [_started_tool(each) or each for each in nested.unwrap_command(shell, shell.words, context)]
-    others = [each for each in commands if not _PREPARES.match(" ".join(each.words))]
-    return len(others) == 1 and others[0].name in migrations.TOOLS and migrations.record_migration(others[0], context)
-
-
-def _started_tool(command: Command) -> Command | None:
+def started_tool(command: Command) -> Command | None:
     """Return the tool that a launcher starts. `go run` can also start a program of the repository."""
     started = launchers.started_program(command)
     if started is None and not command.is_expanded and (words := _list_passed_words(command.words)):
@@ -305,7 +151,7 @@ def _started_tool(command: Command) -> Command | None:
     if started is not None and command.name == "corepack":
         return started if started.name in {"npm", "npx", "pnpm", "yarn"} else None
     if started is not None and command.name == "go":
-        is_known = started.name in TOOLS or started.name in migrations.CHANGES or started.name in checks.LINTERS
+        is_known = is_evaluated(started.name) or started.name in migrations.CHANGES or started.name in checks.LINTERS
         return started if is_known else None
     return started
 
@@ -320,13 +166,15 @@ def _list_passed_words(words: list[str]) -> list[str]:
     passed = launchers.list_passed_words(words)
     if not passed or _is_known(words[0]) or "/" in words[0] or "$" in words[0]:
         return []
-    is_program = _is_known(passed[0]) and (passed[0] not in HARMLESS or passed[0] in _RUNS_CODE)
+    is_program = _is_known(passed[0]) and (passed[0] not in HARMLESS or passed[0] in RUNS_CODE)
     return passed if is_program or passed[0].startswith("./") or passed[0].endswith(".sh") else []
 
 
 def _is_known(program: str) -> bool:
-    tables = (TOOLS, HARMLESS, _RUNS_CODE, SHELLS, WRAPPERS, RUNNERS, migrations.TOOLS, checks.PROGRAMS)
-    return any(program in table for table in tables) or _VERSION.sub("", program) in TOOLS
+    tables = (HARMLESS, RUNS_CODE, SHELLS, WRAPPERS, RUNNERS, migrations.TOOLS, checks.PROGRAMS)
+    return any(program in table for table in tables) or (
+        (tool := find_tool([program])) is not None and tool.is_evaluated
+    )
 
 
 def _run_dependency_audit(command: Command, context: JobContext) -> bool:
@@ -350,7 +198,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     name, text = command.name, clip(" ".join([command.words[0], *filterfalse(is_sentence, command.words[1:])]))
     if messages.is_deployment_marker(command.words) or local_commands.is_local(command, context):
         return
-    if command.is_expanded or (name == "docker-compose" and _run_compose(command, context)):
+    if command.is_expanded:
         return
     if (name in HTTP_CLIENTS or name not in HARMLESS) and polls.record_poll(command, context):
         return
@@ -361,11 +209,6 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     ):
         checks.record_unknown_check(command, context)
         indirect_migrations.record_unknown_migration(command, context)
-    if name == "sst":
-        from auditor.analysis.tools.hooks import sst
-
-        if (waits := sst.find_waiting(context)) != "deployment":
-            context.actions.clues.setdefault(command.at, Clues()).waits = waits
     if name in _INTERPRETERS or name not in HARMLESS:
         resolved = tasks.resolve_entry_point(command, context)
         note_script_images(resolved, context)
@@ -407,12 +250,6 @@ def _note_script_waiting(command: Command, context: JobContext) -> None:
         from auditor.analysis.steps.commands.script_summaries import note_waiting
 
         note_waiting(path, command, context)
-
-
-def _run_compose(command: Command, context: JobContext) -> bool:
-    """Record the images and containers of `docker-compose`. Return False for its other commands."""
-    words = nested.skip_options(command.words[1:])
-    return compose.record_images(command, context) or images.run_service(command, words, context, _run_image_tool)
 
 
 def _record_request(command: Command, context: JobContext) -> None:

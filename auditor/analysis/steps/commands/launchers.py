@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from auditor.analysis.tools.loading import has_trait
 from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.readers.shell.state import Command
 from auditor.readers.text.word_lists import WordLists
@@ -94,12 +95,13 @@ def _launched_words(name: str, words: list[str]) -> list[str]:
         return []
     words = _skip_options(name, words[1:]) if words[:1] == ["run"] else words if name != "npm" else []
     # Without arguments, the name can be a script of package.json that has its own arguments.
-    return words if len(words) > 1 and (words[0] in _PACKAGE_PROGRAMS or _is_deployment(words)) else []
+    is_program = len(words) > 1 and (words[0] in _PACKAGE_PROGRAMS or has_trait(words[0], "package_program"))
+    return words if is_program or (len(words) > 1 and _is_deployment(words)) else []
 
 
 def _is_deployment(words: list[str]) -> bool:
-    """Return whether words are the deployment command of a tool in platforms.yaml."""
-    from auditor.analysis.steps.commands.platforms import find_target
+    """Return whether words are the deployment command of a tool in the catalog."""
+    from auditor.analysis.tools.unread import find_target
 
     target = find_target(words[0], words[1:])
     return bool(target.waits) and (target.deploys or "deploy" in words[1:3])

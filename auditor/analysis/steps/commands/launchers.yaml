@@ -86,11 +86,11 @@ launcher_options:
   - -F
   - -p
 
-# Programs of npm packages that a package manager starts by their name, as in `pnpm wrangler deploy`.
+# Programs of npm packages that a package manager starts by their name, as in `pnpm eslint .`. Tools in the catalog
+# have the trait `package_program` instead.
 package_programs:
   - auto
   - biome
-  - cdk
   - changeset
   - cypress
   - db-migrate
@@ -98,13 +98,11 @@ package_programs:
   - dotenvx
   - drizzle-kit
   - eslint
-  - firebase
   - jest
   - knex
   - lerna
   - mikro-orm
   - mocha
-  - netlify
   - newman
   - next
   - node-pg-migrate
@@ -119,19 +117,13 @@ package_programs:
   - semantic-release
   - sequelize
   - sequelize-cli
-  - serverless
-  - sls
-  - sst
   - stylelint
-  - swa
   - tsc
   - turbo
   - typeorm
-  - vercel
   - vite
   - vitest
   - vsce
-  - wrangler
 
 # Packages whose program has another name.
 program_of_package:

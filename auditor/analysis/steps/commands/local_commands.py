@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from auditor.analysis.steps.commands.platforms import find_target
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.tools.unread import find_target
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 

@@ -12,6 +12,7 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.launchers import list_started_words
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
+from auditor.analysis.tools.loading import has_trait
 from auditor.model.place import At
 from auditor.readers.shell.own_folder import WORKSPACE, locate_script
 from auditor.readers.shell.run import run
@@ -25,8 +26,6 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _CONTAINERS = frozenset({"kubectl", "oc", "docker", "podman", "nerdctl", "docker-compose"})
-_PLATFORMS = frozenset({"aws", "az", "fly", "flyctl", "heroku", "kamal"})
-"""Clients that can run a command beside the deployed application."""
 SSH_OPTIONS = frozenset(
     ["-i", "-p", "-l", "-o", "-F", "-J", "-L", "-R", "-D", "-E", "-b", "-c", "-e", "-m", "-W", "-P"]
 )
@@ -77,7 +76,7 @@ def nested_commands(command: Command, context: JobContext) -> Iterator[Command]:
         overrides = _TASK_COMMAND.search(" ".join(words)[:MAX_TEXT])
         arguments = [quoted or plain for quoted, plain in _LIST_ITEM.findall(overrides[1] if overrides else "")]
         yield from unwrap_command(replace(command, fails=False, why=STARTED_TASK), arguments, context)
-    elif command.name in _PLATFORMS and {"exec", "run", "console", "execute-command"} & set(words[1:4]):
+    elif {"exec", "run", "console", "execute-command"} & set(words[1:4]) and has_trait(command.name, "remote_commands"):
         if command.name == "heroku" and command.fails and {"-x", "--exit-code"}.isdisjoint(words):
             command = replace(command, fails=False, why=WITHOUT_EXIT_CODE)
         for index in range(2, min(len(words), 16)):

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from auditor.analysis.steps.scripts.traced_values import Traced
+from auditor.analysis.tools.loading import list_words
 from auditor.readers.shell.simple import SHELLS
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -38,7 +39,9 @@ def list_code(name: str, arguments: Sequence[Traced], stdin: Traced) -> Iterator
         elif not texts[0].startswith("-"):
             yield arguments[0]
     programs = [name, *(text.rpartition("/")[2] for text in texts[:3] if name in {"bundle", "poetry", "uv"})]
-    for option in (option for program in programs for option in _CODE_OPTIONS.get(program, ())):
+    for option in (
+        option for program in programs for option in _CODE_OPTIONS.get(program) or list_words(program, "code")
+    ):
         if option.startswith("-"):
             yield from (after for word, after in pairwise(arguments) if word.text == option)
             yield from (word for word in arguments if word.text.startswith(f"{option}="))

@@ -14,6 +14,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.scripts.traced_values import EMPTY, OTHER, STORED, Traced, blend, has_data, list_secrets
+from auditor.analysis.tools.loading import list_words
 from auditor.analysis.vocabulary.secrets import names_key
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
@@ -21,7 +22,6 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "script_inputs.yaml")
-_APPLYING = {name: set(verbs.split()) for name, verbs in _LISTS.mapping("applying").items()}
 _FILE_OPTIONS, _TEXT_OPTIONS = _LISTS.words("file_options"), _LISTS.words("text_options")
 _KEY_OPTIONS = _LISTS.words("key_options")
 _NOTE = compile_lazily(r"(?i)annotation|change.?cause|comment|description|message|\bnotes?\b|reason")
@@ -84,7 +84,7 @@ class DeployedData(Struct):
         elif name == "git" and "commit" in texts and self.code.written:  # Argo CD or Flux can deploy them
             folder = self.code.resolve_path(self.folder, texts[1] if texts[0] == "-C" else ".")
             replace(self, folder=self.code.find_root(folder)).apply_files(["*.yaml", "*.yml"], at)
-        elif _APPLYING.get(name, set()).intersection(texts):
+        elif not set(list_words(name, "applying")).isdisjoint(texts):
             values = list(self._list_applied(name, arguments, stdin))
             if "template" in texts[:3] or any(text.startswith("--dry-run") and "none" not in text for text in texts):
                 return blend(values)

@@ -39,6 +39,7 @@ from auditor.analysis.steps.scripts.traced_values import (
     join,
     plain,
 )
+from auditor.analysis.tools.loading import has_trait
 from auditor.model.place import At
 from auditor.readers.shell import tree
 from auditor.readers.shell.parse import parse
@@ -50,7 +51,6 @@ from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "script_inputs.yaml")
 LOADING = _LISTS.words("loading")
-_DEPLOYING = _LISTS.words("deploying")
 _IDENTIFYING = _LISTS.words("identifying")
 _EDITING = _LISTS.words("editing") | FILTERS
 _EXPRESSION = compile_lazily(r"(\$\{\{ #\d+\s*\}\})")
@@ -395,7 +395,7 @@ class ScriptInputs(Struct, kw_only=True):
         names = [
             word.text.rpartition("/")[2] for word in words[: 3 if words and words[0].text in self._functions else 1]
         ]
-        is_deploying = _DEPLOYING.intersection(names) or (names == ["npx"] and _DEPLOYING.intersection(texts))
+        is_deploying = any(has_trait(each, "deploying_options") for each in (texts if names == ["npx"] else names))
         return bool(is_deploying) and " ".join(word.text for word in words[:3]) not in _IDENTIFYING
 
     def _run_command(self, words: Sequence[Traced], stdin: Traced, at: At) -> Output:

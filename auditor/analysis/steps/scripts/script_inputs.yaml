@@ -1,25 +1,13 @@
-# Programs whose options can change what is deployed. An unquoted variable can add options.
-deploying: [
-  ansible, ansible-playbook, argocd, aws, az, cdk, docker, doctl, firebase, flux, fly, flyctl, gcloud, helm, helmfile, heroku,
-  kamal, kubectl, kustomize, netlify, nomad, oc, podman, pulumi, rsync, sam, scp, serverless, skaffold, sls, ssh, terraform,
-  terragrunt, tofu, vercel, wrangler,
-]
-# Their commands that only print a credential or an identity. No option changes a deployment or runs code.
+# Commands of tools with the trait `deploying_options` that only print a credential or an identity. No
+# option changes a deployment or runs code.
 identifying: [
   aws ecr get-login-password, aws ecr-public get-login-password, aws sts get-caller-identity, az account get-access-token,
   az account show, gcloud auth print-access-token, gcloud auth print-identity-token,
 ]
 # Programs that pass their arguments to a shell, or expand them in a similar way.
 evaluating: [eval, make, su, trap, watch]
-# Program -> its options and subcommands whose value is code.
+# Program -> its options and subcommands whose value is code. Tools in the catalog have the list `code` instead.
 code_options:
-  aws: --command --parameters --overrides
-  az: --command --scripts
-  fly: --command -C
-  flyctl: --command -C
-  gcloud: --command
-  heroku: run
-  kamal: exec
   mongosh: --eval
   mysql: --execute -e
   node: --eval --print -e -p
@@ -56,23 +44,7 @@ loading: [
   BASH_ENV, GIT_SSH_COMMAND, JAVA_TOOL_OPTIONS, LD_PRELOAD, NODE_OPTIONS, PERL5OPT, RUBYOPT, TF_CLI_ARGS,
   TF_CLI_ARGS_apply,
 ]
-# Program -> its subcommands that deploy or render files and values.
-applying:
-  aws: create-deployment create-service create-stack deploy register-task-definition run-task update-function-configuration update-service update-stack
-  az: create update
-  docker: deploy up
-  docker-compose: up
-  gcloud: deploy replace update
-  helm: install template upgrade
-  helmfile: apply sync template
-  kubectl: apply create env patch replace
-  nomad: run
-  oc: apply create env patch replace
-  sam: deploy
-  terraform: apply plan
-  terragrunt: apply plan
-  tofu: apply plan
-# Their options that name a file or folder.
+# Options of the subcommands in the list `applying` of a tool that name a file or folder.
 file_options: [
   --compose-file, --env-file, --env-vars-file, --file, --filename, --from-env-file, --from-file, --kustomize, --patch-file,
   --set-file, --state-values-file, --template-file, --values, --var-file, --yaml, -c, -f, -k, -var-file,

@@ -30,7 +30,7 @@ _MERGE_REQUESTS = compile_lazily(r"/projects/.{1,200}/merge_requests/?$")
 _YAML_CONTENTS = compile_lazily(r"(?:^|/)repos/(.{1,200}?)/contents/(.{1,400}\.ya?ml)$")
 
 
-def git(command: Command, context: JobContext) -> None:
+def record_command(command: Command, context: JobContext) -> None:
     words, folder = command.words[1:], "."
     while words and words[0].startswith("-"):
         folder = words[1] if words[0] == "-C" and len(words) > 1 else folder

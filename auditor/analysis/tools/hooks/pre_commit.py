@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator
 
 from msgspec.structs import replace
 
@@ -12,6 +12,7 @@ from auditor.analysis.steps.commands.checks import checks, exit_codes
 from auditor.analysis.steps.context import JobContext, UnknownValue, hint_for
 from auditor.analysis.tools.hooks.scanners import scanning
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import settings_file
+from auditor.analysis.tools.loading import find_program, load_hook
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -21,7 +22,6 @@ from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
-Handlers = Mapping[str, Callable[[Command, JobContext], None]]
 MAX_HOOKS = 200
 _LISTS = WordLists(__file__, "pre_commit.yaml")
 _COMMANDS = _LISTS.mapping("commands")
@@ -36,8 +36,8 @@ _GENERATED = compile_lazily(r"(?i)[._-]lock\b|baseline|go\\?\.sum")
 _ONLY_STAGED = "without `--all-files`, the hooks check only uncommitted changes, and a pipeline has none"
 
 
-def record_hooks(command: Command, context: JobContext, handlers: Handlers) -> None:
-    """Record the checks of the hooks that a command selects. `handlers`: program -> the function that records it."""
+def record_hooks(command: Command, context: JobContext) -> None:
+    """Record the checks of the hooks that a command selects."""
     arguments = options.parse(command.words[1:], _OPTIONS)
     if arguments.verb != "run" or exit_codes.idle_argument(command):
         return
@@ -70,7 +70,7 @@ def record_hooks(command: Command, context: JobContext, handlers: Handlers) -> N
         if _may_skip_code(hook, project, arguments):
             reason = f"it is unknown whether the hook `{clip(hook.text_at('id'))}` checks all changed files"
             context.mark_unknown(("checks",), reason, command.at, "Run this check for all files.")
-        _record_hook(hook, folder or hook.text_at("files") or project.text_at("files"), runner, context, handlers)
+        _record_hook(hook, folder or hook.text_at("files") or project.text_at("files"), runner, context)
 
 
 def _read_nested(context: JobContext) -> dict[str, Node | None]:
@@ -113,13 +113,14 @@ def _select_hooks(settings: Node, arguments: options.Options, command: Command) 
                 yield hook
 
 
-def _record_hook(hook: Node, files: str, runner: Command, context: JobContext, handlers: Handlers) -> None:
+def _record_hook(hook: Node, files: str, runner: Command, context: JobContext) -> None:
     """Record the check of a hook. `files`: the pattern that limits its files, "" for all files."""
     name = hook.text_at("id")
     words = split_words(hook.text_at("entry") or _COMMANDS.get(name, "")) or [name or "-"]
     command = replace(runner, words=[*words, *hook.texts_at("args")])
     command = launchers.started_program(command) or command
-    handler = handlers.get(command.name) if hook.text_at("entry") or name in _COMMANDS else None
+    tool = find_program(command.name) if hook.text_at("entry") or name in _COMMANDS else None
+    handler = load_hook(tool.description.hook) if tool is not None and tool.description.hook else None
     if handler is scanning.secrets:
         why = command.weakness or _find_limit(command, files)
         handler(replace(command, fails=False, why=why) if why else command, context)

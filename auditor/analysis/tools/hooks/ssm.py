@@ -12,6 +12,8 @@ from auditor.analysis.steps.commands import nested
 from auditor.analysis.steps.commands.migrations import indirect_migrations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.tools.effects import find_credentials
+from auditor.analysis.tools.hooks.clouds.client import list_operands
 from auditor.analysis.tools.hooks.ssh import server_files, servers
 from auditor.readers.shell import jq
 from auditor.readers.shell.state import Command
@@ -31,8 +33,9 @@ _FILE = compile_lazily(r"\$\(cat ([^\s()|]+)\)")
 _ACCEPTS_OTHER_STATE = compile_lazily(r"Success\\?\||\|Success")
 
 
-def record_command(command: Command, words: list[str], credentials: list[str], context: JobContext) -> bool:
-    """Record a command of `aws ssm`. Return whether it has no other effect. `words`: its positional arguments."""
+def record_command(command: Command, context: JobContext) -> bool:
+    """Record a command of `aws ssm`. Return whether it has no other effect."""
+    words, credentials = list_operands(command), find_credentials(command, context)
     if words[1:2] == ["send-command"]:
         return _record_script(command, credentials, context)
     is_waiter = words[1:3] == ["wait", "command-executed"]

@@ -6,7 +6,9 @@ import posixpath
 import re
 from typing import Literal
 
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import Clues, JobContext
+from auditor.analysis.tools.unread import Invocation
+from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
@@ -20,6 +22,13 @@ _HIDDEN_SERVICE = compile_lazily(r"""\bService\(|(?:from |import ?\(?)["'`][@~#]
 _RUNS_COMMANDS = compile_lazily(r"\b(?:local|remote)\.(?:Command|run)\b|\bdynamic\.Resource|child_process")
 _EXISTING_IMAGE = compile_lazily(r"\bimage(?:,|:\s{0,40}[^\s{])")
 _WAIT = compile_lazily(r"(?m)(?<![\w.])wait(?:ForSteadyState)?(?: ?: ?([^,}\n]+)|,)")
+
+
+def note_waiting(command: Command, context: JobContext) -> bool:
+    """Add to the clues of a command that its application does not wait, or may not."""
+    if not command.is_expanded and (waits := find_waiting(context)) != "deployment":
+        context.actions.clues.setdefault(command.at, Clues()).waits = waits
+    return False
 
 
 def find_waiting(context: JobContext) -> Literal["", "deployment", "unknown"]:
@@ -36,7 +45,7 @@ def find_waiting(context: JobContext) -> Literal["", "deployment", "unknown"]:
     return "" if {"false"} in values or (set() in values and not has_shared_setting) else "unknown"
 
 
-def builds_image(context: JobContext) -> bool:
+def builds_image(deployment: Invocation, context: JobContext) -> bool:
     """Return whether a service has no existing image, so that the deployment builds one. Raises Unreadable."""
     services = (part for text in _read_application(context) for part in _SERVICE.split(_COMMENT.sub("", text))[1:])
     return any(not _EXISTING_IMAGE.search(_cut_arguments(part)) for part in services)

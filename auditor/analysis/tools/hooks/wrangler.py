@@ -4,61 +4,70 @@ from __future__ import annotations
 
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.steps import options
-from auditor.analysis.steps.commands import platforms
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
-from auditor.analysis.tools.hooks.ssh import remote
+from auditor.analysis.tools import unread
+from auditor.analysis.tools.effects import find_credentials
+from auditor.analysis.tools.hooks.clouds import verbs
+from auditor.analysis.tools.matching import find_tool, match_words
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.word_lists import WordLists
 
-_LISTS = WordLists(__file__, "wrangler.yaml")
-_OPTIONS = _LISTS.words("wrangler_options")
-_EFFECTS = _LISTS.mapping("wrangler_effects")
+_BUILD = compile_lazily(r"""(?m)^[^#/\n]{0,200}\bimage"? *[=:] *["'][^"'\n]{0,200}[Dd]ockerfile""")
 _LOCAL_BY_DEFAULT = frozenset({"d1 execute", "d1 migrations apply"})
 _OLD_VERSION = compile_lazily(r'"wrangler": *"[~^]?(?:2\.|3\.(?:[12]?\d|3[0-2])\.)')
 _PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request|event\.number|PR_NUMBER")
 
 
-def wrangler(command: Command, context: JobContext) -> None:
+def record_command(command: Command, context: JobContext) -> None:
     """Record the effect of a Wrangler command, with the environment that `--env` or `--branch` selects."""
-    arguments = options.parse(command.words[1:], _OPTIONS, aliases={"-e": "--env"})
+    tool = find_tool(command.words)
+    assert tool is not None
+    arguments = options.parse(command.words[1:], tool.options, aliases={"-e": "--env"})
     words = [part for word in arguments.positional for part in word.split(":")]  # `kv:key put` is `kv key put`
     if arguments.is_on("--dry-run", "--local", "--help", "-h"):
         return
-    phrase = next((phrase for length in (3, 2, 1) if (phrase := " ".join(words[:length])) in _EFFECTS), "")
+    call = match_words(tool, words, command.words)
+    phrase = call.key
     token = " ".join(map(command.variable, ("CLOUDFLARE_API_TOKEN", "CF_API_TOKEN", "CLOUDFLARE_API_KEY")))
-    credentials = context.secrets_in(token) or remote.cloud_credentials(command, context)
+    credentials = context.secrets_in(token) or find_credentials(command, context)
     if phrase in _LOCAL_BY_DEFAULT and not (arguments.is_on("--remote") or (credentials and _is_old(context))):
         return
-    verb = _EFFECTS[phrase] if phrase else remote.cloud_effect(command, words)
+    verb = call.rule.effect.removeprefix("none") if phrase else verbs.find_effect(tool, command, words)
     if not (verb or phrase) and words[1:]:
-        remote.record_unknown_verb(command, words, context)
+        verbs.record_unknown_verb(command, words, context)
     environment = arguments.last("--env") or command.variable("CLOUDFLARE_ENV")
     subcommand = ""
-    if verb == "upload":
+    if call.rule.environment == "preview":
         worker = (environment, arguments.last("--name"), arguments.last("--config"))
         subcommand = "" if any(map(names_other_environment, worker)) else "upload"
-        verb, environment = "change", "preview"
+        environment = "preview"
     elif verb == "deploy" and words[0] == "pages":
         environment = pages_environment(arguments.last("--branch"), context)
     if verb:
-        # These changes can affect production without `--env`, so `general_tools` lists them with their command.
-        is_general = verb == "change" and bool(phrase) and environment != "preview"
-        is_migration = phrase == "d1 migrations apply"
+        # These changes can affect production without `--env`, so their tool includes the subcommand.
+        is_general = verb in {"change", "migrate"} and bool(phrase) and environment != "preview"
+        is_migration = verb == "migrate"
         record_touch(
             context,
             command.at,
-            "migrate" if is_migration else verb,
+            verb,
             f"wrangler {words[0]}" if is_general else "wrangler",
             environment="" if "$" in environment else environment,
             credentials=credentials,
-            builds_image=phrase == "deploy" and platforms.builds_image("wrangler", command.words, command.at, context),
+            builds_image=phrase == "deploy" and unread.builds_image("wrangler", command.words, command.at, context),
             command="apply" if is_migration else subcommand,
             why=command.why if (verb == "deploy" or is_migration) and not command.fails else "",
         )
+
+
+def builds_image(deployment: unread.Invocation, context: JobContext) -> bool:
+    """Return whether the configuration has a container with a Dockerfile. Raises Unreadable."""
+    file = deployment.arguments.last("--config", "-c")
+    names = [file] if file else ["wrangler.toml", "wrangler.jsonc", "wrangler.json"]
+    return any(_BUILD.search(context.read_text(name, {}) or "") for name in names)
 
 
 def _is_old(context: JobContext) -> bool:

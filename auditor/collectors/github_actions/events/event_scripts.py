@@ -12,8 +12,9 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks.checks import LINTERS, TESTERS
-from auditor.analysis.steps.commands.interpreting import HARMLESS, TOOLS
+from auditor.analysis.steps.commands.interpreting import HARMLESS
 from auditor.analysis.steps.scripts.scripts import describe_repository
+from auditor.analysis.tools.loading import is_evaluated
 from auditor.analysis.vocabulary.purposes import names_deployment, names_other_work, names_publication
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collectors.github_actions.budget import STEP
@@ -373,7 +374,7 @@ def _may_release(command: Command) -> bool:
     text = " ".join([command.name, *command.words[1:4]])
     if command.name in LINTERS or command.name in TESTERS:
         return False
-    if command.name == "curl" or not TOOLS.keys().isdisjoint(text.split()):
+    if command.name == "curl" or any(map(is_evaluated, text.split())):
         return True
     return names_deployment(text) or names_publication(text) or not (command.nested or names_other_work(text))
 

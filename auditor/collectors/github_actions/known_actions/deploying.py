@@ -17,7 +17,6 @@ from auditor.analysis.steps.commands.migrations.indirect_migrations import (
     record_named_migration,
     record_server_migrations,
 )
-from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
 from auditor.analysis.steps.effects.deployments import (
     assigned_images,
@@ -26,7 +25,7 @@ from auditor.analysis.steps.effects.deployments import (
 )
 from auditor.analysis.steps.files import manifests
 from auditor.analysis.steps.files.manifests import templates_run_no_pods
-from auditor.analysis.vocabulary.stages import names_other_environment, resembles_production
+from auditor.analysis.tools.effects import known_environment
 from auditor.collectors.github_actions.known_actions.running import build_arguments, record_script, run_commands
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
 from auditor.model.facts.actions import Check, ImageSetting
@@ -44,14 +43,8 @@ def record_change(
 ) -> None:
     """Record a change, with the secret in one of the inputs or that of an earlier login."""
     credentials = step.secrets_in(*secret_inputs) or step.context.login_credentials()
-    details |= {"environment": _known_environment(environment), "credentials": credentials}
+    details |= {"environment": known_environment(environment), "credentials": credentials}
     record_touch(step.context, step.at, verb, tool, why=step.why, program=step.name, **details)
-
-
-def _known_environment(name: str) -> str:
-    """Return the name of an environment, "" if it is an expression that can be any environment."""
-    is_telling = resembles_production(name) or names_other_environment(name)
-    return remove_marks(name) if is_telling or not name.startswith("$") else ""
 
 
 def _record_shell_arguments(step: ActionStep, words: list[str], at: At) -> None:
@@ -228,7 +221,7 @@ def _complete_changes(step: ActionStep, count: int, secret_input: str, environme
     added, touches[count:] = touches[count:], []
     for touch in added:
         completed = replace(
-            touch, credential=credential, environment=touch.environment or _known_environment(environment)
+            touch, credential=credential, environment=touch.environment or known_environment(environment)
         )
         if completed not in touches:
             touches.append(completed)

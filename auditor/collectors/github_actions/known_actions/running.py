@@ -8,10 +8,11 @@ from collections.abc import Callable
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import triggers
-from auditor.analysis.steps.commands.interpreting import TOOLS, interpret, run_cloud_client
+from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.scripts.scripts import run_script
+from auditor.analysis.tools.loading import has_trait, is_evaluated
 from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Wrapper
@@ -28,9 +29,6 @@ _NAMES = compile_lazily(r"[\w-]+(?:\s*[,\n]\s*[\w-]+)+")
 _REQUEST = compile_lazily(r"curl|fetch|hook|http|request")
 _REQUEST_KEY = compile_lazily(r"bearer|headers|password")
 _URL_INPUT = compile_lazily(r"(?:\w+[-_])?ur[il]|endpoint|webhook")
-_DEPLOYMENT_TOOLS = frozenset(
-    {"ansible-playbook", "argocd", "helm", "helmfile", "kubectl", "oc", "terraform", "terragrunt", "wrangler"}
-)
 _PROGRAM_OF_WORD = {
     **dict.fromkeys(("action.playbook", "ansible", "playbook"), "ansible-playbook"),
     **dict.fromkeys(("k8s", "kubernetes"), "kubectl"),
@@ -117,7 +115,7 @@ def run_named_client(step: ActionStep) -> bool:
         return True
     names = [name for name in step.inputs if _ARGUMENT_INPUT.fullmatch(name) and step.value(name)]
     if program and (client := step.value("cli")):
-        program = client if client in TOOLS else ""
+        program = client if is_evaluated(client) else ""
     others = (name for name in step.inputs if name not in {*names, "cli"})
     if not program or len(names) != 1 or not all(map(_ACCESS_INPUT.search, others)):
         return False
@@ -134,7 +132,7 @@ def _find_named_program(action: str) -> str:
     words = [_PROGRAM_OF_WORD.get(word, word) for word in find_action_tool(action).split("-")]
     programs = {word for word in words if word not in _PLACES}
     program = programs.pop() if len(programs) == 1 else ""
-    return program if program in _DEPLOYMENT_TOOLS or TOOLS.get(program) is run_cloud_client else ""
+    return program if has_trait(program, "named_actions") else ""
 
 
 def call_deploy_hook(step: ActionStep) -> bool:

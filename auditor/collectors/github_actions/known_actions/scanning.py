@@ -8,9 +8,10 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks.checks import find_action_checks
 from auditor.analysis.steps.commands.checks.ineffective_checks import parse_settings
-from auditor.analysis.steps.commands.interpreting import interpret, record_hooks
+from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.effects.scanning import record_scan
 from auditor.analysis.steps.images.digest_origin import NOTHING
+from auditor.analysis.tools.loading import load_hook
 from auditor.collectors.github_actions.known_actions.running import build_arguments, run_commands, run_program
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Check
@@ -146,7 +147,7 @@ def lint(step: ActionStep) -> None:
 def run_hooks(step: ActionStep) -> None:
     """Record an action that runs the hooks of pre-commit."""
     arguments = split_words(step.value("extra_args") or step.value("extra-args", "--all-files"))
-    record_hooks(step.command(["pre-commit", "run", *arguments]), step.context)
+    load_hook("pre_commit.record_hooks")(step.command(["pre-commit", "run", *arguments]), step.context)
 
 
 def run_super_linter(step: ActionStep) -> None:

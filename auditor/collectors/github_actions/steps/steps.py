@@ -12,7 +12,6 @@ from auditor.analysis.steps.commands.checks.checks import record_named_checks, r
 from auditor.analysis.steps.commands.checks.smoke_tests import STEP_NAME, record_named_step, record_unread_test
 from auditor.analysis.steps.commands.interpreting import HARMLESS
 from auditor.analysis.steps.commands.migrations.indirect_migrations import record_titled_migration
-from auditor.analysis.steps.commands.platforms import note_waiting_inputs
 from auditor.analysis.steps.context import Actions, Clues, JobContext, remove_marks
 from auditor.analysis.steps.credentials import loaded_secrets
 from auditor.analysis.steps.effects.deployment_repository import note_branch_action
@@ -31,6 +30,7 @@ from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.scripts.scripts import read_outputs, run_script
 from auditor.analysis.tools.hooks.ssh.servers import note_recipe
+from auditor.analysis.tools.unread import note_waiting_inputs
 from auditor.collectors.github_actions import DeclaredAction, known_actions
 from auditor.collectors.github_actions.budget import CHANGING_JOB, EFFECTS, STEP, Budget
 from auditor.collectors.github_actions.calls import other_actions

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from auditor.analysis.steps.commands.interpreting import HARMLESS, TOOLS
+from auditor.analysis.steps.commands.interpreting import HARMLESS
+from auditor.analysis.tools.loading import is_evaluated
 from auditor.collectors.github_actions.known_actions import is_known as is_known_action
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.certain_values import ENVIRONMENT, list_written
@@ -50,7 +51,7 @@ def _may_set_variables(step: Step, uses: str) -> bool:
 
 
 def _is_unread(command: Command) -> bool:
-    is_tool = (command.name in HARMLESS or command.name in TOOLS) and "/" not in command.words[0]
+    is_tool = (command.name in HARMLESS or is_evaluated(command.name)) and "/" not in command.words[0]
     return not is_tool or _STARTS_CODE.match(f"{command.name} {''.join(command.words[1:2])}") is not None
 
 

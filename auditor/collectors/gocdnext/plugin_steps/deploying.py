@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands.interpreting import TOOLS, interpret
+from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.commands.migrations import migrations, timeouts
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.hooks.kubectl import cluster
 from auditor.analysis.tools.hooks.wrangler import pages_environment
+from auditor.analysis.tools.loading import load_hook
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.record import Remark
 
@@ -20,7 +21,7 @@ def _cluster_options(step: Step) -> list[str]:
 
 
 def helm(step: Step) -> None:
-    TOOLS["helm"](step.split_command("helm", _cluster_options(step)), step.context)
+    load_hook("helm.helm.record_command")(step.split_command("helm", _cluster_options(step)), step.context)
 
 
 def kubectl(step: Step) -> None:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from itertools import pairwise, takewhile
 
+from msgspec.structs import replace
+
 from auditor.analysis.steps.commands import triggers
 from auditor.analysis.steps.commands.checks import smoke_tests
 from auditor.analysis.steps.context import Clues, JobContext
@@ -122,3 +124,11 @@ def _list_secrets(tool: str, at: At, context: JobContext) -> set[str]:
     """Return the secrets of the command or action at a location. A request uses only those in its arguments."""
     clues = context.actions.clues.get(at, Clues())
     return set(context.secrets_in(" ".join(clues.arguments)) if tool in HTTP_CLIENTS else clues.credentials)
+
+
+def note_polling(command: Command, context: JobContext) -> None:
+    """Mark it as unknown whether the earlier deployments with a client wait, because a loop reads a state with it."""
+    touches = context.actions.touches
+    for index, touch in enumerate(touches):
+        if touch.verb == "deploy" and not touch.waits and touch.tool.partition(" ")[0] == command.name:
+            touches[index] = replace(touch, waits="unknown")

@@ -12,6 +12,7 @@ from auditor.analysis.steps.commands.checks import smoke_targets
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.tools.hooks.ssh import server_effects
+from auditor.analysis.tools.loading import has_trait
 from auditor.analysis.vocabulary.stages import STAGE_WORDS
 from auditor.analysis.vocabulary.words import normalize
 from auditor.model.facts.actions import Smoke, UnknownCommand
@@ -59,7 +60,6 @@ STEP_NAME = "step name"
 _WITHOUT_TRAFFIC = frozenset({"--no-promote", "--no-traffic", "--skip-domain"})
 _MOVES_TRAFFIC = frozenset({"alias", "migrate", "promote", "set-traffic", "update-traffic"})
 _STAGED_ADDRESS = compile_lazily(r"[\w}](?:---|-dot-)[\w$]|status\.traffic|\$\(.*--skip-domain")
-_WITH_ROLLBACK = frozenset({"argocd", "heroku", "kamal", "serverless", "sls", "vercel", "wrangler"})
 
 
 def record_probe(
@@ -288,7 +288,7 @@ def is_rollback(command: Command) -> bool:
         return "deploy" in words and any(word.partition("=")[0] in {"--image", "-i"} for word in command.words)
     if name == "aws":
         return words[:2] == ["ecs", "update-service"]
-    return name in _WITH_ROLLBACK and bool({"rollback", "releases:rollback"} & set(words))
+    return not {"rollback", "releases:rollback"}.isdisjoint(words) and has_trait(name, "rolls_back")
 
 
 def record_remote_request(request: Command, client: Command, context: JobContext) -> None:

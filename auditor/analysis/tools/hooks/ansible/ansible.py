@@ -28,7 +28,7 @@ _ROLES_PATH = compile_lazily(r"(?m)^roles_path *= *(\S+)")
 _ONLY_READS = ("--check", "--list-hosts", "--list-tasks", "--syntax-check", "--version", "-C")
 
 
-def ansible(command: Command, context: JobContext) -> None:
+def record_command(command: Command, context: JobContext) -> None:
     """Record `ansible` or `ansible-playbook`. It deploys if a task starts a new version, or a name says so."""
     arguments, credentials = options.parse(command.words[1:], _OPTIONS), context.secrets_like(is_ssh_key)
     if arguments.has(*_ONLY_READS):

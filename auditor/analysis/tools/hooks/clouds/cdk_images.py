@@ -8,7 +8,7 @@ from auditor.analysis.steps.context import JobContext, Services
 from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.analysis.steps.images.digest_access import names_digest
 from auditor.analysis.steps.images.images import UNNAMED_IMAGE
-from auditor.model.place import At
+from auditor.analysis.tools.unread import Invocation
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
@@ -29,7 +29,7 @@ _LOOKUP = compile_lazily(
 """Code that can provide a digest in place of the tag."""
 
 
-def read_application(at: At, context: JobContext) -> bool:
+def builds_image(deployment: Invocation, context: JobContext) -> bool:
     """Return whether the code of a repository with a Dockerfile defines an image asset. Otherwise, note whether it runs
     an image from Amazon ECR. Raises Unreadable."""
     workspace, texts = context.workspace, list[str]()
@@ -41,7 +41,9 @@ def read_application(at: At, context: JobContext) -> bool:
             return True
     if any("ecr" in text.lower() and _STORED.search(text) for text in texts):
         has_digest = names_digest(texts) or any(map(_LOOKUP.search, texts))
-        context.actions.services[at] = Services([("image", UNNAMED_IMAGE)], has_digest=has_digest, needs_image=True)
+        context.actions.services[deployment.at] = Services(
+            [("image", UNNAMED_IMAGE)], has_digest=has_digest, needs_image=True
+        )
     return False
 
 

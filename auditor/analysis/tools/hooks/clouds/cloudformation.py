@@ -1,8 +1,13 @@
-"""Determine whether a CloudFormation or SAM template runs its code only on a schedule."""
+"""Determine whether a CloudFormation or SAM template builds an image, or runs its code only on a schedule."""
 
 from __future__ import annotations
 
+from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.tools.effects import Deployment
+from auditor.analysis.tools.hooks.clouds.parameters import find_images
+from auditor.analysis.tools.loading import list_words
+from auditor.analysis.tools.unread import Invocation
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -16,6 +21,23 @@ _SUPPORTING = compile_lazily(
 """Resources that neither run code nor start it."""
 _SCHEDULERS = frozenset({"events.amazonaws.com", "scheduler.amazonaws.com"})
 _NAME = compile_lazily(r"\w+")
+_SAM_BUILD = compile_lazily(r"(?m)^ {1,40}Docker(?:Context|file):")
+_TEMPLATE = frozenset({"--template", "--template-body", "--template-file", "-t"})
+
+
+def describe_stack(deployment: Deployment, command: Command, context: JobContext) -> None:
+    """Add the images in the parameters of a stack. If its code runs only on a schedule, it is a task."""
+    deployment.images = deployment.images or find_images(command, context)
+    path = options.parse(command.words, _TEMPLATE).last(*sorted(_TEMPLATE)).removeprefix("file://")
+    paths = [path] if path else list_words(command.name, "templates")
+    if deployment.images and any(runs_only_on_schedule(each, command, context) for each in paths):
+        deployment.platform = "task"
+
+
+def builds_image(deployment: Invocation, context: JobContext) -> bool:
+    """Return whether the template of `sam deploy` names a Dockerfile. Raises Unreadable."""
+    names = options.parse(deployment.words, _TEMPLATE).all(*sorted(_TEMPLATE)) or list_words("sam", "templates")
+    return deployment.verb == "deploy" and any(_SAM_BUILD.search(context.read_text(name, {}) or "") for name in names)
 
 
 def runs_only_on_schedule(path: str, command: Command, context: JobContext) -> bool:

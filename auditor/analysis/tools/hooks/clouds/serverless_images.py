@@ -6,6 +6,8 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import referenced_images
 from auditor.analysis.steps.files.manifests import unknown_setting
+from auditor.analysis.tools.effects import Deployment
+from auditor.analysis.tools.unread import Invocation
 from auditor.analysis.vocabulary.stages import names_production
 from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
@@ -13,21 +15,24 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-PROGRAMS = frozenset({"serverless", "sls"})
 _CONFIG = frozenset({"-c", "--config"})
 _OWN_IMAGE = compile_lazily(r"[\w.-]+")  # a key of `provider.ecr.images`
 _OWN_VALUE = compile_lazily(r"\$\{self:([\w.-]+?)(?:\.\$\{.*)?\}")
 _VARIABLE = compile_lazily(r"\$\{env:(\w+)\}")
 
 
-def builds_image(words: list[str], context: JobContext) -> bool:
+def builds_image(deployment: Invocation, context: JobContext) -> bool:
     """Return whether a function runs an image that the framework builds. Raises Unreadable."""
-    if (images := _list_images(words, context)) is None:
+    if (images := _list_images(deployment.words, context)) is None:
         raise Unreadable("the file is unreadable or not valid YAML")
     return any(image.get("path") is not None for _, image in images)
 
 
-def find_images(command: Command, context: JobContext) -> list[ImageSetting]:
+def add_images(deployment: Deployment, command: Command, context: JobContext) -> None:
+    deployment.images = deployment.images or _find_images(command, context)
+
+
+def _find_images(command: Command, context: JobContext) -> list[ImageSetting]:
     """Return the images of the functions. Of a table with an image for each stage, that of production counts."""
     references: list[str] = []
     if (images := _list_images(command.words, context)) is None:

@@ -4,26 +4,13 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images.images import UNNAMED_IMAGE, record_builds
 from auditor.analysis.tools.hooks.docker import images
 from auditor.readers.shell.state import Command
-from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
-_PACK = WordLists(__file__, "images.yaml").words("pack_options")
 _BUILDERS = frozenset({"chartpress", "devcontainer", "earthly", "jupyter-repo2docker", "repo2docker"})
-
-
-def pack(command: Command, context: JobContext) -> None:
-    """Record `pack build` of Cloud Native Buildpacks."""
-    arguments = options.parse(command.words[1:], _PACK)
-    if arguments.verb == "build":
-        names = [*arguments.positional[1:2], *(name for tag in arguments.all("-t", "--tag") for name in tag.split(","))]
-        record_builds(command, names, context, pushes=arguments.is_on("--publish"))
-    elif arguments.verb not in {"config", "inspect", "report", "version"}:
-        context.add_unknown_command(clip(" ".join(command.words)), command.at)
 
 
 def build_like_docker(command: Command, context: JobContext) -> None:

@@ -33,7 +33,7 @@ _PULLED = "pulled chart"
 _VARIABLE_NAME = compile_lazily(r"([\w./-]*\w)/(?:\$\{\{[^{}]*\}\}|\$\{\w+\}|\$\w+)/?")
 
 
-def helm(command: Command, context: JobContext) -> None:
+def record_command(command: Command, context: JobContext) -> None:
     arguments = helm_images.parse_options(command.words[1:])
     verb, operands = arguments.verb, arguments.positional[1:]
     if verb == "secrets" and operands:  # the plugin `helm secrets` runs another Helm command

@@ -135,7 +135,7 @@ def kubectl(command: Command, context: JobContext) -> None:
             and operands[:1] in (["application"], ["rollout"])
             and ".status." in " ".join(command.words)
         ):
-            from auditor.analysis.steps.commands.platforms import note_polling
+            from auditor.analysis.steps.commands.checks.polls import note_polling
 
             note_polling(command, context)
         record_deployment(

@@ -9,15 +9,14 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks import exit_codes
 from auditor.analysis.steps.context import JobContext, UnknownValue, hint_for
 from auditor.analysis.steps.effects.sboms import parse_format
-from auditor.analysis.steps.effects.scanning import parse_severities, record_scan
+from auditor.analysis.steps.effects.scanning import NO_EXIT, parse_severities, record_command_scan
 from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin, locate_file
 from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.scanners import scan_exclusions
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
-from auditor.model.facts.actions import Check, ScanCause, Trace
+from auditor.model.facts.actions import Check, ScanCause
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
@@ -25,10 +24,6 @@ _LISTS = WordLists(__file__, "scanning.yaml")
 _OTHERS = _LISTS.words("other_scanner_options")
 _SECRETS = _LISTS.words("secret_scanner_options")
 _GRYPE = _LISTS.words("grype_options")
-_REPORT_OPTION = compile_lazily(
-    r" (?:--json|--sarif|(?:--audit-level|--exit-code|--format|--output|-o)[ =]\S+|-f (?:json|sarif|table))(?!\S)"
-)
-"""An option that does not change what a scanner reads."""
 
 _TRIVY = _LISTS.words("trivy_options")
 _TRIVY_SUBJECTS = {
@@ -45,7 +40,6 @@ _SCANNING_VERBS = {
 _ORDER = ("negligible", "low", "medium", "high", "critical")
 _CONFIGURATION_SCANNERS = _LISTS.words("configuration_scanners")
 _SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
-_NO_EXIT = "no exit code is set for findings"
 
 
 def trivy(command: Command, context: JobContext) -> None:
@@ -89,7 +83,7 @@ def trivy(command: Command, context: JobContext) -> None:
         )
         return
     exit_code_reason = (
-        _NO_EXIT if not exit_code else "the exit code for findings is 0" if exit_code.strip("0") == "" else ""
+        NO_EXIT if not exit_code else "the exit code for findings is 0" if exit_code.strip("0") == "" else ""
     )
     report = locate_file(output, context) if (output := arguments.last("--output", "-o")) else ""
     context.actions.storage.scan_reports.pop(report, None)
@@ -104,7 +98,7 @@ def trivy(command: Command, context: JobContext) -> None:
             unfixed = settings.value("ignore-unfixed").lower() in {"true", "1"} and finds == "vulnerabilities"
             reason = exit_code_reason or (exclusion if finds == "vulnerabilities" else "")
             cause = "exit_code" if exit_code_reason else scan_exclusions.trivy_cause(settings) if reason else UNSET
-            _record_scan(
+            record_command_scan(
                 command,
                 context,
                 "trivy",
@@ -128,37 +122,6 @@ def trivy(command: Command, context: JobContext) -> None:
 def _option_value(arguments: Options, *names: str) -> str:
     """Return the values of an option, separated by commas. A flag without a value is `true`."""
     return ",".join(value or "true" for value in arguments.all(*names))
-
-
-def _record_scan(
-    command: Command,
-    context: JobContext,
-    tool: str,
-    subject: str,
-    finds: str,
-    severities: list[str],
-    trace: Trace,
-    why: str,
-    *,
-    ignores_unfixed: bool = False,
-    cause: ScanCause = UNSET,
-) -> None:
-    why = why or command.weakness
-    record_scan(
-        context, tool, subject, finds, severities, trace, why, command.at, ignores_unfixed=ignores_unfixed, cause=cause
-    )
-    _mark_reports(command, context)
-
-
-def _mark_reports(command: Command, context: JobContext) -> None:
-    """Mark the earlier runs of the last scan as reports, if only this one can fail the job."""
-    scans, arguments = context.actions.scans, _REPORT_OPTION.sub("", " ".join(command.words))
-    scope = (scans[-1].tool, locate_file(".", context), *context.actions.launchers, arguments, *command.prefix.values())
-    runs = context.actions.scan_scopes.setdefault(scope, [])
-    for index in runs if scans[-1].fails else ():
-        if not scans[index].fails:
-            scans[index] = replace(scans[index], cause="report_only")
-    runs[:] = [len(scans) - 1] if scans[-1].fails else [*runs, len(scans) - 1]
 
 
 def grype(command: Command, context: JobContext) -> None:
@@ -197,7 +160,7 @@ def grype(command: Command, context: JobContext) -> None:
         trace = context.actions.sboms[subject_name].source
     else:
         trace = NOTHING if files else image_origin(image, context, command.files)
-    _record_scan(
+    record_command_scan(
         command,
         context,
         "grype",
@@ -205,7 +168,7 @@ def grype(command: Command, context: JobContext) -> None:
         "vulnerabilities",
         severities,
         trace,
-        (scan_exclusions.grype(settings, context) or missed) if level else _NO_EXIT,
+        (scan_exclusions.grype(settings, context) or missed) if level else NO_EXIT,
         ignores_unfixed=settings.value("only-fixed") == "true",
         cause=UNSET if level else "exit_code",
     )
@@ -227,21 +190,11 @@ def snyk(command: Command, context: JobContext) -> None:
         return
     if words[:1] == ["container"]:
         trace = image_origin(words[-1], context, command.files)
-        _record_scan(command, context, "snyk", "image", "vulnerabilities", severities, trace, why)
+        record_command_scan(command, context, "snyk", "image", "vulnerabilities", severities, trace, why)
     elif words[:1] == ["iac"]:
-        _record_scan(command, context, "snyk", "configuration", "misconfigurations", severities, NOTHING, why)
+        record_command_scan(command, context, "snyk", "configuration", "misconfigurations", severities, NOTHING, why)
     elif words[:1] in (["test"], ["code"], ["monitor"]):
-        _record_scan(command, context, "snyk", "filesystem", "vulnerabilities", severities, NOTHING, why)
-
-
-def docker_scout(command: Command, context: JobContext) -> None:
-    arguments = options.parse(command.words[2:], frozenset({"--only-severity", "--format", "--output", "--platform"}))
-    if arguments.positional[:1] == ["cves"] and not exit_codes.idle_argument(command):
-        trace = image_origin(arguments.positional[-1], context, command.files)
-        severities = parse_severities(arguments.last("--only-severity"))
-        why = "" if arguments.is_on("--exit-code", "-e") else _NO_EXIT
-        cause: ScanCause = "exit_code" if why else UNSET
-        _record_scan(command, context, "docker scout", "image", "vulnerabilities", severities, trace, why, cause=cause)
+        record_command_scan(command, context, "snyk", "filesystem", "vulnerabilities", severities, NOTHING, why)
 
 
 def secrets(command: Command, context: JobContext) -> None:
@@ -261,7 +214,9 @@ def secrets(command: Command, context: JobContext) -> None:
     except Unreadable as trouble:
         context.mark_unknown(("scans", "checks"), trouble.reason, command.at, hint_for(trouble))
         return
-    _record_scan(command, context, name.removesuffix("-hook"), "repository", "secrets", [], NOTHING, why, cause=cause)
+    record_command_scan(
+        command, context, name.removesuffix("-hook"), "repository", "secrets", [], NOTHING, why, cause=cause
+    )
 
 
 def _gitleaks_exclusion(arguments: Options, command: Command, context: JobContext) -> str:
@@ -292,17 +247,17 @@ def record_other_scan(command: Command, context: JobContext, name: str = "") -> 
         context.mark_unknown(("scans", "checks"), trouble.reason, command.at, hint_for(trouble))
         return
     if name in _CONFIGURATION_SCANNERS:
-        _record_scan(command, context, name, "configuration", "misconfigurations", [], NOTHING, why, cause=cause)
+        record_command_scan(command, context, name, "configuration", "misconfigurations", [], NOTHING, why, cause=cause)
         return
     if any(scan_exclusions.matches_all_files(pattern, context) for pattern in arguments.all("--exclude")):
         why = why or "`--exclude` excludes all files"
     rules = arguments.all("--config", "-c") or command.variable("SEMGREP_RULES").split()
     if name == "semgrep" and not _SECRET_RULES.isdisjoint(rules):
-        _record_scan(command, context, name, "filesystem", "secrets", [], NOTHING, why, cause=cause)
+        record_command_scan(command, context, name, "filesystem", "secrets", [], NOTHING, why, cause=cause)
         if _SECRET_RULES.issuperset(rules):
             return
     severities = _severities_from(arguments.last("--audit-level").lower().replace("moderate", "medium"))
-    _record_scan(command, context, name, "filesystem", "vulnerabilities", severities, NOTHING, why, cause=cause)
+    record_command_scan(command, context, name, "filesystem", "vulnerabilities", severities, NOTHING, why, cause=cause)
 
 
 def _osv_exclusion(command: Command, context: JobContext) -> str:
@@ -320,3 +275,7 @@ def _osv_exclusion(command: Command, context: JobContext) -> str:
 def _severities_from(level: str) -> list[str]:
     """Return the severities from a level on, none for an unknown level."""
     return [name.upper() for name in _ORDER[_ORDER.index(level) :]] if level in _ORDER else []
+
+
+def dependency_check(command: Command, context: JobContext) -> None:
+    record_other_scan(replace(command, words=["dependency-check", *command.words[1:]]), context)

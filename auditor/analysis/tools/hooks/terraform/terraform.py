@@ -9,25 +9,23 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.images.digest_origin import locate_file
 from auditor.analysis.steps.inputs import remote_manifests
-from auditor.analysis.tools.hooks.ssh.remote import record_variable_command
+from auditor.analysis.tools.hooks.clouds.verbs import record_variable_command
 from auditor.analysis.tools.hooks.terraform import terraform_images, terraform_variables
 from auditor.analysis.tools.hooks.terraform.terraform_modules import Module, note_package, read_module
+from auditor.analysis.tools.matching import find_tool, match_words
 from auditor.analysis.vocabulary.secrets import is_for_cloud
 from auditor.readers.shell.state import Command
-from auditor.readers.text.word_lists import WordLists
-
-_EFFECTS = WordLists(__file__, "terraform.yaml").mapping("terraform_effects")
 
 
-def terraform(command: Command, context: JobContext) -> None:
+def record_command(command: Command, context: JobContext) -> None:
+    tool = find_tool(command.words)
+    assert tool is not None
     command = terraform_variables.with_default_arguments(command)
     arguments = options.parse(
         command.words[1:], frozenset({"-chdir", "-var-file", "-var", "--stack", "-s"}), single_dash=True
     )
     words = [word for word in arguments.positional if word not in {"run-all", "run", "--all"}]
-    verb = _EFFECTS.get(words[0] if words else "", "")
-    if verb == "change" and words[0] == "state" and words[1:2] in (["list"], ["show"], ["pull"]):
-        verb = "observe"
+    verb = match_words(tool, words, command.words).rule.effect.removeprefix("unknown")
     folder = locate_file(arguments.last("-chdir") or ".", context) or "."
     module = read_module(folder, context.workspace) if verb == "change" else Module([], is_complete=False)
     if "$" not in folder and module.has_only_outputs():

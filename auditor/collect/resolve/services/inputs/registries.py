@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.people.permissions import Unread
 from auditor.analysis.scope.declared import on_production
+from auditor.analysis.tools.loading import has_trait
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs import third_parties
 from auditor.collect.resolve.services.inputs.writes import (
@@ -52,8 +53,12 @@ def list_publishers(use: Use) -> Iterator[Write]:
     else:
         text = f"Accept only a digest for `{name_of(use)}`, and first run `gh attestation verify` with `--source-ref`."
     is_tag = use.input.type == "image" and not use.input.fixed and use.job is not None
-    if use.input.type == "image" and use.job is not None and any(t.tool == "kamal" for t in use.job.touches or ()):
-        is_tag = False  # Kamal cannot deploy a digest, and a waiver does not change the number of people
+    if (
+        use.input.type == "image"
+        and use.job is not None
+        and any(has_trait(each.tool, "tags_only") for each in use.job.touches or ())
+    ):
+        is_tag = False  # the tool cannot deploy a digest, and a waiver does not change the number of people
         text = _limit_publishers(title if "/" in use.input.name else "the image", name, publishers, use)
     fix = use.fix(text, "digests.deploy_by_digest" if is_tag else "")
     action = f"publish{{es}} {title} from a new branch"

@@ -1,0 +1,7 @@
+# Azure Developer CLI
+programs: [azd]
+defaults: {builds_hook: configured_builds.azure_developer}
+commands:
+  "*": {platform: source, waits: always}
+examples:
+  azd deploy: {effect: unknown, platform: source, waits: true}

@@ -1,0 +1,3 @@
+# Azure Pipelines
+actions:
+  azure/pipelines: {waits: never}

@@ -1,0 +1,7 @@
+# AWS Copilot
+programs: [copilot]
+hook: clouds.client.record_command
+traits: [named_actions, verbs]
+defaults: {platform: source, waits: unless --detach}
+examples:
+  copilot svc deploy --name shop --detach: {effect: deploy, waits: false}

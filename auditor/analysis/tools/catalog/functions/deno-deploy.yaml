@@ -1,0 +1,9 @@
+# Deno Deploy
+programs: [deno, deployctl]
+commands:
+  deploy: {platform: source, waits: unless --no-wait}
+actions:
+  denoland/deployctl: {platform: source, waits: always}
+examples:
+  deno deploy: {effect: unknown, platform: source, waits: true}
+  deno deploy --no-wait: {effect: unknown, waits: false}

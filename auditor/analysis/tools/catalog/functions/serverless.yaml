@@ -1,0 +1,14 @@
+# Serverless Framework
+programs: [serverless, sls]
+hook: clouds.client.record_command
+traits: [deploying_options, hosting, named_actions, package_program, rolls_back, verbs]
+defaults:
+  platform: source
+  waits: always
+  deployment_hook: clouds.serverless_images.add_images
+  builds_hook: clouds.serverless_images.builds_image
+commands:
+  package: {effect: check, check: build}
+examples:
+  sls deploy --stage prod: {effect: deploy, platform: source, waits: true}
+  serverless package: {effect: check, check: build}

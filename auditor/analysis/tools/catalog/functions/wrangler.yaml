@@ -1,0 +1,29 @@
+# Wrangler, the client for Cloudflare Workers and Pages. For other subcommands, the verb decides.
+programs: [wrangler]
+hook: wrangler.record_command
+traits: [deploying_options, named_actions, package_program, rolls_back]
+values:
+  other: --branch --commit-hash --commit-message --config --cwd --env --env-file --message --name --project-name --tag
+    --var -c -e -m
+lists:
+  subcommands: build check d1 delete deploy deployments dev init kv login logout pages publish r2 rollback secret tail
+    telemetry triggers types versions whoami
+defaults: {builds_hook: wrangler.builds_image}
+commands:
+  deploy, pages deploy, pages deployment create, pages publish, publish, versions deploy: deploy
+  rollback: rollback
+  d1 migrations apply: migrate
+  d1 execute, d1 time-travel restore, delete, triggers deploy: change
+  pages secret bulk, pages secret delete, pages secret put, secret bulk, secret delete, secret put: change
+  # A new version receives no traffic.
+  versions secret bulk, versions secret delete, versions secret put, versions upload: {effect: change, environment: preview}
+  check, d1 export, d1 insights, d1 migrations create, dev, types, versions view: none
+  pages dev, pages download, pages functions, pages project validate: none
+actions:
+  adriangonz97/refined-cf-pages-action: {platform: source, waits: always}
+examples:
+  wrangler deploy --env production: {effect: deploy, environment: production}
+  wrangler pages deploy dist --branch feature: {effect: deploy, environment: preview}
+  wrangler versions upload: {effect: change, environment: preview}
+  wrangler d1 migrations apply shop --remote: {effect: migrate}
+  wrangler d1 migrations apply shop: {effect: none}

@@ -1,0 +1,3 @@
+# .NET
+programs: [dotnet]
+defaults: {hook: dotnet.record_local_image}

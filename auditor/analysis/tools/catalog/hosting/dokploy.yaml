@@ -1,0 +1,3 @@
+# Dokploy
+actions:
+  benbristow/dokploy-deploy-action: {platform: other, waits: never}

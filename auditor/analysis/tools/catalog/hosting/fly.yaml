@@ -1,0 +1,24 @@
+# Fly.io
+programs: [fly, flyctl]
+hook: clouds.client.record_command
+traits: [deploying_options, hosting, named_actions, remote_commands, remote_requests, verbs]
+values: {image: -i}
+lists:
+  code: --command -C
+  subcommands of config: display env save show validate
+defaults:
+  platform: source
+  waits: unless --detach --strategy=immediate
+  hook: clouds.fly.record_build
+  builds_hook: clouds.fly.builds_image
+commands:
+  launch:
+    - {when: unless --now}
+    - {when: with --no-deploy, effect: change}
+    - {effect: deploy}
+examples:
+  flyctl deploy --remote-only: {effect: deploy, platform: source, builds: true, waits: true}
+  fly deploy -i acme/shop:1 --strategy immediate: {effect: deploy, images: "acme/shop:1", waits: false}
+  flyctl deploy --strategy $STRATEGY: {effect: deploy, waits: unknown}
+  flyctl launch --now: {effect: deploy}
+  flyctl secrets set A=1: {effect: change}

@@ -1,0 +1,17 @@
+# Heroku
+programs: [heroku]
+hook: clouds.client.record_command
+traits: [deploying_action, deploying_options, hosting, named_actions, remote_commands, remote_requests, rolls_back, verbs]
+lists: {code: run}
+defaults: {platform: source, waits: never}
+commands:
+  "builds:create, pipelines:promote": deploy
+  "container:push": {hook: clouds.heroku.record_push}
+  "container:release": {effect: deploy, platform: containers, deployment_hook: clouds.heroku.add_latest_image}
+  "releases:rollback": rollback
+actions:
+  gonuit/heroku-docker-deploy: {waits: never}
+examples:
+  "heroku container:release web -a shop": {effect: deploy, platform: containers, images: latest, waits: false}
+  "heroku container:push web -a shop": {effect: build, images: "registry.heroku.com/shop/web:latest", pushes: true}
+  "heroku releases:rollback -a shop": {effect: rollback}

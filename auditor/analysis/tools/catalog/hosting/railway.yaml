@@ -1,0 +1,12 @@
+# Railway
+programs: [railway]
+traits: [deploying_action]
+defaults: {builds_hook: configured_builds.railway}
+commands:
+  redeploy: {platform: other, waits: never}
+  up: {platform: source, waits: never}  # in CI, it ends with the build
+actions:
+  bervproject/railway-deploy: {platform: source, waits: never}
+examples:
+  railway redeploy: {effect: unknown, platform: other, waits: false}
+  railway up: {effect: unknown, platform: source, waits: false}

@@ -1,0 +1,3 @@
+# WP Engine
+actions:
+  wpengine/github-action-wpe-site-deploy: {platform: source, waits: always}

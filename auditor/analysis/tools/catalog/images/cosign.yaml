@@ -1,0 +1,5 @@
+# Cosign
+programs: [cosign]
+hook: signing.cosign
+examples:
+  cosign sign --yes acme/shop:1: {effect: sign}

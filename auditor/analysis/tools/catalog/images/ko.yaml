@@ -1,0 +1,5 @@
+# ko
+programs: [ko]
+hook: docker.images.ko
+examples:
+  ko version: {effect: none}

@@ -1,0 +1,5 @@
+# Notation
+programs: [notation]
+hook: signing.notation
+examples:
+  notation sign acme/shop:1: {effect: sign}

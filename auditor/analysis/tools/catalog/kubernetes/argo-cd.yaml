@@ -1,0 +1,7 @@
+# Argo CD
+programs: [argocd]
+hook: kubectl.cluster.argocd
+traits: [changes_services, deploying_options, named_actions, rolls_back]
+lists: {subcommands: account app cert completion context gpg login logout relogin repo}
+examples:
+  argocd app sync shop: {effect: deploy, name: shop}

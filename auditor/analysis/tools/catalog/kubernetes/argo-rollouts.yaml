@@ -1,0 +1,6 @@
+# Argo Rollouts
+programs: [argo-rollouts, kubectl-argo-rollouts]
+hook: kubectl.cluster.argo_rollouts
+traits: [changes_services]
+examples:
+  kubectl-argo-rollouts undo shop -n prod: {effect: rollback, namespace: prod}

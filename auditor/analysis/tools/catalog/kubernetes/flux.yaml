@@ -1,0 +1,9 @@
+# Flux
+programs: [flux]
+hook: kubectl.cluster.flux
+traits: [changes_services, deploying_options]
+lists:
+  subcommands: build check completion create debug delete diff envsubst events export get list logs pull push reconcile
+    resume stats suspend tag trace tree
+examples:
+  flux bootstrap github: {effect: unknown}

@@ -1,0 +1,3 @@
+# Capistrano
+programs: [cap]
+defaults: {hook: capistrano.record_migrations}

@@ -1,0 +1,3 @@
+# Portainer
+actions:
+  carlrygart/portainer-stack-deploy: {platform: other, waits: never}

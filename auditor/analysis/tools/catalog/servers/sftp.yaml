@@ -1,0 +1,7 @@
+# SFTP
+programs: [sftp]
+hook: ssh.remote.ssh
+traits: [changes_services, deploying_action]
+defaults: {platform: source, waits: always}
+examples:
+  sftp -b upload.txt deploy@shop.example: {effect: change}

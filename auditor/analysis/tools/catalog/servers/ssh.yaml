@@ -1,0 +1,7 @@
+# OpenSSH and rsync
+programs: [rsync, scp, ssh]
+hook: ssh.remote.ssh
+traits: [changes_services, deploying_options]
+examples:
+  rsync -a dist/ deploy@shop.example:/srv/shop: {effect: change}
+  rsync -a dist/ backup/: {effect: none}

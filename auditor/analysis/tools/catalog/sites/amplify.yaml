@@ -1,0 +1,6 @@
+# AWS Amplify
+programs: [amplify, ampx]
+commands:
+  publish, pipeline-deploy: {platform: source, waits: always}
+examples:
+  amplify publish: {effect: unknown, platform: source, waits: true}

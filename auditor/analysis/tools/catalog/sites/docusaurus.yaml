@@ -1,0 +1,6 @@
+# Docusaurus
+programs: [docusaurus]
+commands:
+  deploy: {platform: source, waits: always}
+examples:
+  docusaurus deploy: {effect: unknown, platform: source, waits: true}

@@ -1,0 +1,33 @@
+"""Record the migrations that a Capfile adds to a deployment."""
+
+from __future__ import annotations
+
+from auditor.analysis.steps.commands.migrations import migrations
+from auditor.analysis.steps.context import JobContext
+from auditor.analysis.tools.hooks.ssh import servers
+from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
+
+_RAILS = compile_lazily(r"""(?m)^require[ (]["']capistrano/rails(?:/migrations)?["']""")
+_OTHER_TASK = compile_lazily(
+    r"(?m)^[^#\n]*(?:migration_command|migrat\w+\W{1,4}clear"
+    r"|db:(?:migrate:)?(?:down|drop|purge|redo|reset|rollback|setup|truncate_all|\w+:load)\b)"
+)
+
+
+def record_migrations(command: Command, context: JobContext) -> bool:
+    try:
+        _record_capfile(command, context)
+    except Unreadable as trouble:
+        context.mark_unknown(("touches",), trouble.reason, command.at)
+    return False
+
+
+def _record_capfile(command: Command, context: JobContext) -> None:
+    if "deploy" not in command.words or not {"--dry-run", "-n"}.isdisjoint(command.words):
+        return
+    if _RAILS.search(capfile := context.read_text("Capfile", {}) or ""):
+        recipe = servers.read_recipe("cap", context)
+        is_default = recipe and not _OTHER_TASK.search("\n".join([capfile, recipe, *command.words]))
+        migrations.record_change("cap", command, context, "", "db:migrate" if is_default else None)

@@ -1,0 +1,121 @@
+"""The format of a file that describes a tool.
+
+A template is a text with placeholders. `{name}` stands for an entry of `values` or an input of an action, `{--option}`
+for an option, `{$NAME}` for a variable, `{1}` for the first operand after the subcommand, `{2..}` for the operands
+from the second, and `{last}` for the last one. `{a|b:default}` is the first of them that is set.
+
+A condition is `always`, `never`, `unknown`, `with TEST...` (one test holds) or `unless TEST...` (none holds). A test is
+`NAME` (it is set, and not to `false`) or `NAME=VALUE`, with the names of a placeholder.
+"""
+
+from typing import Annotated, Literal
+
+from msgspec import Meta, Struct
+
+from auditor.model.facts.actions import Platform
+
+Effect = Literal[
+    "deploy", "rollback", "migrate", "change", "observe", "build", "scan", "check", "none", "unknown", "likely_deploy",
+    "group",
+]  # fmt: skip
+Condition = Annotated[str, Meta(pattern=r"^(always|never|unknown|(with|unless)( \S+)+)?$")]
+Trait = Literal[
+    "changes_services", "deploying_action", "deploying_options", "deploys_by_default", "general_client", "goals",
+    "hosting", "named_actions", "package_program", "previews", "remote_commands", "remote_requests", "rolls_back",
+    "tags_only", "verbs", "writes_deploy",
+]  # fmt: skip
+"""A property of the programs of a tool. docs/contributing/tools.md describes each one."""
+
+
+class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
+    """What a subcommand or an action does."""
+
+    effect: Effect | Literal[""] = ""
+    """`deploy`, `rollback`, `migrate` or `change` for a change of an external system; `observe` if it only reads one;
+    `build` for an image; `scan` or `check` for a check of the code; `none`; or `unknown`. `likely_deploy` is unknown,
+    but counts as a deployment if it receives credentials. With `group`, the verb after the subcommand decides."""
+    when: Condition = ""
+    """Condition under which this row applies. If it reads an unknown value, only a row that changes something applies."""
+    tool: str = ""
+    """Name of the tool in reports. The default is the program or action."""
+    environment: str = ""
+    """Template for the environment that it changes, such as `production`."""
+    namespace: str = ""
+    """Template for the Kubernetes namespace."""
+    cluster: str = ""
+    """Template for the cluster, project or account."""
+    name: str = ""
+    """Template for the name of the application or release."""
+    images: str = ""
+    """Template for the images that it deploys, builds or scans."""
+    credentials: str = ""
+    """Template for the values that contain its secret. The default is the last login of the job."""
+    platform: Platform | Literal[""] = ""
+    """What a deployment runs: `containers`, `source` (code or files), a `task`, or `other` (a template or stack)."""
+    waits: Condition = ""
+    """Condition under which it fails unless the new version becomes healthy. For a deployment, the default is `unknown`."""
+    builds: Condition = ""
+    """Condition under which a deployment also builds its image. The default is `never`."""
+    pushes: Condition = ""
+    """Condition under which a build pushes its images. The default is `never`."""
+    check: Literal["", "build", "lint", "secrets", "tests", "vulnerabilities"] = ""
+    """Type of check."""
+    finds: Literal["", "misconfigurations", "secrets", "vulnerabilities"] = ""
+    """What a scan looks for. The default is `vulnerabilities`."""
+    severities: str = ""
+    """Template for the severities that count in a scan, separated by commas. The default is all."""
+    blocks: Condition = ""
+    """Condition under which findings of a scan or check fail the step. The default is `always`."""
+    why: str = ""
+    """Reason that reports give if `blocks` does not hold."""
+    runs: str = ""
+    """Template for a command that it runs in the job. If a program also has an effect, the command runs at its target."""
+    script: str = ""
+    """Inputs of an action that contain shell scripts."""
+    env: dict[str, str] = {}
+    """Variable of the command in `runs` -> the input of the action with its value."""
+    installs: str = ""
+    """Template for the packages or addresses whose code it installs."""
+    stores: str = ""
+    """Template for the addresses to which it writes files."""
+    hook: str = ""
+    """Built-in tools only: `MODULE.FUNCTION` that records the step, or returns False to continue with this row."""
+    deployment_hook: str = ""
+    """Built-in tools only: function that adds the images in other files to a deployment."""
+    builds_hook: str = ""
+    """Built-in tools only: function that returns whether the configuration of a deployment builds an image."""
+
+    @property
+    def is_described(self) -> bool:
+        """Whether the row states the effect, and not only properties of an unknown one."""
+        return self.effect not in {"", "unknown", "likely_deploy", "group"} or bool(self.runs or self.script)
+
+
+Rows = Effect | Rule | list[Rule]
+"""An effect, a row, or rows of which the first that applies counts."""
+Example = dict[str, str]
+
+
+class Description(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A product with its programs and actions."""
+
+    programs: list[str] = []
+    """Names of its programs, or paths of its scripts in the repository. A name can include a first subcommand."""
+    values: dict[str, str] = {}
+    """Name for templates -> its options and variables, such as `-a --app $APP`. List all options that take a value."""
+    defaults: Rule = Rule()
+    """Fields for all rows of `commands`."""
+    commands: dict[str, Rows] = {}
+    """Subcommands, separated by commas -> their effect. The longest one applies, and `*` stands for any word. The effect
+    of other subcommands is unknown."""
+    actions: dict[str, Rows] = {}
+    """Actions or called workflows as `OWNER/NAME[/PATH]`, separated by commas -> their effect. `OWNER/NAME/*` and
+    `OWNER/*` stand for several."""
+    hook: str = ""
+    """Built-in tools only: `MODULE.FUNCTION` that records all commands of the programs."""
+    traits: list[Trait] = []
+    """Built-in tools only: properties of the programs."""
+    lists: dict[str, str] = {}
+    """Built-in tools only: lists of words for hooks."""
+    examples: dict[str, Example | list[Example]] = {}
+    """Command -> fields of its effects, as `auditor explain --command` prints them."""
