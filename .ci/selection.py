@@ -16,7 +16,7 @@ PATHS = {
     "kyverno": "*kyverno* *kubernetes* *schedul* *cronjob*",
     "rollouts": "*rollouts*",
     "browser": "uv.lock *browser* *bundle* auditor/evidence/* auditor/model/* auditor/policy/* auditor/programs/* "
-    "auditor/readers/oci/* auditor/reports/* auditor/runs/* tests/reports/* tests/test_real.py",
+    "auditor/readers/oci/* auditor/reports/* auditor/runs/* tests/reports/* tests/project/test_real.py",
 }
 """Group -> patterns of the changed paths that select it. `*` also matches `/`."""
 SHARED_PATHS = ".ci/* tests/conftest.py tests/groups.py tests/real.py tests/recorder.py"

@@ -36,7 +36,7 @@ PROGRAMS = {
 PROGRAM_GROUPS = ("cluster", "browser", "rollouts", "kyverno")
 BARE_PACKAGES = ("bash", "coreutils", "dash", "findutils", "git", "grep", "gzip", "sed", "tar", "util-linux")
 """Debian's packages with the programs of a user who has no developer tools."""
-PYTHON_EXAMPLE = "tests/test_python_api.py::test_the_documented_example_writes_the_same_report_as_the_command"
+PYTHON_EXAMPLE = "tests/api/test_python_api.py::test_the_documented_example_writes_the_same_report_as_the_command"
 
 
 class StepError(Exception):

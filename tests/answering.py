@@ -3,7 +3,7 @@
     GET /repos/my-org/pay: {default_branch: main}                    # 200 and this body
     GET /repos/my-org/pay/branches/main/protection: {status: 404, body: {message: Branch not protected}}
 
-What registries answer is made from registry.yaml (tests/registry/recipes.py).
+What registries answer is made from registry.yaml (tests/readers/oci/recipes.py).
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ import msgspec
 
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from tests import github_settings, patching
-from tests.registry import recipes
+from tests.readers.oci import recipes
 
 NAME = "answers.yaml"
 CHANGES = "github.sh"

@@ -12,8 +12,8 @@ from tests import durations
 LABELS = pytest.StashKey[list[str]]()
 """The group of a test, and the other names by which `--groups` selects it."""
 NEVER_QUICK = pytest.StashKey[bool]()
-MISCONFIGURATIONS = ("tests/test_traps.py", "tests/test_trap_table.py", "tests/test_laws.py")
-FORMATS = ("tests/test_formats.py", "tests/test_generated.py", "tests/test_schemas.py")
+MISCONFIGURATIONS = ("tests/policies/test_traps.py", "tests/policies/test_trap_table.py", "tests/policies/test_laws.py")
+FORMATS = ("tests/model/test_formats.py", "tests/project/test_generated.py", "tests/schemas/test_schemas.py")
 
 
 def find_program_group(item: pytest.Item) -> str | None:
@@ -22,13 +22,13 @@ def find_program_group(item: pytest.Item) -> str | None:
         return "browser"
     if item.get_closest_marker("kyverno"):
         return "kyverno"
-    if item.nodeid.startswith("tests/rollouts/test_lint.py"):
+    if item.nodeid.startswith("tests/analysis/rollouts/test_lint.py"):
         return "rollouts"
     return "cluster" if item.nodeid.startswith("tests/cluster/") else None
 
 
 def area(path: str) -> str:
-    """Return `bundle` for tests/bundle/test_keyless.py, `helm` for tests/collectors/helm, `laws` for test_laws.py."""
+    """Return `bundle` for tests/runs/bundle/test_keyless.py, `helm` for tests/collectors/helm, `laws` for test_laws.py."""
     name = path.removeprefix("tests/").removeprefix("collectors/").partition("/")[0]
     return name.removeprefix("test_").removesuffix(".py")
 

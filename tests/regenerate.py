@@ -23,7 +23,7 @@ from auditor.policy import catalogue, evaluation
 from auditor.reports import text as terminal
 from tests import answering, auditing, command_table, fact_table, key_table, moved_pages, trap_table
 from tests.cluster import demo as demo_cluster
-from tests.registry import recipes
+from tests.readers.oci import recipes
 
 ROOT = auditing.ROOT
 FORMATS = {
@@ -49,8 +49,8 @@ def answers() -> dict[Path, str]:
     its cluster, which `make cluster` records."""
     from auditor.evidence.collected import WantedSettings
     from auditor.readers.http.response_store import ResponseStore
-    from tests.github import compliant
-    from tests.github.server import GitHub
+    from tests.servers.github import compliant
+    from tests.servers.github.server import GitHub
 
     lists = {name: WantedSettings(accounts=True, organization=True) for name in compliant.demo().repositories}
     with (
@@ -67,7 +67,7 @@ def answers() -> dict[Path, str]:
         )
         kept = ResponseStore(folder / package_data.RESPONSES, now=DEMO_AS_OF)
         collect.collect(config.load(file), auditing.library(), as_of=DEMO_AS_OF, only=["github"], answers=kept)
-        answering.keep(kept, recipes.answers(ROOT / "tests/registry/demo.yaml"))
+        answering.keep(kept, recipes.answers(ROOT / "tests/readers/oci/demo.yaml"))
         answering.keep(kept, msgspec.yaml.decode(demo_cluster.ANSWERS.read_bytes()))
         return {  # the audience and URLs depend on the port of the fake server
             auditing.FIXTURES / "demo" / path.relative_to(folder): re.sub(
@@ -95,7 +95,7 @@ def renderings() -> dict[Path, str]:
 def picture() -> None:
     """Write reports/demo/report.png: the HTML report down to the families and the first three fixes, of which
     one is open. No test compares it, because fonts differ."""
-    from tests.reports.browsing import ROOM, Page, browsers
+    from tests.reports.html.browsing import ROOM, Page, browsers
 
     for browser in browsers():
         with Page(browser, ROOT / "reports/demo/report.html") as page:

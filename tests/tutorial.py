@@ -22,11 +22,11 @@ import yaml
 
 from auditor.cli import run
 from tests import auditing
-from tests.github import history
-from tests.github.compliant import ADMINISTRATOR
-from tests.github.environments import Environment
-from tests.github.server import GitHub
-from tests.github.world import App, Organization, Ruleset, Team, Token, World
+from tests.servers.github import history
+from tests.servers.github.compliant import ADMINISTRATOR
+from tests.servers.github.environments import Environment
+from tests.servers.github.server import GitHub
+from tests.servers.github.world import App, Organization, Ruleset, Team, Token, World
 
 PAGE = auditing.ROOT / "docs/tutorial.md"
 _CHECKS = ("check", "test")

@@ -141,7 +141,7 @@ def scaffold_built_in(control: str, root: Path = ROOT) -> list[Path]:
     after = after.replace("  gocdnext:\n", "  gocdnext:\n" + _GROUP.format(**names), 1)
     catalogue.write_text(before + groups + after, encoding="utf-8")
 
-    remediations = root / f"tests/remediations/{family}.yaml"
+    remediations = root / f"tests/policies/remediations/{family}.yaml"
     with remediations.open("a", encoding="utf-8") as file:
         file.write(_REMEDIATION.format(**names))
     return [policy, test, misconfiguration, catalogue, remediations]

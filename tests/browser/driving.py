@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from tests import real
-from tests.reports.browsing import Page, browsers
+from tests.reports.html.browsing import Page, browsers
 
 SCRIPT = """
 const decode = (text) => Uint8Array.fromBase64(text);

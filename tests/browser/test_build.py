@@ -16,7 +16,7 @@ from auditor.errors import UsageError
 from auditor.policy import annotations, library, metadata_cache
 from tests import auditing
 from tests.browser import driving
-from tests.reports.browsing import Page, browsers
+from tests.reports.html.browsing import Page, browsers
 
 CONTROL = "policies/controls/branches/no_bypass.rego"
 

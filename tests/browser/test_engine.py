@@ -10,8 +10,8 @@ from auditor.evidence.compressed import encode
 from auditor.policy.engine import BrowserLimitation, builtins, open_engine
 from auditor.policy.engine.webassembly import MISSING_FUNCTIONS, WebAssemblyEngine
 from tests import auditing
-from tests.reports.browsing import browsers
-from tests.test_traps import BASES, name
+from tests.policies.bases import BASES, name
+from tests.reports.html.browsing import browsers
 
 pytestmark = pytest.mark.browser
 

@@ -5,7 +5,7 @@ import json
 from auditor.browser import session
 from auditor.policy import engine
 from auditor.policy.engine.webassembly import WebAssemblyEngine
-from tests.bundle import making
+from tests.runs.bundle import making
 
 
 def test_crash_of_the_engine_names_the_command(tmp_path, monkeypatch):

@@ -14,9 +14,10 @@ from auditor import __version__
 from auditor.cli import cli
 from auditor.cli.execution import run_guarded
 from auditor.runs.store import Store
-from tests.bundle import making
-from tests.bundle.test_register import auditor, export, run  # noqa: F401 (fixtures)
-from tests.reports.browsing import Page, browsers
+from tests.cli.conftest import auditor  # noqa: F401 (fixtures)
+from tests.reports.html.browsing import Page, browsers
+from tests.runs.bundle import making
+from tests.runs.bundle.registers import export, run  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 

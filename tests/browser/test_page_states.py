@@ -3,7 +3,7 @@
 import pytest
 
 from auditor.browser.build import document
-from tests.reports.browsing import Page, browsers
+from tests.reports.html.browsing import Page, browsers
 
 pytestmark = pytest.mark.browser
 

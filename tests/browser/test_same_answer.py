@@ -38,10 +38,12 @@ from auditor.runs.store import Store, record_path
 from auditor.runs.store.timestamps import timestamp_path
 from tests import answering, auditing
 from tests.browser import driving, stamps
-from tests.bundle import making, manipulations, test_rereading
-from tests.bundle.making import read_zip, write_zip
-from tests.bundle.manipulations import MANIPULATIONS
-from tests.registry import test_keys, writing
+from tests.readers.oci import keys as test_keys
+from tests.readers.oci import writing
+from tests.runs.bundle import making, manipulations
+from tests.runs.bundle import responses as test_rereading
+from tests.runs.bundle.making import read_zip, write_zip
+from tests.runs.bundle.manipulations import MANIPULATIONS
 
 pytestmark = pytest.mark.browser
 SELECTED = (

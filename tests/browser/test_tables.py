@@ -13,8 +13,9 @@ from auditor.errors import BundleError
 from auditor.reports.xlsx import Link
 from auditor.runs.bundle import verifying
 from auditor.runs.bundle.primitives import Primitives
-from tests.bundle.making import write_zip
-from tests.bundle.test_register import auditor, export, run  # noqa: F401 (fixtures)
+from tests.cli.conftest import auditor  # noqa: F401 (fixtures)
+from tests.runs.bundle.making import write_zip
+from tests.runs.bundle.registers import export, run  # noqa: F401 (fixtures)
 
 
 def read(path):

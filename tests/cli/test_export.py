@@ -5,7 +5,7 @@ import zipfile
 
 import pytest
 
-from tests.bundle import making
+from tests.runs.bundle import making
 
 
 @pytest.fixture

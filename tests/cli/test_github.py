@@ -12,9 +12,9 @@ import pytest
 
 from auditor.runs.assessment import assessing, wording
 from auditor.runs.store import Store
-from tests.github import compliant
-from tests.github.server import GitHub
-from tests.github.wire import SECONDARY
+from tests.servers.github import compliant
+from tests.servers.github.server import GitHub
+from tests.servers.github.wire import SECONDARY
 
 AS_OF = ("--as-of", "2026-11-24T14:30:00Z")
 CONFIG = "organization: my-org\nsources:\n  github:\n    api_url: {url}\n    repositories: {repositories}\n"

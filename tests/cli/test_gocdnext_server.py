@@ -8,8 +8,8 @@ from datetime import timedelta
 
 import pytest
 
-from tests.gocdnext_server.accounts import ADMIN, MAINTAINER, VIEWER
-from tests.gocdnext_server.team import PROD, Team
+from tests.servers.gocdnext.accounts import ADMIN, MAINTAINER, VIEWER
+from tests.servers.gocdnext.team import PROD, Team
 
 COLLECT_ADMIN = ("collect", "--source", "gocdnext", "--admin-only")
 ADMIN_CONTROLS = (

@@ -10,9 +10,9 @@ from auditor.collectors import github as collector
 from auditor.collectors.github_actions import collecting
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text import memo
-from tests.github import compliant, history
-from tests.github.server import GitHub
-from tests.test_read_once import count_calls
+from tests.counting import count_calls
+from tests.servers.github import compliant, history
+from tests.servers.github.server import GitHub
 
 AS_OF = ("--as-of", "2026-11-24T14:30:00Z")
 WORKFLOW = """

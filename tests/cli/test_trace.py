@@ -6,7 +6,7 @@ from auditor import evidence as documents
 from auditor.runs.store import NewRun, Store
 from tests import auditing
 from tests.reports import minimal
-from tests.tracing import images
+from tests.runs.trace import images
 
 
 @pytest.fixture

@@ -1,6 +1,6 @@
 # What the demo's cluster has otherwise than its manifests and charts say.
 
-# Three things that people did.  tests/test_demo_cluster.py says what each turns.
+# Three things that people did.  tests/policies/test_demo_cluster.py says what each turns.
 # 1. The policy was merged, and nobody applied it.
 apiVersion: kyverno.io/v1
 kind: ClusterPolicy

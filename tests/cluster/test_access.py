@@ -6,9 +6,9 @@ import pytest
 import yaml
 
 from tests import auditing
+from tests.cluster.accounts import RBAC, folder, log_in
 from tests.cluster.server import AUDITOR
-from tests.cluster.test_real import RBAC, folder, log_in
-from tests.services.organization import workflow
+from tests.collect.resolve.services.organization import workflow
 
 __all__ = ["folder", "log_in"]
 pytestmark = pytest.mark.slow

@@ -1,7 +1,6 @@
 """A real API server is audited, by accounts with different rights, and while something of it is away."""
 
 import json
-import shutil
 
 import msgspec
 import pytest
@@ -9,27 +8,16 @@ import yaml
 
 from auditor.collectors import kubernetes
 from auditor.collectors.kubernetes.live import api, roles
-from auditor.readers.http import client
 from auditor.readers.http.transport import HttpTransport
 from tests import answering, auditing
 from tests.cluster import recording
+from tests.cluster.accounts import RBAC, folder, log_in  # noqa: F401 (fixtures)
 from tests.cluster.server import ADMIN, AUDITOR, READER, Refused
+
+# ruff: noqa: F811
 
 pytestmark = pytest.mark.slow
 COMMITTED = msgspec.yaml.decode((recording.BASE / answering.NAME).read_bytes())
-
-
-@pytest.fixture
-def folder(tmp_path):
-    """The base without its recorded answers: the cluster itself is asked."""
-    return shutil.copytree(recording.BASE, tmp_path / "tree", ignore=shutil.ignore_patterns(answering.NAME))
-
-
-@pytest.fixture
-def log_in(cluster, monkeypatch):
-    """`log_in(user)`: the kubeconfig of the environment is theirs."""
-    monkeypatch.setattr(client, "_pause", lambda _: 0)
-    return lambda user: monkeypatch.setenv("KUBECONFIG", str(cluster.kubeconfig(user)))
 
 
 @pytest.fixture
@@ -172,7 +160,6 @@ def test_a_server_that_stops_in_the_middle_leaves_the_rest_unknown(cluster, audi
     assert all("did not respond" in reason for reason in reasons), reasons
 
 
-RBAC = "rbac.authorization.k8s.io"
 NAMED = [
     ({"verbs": ["create"], "apiGroups": [""], "resources": ["serviceaccounts/token"], "resourceNames": ["a"]}, "a"),
     ({"verbs": ["create"], "apiGroups": [""], "resources": ["serviceaccounts/token"], "resourceNames": ["b"]}, "a"),

@@ -5,7 +5,7 @@ import pytest
 from auditor.errors import AnnotationError
 from auditor.policy.annotations import control_of
 from auditor.policy.shards import origin_for
-from tests.policy.test_metadata_cache import SOURCE
+from tests.policy.sources import SOURCE
 
 APART = SOURCE.replace("#   per:", "#   apart: true\n#   per:")
 

@@ -8,19 +8,7 @@ import pytest
 
 from auditor.errors import AnnotationError
 from auditor.policy import annotations, library, metadata_cache
-
-SOURCE = """# METADATA
-# title: Every job is named
-# description: Why.
-# custom:
-#   severity: medium
-#   aspects: [design]
-#   subjects: [job]
-#   per: repository
-#   remediation: Name it.
-#   added_in: "1"
-package controls.own.named
-"""
+from tests.policy.sources import SOURCE
 
 
 @pytest.fixture

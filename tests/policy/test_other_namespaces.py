@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from tests import auditing
-from tests.test_discover import tree
-from tests.test_missing_production import GIT
+from tests.collect.resolve.scope.repositories import GIT
+from tests.discovery.trees import tree
 
 CONTROL = "digests.workloads_by_digest"
 DEPLOYMENT = """apiVersion: apps/v1

@@ -22,7 +22,7 @@ CATALOGUE = "fixtures/traps/catalogue.yaml"
 @pytest.fixture
 def checkout(tmp_path):
     """A checkout that contains only the files that the command changes."""
-    for name in (CATALOGUE, "tests/remediations/duties.yaml"):
+    for name in (CATALOGUE, "tests/policies/remediations/duties.yaml"):
         (tmp_path / name).parent.mkdir(parents=True)
         shutil.copy(auditing.ROOT / name, tmp_path / name)
     return tmp_path

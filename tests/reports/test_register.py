@@ -19,7 +19,7 @@ from auditor.model.register import Contradiction, Register
 from auditor.reports.common.register import FORMATS, months, render, summary
 from auditor.reports.common.register.values import values_of
 from tests.reports import hostile, registers
-from tests.reports.browsing import Page, browsers
+from tests.reports.html.browsing import Page, browsers
 from tests.reports.registers import Outcome, branch, mixed, register, row
 
 RICH_TEXT = "<r><t>a</t></r></is></c><c><f>1+1</f></c><c><is><r></r>"

@@ -4,9 +4,9 @@ import pytest
 
 from tests import auditing
 from tests.cli.conftest import auditor  # noqa: F401
-from tests.collectors.github_actions.test_other_repositories import SHARED, WORKFLOW, calling
-from tests.github import compliant, history
-from tests.github.server import GitHub
+from tests.collectors.github_actions.calls.organization import SHARED, WORKFLOW, calling
+from tests.servers.github import compliant, history
+from tests.servers.github.server import GitHub
 
 CALLERS = ("my-org/a", "my-org/b")
 

@@ -16,7 +16,7 @@ from auditor.policy.engine.remote import RemotePolicies
 from auditor.readers.http.response_store import ResponseStore
 from auditor.workers import Workers, dask_pool, dask_tasks
 from tests import auditing, bench_cluster
-from tests.github import compliant
+from tests.servers.github import compliant
 from tests.workers import cluster, tasks
 
 distributed = pytest.importorskip("distributed")

@@ -14,9 +14,9 @@ from auditor.collect.resolve.services import counting
 from auditor.runs.store import Store
 from auditor.workers import Workers, forks
 from tests import auditing, bench_organization
-from tests.checking.test_check import commit
+from tests.collect.resolve.services import cases, organization
+from tests.compare.check.clones import commit
 from tests.repositories import git
-from tests.services import cases, organization
 
 pytestmark = [
     pytest.mark.skipif(sys.platform != "linux", reason="other systems use one process"),

@@ -12,7 +12,7 @@ from typing import Any, AnyStr, Generic, cast
 from auditor.readers.text import prepared
 
 _KNOWS_COMPILER = sys.implementation.name == "cpython" and sys.version_info < (3, 14)
-"""Python has no public way to store a compiled pattern. Run tests/test_startup_cache.py before you add a version."""
+"""Python has no public way to store a compiled pattern. Run tests/package/test_startup_cache.py before you add a version."""
 
 _IS_FUNCTION = 1
 """`inspect.CO_OPTIMIZED`, which the code of modules and classes lacks."""

@@ -10,8 +10,8 @@ from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.http.response_store import ResponseStore
 from tests import auditing
-from tests.github import compliant
-from tests.github.server import GitHub
+from tests.servers.github import compliant
+from tests.servers.github.server import GitHub
 
 
 @pytest.fixture

@@ -20,9 +20,9 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.runs.anonymize import anonymize
 from auditor.runs.bundle import replay
 from tests import answering, auditing
-from tests.github import compliant, history
-from tests.github.server import GitHub
-from tests.github.world import Actors, Key, Organization, Role, Ruleset, Team, Token
+from tests.servers.github import compliant, history
+from tests.servers.github.server import GitHub
+from tests.servers.github.world import Actors, Key, Organization, Role, Ruleset, Team, Token
 
 PAY, ACCESS, TEAMS = "my-org/pay", "my-org/pay#access", "organization/teams/my-org"
 CLASSIC, UPDATE = "my-org/pay@main#classic protection", "my-org/pay@main#ruleset 50"

@@ -18,12 +18,12 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.runs.anonymize import anonymize, anonymize_run
 from auditor.runs.bundle import replay
 from tests import auditing
-from tests.collectors.github.test_job_settings import PLAIN, github, read
-from tests.github import compliant, history
-from tests.github.wire import Fault
-from tests.github.world import App, Key, Organization, Token
-from tests.history.test_access_changes import follow
-from tests.services.organization import PAY, WITH_ROLE, workflow
+from tests.collect.resolve.services.organization import PAY, WITH_ROLE, workflow
+from tests.collectors.github.job_settings import PLAIN, github, read
+from tests.runs.history.access import follow
+from tests.servers.github import compliant, history
+from tests.servers.github.wire import Fault
+from tests.servers.github.world import App, Key, Organization, Token
 
 __all__ = ["github", "read"]
 CONTROL, ORGANIZATION = "access.two_factor", "organization/accounts/my-org"

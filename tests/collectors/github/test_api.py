@@ -13,8 +13,8 @@ from auditor.errors import UsageError
 from auditor.readers.http import client, transport
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import Response
-from tests.github import compliant
-from tests.github.wire import SECONDARY
+from tests.servers.github import compliant
+from tests.servers.github.wire import SECONDARY
 
 PAY = "/repos/my-org/pay"
 

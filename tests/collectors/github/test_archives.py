@@ -13,7 +13,7 @@ from auditor.readers.http import transport
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable
-from tests.github import archive, compliant
+from tests.servers.github import archive, compliant
 
 
 def packed(*members):

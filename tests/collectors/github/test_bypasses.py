@@ -1,4 +1,4 @@
-"""Compare the bypasses that auditor finds with the merge gate of the fake server (tests/github/gate.py), which is
+"""Compare the bypasses that auditor finds with the merge gate of the fake server (tests/servers/github/gate.py), which is
 independent code."""
 
 from __future__ import annotations
@@ -15,10 +15,10 @@ from auditor.collectors.github.bypasses import DEPLOY_KEYS, ROLES, BypassDoubt, 
 from auditor.collectors.github.rule_types import LOCK, PUSHERS, AppliedRule, BypassActor
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
-from tests.github import generated, views
-from tests.github.attacks import STRANGER, actors, ways_in
-from tests.github.gate import Proposal, can_merge, can_push
-from tests.github.world import WRITE, Repository, World, covers
+from tests.collectors.github.attacks import STRANGER, actors, ways_in
+from tests.servers.github import generated, views
+from tests.servers.github.gate import Proposal, can_merge, can_push
+from tests.servers.github.world import WRITE, Repository, World, covers
 
 BLOCK = 500
 BLOCKS = 20

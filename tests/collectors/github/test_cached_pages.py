@@ -5,8 +5,8 @@ import pytest
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.auth import Credentials
 from auditor.readers.http.errors import RequestError
-from tests.github import compliant
-from tests.github.server import GitHub
+from tests.servers.github import compliant
+from tests.servers.github.server import GitHub
 
 BRANCHES = "/repos/my-org/pay/branches"
 

@@ -5,27 +5,15 @@ import pytest
 
 from auditor.collectors.github.changes import replaced
 from auditor.collectors.github.changes.activity import UNKNOWN_ACTOR
-from tests.github import compliant, history
-from tests.github.server import GitHub
+from tests.collectors.github.merges import PAY, SHOP, counts, of
+from tests.servers.github import compliant, history
+from tests.servers.github.server import GitHub
 
-PAY, SHOP = "my-org/pay", "my-org/shop"
 DAY = "2026-11-18T"
-
-
-def of(evidence, repository=PAY):
-    """Return the changes of a repository in the order in which they entered."""
-    return sorted(
-        (change for name, change in evidence.change.items() if name.startswith(repository)),
-        key=lambda change: (change.when, change.number),
-    )
 
 
 def lost(evidence):
     return {(gap.kind, gap.path) for gap in evidence.gaps if not gap.kind.startswith("scope.")}
-
-
-def counts(change):
-    return any(approval.independent and approval.current for approval in change.approvals)
 
 
 def merged(made, author="bo", reviewer="dina", method="squash", before=lambda _: None):

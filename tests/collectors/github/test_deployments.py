@@ -9,10 +9,10 @@ from auditor import evidence as documents
 from auditor.collectors.github.deployments import commits
 from tests import auditing
 from tests.cli.conftest import auditor
-from tests.github import compliant, history
-from tests.github.deployments import bypass, deploy, finish, later, record, rerun, review, start, wait
-from tests.github.environments import Environment
-from tests.github.server import GitHub
+from tests.servers.github import compliant, history
+from tests.servers.github.deployments import bypass, deploy, finish, later, record, rerun, review, start, wait
+from tests.servers.github.environments import Environment
+from tests.servers.github.server import GitHub
 
 __all__ = ["auditor"]
 APPROVED, NO_BYPASS = "duties.deployments_approved", "duties.no_gate_bypass"

@@ -7,9 +7,9 @@ from auditor.collectors.github import environments
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model import Gap
 from auditor.readers.http.errors import RequestError
-from tests.github import compliant, history
-from tests.github.environments import Environment
-from tests.github.world import Team
+from tests.servers.github import compliant, history
+from tests.servers.github.environments import Environment
+from tests.servers.github.world import Team
 
 
 @pytest.fixture

@@ -1,82 +1,27 @@
 """The settings on which workflows depend, as the fake server returns them."""
 
-import msgspec
-import pytest
-
 from auditor import collect as pipeline
-from auditor import config
 from auditor import evidence as documents
 from auditor.collect.baseline_evidence import BaselineEvidence
 from auditor.collectors.github import Config, preflight
 from auditor.collectors.github.variable_values import without_values
-from auditor.evidence.consistency import inconsistencies
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.http.response_store import ResponseStore
 from auditor.runs.bundle import replay
 from tests import auditing
-from tests.github import compliant
-from tests.github.environments import Environment
-from tests.github.server import GitHub
-from tests.github.settings import RunnerGroup
-from tests.github.wire import Fault
-from tests.github.world import Key, Token
-from tests.services.organization import PAY, WITH_ROLE, WITH_SECRET, workflow
+from tests.collect.resolve.services.organization import PAY, WITH_ROLE, WITH_SECRET, workflow
+from tests.collectors.github.job_settings import PLAIN, VALUE, github, read  # noqa: F401 (fixtures)
+from tests.servers.github.wire import Fault
 
-VALUE = "a-value-that-stays-on-github"
+# ruff: noqa: F811
+
 APP = {"uses": "actions/create-github-app-token@v2", "with": {"app-id": "7002", "private-key": "${{ secrets.KEY }}"}}
 SSH = {"uses": "actions/checkout@v4", "with": {"ssh-key": "${{ secrets.PUSH_KEY }}"}}
 EVERYTHING = workflow(
     [APP, SSH, {"run": "echo ${{ vars.FLAGS }}"}, *WITH_SECRET], environment="production", **{"runs-on": "self-hosted"}
 )
-PLAIN = workflow(WITH_ROLE, environment="production")
 NEW = ("secrets", "variables", "runners", "runner-groups")
-
-
-@pytest.fixture
-def github(world):
-    pay = world.repositories[PAY]
-    pay.environments = [Environment("Production", 71, refs=["main"])]
-    pay.stored = {
-        ("secrets", "organization"): {"PROD_KUBECONFIG": ""},
-        ("variables", "production"): {f"NAME_{number}": VALUE for number in range(31)},
-        ("variables", "repository"): {"FLAGS": VALUE},
-        ("variables", "organization"): {"REGION": VALUE},
-    }
-    pay.runners, pay.keys = [["self-hosted", "Linux"]] * 2, [Key("release", 1, read_only=False)]
-    world.organizations["my-org"].runner_groups = [
-        RunnerGroup("Default", 1, hosted=["big"]),
-        RunnerGroup("shop", 2, repositories=["my-org/shop"]),
-        RunnerGroup("pay", 3, [["prod"]], repositories=[PAY], workflows=[f"{PAY}/.github/workflows/deploy.yml@main"]),
-    ]
-    world.tokens["limited"] = Token("limited", user="ada", permissions={"contents": "read", "actions": "read"})
-    with GitHub(world) as server:
-        yield server
-
-
-@pytest.fixture
-def read(github, tmp_path, monkeypatch):
-    def run(files, token=compliant.ADMINISTRATOR, reader=None, second="my-org/shop"):
-        monkeypatch.setenv("GITHUB_TOKEN", token)
-        for name, content in files.items():
-            (path := tmp_path / "files/my-org" / name).parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(msgspec.json.encode(content))
-        sources = {
-            "repository": {"path": "my-org/*"},
-            "github_actions": {"path": "my-org/*/.github/workflows"},
-            "github": {"repositories": [PAY, second], "api_url": github.url, "since": "1d"},
-        }
-        scope = {"production": {"namespaces": ["prod"], "environments": ["production"]}}
-        path = tmp_path / "files/auditor.yaml"
-        path.write_bytes(msgspec.yaml.encode({"organization": "my-org", "scope": scope, "sources": sources}))
-        answers = ResponseStore(tmp_path / "answers")
-        evidence = pipeline.collect(
-            config.load(path), auditing.library(), as_of=auditing.AS_OF, answers=answers, reader=reader
-        )
-        assert list(inconsistencies(evidence)) == []
-        return evidence
-
-    return run
 
 
 def requested(github):

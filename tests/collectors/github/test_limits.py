@@ -11,10 +11,10 @@ from auditor import config
 from auditor.collectors.github import limits
 from auditor.readers.http.response_store import Response, ResponseStore
 from tests import auditing
-from tests.github import compliant
-from tests.github.server import GitHub
-from tests.github.wire import SECONDARY
-from tests.github.world import Token
+from tests.servers.github import compliant
+from tests.servers.github.server import GitHub
+from tests.servers.github.wire import SECONDARY
+from tests.servers.github.world import Token
 
 PAY = "/repos/my-org/pay"
 QUESTION = "query($o:String!){organization(login:$o){login}}"

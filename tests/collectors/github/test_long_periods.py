@@ -10,9 +10,9 @@ from auditor.collectors.github.changes import access, activity, approvals, conne
 from auditor.model import Gap
 from auditor.readers.http import client
 from auditor.runs.bundle import replay
-from tests.collectors.github.test_changes import PAY, counts, of
-from tests.github import compliant, history
-from tests.github.server import GitHub
+from tests.collectors.github.merges import PAY, counts, of
+from tests.servers.github import compliant, history
+from tests.servers.github.server import GitHub
 
 ADMINISTRATORS = {"actor_id": 5, "actor_type": "RepositoryRole", "bypass_mode": "always"}
 RELEASER = {"actor_id": compliant.RELEASER, "actor_type": "Integration", "bypass_mode": "always"}

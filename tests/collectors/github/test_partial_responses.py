@@ -3,8 +3,8 @@
 import pytest
 
 from auditor.collectors.github import Config, preflight
-from tests.github import compliant
-from tests.github.world import Actors
+from tests.servers.github import compliant
+from tests.servers.github.world import Actors
 
 PAY = "my-org/pay"
 QUEUE = {

@@ -21,10 +21,10 @@ from auditor.readers.http import rate_limits
 from auditor.readers.http.client import Client
 from auditor.readers.text import times
 from tests.cli.conftest import auditor  # noqa: F401 - a fixture
-from tests.github import compliant
-from tests.github.server import GitHub
-from tests.github.wire import SECONDARY
-from tests.github.world import App, Token
+from tests.servers.github import compliant
+from tests.servers.github.server import GitHub
+from tests.servers.github.wire import SECONDARY
+from tests.servers.github.world import App, Token
 
 ADA, BO, HOUR = compliant.ADMINISTRATOR, "ghp_" + "b" * 36, 3600
 LIMIT = 45

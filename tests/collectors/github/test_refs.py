@@ -6,9 +6,9 @@ import pytest
 
 from auditor.collectors.github.tags import covers
 from auditor.readers.text.ref_patterns import matches
-from tests.github import patterns
-from tests.github.environments import Environment
-from tests.github.world import Actors, Protection
+from tests.servers.github import patterns
+from tests.servers.github.environments import Environment
+from tests.servers.github.world import Actors, Protection
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from auditor.evidence.collected import ReleaseTags
 from auditor.model.evidence import Assumed
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
-from tests.github import compliant, history
+from tests.servers.github import compliant, history
 
 
 def names(found):

@@ -6,6 +6,7 @@ import pytest
 import yaml
 
 from tests import auditing
+from tests.collectors.github_actions.digests import CONFIGURATION
 
 CASES = yaml.safe_load(Path(__file__).with_name("digest_cases.yaml").read_text("utf-8"))["cases"]
 CONTROLS = {
@@ -16,11 +17,6 @@ CONTROLS = {
     "sbom": "attestations.sbom_attested",
 }
 WORST_FIRST = ("error", "fail", "unknown", "pass", "not_applicable")
-CONFIGURATION = """
-organization: my-org
-scope: {production: {namespaces: [prod], environments: [production]}}
-sources: {github_actions: {path: .github/workflows}}
-"""
 
 
 class PlainDumper(yaml.SafeDumper):

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from tests import auditing
-from tests.test_production_jobs import job, write
+from tests.workflows import job, write
 
 WORKFLOW = """\
 on: workflow_dispatch

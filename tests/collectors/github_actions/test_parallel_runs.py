@@ -8,7 +8,7 @@ import pytest
 from auditor.collectors.github_actions.jobs.parallel_runs import ParallelRuns
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.github_expressions import Status, parse
-from tests.collectors.github_actions.test_lookup import lookup_of
+from tests.collectors.github_actions.values.contexts import lookup_of
 
 
 def after_jobs(names: list[str]) -> Lookup:

@@ -5,21 +5,10 @@ from __future__ import annotations
 import pytest
 
 from tests import auditing
+from tests.collectors.kubernetes.flux_sources import DIGEST, flux, source, workload
 
-DIGEST = "sha256:" + "4c" * 32
 AUDITOR = "scope: {production: {namespaces: [prod]}}\nsources: {kubernetes: {manifests: [cluster/]}}\n"
 REMOTE = '[remote "origin"]\n\turl = https://github.com/my-org/fleet.git\n'
-
-
-def flux(chart: str) -> str:
-    return (
-        "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: a, namespace: apps}\n"
-        f"spec: {{chart: {{spec: {{chart: app, sourceRef: {{kind: HelmRepository, name: r}}{chart}}}}}}}\n"
-    )
-
-
-def source(kind: str, spec: str) -> str:
-    return f"apiVersion: source.toolkit.fluxcd.io/v1\nkind: {kind}\nmetadata: {{name: a, namespace: apps}}\nspec: {{{spec}}}\n"
 
 
 def argo(spec: str, kind: str = "Application") -> str:
@@ -35,13 +24,6 @@ def updater(method: str) -> str:
         "apiVersion: argocd-image-updater.argoproj.io/v1alpha1\nkind: ImageUpdater\nmetadata: {name: a, namespace: argocd}\n"
         "spec:\n  applicationRefs: [{namePattern: shop, images: [{alias: shop, imageName: 'ghcr.io/my-org/shop:~1.4'}]}]\n"
         f"  writeBackConfig: {{method: {method}}}\n"
-    )
-
-
-def workload(image: str, namespace: str = "apps") -> str:
-    return (
-        f"apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: a, namespace: {namespace}}}\n"
-        f"spec: {{template: {{spec: {{containers: [{{name: a, image: '{image}'}}]}}}}}}\n"
     )
 
 

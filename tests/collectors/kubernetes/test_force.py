@@ -15,8 +15,8 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.readers.http.response_store import ResponseStore
 from tests import answering, auditing
+from tests.collectors.kubernetes.api_server import PODS, page, serve  # noqa: F401
 from tests.collectors.kubernetes.build import objects_of
-from tests.collectors.kubernetes.test_live import PODS, page, serve  # noqa: F401
 
 BASE = auditing.FIXTURES / "base/cluster-live"
 NOW = "2026-11-24T14:30:00Z"

@@ -2,7 +2,6 @@
 
 import json
 import time
-from contextlib import ExitStack
 from importlib.util import find_spec
 
 import msgspec
@@ -22,14 +21,21 @@ from auditor.readers.http import client
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import ResponseStore
 from tests import answering, auditing
-from tests.cluster.server import kubeconfig as with_context
-from tests.collectors.kubernetes import serving
+from tests.collectors.kubernetes.api_server import (
+    BASE,
+    PODS,
+    kubeconfig,
+    page,
+    pod,
+    serve,  # noqa: F401 (fixtures)
+    server_of,
+)
 
-BASE = auditing.FIXTURES / "base/cluster-live"
+# ruff: noqa: F811
+
 ANSWERS = msgspec.yaml.decode((BASE / answering.NAME).read_bytes())
 LISTS = [request for request in ANSWERS if "?limit=" in request]
 FORBIDDEN = {"status": 403, "body": {"kind": "Status", "message": "forbidden: User reader cannot list it"}}
-PODS = "/api/v1/pods?limit=500"
 
 
 def changed(tmp_path, **changes):
@@ -87,50 +93,6 @@ def test_a_version_that_is_not_known_is_a_gap(tmp_path):
         if row.control == "signatures.admission_policy"
     }
     assert found == {("design", "pass"), ("implementation", "unknown")}
-
-
-def server_of(answer):
-    """A server that answers each question by a function: path -> (status, JSON); without one it hangs up."""
-
-    class Cluster(serving.Handler):
-        def answer(self):
-            self.server.asked.append((self.path, self.headers.get("Authorization")))
-            if answer is None:
-                self.close_connection = True
-            else:
-                status, body = answer(self.path)
-                self.say(body, status)
-
-    return serving.started(Cluster)
-
-
-@pytest.fixture
-def serve(monkeypatch, tmp_path):
-    """`serve(answer)` starts a server and gives the API as the collector asks it."""
-    monkeypatch.setattr(client, "_pause", lambda _: 0)
-    with ExitStack() as ending:
-
-        def start(answer):
-            server = ending.enter_context(server_of(answer))
-            monkeypatch.setattr(api, "login", lambda _: login.Login(server.url, token="secret"))
-            scope, answers = Scope(organization="o"), ResponseStore(tmp_path / "kept")
-            context = CollectContext(tmp_path, "2026-11-24T14:30:00Z", scope, answers=answers)
-            return server, ending.enter_context(api.open_connection("default", "production", context))
-
-        yield start
-
-
-def pod(name, **metadata):
-    return {
-        "metadata": {"name": name, "namespace": "prod", **metadata},
-        "spec": {},
-        "status": {"phase": "Running", "podIP": "10.0.0.1"},
-    }
-
-
-def page(*names, more=""):
-    listed = [pod(name) for name in names]
-    return 200, {"apiVersion": "v1", "kind": "PodList", "metadata": {"continue": more}, "items": listed}
 
 
 def names(pages):
@@ -306,11 +268,6 @@ def test_a_server_that_is_away_leaves_everything_unread(monkeypatch, tmp_path):
 
 
 needs_client = pytest.mark.skipif(find_spec("kubernetes") is None, reason="needs the extra `kubernetes`")
-
-
-def kubeconfig(tmp_path, monkeypatch, user, **cluster):
-    at = {"server": "https://cluster.invalid", **cluster}
-    monkeypatch.setenv("KUBECONFIG", str(with_context(tmp_path / "kubeconfig", "x", user, at)))
 
 
 def plugin(script):

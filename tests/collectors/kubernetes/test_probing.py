@@ -21,9 +21,9 @@ from auditor.readers.http import client
 from auditor.readers.http.response_store import ResponseStore
 from tests import auditing, real
 from tests.collectors.kubernetes import serving
-from tests.github.wire import Answer
-from tests.registry.serving import Served
-from tests.registry.writing import pem
+from tests.readers.oci.serving import Served
+from tests.readers.oci.writing import pem
+from tests.servers.github.wire import Answer
 
 BASE = auditing.FIXTURES / "base/cluster-probe"
 DIGEST = "sha256:" + "4c" * 32

@@ -17,7 +17,7 @@ from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import ResponseStore
 from tests import answering, auditing
 from tests.collectors.kubernetes import certificates, serving
-from tests.collectors.kubernetes.test_live import BASE, kubeconfig
+from tests.collectors.kubernetes.api_server import BASE, kubeconfig
 
 needs_client = pytest.mark.skipif(find_spec("kubernetes") is None, reason="needs the extra `kubernetes`")
 LIST = {"apiVersion": "v1", "kind": "PodList", "metadata": {}, "items": []}

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from auditor.collectors.repository.other_scans import may_scan
-from tests.test_discover import tree
+from tests.discovery.trees import tree
 
 
 @pytest.mark.parametrize(

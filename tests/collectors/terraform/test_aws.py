@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.collectors.terraform.test_collect import SUB, collect, pins
+from tests.collectors.terraform.collecting import SUB, collect, pins
 
 __all__ = ["collect"]
 HOST = "gocdnext.example.com"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.collectors.terraform.test_collect import collect
+from tests.collectors.terraform.collecting import collect
 
 __all__ = ["collect"]
 POOL = "principalSet://iam.googleapis.com/projects/1/locations/global/workloadIdentityPools/ci"

@@ -6,7 +6,7 @@ import pytest
 
 from auditor.readers.text.files import MAX_BYTES
 from auditor.readers.text.hcl.trusts import has_external_trust
-from tests.collectors.terraform.test_collect import collect
+from tests.collectors.terraform.collecting import collect
 
 __all__ = ["collect"]
 

@@ -3,7 +3,7 @@
 import pytest
 
 from auditor.readers.text.hcl.trusts import has_external_trust
-from tests.collectors.terraform.test_collect import collect, pins
+from tests.collectors.terraform.collecting import collect, pins
 
 __all__ = ["collect"]
 GITHUB = "GitHub Actions"

@@ -14,7 +14,7 @@ import pytest
 from auditor.errors import CompileError, EngineError
 from auditor.policy.engine import QueryFailure, Value, open_engine
 from auditor.policy.engine.opa import BATCH_BYTES, batches, open_opa
-from tests.policy.engine.test_embedded import PARENT, ROOT, at_work, gone
+from tests.policy.engine.processes import PARENT, ROOT, at_work, gone
 from tests.policy.engines import GREEDY, NAMED, TWO, control, engine
 
 

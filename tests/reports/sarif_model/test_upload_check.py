@@ -12,7 +12,7 @@ from auditor.policy import assemble
 from auditor.policy.parameters import resolve
 from auditor.reports.common.sarif_model import upload_check
 from tests import auditing
-from tests.test_laws import losses, named_kinds
+from tests.policies.laws import losses, named_kinds
 
 
 @pytest.mark.slow

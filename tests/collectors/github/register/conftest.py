@@ -8,8 +8,8 @@ from auditor.model.configuration import Scope
 from auditor.model.readings import Wanted
 from auditor.readers.http.response_store import ResponseStore
 from tests.collectors.github.register.reading import START, Parts
-from tests.github import compliant, year
-from tests.github.server import GitHub
+from tests.servers.github import compliant, year
+from tests.servers.github.server import GitHub
 
 
 @pytest.fixture

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from tests.github import checks, compliant, deployments, history, releases, year
-from tests.github.environments import Environment
-from tests.github.world import App, Protection, Pull
+from tests.servers.github import checks, compliant, deployments, history, releases, year
+from tests.servers.github.environments import Environment
+from tests.servers.github.world import App, Protection, Pull
 
 DEPLOYED = "2026-11-20T08:00:00Z"
 

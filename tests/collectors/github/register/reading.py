@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from auditor.model.readings import Interruption, Reading
-from tests.github import year
+from tests.servers.github import year
 
 START = "2025-11-24T00:00:00Z"
 NOVEMBER = "2026-11-01T00:00:00Z"

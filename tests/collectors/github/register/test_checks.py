@@ -4,8 +4,8 @@ import pytest
 
 from auditor.collectors.github.register import checks as reader
 from tests.collectors.github.register.reading import NOVEMBER, add
-from tests.github import checks, compliant, history
-from tests.github.server import GitHub
+from tests.servers.github import checks, compliant, history
+from tests.servers.github.server import GitHub
 
 DAY = "2026-11-05T"
 

@@ -6,9 +6,9 @@ import pytest
 
 from auditor.errors import UsageError
 from tests.collectors.github.register.reading import NOVEMBER, add
-from tests.github import compliant, history, year
-from tests.github.server import GitHub, Quota
-from tests.github.world import Token
+from tests.servers.github import compliant, history, year
+from tests.servers.github.server import GitHub, Quota
+from tests.servers.github.world import Token
 
 SEPTEMBER = "2026-09-01T00:00:00Z"
 ADA, BO = compliant.ADMINISTRATOR, "ghp_" + "b" * 36

@@ -4,8 +4,8 @@ import pytest
 
 from auditor.collectors.github.register.texts import find_digest
 from tests.collectors.github.register.reading import NOVEMBER
-from tests.github import compliant, deployments, releases, resolvers, rulesets
-from tests.github.world import Protection
+from tests.servers.github import compliant, deployments, releases, resolvers, rulesets
+from tests.servers.github.world import Protection
 
 DIGEST = "sha256:" + "ab" * 32
 

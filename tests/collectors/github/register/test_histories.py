@@ -4,8 +4,8 @@ import pytest
 
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 from tests.collectors.github.register.histories import STORIES, Story, at
-from tests.github import history, year
-from tests.register.test_year import CONFIG, serve  # noqa: F401 (a fixture)
+from tests.runs.register.year import CONFIG, serve  # noqa: F401 (a fixture)
+from tests.servers.github import history, year
 
 
 @pytest.mark.parametrize("name", STORIES)

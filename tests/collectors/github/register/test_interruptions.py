@@ -6,8 +6,8 @@ import pytest
 
 from auditor.readers.http import client
 from tests.collectors.github.register.reading import BRANCH, NOVEMBER, add
-from tests.github import compliant, history, year
-from tests.github.server import GitHub
+from tests.servers.github import compliant, history, year
+from tests.servers.github.server import GitHub
 
 SEPTEMBER = "2026-09-01T00:00:00Z"
 

@@ -8,8 +8,8 @@ from auditor.collectors.github.register.months import list_missing
 from auditor.collectors.github.register.texts import MAX_DESCRIPTION, clean_description
 from auditor.model.configuration import Scope
 from tests.collectors.github.register.reading import BRANCH, NOVEMBER, START, add
-from tests.github import checks, compliant, history, year
-from tests.github.server import GitHub
+from tests.servers.github import checks, compliant, history, year
+from tests.servers.github.server import GitHub
 
 
 def test_the_test_year_has_one_record_for_each_change(read):

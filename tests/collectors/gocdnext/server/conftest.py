@@ -3,7 +3,7 @@
 import pytest
 
 from auditor.readers.http import client
-from tests.gocdnext_server.team import Team
+from tests.servers.gocdnext.team import Team
 
 
 @pytest.fixture(autouse=True)

@@ -8,9 +8,9 @@ from auditor.collectors import gocdnext
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.http.response_store import ResponseStore
-from tests.collectors.gocdnext.server.test_groups import GATE, enforced, members
-from tests.gocdnext_server.accounts import ADMIN, VIEWER
-from tests.gocdnext_server.auditing import audit
+from tests.collectors.gocdnext.server.approvers import GATE, enforced, members
+from tests.servers.gocdnext.accounts import ADMIN, VIEWER
+from tests.servers.gocdnext.auditing import audit
 
 NEED_MAINTAINER = {"production_manual_only", "reviewed_definition_only"}
 FILE = {"admin_file": "admin.json"}

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.gocdnext_server.accounts import VIEWER
-from tests.gocdnext_server.auditing import audit
-from tests.gocdnext_server.team import PROD, RELEASE
+from tests.servers.gocdnext.accounts import VIEWER
+from tests.servers.gocdnext.auditing import audit
+from tests.servers.gocdnext.team import PROD, RELEASE
 
 ONE_APPROVAL = {PROD: {"jobs": {"approve-prod": {"approval": {"required": 1}}}}}
 NO_GATE = {

@@ -11,9 +11,9 @@ from auditor.collectors.gocdnext.server.definitions import Definition
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.text.document import Document
-from tests.gocdnext_server.accounts import VIEWER
-from tests.gocdnext_server.auditing import audit
-from tests.gocdnext_server.team import PROD
+from tests.servers.gocdnext.accounts import VIEWER
+from tests.servers.gocdnext.auditing import audit
+from tests.servers.gocdnext.team import PROD
 
 MAIN = ".gocdnext/main.yaml"
 ONE_APPROVAL = {PROD: {"jobs": {"approve-prod": {"approval": {"required": 1}}}}}

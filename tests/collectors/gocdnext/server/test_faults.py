@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from auditor.errors import ConfigurationError, UsageError
-from tests.gocdnext_server.auditing import audit
+from tests.servers.gocdnext.auditing import audit
 
 OF_DEPLOYMENTS = {
     "approvals_after_evidence",

@@ -2,15 +2,11 @@
 
 import pytest
 
-from tests.gocdnext_server.accounts import VIEWER
-from tests.gocdnext_server.auditing import audit
-from tests.gocdnext_server.team import PROD, Team
+from tests.collectors.gocdnext.server.approvers import GATE, enforced, members
+from tests.servers.gocdnext.accounts import VIEWER
+from tests.servers.gocdnext.auditing import audit
+from tests.servers.gocdnext.team import PROD, Team
 
-GATE = """\
-stages: [_compliance_gate]
-jobs:
-  _compliance_gate: {stage: _compliance_gate, approval: {approver_groups: [security, missing], required: 2}}
-"""
 SCAN = "stages: [_compliance_scan]\njobs:\n  _compliance_scan: {stage: _compliance_scan, image: a, script: [scan]}\n"
 
 
@@ -19,14 +15,6 @@ def team(tmp_path):
     with Team(tmp_path, "2026-11-24T14:30:00Z") as running:
         running.server.add_group("security", running.people["bob"])
         yield running
-
-
-def members(evidence):
-    return {fact.name: [member.partition("@")[0] for member in fact.members] for fact in evidence.server_group.values()}
-
-
-def enforced(evidence):
-    return {gate.name: gate.enforced for gate in evidence.server_gate.values()}
 
 
 def test_members_are_the_enabled_accounts_that_can_act(team):

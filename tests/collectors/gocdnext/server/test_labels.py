@@ -12,11 +12,11 @@ from auditor.model.readings import Wanted
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.times import format_time
 from auditor.runs.trace.gocdnext import trace_version
-from tests.github import compliant, history
-from tests.github.server import GitHub
-from tests.gocdnext_server.accounts import ADMIN
-from tests.gocdnext_server.auditing import CONTROLS, audit_file
-from tests.gocdnext_server.team import PROD, TOKEN_VARIABLE, Team
+from tests.servers.github import compliant, history
+from tests.servers.github.server import GitHub
+from tests.servers.gocdnext.accounts import ADMIN
+from tests.servers.gocdnext.auditing import CONTROLS, audit_file
+from tests.servers.gocdnext.team import PROD, TOKEN_VARIABLE, Team
 
 NOW = "2026-11-24T14:30:00Z"
 GATE = {"approvers": ["frank@my-org.example"], "quorum_by_label": {"hotfix": 1, "breaking": 3}}

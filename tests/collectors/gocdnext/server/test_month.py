@@ -1,9 +1,9 @@
 """Thirty simulated days, with each role, without a breach and with one breach of each control."""
 
 from auditor.readers.http.response_store import ResponseStore
-from tests.gocdnext_server.accounts import ADMIN, MAINTAINER, VIEWER
-from tests.gocdnext_server.auditing import CONTROLS, audit, audit_file
-from tests.gocdnext_server.team import PROD
+from tests.servers.gocdnext.accounts import ADMIN, MAINTAINER, VIEWER
+from tests.servers.gocdnext.auditing import CONTROLS, audit, audit_file
+from tests.servers.gocdnext.team import PROD
 
 ALL = {control.partition(".")[2] for control in CONTROLS}
 NEED_ADMIN = {

@@ -10,8 +10,8 @@ from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.configuration import Scope
 from auditor.model.facts.hosting import Change
 from auditor.model.place import At
-from tests.gocdnext_server.auditing import audit
-from tests.gocdnext_server.team import PROD
+from tests.servers.gocdnext.auditing import audit
+from tests.servers.gocdnext.team import PROD
 
 AUTHOR_CONTROLS = {"author_excluded", "author_exclusion_in_force"}
 APPROVERS = {name: [f"{name}@my-org.example"] for name in ("carol", "dave", "erin", "frank")}

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from auditor.readers.http.response_store import ResponseStore
-from tests.gocdnext_server.auditing import CONTROLS, audit_file
+from tests.servers.gocdnext.auditing import CONTROLS, audit_file
 
 CORPUS = Path(os.environ.get("AUDITOR_CORPUS", "")) / "gocdnext-server"
 

@@ -12,9 +12,9 @@ from auditor.evidence.context import CollectContext
 from auditor.model.readings import Interruption, Wanted
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.times import format_time
-from tests.gocdnext_server.accounts import ADMIN, VIEWER
-from tests.gocdnext_server.auditing import audit
-from tests.gocdnext_server.team import TOKEN_VARIABLE
+from tests.servers.gocdnext.accounts import ADMIN, VIEWER
+from tests.servers.gocdnext.auditing import audit
+from tests.servers.gocdnext.team import TOKEN_VARIABLE
 
 
 @pytest.fixture

@@ -6,9 +6,9 @@ import pytest
 import yaml
 
 from auditor.readers.http.response_store import ResponseStore
-from tests.gocdnext_server.accounts import ADMIN
-from tests.gocdnext_server.auditing import CONTROLS, audit, audit_file
-from tests.gocdnext_server.team import PROD, REMOTE
+from tests.servers.gocdnext.accounts import ADMIN
+from tests.servers.gocdnext.auditing import CONTROLS, audit, audit_file
+from tests.servers.gocdnext.team import PROD, REMOTE
 
 
 def deploy_job(stage, environment="production", **keys):

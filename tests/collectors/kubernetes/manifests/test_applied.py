@@ -12,8 +12,8 @@ from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Production, Scope
 from tests import auditing
-from tests.test_discover import tree
-from tests.test_missing_production import GIT
+from tests.collect.resolve.scope.repositories import GIT
+from tests.discovery.trees import tree
 
 TOOL = "quay.io/tools/proxy"
 ADMISSION = frozenset(ADMISSION_KINDS)

@@ -2,40 +2,17 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
 from auditor.analysis.kubernetes.objects import Manifests
-from auditor.collectors.kubernetes.manifests.reading import read_manifests
-from auditor.evidence.context import CollectContext, RepositoryRoot
-from auditor.model.configuration import Production, Scope
+from tests.collectors.kubernetes.manifests.reading import POLICY, read
 
-POD = "apiVersion: v1\nkind: Pod\nmetadata: {name: NAME}\nspec: {containers: [{name: a, image: a:v1}]}\n"
-POLICY = "apiVersion: kyverno.io/v1\nkind: ClusterPolicy\nmetadata: {name: signed}\nspec: {rules: [RULE]}\n"
 FLUX = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: a}\nspec: {path: PATH}\n"
 APPLICATION = """apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata: {name: a}
 spec: {source: {repoURL: "https://github.com/my-org/fleet", path: PATH}, destination: {CLUSTER, namespace: prod}}
 """
-FILES = {
-    "web/pod.yaml": POD.replace("NAME", "web"),
-    "web/kustomization.yaml": "resources: [pod.yaml]\n",
-    "load/pod.yaml": POD.replace("NAME", "load"),
-    "load/kustomization.yaml": "resources: [pod.yaml]\n",
-    "policies/policy.yaml": POLICY,
-    "policies/kustomization.yaml": "resources: [policy.yaml]\n",
-}
-
-
-def read(root: Path, files: dict[str, str], cluster: str = "", **production: list[str]) -> Manifests:
-    for name, text in (FILES | files).items():
-        (root / name).parent.mkdir(parents=True, exist_ok=True)
-        (root / name).write_text(text)
-    scope = Scope(organization="my-org", production=Production(**production))
-    repository = RepositoryRoot("my-org/fleet", root, root, remote="github.com/my-org/fleet")
-    return read_manifests(["."], CollectContext(root, "2026-11-24T14:30:00Z", scope, places=[repository]), cluster)
 
 
 def pods(manifests: Manifests) -> set[str]:

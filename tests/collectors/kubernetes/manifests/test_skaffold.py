@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.collectors.kubernetes.manifests.test_environments import read
+from tests.collectors.kubernetes.manifests.reading import read
 
 POD = "apiVersion: v1\nkind: Pod\nmetadata: {name: shop}\nspec: {containers: [{name: a, image: 'IMAGE'}]}\n"
 SKAFFOLD = "apiVersion: skaffold/v4beta11\nkind: Config\nbuild: {artifacts: [{image: acme/shop}]}\n"

@@ -7,7 +7,7 @@ import pytest
 from auditor.collectors.kubernetes.manifests.substitution import Variables
 from auditor.collectors.kubernetes.manifests.undecided_values import undecided_value
 from tests.collectors.kubernetes.build import objects_of
-from tests.collectors.kubernetes.manifests.test_environments import read
+from tests.collectors.kubernetes.manifests.reading import read
 
 OBJECT = "apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a{more}}}\ndata: {{a: '{text}'}}\n"
 VALUES = {"tag": "V2", "empty": "", "secret": None}

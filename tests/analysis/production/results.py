@@ -1,0 +1,17 @@
+"""The results of an audit, by job."""
+
+from tests import auditing
+from tests.workflows import step
+
+KEY = "AWS_SECRET_ACCESS_KEY"
+PUSH = step("docker build -t ghcr.io/acme/shop:$GITHUB_SHA .\ndocker push ghcr.io/acme/shop:$GITHUB_SHA", "")
+
+
+def by_job(root, control):
+    found = (result for result in auditing.audit(root).results if result.control == control)
+    return {result.subject.rpartition("/")[2]: result.status for result in found}
+
+
+def results(root, control):
+    found = (result for result in auditing.audit(root).results if result.control == control)
+    return {result.subject.partition("#")[2]: result for result in found}

@@ -1,0 +1,60 @@
+"""Notifications about settings, events and errors of GitHub, with a mock of it."""
+
+import pytest
+
+from tests.servers.github import compliant
+from tests.servers.github.server import GitHub
+
+
+@pytest.fixture
+def github():
+    with GitHub(compliant.world()) as server:
+        yield server
+
+
+@pytest.fixture
+def audit(auditor, github, receiver, tmp_path, monkeypatch):
+    """Save a first run. Return a function that runs the audit of a day and returns the causes of its message."""
+    monkeypatch.delenv("GH_TOKEN", raising=False)
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    monkeypatch.setenv("GITHUB_TOKEN", compliant.AUDITOR)
+    (tmp_path / "auditor.yaml").write_text(
+        "organization: my-org\nstore: {place: runs}\ncontrols: {select: [branches.*, duties.*]}\n"
+        f"sources:\n  github: {{api_url: '{github.url}', repositories: [my-org/pay]}}\n"
+    )
+    webhook = receiver()
+
+    def run(day):
+        webhook.got.clear()
+        auditor("audit", "--as-of", f"2026-11-{day}T14:30:00Z")
+        return [cause for message in webhook.got for cause in message["causes"]]
+
+    run(22)
+    return run
+
+
+def test_changed_setting(audit, github):
+    assert audit(23) == []
+    github.world.repositories["my-org/pay"].environments[0].self_review = True
+    (cause,) = audit(24)
+    assert (cause["effect"], cause["kind"]) == ("findings", "setting"), cause
+    assert "self review: from `false` to `true`" in cause["text"]
+
+
+def test_direct_push(audit, github):
+    pay = github.world.repositories["my-org/pay"]
+    compliant.push(pay, "ada", {"notes.txt": b"a\n"}, "fix: quickly", "2026-11-23T09:00:00Z")
+    (cause,) = audit(23)
+    assert (cause["effect"], cause["kind"]) == ("findings", "event"), cause
+    assert pay.branches["main"][:7] in cause["text"] + cause["link"]
+
+
+def test_rejected_token(audit, github):
+    token = github.world.tokens.pop(compliant.AUDITOR)
+    (cause,) = audit(23)
+    assert (cause["effect"], cause["kind"]) == ("audit failed", None), cause
+    assert cause["text"] == "GitHub rejected the credentials in GITHUB_TOKEN"
+    github.world.tokens[compliant.AUDITOR] = token
+    (cause,) = audit(24)
+    assert cause["effect"] == "resolved"
+    assert cause["text"].startswith("The audit runs again")

@@ -1,0 +1,84 @@
+"""A service passes only if every input is accounted for. The worlds are seeded, and a failure names the seed."""
+
+from __future__ import annotations
+
+from random import Random
+from typing import get_args
+
+import pytest
+from msgspec.structs import replace
+
+from auditor.collect.resolve.services.inputs import WRITERS
+from auditor.model.facts.inputs import Input, InputOrigin, InputType
+from tests.collect.resolve.services.organization import (
+    PAY,
+    collect,
+    count_again,
+    environment,
+    github,
+    pipeline,
+    workflow,
+)
+
+UNRESOLVED = [
+    {"origin": "unknown"},
+    {"origin": "job", "source": f"{PAY}#missing.yml/build"},
+    {"origin": "ref", "repository": "my-org/unread", "ref": "main"},
+    {"origin": "ref", "repository": "someone/tools", "ref": "v1"},
+    {"origin": "download", "name": "https://tools.example/install.sh"},
+    {"origin": "registry", "name": "ghcr.io/my-org/unread:1", "source": "ghcr.io/my-org/unread"},
+]
+RESOLVED = [{"origin": "pinned"}, {"origin": "ref"}, {"origin": "ref", "repository": "actions/checkout", "ref": "v5"}]
+
+
+@pytest.fixture(scope="module")
+def compliant(tmp_path_factory):
+    """Return the evidence of compliant services for both CI systems."""
+    answers = github(environments={"production": environment()})
+    return [
+        collect(tmp_path_factory.mktemp("world"), files, answers)
+        for files in (workflow(environment="production"), pipeline())
+    ]
+
+
+def create_inputs(identity, job, random):
+    """Return a production job and up to three jobs that build for it -> the fields of their inputs, which are all safe."""
+    inputs = {identity: []}
+    for number in range(random.randint(0, 3)):
+        builder = f"{job.pipeline}/build-{number}"
+        inputs[random.choice(sorted(inputs))].append({"origin": "job", "source": builder})
+        inputs[builder] = []
+    for fields in inputs.values():
+        fields.extend(random.choices(RESOLVED, k=random.randint(1, 2)))
+    return inputs
+
+
+def least(evidence, job, inputs, kind):
+    jobs = {
+        name: replace(
+            job,
+            inputs=[Input(**{"type": kind, "name": "tools", "at": job.at, **each}) for each in fields],
+            **({"touches": [], "secrets": [], "production_credentials": []} if "/build-" in name else {}),
+        )
+        for name, fields in inputs.items()
+    }
+    return count_again(evidence, job=jobs)[0][PAY].least
+
+
+@pytest.mark.parametrize("seeds", [range(50), pytest.param(range(50, 5050), marks=pytest.mark.slow)], ids=str)
+def test_an_input_that_cannot_be_resolved_never_passes(compliant, seeds):
+    for seed in seeds:
+        random = Random(seed)
+        evidence = random.choice(compliant)
+        ((identity, job),) = evidence.job.items()
+        inputs = create_inputs(identity, job, random)
+        # An image is deployed, so it is an input only of the production job.
+        kind = random.choice([kind for kind in get_args(InputType) if kind != "image" or len(inputs) == 1])
+        assert least(evidence, job, inputs, kind) == 2, seed
+        fields = random.choice(list(inputs.values()))
+        fields[random.randrange(len(fields))] = random.choice(UNRESOLVED)
+        assert least(evidence, job, inputs, kind) == 1, seed
+
+
+def test_each_origin_has_writers():
+    assert set(WRITERS) == set(get_args(InputOrigin))

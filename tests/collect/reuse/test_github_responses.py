@@ -1,0 +1,35 @@
+"""The responses of GitHub in the cache of a run store."""
+
+from __future__ import annotations
+
+import gzip
+
+from auditor.collect import github_responses
+from auditor.readers.http.response_store import ResponseStore, StoredResponse
+from tests.collect.reuse.audits import Audits
+
+SECRET = b"ghp_" + b"s" * 36
+CHECKPOINT = "CHECKPOINT https://api.github.com/my-org"
+
+
+def test_secrets_and_archives_do_not_reach_the_store(tmp_path):
+    cache, answers = Audits(), ResponseStore(tmp_path / "first", used={}, checkpoints={CHECKPOINT: True})
+    bodies = {
+        "GET /repos/my-org/pay": b'{"id":1,"temp_clone_token":"ABCDEFGHIJKLMNOP"}',
+        "GET /repos/my-org/pay/tags": b"[]",
+        "GET /repos/my-org/pay/pulls": b'[{"body":"%b"}]' % SECRET,
+        "GET /repos/my-org/pay/tarball": gzip.compress(SECRET),
+        CHECKPOINT: b'{"my-org/api-token":"2026-11-24T03:00:00Z"}',
+    }
+    with github_responses.kept(cache, answers):
+        for request, body in bodies.items():
+            answers.save(response := StoredResponse(request, 200, body, {"etag": "1"}))
+            answers.record_use(response)
+
+    later = ResponseStore(tmp_path / "second")
+    with github_responses.kept(cache, later):
+        assert {request: (found.body, found.headers) for request in bodies if (found := later.find(request))} == {
+            "GET /repos/my-org/pay": (b'{"id":1,"temp_clone_token":"[redacted]"}', {"etag": "1"}),
+            "GET /repos/my-org/pay/tags": (b"[]", {"etag": "1"}),
+            CHECKPOINT: (bodies[CHECKPOINT], {"etag": "1"}),
+        }

@@ -1,0 +1,54 @@
+"""Clones of an example repository, changes to them, and `auditor check`."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from auditor.cli import run
+from tests.repositories import git
+
+PAY = Path(__file__).parents[3] / "fixtures/demo/my-org/pay"
+GATE = ".gocdnext/prod.yaml"
+
+
+@pytest.fixture
+def pay(tmp_path, monkeypatch):
+    """Create a compliant repository with the branch `work`, and change to its folder."""
+    folder = tmp_path / "pay"
+    shutil.copytree(PAY, folder)
+    git(folder, "init", "-q", "-b", "main")
+    git(folder, "remote", "add", "origin", "https://github.com/my-org/pay.git")
+    commit(folder, "begin")
+    git(folder, "switch", "-q", "-c", "work")
+    monkeypatch.chdir(folder)
+    monkeypatch.delenv("GITHUB_BASE_REF", raising=False)
+    return folder
+
+
+def init_for_files():
+    """Run `auditor init`, and remove the source that would read github.com."""
+    assert run(["init"]) == 0
+    path = Path("auditor.yaml")
+    path.write_text(path.read_text().replace("  github: {repositories: [my-org/pay]}\n", ""))
+    assert "\n  github:" not in path.read_text()
+
+
+def commit(folder, message):
+    git(folder, "add", "-A")
+    git(folder, "commit", "-q", "--allow-empty", "-m", message)
+
+
+def edit(path, old, new):
+    text = path.read_text()
+    assert old in text
+    path.write_text(text.replace(old, new))
+
+
+def weaken(folder):
+    edit(folder / GATE, "required: 3", "required: 1")
+
+
+def check(capfd, *arguments):
+    code = run(["check", "--offline", *arguments])
+    return code, capfd.readouterr()

@@ -1,0 +1,55 @@
+"""`auditor check` names changed files that it cannot evaluate, instead of reporting no difference."""
+
+import pytest
+
+from tests.compare.check.clones import check, commit, pay  # noqa: F401 - a fixture
+from tests.repositories import git
+
+
+@pytest.mark.parametrize(
+    ("path", "label"),
+    [
+        (".gitlab-ci.yml", "GitLab CI"),
+        ("deploy/helmfile.yaml", "helmfile"),
+        ("infra/web.tf", "Terraform deployments"),
+        ("src/Migrations/M1.cs", "database migration"),
+    ],
+)
+def test_new_files_are_named(pay, capfd, path, label):  # noqa: F811
+    (pay / path).parent.mkdir(parents=True, exist_ok=True)
+    (pay / path).write_text('resource "helm_release" "web" {}\n')
+    code, output = check(capfd)
+    assert code == 0
+    assert f"cannot evaluate {path} ({label})." in output.out.partition("\n")[0].replace("Cannot", "cannot")
+
+
+def test_changed_and_removed_files_are_named(pay, capfd):  # noqa: F811
+    git(pay, "switch", "-q", "main")
+    for name in ("helmfile.yaml", "skaffold.yaml", "Jenkinsfile"):
+        (pay / name).write_text("a: 1\n")
+    commit(pay, "more")
+    git(pay, "switch", "-q", "-c", "later")
+    (pay / "helmfile.yaml").write_text("a: 2\n")
+    (pay / "skaffold.yaml").unlink()
+    output = check(capfd)[1].out
+    assert output.startswith("Cannot evaluate helmfile.yaml (helmfile), skaffold.yaml (Skaffold).")
+    assert "Jenkinsfile" not in output
+
+
+def test_evaluated_migrations_are_not_named(pay, capfd):  # noqa: F811
+    (folder,) = {path.parent for path in pay.rglob("*.sql")}
+    (folder / "V9999__new.sql").write_text("CREATE TABLE extra (id int);\n")
+    assert "Cannot evaluate" not in check(capfd)[1].out
+
+
+def test_changed_inputs_of_an_unread_workflow_are_named(pay, capfd):  # noqa: F811
+    """The results of the job are unknown before and after the change, so they do not differ."""
+    path = pay / ".github/workflows/deploy.yml"
+    path.parent.mkdir(parents=True, exist_ok=True)
+    git(pay, "switch", "-q", "main")
+    call = "{uses: my-org/ci/.github/workflows/deploy.yml@v1, with: {target: blue}, secrets: inherit}"
+    path.write_text(f"on: workflow_dispatch\njobs: {{deploy: {call}}}\n")
+    commit(pay, "deploy")
+    git(pay, "switch", "-q", "-c", "later")
+    path.write_text(path.read_text().replace("blue", "green"))
+    assert check(capfd)[1].out.startswith("Cannot evaluate .github/workflows/deploy.yml (a job with unknown effects).")

@@ -1,0 +1,95 @@
+"""The laws: replacing a fact by its gap, or making an input unreadable, adds no pass, no waived, no not_applicable and no fail."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests import auditing
+from tests.losing import SETTLED, greened, rows
+from tests.policies.bases import BASES, name
+from tests.policies.laws import named_kinds, wrongly_settled
+
+
+@pytest.mark.parametrize("base", BASES, ids=name)
+def test_losing_a_fact_settles_nothing(base, tmp_path):
+    """For each fact and field that controls may read, replaced by its gap: no status turns into one that settles something."""
+    evidence = auditing.collect(auditing.lay(base, None, tmp_path / "tree"))
+    wrong = wrongly_settled(evidence, named_kinds())
+    assert not wrong, "\n".join(map(str, wrong[:20])) + f"\n{len(wrong)} in all"
+
+
+def inputs(folder: Path) -> list[Path]:
+    return sorted(
+        path
+        for path in folder.rglob("*")
+        if path.is_file() and path.name != "auditor.yaml" and ".git" not in path.parts
+    )
+
+
+@pytest.mark.parametrize("base", BASES, ids=name)
+@pytest.mark.parametrize("how", ["unreadable", "not text"])
+def test_an_unreadable_input_greens_nothing(base, how, tmp_path):
+    """For each input file, made unreadable or undecodable: no pass and no not_applicable that was not there. Of traps,
+    tests/policies/test_traps.py asks the same."""
+    folder = auditing.lay(base, None, tmp_path / "tree")
+    wrong = greened(folder, inputs(folder), rows(auditing.collect(folder)), how)
+    assert not wrong, "\n".join(map(str, wrong[:20])) + f"\n{len(wrong)} in all"
+
+
+UNDECLARED = {
+    "release-to-cluster": {},
+    "helm": {},
+    "kyverno": {
+        "prod*": "shop",
+        "namespace: prod": "namespace: shop",
+        "name: prod\n": "name: shop\n",
+        "stage: production": "team: shop",
+    },
+}
+"""Bases that are audited without auditor.yaml too, with what is said there in place of something else."""
+PIPELINES = {
+    "prod.yaml": (
+        "name: prod\nwhen: {event: [manual]}\nstages: [gate, deploy]\njobs:\n"
+        "  approve: {stage: gate, approval: {approver_groups: [a, b], required: 2}}\n"
+    ),
+    "main.yaml": "name: main\nwhen: {event: [push]}\nstages: [gate, deploy]\njobs:\n",
+}
+DEPLOY = (
+    "  deploy: {stage: deploy, image: alpine, secrets: [KUBECONFIG], script: ['kubectl apply -n shop -f a.yaml']}\n"
+)
+
+
+def undeclared(name: str, target: Path) -> Path:
+    """A base without its auditor.yaml. In that of `kyverno` production is called `shop`, and only the gate of a
+    pipeline says that this is production."""
+    folder = auditing.lay(auditing.FIXTURES / "base" / name, None, target)
+    (folder / "auditor.yaml").unlink()
+    if UNDECLARED[name]:
+        for path in (folder / "cluster").iterdir():
+            text = path.read_text(encoding="utf-8")
+            for old, new in UNDECLARED[name].items():
+                text = text.replace(old, new)
+            path.write_text(text, encoding="utf-8")
+        (folder / ".gocdnext").mkdir()
+        for path, text in PIPELINES.items():
+            (folder / ".gocdnext" / path).write_text(text + DEPLOY, encoding="utf-8")
+    return folder
+
+
+@pytest.mark.parametrize("base", UNDECLARED)
+def test_an_unreadable_input_settles_nothing_without_a_configuration(base, tmp_path):
+    """What is production is then read from the same files: an unreadable one adds no pass, no waived, no not_applicable and no fail."""
+    folder = undeclared(base, tmp_path / "tree")
+    wrong = greened(folder, inputs(folder), rows(auditing.collect(folder)), settled=SETTLED)
+    # a policy that verifies every image passes, whichever images the pipelines publish
+    wrong = [row for row in wrong if not (row[1][2].endswith("|*") and row[3] == "pass" and row[0] == "release.yaml")]
+    assert not wrong, "\n".join(map(str, wrong[:20])) + f"\n{len(wrong)} in all"
+
+
+@pytest.mark.parametrize("base", UNDECLARED)
+def test_losing_a_fact_settles_nothing_without_a_configuration(base, tmp_path):
+    """The same for each fact and field, replaced by its gap."""
+    wrong = wrongly_settled(auditing.collect(undeclared(base, tmp_path / "tree")), named_kinds())
+    assert not wrong, "\n".join(map(str, wrong[:20])) + f"\n{len(wrong)} in all"

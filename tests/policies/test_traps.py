@@ -1,0 +1,167 @@
+"""Each misconfiguration (trap) changes exactly the controls that it names, in a base that is otherwise compliant. To add
+one, see "Add a misconfiguration" in CONTRIBUTING.md."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import msgspec
+import pytest
+from msgspec.structs import replace
+
+from auditor.model import Report
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.report import needs_unconfigured_source
+from tests import auditing, real
+from tests.losing import greened, rows
+from tests.parity import Comparison
+from tests.policies.bases import BASES, base_folder, base_report, name
+
+TRAPS = sorted(path.parent for path in (auditing.FIXTURES / "traps").glob("*/*/trap.yaml"))
+OTHER_CAUSES = {
+    "github_actions/01-gitops-admin-merge": "`credentials.scoped` accepts a repository secret in a production job",
+    "github_actions/06-environment-as-free-text": "`credentials.scoped` accepts an environment that is an input",
+    "github_actions/85-key-of-an-app": "no control evaluates who can read the key of a machine account",
+    "github_actions/76-action-of-another-branch": "no control evaluates which ref a job checks out",
+    "gocdnext/server-alone-two-accounts": "no control evaluates whether one person has two accounts in a group",
+}
+"""Traps in which one person is enough although the controls that close the path pass -> reason."""
+KEYS = {"title", "base", "fails", "unknown", "no_results", "reason", "first", "changes"}
+
+
+def unexplained_services(report: Report) -> list[str]:
+    """Return the services that need too few people although no control that closes their cheapest path objects."""
+    objecting = auditing.controls_with(report, "fail") | auditing.controls_with(report, "unknown")
+    objecting |= auditing.controls_with(report, "waived")
+    unexplained = []
+    for result in report.results:
+        if result.control == PEOPLE_CONTROL and result.status == "fail":
+            service = report.services[result.subject]
+            if objecting.isdisjoint([*service.paths[0].closed_by, *(fix.control for fix in service.fixes)]):
+                unexplained.append(f"{result.subject}: {service.paths[0].summary} {service.paths[0].closed_by}")
+    return unexplained
+
+
+def read_about(path: Path) -> dict:
+    """Return the content of `trap.yaml` or `base.yaml`. A base does not need the file."""
+    return msgspec.yaml.decode(path.read_bytes()) if path.exists() else {}
+
+
+def unknown_results(report: Report) -> set[tuple[str, str, str]]:
+    return {result.key for result in report.results if result.status == "unknown"}
+
+
+def evaluated_controls(report: Report) -> set[str]:
+    return {result.control for result in report.results if result.status != "not_applicable"}
+
+
+def changed_controls(before: Report, report: Report, wanted: set[str]) -> dict[str, set[str]]:
+    """Return the keys of `trap.yaml` that describe a report. `before`: report of the base; `wanted`: controls that must
+    fail. The control that counts people summarizes others, so `fails` does not have to name it."""
+    fails = auditing.controls_with(report, "fail") - auditing.controls_with(before, "fail")
+    return {
+        "fails": fails - ({PEOPLE_CONTROL} - wanted),
+        "unknown": {control for control, *_ in unknown_results(report) - unknown_results(before)},
+        "no_results": set() if wanted else evaluated_controls(before) - evaluated_controls(report),
+    }
+
+
+def check_statements(path: Path, actual: dict, stated: dict, report: Report) -> None:
+    """Fail if keys of a file do not describe the report. The message contains the results and the lines to write."""
+    lines, controls = [], set()
+    for key, value in actual.items():
+        if value != stated[key]:
+            items = value.items() if isinstance(value, dict) else ()
+            text = "".join(f"\n  {control}: [{', '.join(results)}]" for control, results in items)
+            lines.append(f"{key}:{text or ' [' + ', '.join(sorted(value)) + ']'}")
+            controls |= {*value, *stated[key]} if items else set(value) ^ set(stated[key])
+    if lines:
+        results = auditing.describe(report, controls)
+        advice = f"If these results are correct, write in {path.relative_to(auditing.ROOT)}:"
+        pytest.fail("\n".join([results, advice, *lines]), pytrace=False)
+
+
+@pytest.mark.parametrize("base", BASES, ids=name)
+def test_a_base_fails_nothing(base):
+    """A base is compliant: it passes, and `base.yaml` states each failed control and each unknown result."""
+    report, about, unknown = base_report(base), read_about(base / "base.yaml"), {}
+    for control, aspect, resource in sorted(unknown_results(report)):
+        unknown.setdefault(control, []).append(f"{aspect} {resource}")
+    actual = {"fails": auditing.controls_with(report, "fail"), "unknown": unknown}
+    stated = {"fails": set(about.get("fails", ())), "unknown": about.get("unknown", {})}
+    check_statements(base / "base.yaml", actual, stated, report)
+    assert auditing.controls_with(report, "pass")
+    assert not auditing.controls_with(report, "error")
+
+
+@pytest.mark.parametrize("base", ["flow", "gocdnext-documented"])
+def test_an_unknown_number_of_people_does_not_affect_the_exit_code_without_github(base):
+    report = base_report(auditing.FIXTURES / "base" / base)
+    (result,) = (result for result in report.results if result.control == PEOPLE_CONTROL)
+    assert needs_unconfigured_source(result, report.gaps)
+
+
+def test_an_unknown_number_of_people_affects_the_exit_code_if_github_does_not_respond(tmp_path):
+    folder = base_folder(auditing.FIXTURES / "base" / "github-actions", tmp_path)
+    (folder / "answers.yaml").write_text("GET /repos/my-org/pay: {status: 500, body: {}}\n")
+    report = auditing.audit(folder)
+    (result,) = (result for result in report.results if result.control == PEOPLE_CONTROL)
+    assert result.status == "unknown"
+    assert not needs_unconfigured_source(result, report.gaps)
+
+
+@pytest.fixture(scope="module")
+def comparison():
+    """Compare the recorded answers with the other engines after the last test, because starting OPA is slow. Without
+    OPA, tests/policies/test_parity.py fails or is skipped."""
+    recorded = Comparison(with_opa=shutil.which("opa", path=real.search_path()) is not None)
+    yield recorded
+    assert recorded.differences() == [], "The engines differ for these misconfigurations and controls."
+
+
+@pytest.mark.parametrize("trap", TRAPS, ids=name)
+def test_a_trap_turns_exactly_what_it_names(trap, tmp_path, comparison):
+    """A trap states exactly the controls that fail and those that get new unknown results. If none fails, it also
+    states those that lose all results. No result passes because a file of the trap cannot be read."""
+    about = read_about(trap / "trap.yaml")
+    if about["base"] in {"flow", "helm"}:  # these bases render a chart
+        real.needs_helm()
+    base = auditing.FIXTURES / "base" / about["base"]
+    before = base_report(base)
+    folder = auditing.lay(base, trap, tmp_path / "tree")
+    evidence = auditing.consistent_evidence(folder)
+    report = auditing.judge(evidence, policies=comparison.recorder(name(trap), evidence))
+    actual = changed_controls(before, report, set(about["fails"]))
+    check_statements(trap / "trap.yaml", actual, {key: set(about.get(key, ())) for key in actual}, report)
+    assert name(trap) in OTHER_CAUSES or not unexplained_services(report)
+    assert not auditing.controls_with(report, "error")
+    names = {str(path.relative_to(trap)) for path in trap.rglob("*")} | set(auditing.changes(trap))
+    own = [path for name in sorted(names) if (path := folder / name).is_file() and path.name != "auditor.yaml"]
+    assert not greened(folder, own, rows(evidence) if own else {})
+
+
+def test_a_trap_says_what_it_is():
+    """Each trap has a title, an existing base and names only controls that exist."""
+    for trap in TRAPS:
+        about = read_about(trap / "trap.yaml")
+        assert set(about) <= KEYS, name(trap)
+        assert about.get("title"), name(trap)
+        assert auditing.FIXTURES / "base" / about["base"] in BASES, name(trap)
+        named = {*about["fails"], *about.get("unknown", ()), *about.get("no_results", ())}
+        assert named <= auditing.library().controls.keys(), name(trap)
+
+
+def test_a_new_unknown_result_counts_in_a_control_that_is_already_unknown():
+    before = base_report(auditing.FIXTURES / "base" / "flow")
+    unknown = next(result for result in before.results if result.status == "unknown")
+    for other in (replace(unknown, subject="other"), replace(unknown, aspect="operation")):
+        report = replace(before, results=[*before.results, other])
+        assert changed_controls(before, report, set())["unknown"] == {unknown.control}
+
+
+def test_a_compliant_configuration_cannot_lose_its_results():
+    before = base_report(auditing.FIXTURES / "base" / "kyverno")
+    for results in ([], [replace(result, status="not_applicable") for result in before.results]):
+        lost = changed_controls(before, replace(before, results=results), set())["no_results"]
+        assert lost == auditing.controls_with(before, "pass")

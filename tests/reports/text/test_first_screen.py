@@ -1,0 +1,346 @@
+"""The first screen in a terminal."""
+
+from __future__ import annotations
+
+import io
+import random
+import subprocess
+from typing import Any
+
+import pytest
+from rich.cells import cell_len
+from rich.console import Console
+
+from auditor.model.evidence import PRODUCTION_JOB, Assumed, Unsupported
+from auditor.model.gap import Gap
+from auditor.model.report import ImportedFinding, ImportedRun, KnownLine, MissingProduction, Reason, Report, Result
+from auditor.reports import text
+from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.priorities import rank
+from tests.reports import compared, hostile, minimal, people, sample
+from tests.reports.text.screens import flat, screen
+
+GATED = "duties.production_gated"
+TOKEN = "Run `GITHUB_TOKEN=$(gh auth token) auditor audit`."
+
+
+def assert_fits(page: str, rows: int = 45) -> None:
+    assert len(page.splitlines()) <= rows, page
+    assert [line for line in page.splitlines() if cell_len(line) > 80] == []
+    assert "…" not in page
+
+
+def marked_text(page: str) -> str:
+    rows = page.splitlines()
+    number = next(number for number, row in enumerate(rows) if "^" in row)
+    return rows[number - 1][rows[number].index("^") : rows[number].rindex("^") + 1]
+
+
+def failing(message: str = "It fails.", line: int = 12, **fields: Any) -> Report:
+    finding = minimal.finding(message, "prod", line, **fields)
+    return minimal.make([minimal.result("duties.gate_quorum", "fail", "my-org/app#prod/deploy", findings=[finding])])
+
+
+def random_report(seed: int) -> Report:
+    """Return a report in which each feature is present or not, with texts from one word to several screens."""
+    choose = random.Random(seed)
+    longest = choose.choice([3, 12, 40, 400])
+
+    def name() -> str:
+        return choose.choice("ab支") * choose.randint(1, longest)
+
+    def prose() -> str:
+        words = [
+            choose.choice(["word", "word", "`a b`", "Next. Word", name()]) for _ in range(choose.randint(1, longest))
+        ]
+        return " ".join(words) + "."
+
+    def some(make: Any, most: int = 12) -> list[Any]:
+        return [make() for _ in range(choose.choice([0, 1, choose.randint(0, most)]))]
+
+    def service() -> Any:
+        least, most = choose.choice([(1, 1), (1, 0), (1, 2), (2, 2), (3, 0)])
+        outsider = {"actor": "outsider", "outsider": "Anyone on GitHub"} if choose.random() < 0.2 and most == 1 else {}
+        entry = people.service(least, most, name=f"{name()}/{name()}", summary=prose(), **outsider)
+        return minimal.changed(entry, not_evaluated=some(prose, 3))
+
+    base = people.report({f"{name()}/{name()}": entry for entry in some(service)})
+    controls = base.controls | {
+        control: minimal.control(control, choose.choice(["critical", "high", "low"]), risk=prose())
+        for control in (GATED, *(f"digests.c{number}" for number in range(9)))
+    }
+    sources = base.sources | {"file": minimal.source(f"{name()}/{name()}.yml", collector="github_actions")}
+    gaps = [*base.gaps, Gap(kind="job", path=name(), reason=prose(), hint=prose(), source="file", line=3)]
+    gaps.append(Gap(kind="job.gates", path=name(), reason=prose(), hint=prose(), unconfigured=True))
+
+    def result() -> Result:
+        control, subject = choose.choice([each for each in controls if each not in base.controls]), f"a/b#{name()}"
+        status: Any = choose.choice(["fail", "fail", "fail", "unknown", "unknown", "error", "waived", "pass"])
+        if status in ("unknown", "error"):
+            control = choose.choice([control, GATED])
+            return minimal.result(control, status, subject, reasons=[Reason(gap=len(gaps) - choose.randint(1, 2))])
+        line = choose.choice([2, 99, 123_456])
+        quoted = {"excerpt": [" " * choose.randint(0, 90) + prose()], "excerpt_start": line}
+        fix = {"fix": prose(), "example": "\n".join(some(prose, 4)), "column": choose.randint(0, 200)}
+        finding = minimal.finding(prose(), choose.choice(["file", "rules"]), line, **quoted, **fix)
+        waiver = 0 if status == "waived" else None
+        return minimal.result(control, status, subject, findings=[finding], waiver=waiver, enforced=seed % 9 > 0)
+
+    results = [*base.results, *some(result, 40), *some(result, 40)]
+    failed = [entry for entry in results if entry.status == "fail"][: choose.choice([0, 3])]
+    report = minimal.make(
+        results,
+        organization=name(),
+        controls=controls | {"branches.x": minimal.control("branches.x", assessed=[])},
+        sources=sources,
+        gaps=gaps,
+        services=base.services,
+        known=[
+            KnownLine(control=r.control, subject=r.subject, since="2026-01-01", findings=[], state="known")
+            for r in failed
+        ],
+        unsupported=some(lambda: Unsupported(product=name(), files=[name()])),
+        other_namespaces=some(name),
+        assumed=some(
+            lambda: Assumed(
+                what=choose.choice([PRODUCTION_JOB, ""]) + f"a#{name()}",
+                value=prose(),
+                line="x",
+                older=choose.choice([0, 0, 7]),
+            )
+        ),
+        no_production=choose.choice([None, None, MissingProduction(namespaces=some(name, 20))]),
+        imported=some(
+            lambda: ImportedRun(
+                tool=name(), findings=some(lambda: ImportedFinding(rule=name(), level="note", message=prose()))
+            ),
+            3,
+        ),
+    )
+    if choose.random() < 0.4:
+        previous = compared.report(whole=True, decides=False)
+        report = minimal.changed(
+            report,
+            comparison=previous.comparison,
+            controls=previous.controls | report.controls,
+            sources=previous.sources | report.sources,
+        )
+    return report
+
+
+@pytest.mark.parametrize("seeds", [range(start, start + 20) for start in range(0, 100, 20)], ids=str)
+def test_every_report_fits_and_states_its_limits(seeds: range) -> None:
+    """The screen has at most 45 rows and 80 columns, also if notes fill some rows."""
+    for seed in seeds:
+        report, used_rows = random_report(seed), seed % 3 * 4
+        page = screen(report, used_rows=used_rows)
+        assert_fits(page, 45 - used_rows)
+        expected = {
+            "Not evaluated:": True,
+            "support": report.unsupported,
+            "Assumed:": any(not assumption.older for assumption in report.assumed),
+            "No production": report.no_production,
+            "Imported:": report.imported,
+            f"exit code {report.exit_code}": True,
+            "Next: auditor explain 1": rank(mark_existing(report)),
+        }
+        assert [part for part, applies in expected.items() if applies and part not in flat(page)] == [], seed
+
+
+@pytest.mark.parametrize(
+    "make", [sample.report, sample.hostile, hostile.report, lambda: sample.many(300), lambda: minimal.make([])]
+)
+def test_other_reports_fit(make: Any) -> None:
+    assert_fits(screen(make()))
+
+
+def test_the_worst_five_of_a_thousand_services_have_a_path() -> None:
+    numbers = [(2, 2), (1, 1), (1, 0), (3, 3)]
+    page = screen(people.report({f"my-org/app-{n:04}": people.service(*numbers[n % 4]) for n in range(1000)}))
+    assert_fits(page)
+    assert "✕ One person can change production in 250 of 1,000 services. You require 2." in page
+    assert page.count("▶ prod") == 5
+    assert "✕ app-0001  1       " in page
+    assert "and 995 more services (245 failed, 250 unknown)" in page
+    assert "Not evaluated: permissions on the CI server." in page
+
+
+def test_an_outsider_is_not_shown_as_a_number() -> None:
+    opened = people.service(1, 1, actor="outsider", outsider="Anyone on GitHub")
+    page = screen(people.report({"my-org/a": opened, "my-org/b": people.service(1, 1)}))
+    assert "in 1 of 2 services.\n  One person can change 1 other service. You require 2 people.\n" in page
+    assert "✕ a  outsider  anyone ─" in page
+
+
+def test_without_a_token_the_deployments_and_the_command_are_shown() -> None:
+    base = people.report({"my-org/app": people.service(1, 0)})
+    gap = Gap(kind="job.gates", path="my-org/app#main/deploy", reason="Not read.", hint=TOKEN, unconfigured=True)
+    jobs = [
+        minimal.result(GATED, "unknown", gap.path, reasons=[Reason(gap=len(base.gaps))]),
+        minimal.result(GATED, "fail", "my-org/app#main/migrate", findings=[minimal.finding()]),
+    ]
+    controls = base.controls | {GATED: minimal.control(GATED)}
+    page = flat(screen(minimal.changed(base, results=base.results + jobs, gaps=[*base.gaps, gap], controls=controls)))
+    assert "✕ main/migrate without an approval ? main/deploy on a push, approval not verified" in page
+    assert "Not verified: 1 job may run without an approval." in page
+    assert page.count("GITHUB_TOKEN=$(gh auth token) auditor audit") == 1
+
+
+@pytest.mark.parametrize(
+    ("source", "column", "message", "marked"),
+    [
+        (["  required: 1  # one"], 13, "It fails.", "1"),
+        (["  required: 1"], 0, "It fails.", "required: 1"),
+        (["\tenv: {A: B, KEY: x}"], 2, "Job `a` reads `KEY`.", "KEY"),
+        (["  run: fly deploy --now"], 8, "Job `deploy` has no test.", "fly deploy --now"),
+        (["  deploy:"], 3, "Job `deploy` has no approval.", "deploy"),
+        (["  run: " + "x " * 90 + "--set image.tag=1"], 3, "It sets `image.tag`.", "image.tag"),
+        (["  helm upgrade", "  --set image.tag=1"], 1, "It sets `image.tag`.", "image.tag"),
+    ],
+)
+def test_marks_are_below_the_span(source: list[str], column: int, message: str, marked: str) -> None:
+    assert marked_text(screen(failing(message, excerpt=source, excerpt_start=12, column=column))) == marked
+
+
+def test_an_assignment_is_marked_before_other_uses_of_the_name() -> None:
+    page = screen(failing("It sets `web`.", excerpt=["set image deployment/web web=app:1"], excerpt_start=12))
+    assert "│ " + " " * len("set image deployment/web ") + "^^^ " in page
+
+
+def test_a_long_line_keeps_what_follows_the_span() -> None:
+    source = "  - run: kubectl -n production set image deployment/storefront web=ghcr.io/my-org/storefront:latest"
+    assert "web=ghcr.io/my-org/storefront:latest\n" in screen(
+        failing("It sets `web`.", excerpt=[source], excerpt_start=12)
+    )
+
+
+def test_an_entry_has_risk_location_message_and_fix() -> None:
+    """The title of the control is never shown beside a finding."""
+    page = screen(
+        failing("It needs 1 approval.", risk="Nobody approves", fix="Set it. Then wait.", example="required: 2")
+    )
+    for part in (
+        "1 Nobody approves",
+        "┌─ .gocdnext/prod.yaml:12",
+        "12 │ line 12",
+        "It needs 1",
+        "= Set it. Then wait.",
+    ):
+        assert part in page
+    assert "       required: 2\n" in page
+    assert minimal.CONTROLS["duties.gate_quorum"].title not in page
+
+
+def test_a_long_fix_loses_whole_sentences_and_names_the_rest() -> None:
+    page = flat(screen(failing(fix="Set it. Then " + "wait " * 900 + "more.")))
+    assert "= Set it." in page
+    assert "whole fix: `auditor explain NUMBER`" in page
+    assert "wait" not in page
+
+
+def test_critical_entries_without_a_row_are_counted() -> None:
+    controls = {f"duties.c{n}": minimal.control(f"duties.c{n}", "critical" if n < 20 else "low") for n in range(25)}
+    results = [
+        minimal.result(name, "fail", f"my-org/app#{n}", findings=[minimal.finding(name, "prod", 10 * n + 2)])
+        for n, name in enumerate(controls)
+    ]
+    page = screen(minimal.make(results, controls=controls))
+    title, *rows = page.partition("Also critical")[2].partition("\n\n")[0].splitlines()
+    assert title == f" ({len(rows)} of 17)"
+    assert all(".gocdnext/prod.yaml:" in row for row in rows)
+
+
+def test_the_most_frequent_cause_of_unknown_results_has_its_fix() -> None:
+    unread = [minimal.result("duties.gate_quorum", "unknown", f"a#{n}", reasons=[Reason(gap=0)]) for n in range(9)]
+    assert "9 unknown results have one cause: the file is not valid YAML. mend it." in screen(minimal.make(unread))
+
+
+def test_a_long_command_can_be_pasted() -> None:
+    explain = "echo --report '" + "a b/" * 15 + "' --store " + "c" * 60
+    page = screen(failing(), explain=explain)
+    assert_fits(page)
+    pasted = subprocess.run(["sh", "-c", page.partition("Next: ")[2]], capture_output=True, text=True, check=True)
+    assert pasted.stdout == explain.removeprefix("echo ").replace("'", "") + " 1\n"
+
+
+def test_signs_have_replacements_in_ascii() -> None:
+    raw = io.BytesIO()
+    out = io.TextIOWrapper(raw, encoding="ascii")
+    text.show(people.report({"my-org/shop": people.service(1, 1)}), Console(file=out, width=80))
+    assert b"-> prod" in raw.getvalue()
+    assert b"\\" not in raw.getvalue()
+
+
+def test_a_file_begins_with_the_same_answer_and_fixes() -> None:
+    report = people.report({"my-org/shop": people.service(1, 1)})
+    beginning = text.render(report).partition("Scope: ")[0]
+    for part in ("✕ One person can change production", "▶ prod", "Prerequisites", rank(report)[0].title):
+        assert part in beginning
+        assert part in screen(report)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "ascii"])
+@pytest.mark.parametrize("before", ["é", "本番 👨\u200d👩\u200d👧 ❤\ufe0f", "本" * 90])
+def test_marks_do_not_depend_on_the_width_of_characters(encoding: str, before: str) -> None:
+    raw = io.BytesIO()
+    out = io.TextIOWrapper(raw, encoding=encoding)
+    report = failing("It reads `KEY`.", excerpt=[f"env: {{A: {before}, KEY: x}}"], excerpt_start=12)
+    text.show(report, Console(file=out, width=80))
+    assert marked_text(raw.getvalue().decode()) == "KEY"
+
+
+def test_the_name_of_a_workflow_is_not_marked_for_the_whole_file() -> None:
+    page = screen(failing("No job runs a linter.", 1, pointer="", excerpt=["name: CI"], excerpt_start=1))
+    assert "No job runs a linter." in page
+    assert "^" not in page
+
+
+def test_a_command_in_a_fix_stays_in_one_row() -> None:
+    command = "`heroku authorizations:create --expires-in 2592000`"
+    assert command in screen(failing(fix=f"Use a token that expires: {command}."))
+
+
+def test_causes_with_the_same_root_are_one_paragraph() -> None:
+    root = "`--offline` prevents requests to servers."
+    reasons = [f"Environment `a` was not read: {root}", root, f"Environment `b` was not read: {root}"]
+    gaps = [Gap(kind="job", path="a", reason=reason, hint="Omit it.") for reason in reasons]
+    unread = [minimal.result("duties.gate_quorum", "unknown", f"a#{n}", reasons=[Reason(gap=n % 3)]) for n in range(9)]
+    page = flat(screen(minimal.make(unread, gaps=gaps)))
+    assert f"9 unknown results have one cause: {root} Omit it." in page
+    assert page.count("Omit it.") == 1
+
+
+def test_a_finding_in_the_baseline_is_not_denied() -> None:
+    report = people.report({"my-org/shop": people.service(1, 1)})
+    known = [
+        KnownLine(control=r.control, subject=r.subject, since="2026-01-01", findings=[], state="known")
+        for r in report.results
+    ]
+    page = flat(screen(minimal.changed(report, known=known, exit_code=0)))
+    assert "You require 2. This finding is in the baseline." in page
+    assert "Exit code 0: no new finding with severity" in page
+
+
+def test_a_report_without_deployments_states_this() -> None:
+    limit = "who can change production, because no job was found that deploys there"
+    report = people.report({"my-org/shop": people.service(1, 1)})
+    assert limit not in flat(screen(report))
+    assert limit in flat(screen(minimal.changed(report, results=[], services={})))
+
+
+@pytest.mark.parametrize("used_rows", range(0, 20, 2))
+def test_a_later_critical_entry_is_named_as_critical(used_rows: int) -> None:
+    controls = {f"duties.c{n}": minimal.control(f"duties.c{n}", "critical" if n < 4 else "high") for n in range(6)}
+    results = [
+        minimal.result(name, "fail", f"my-org/app#{n}", findings=[minimal.finding(name, "prod", 10 * n + 2)])
+        for n, name in enumerate(controls)
+    ]
+    page = screen(minimal.make(results, controls=controls), used_rows=used_rows)
+    assert "\nAlso critical\n" in page or "1 critical)\n" in page
+
+
+def test_a_narrow_terminal_names_each_stage_of_a_path() -> None:
+    out = io.StringIO()
+    text.show(people.report({"my-org/shop": people.service(1, 1)}), Console(file=out, width=40))
+    assert "✕ shop, people: 1, change: " in flat(out.getvalue())
+    assert "job: deploy, approval: " in flat(out.getvalue())

@@ -1,0 +1,30 @@
+"""The first screen shows how to settle what the files leave open."""
+
+import re
+
+from tests import auditing
+from tests.reports.text.screens import flat, screen
+from tests.workflows import job, step, write
+
+
+def test_the_printed_line_answers_an_open_question(tmp_path):
+    write(tmp_path, {"go": {"uses": "other/shared/.github/workflows/java.yml@v1", "secrets": "inherit"}})
+    page = screen(auditing.audit(tmp_path))
+    assert "Open question: does `main.yml/go` change production?" in page
+    line = re.search(r"(?m)^ +(scope: .*)$", page)[1]
+    for key, is_production in (("jobs", True), ("excluded_jobs", False)):
+        (tmp_path / "auditor.yaml").write_text(line.replace("jobs", key))
+        report = auditing.audit(tmp_path)
+        assert "Open question" not in screen(report)
+        assert bool(report.services) == is_production
+
+
+def test_an_unread_environment_shows_what_it_needs(tmp_path):
+    write(tmp_path, {"deploy": job(step("flyctl deploy"), environment="production")})
+    assert "needs required reviewers, a branch rule and its own secrets" in screen(auditing.audit(tmp_path))
+
+
+def test_workflows_that_the_sources_omit_are_not_called_unsupported(tmp_path):
+    write(tmp_path, {"deploy": job(step("flyctl deploy"))})
+    (tmp_path / "auditor.yaml").write_text("sources: {repository: {path: .}}")
+    assert "GitHub Actions (add `github_actions` to `sources`" in flat(screen(auditing.audit(tmp_path)))

@@ -1,0 +1,83 @@
+"""REST endpoints for deployment environments."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Any
+
+from tests.servers.github import views
+from tests.servers.github.access import Call, Refused, need
+from tests.servers.github.rest import REPO, route
+from tests.servers.github.world import Repository, World
+
+
+@dataclass
+class Environment:
+    """A deployment environment.
+
+    - `reviewers`: logins and slugs of teams.
+    - `refs`: what can deploy: None for everything, [] for protected branches, otherwise patterns of branches.
+    """
+
+    name: str
+    id: int
+    reviewers: list[str] = field(default_factory=list)
+    self_review: bool = False
+    refs: list[str] | None = None
+    administrators_bypass: bool = True
+
+
+@route(f"GET {REPO}/environments")
+def _environments(call: Call) -> Any:
+    made = call.repository()
+    need(call, made, "actions")
+    return {
+        "total_count": len(made.environments),
+        "environments": [_shown(call.world, made, one) for one in call.page(made.environments)],
+    }
+
+
+def _shown(world: World, made: Repository, one: Environment) -> dict[str, Any]:
+    """Return the response in GitHub's order. It contains `can_admins_bypass`, although GitHub's description does
+    not."""
+    teams = world.organizations[made.owner].teams
+    reviewers = [
+        {"type": "Team", "reviewer": views.team(teams[name], made.teams.get(name, "read"))}
+        if name in teams
+        else {"type": "User", "reviewer": views.user(world, name)}
+        for name in one.reviewers
+    ]
+    rules: list[dict[str, Any]] = []
+    if reviewers:
+        rules.append(
+            {
+                "id": one.id * 10,
+                "type": "required_reviewers",
+                "prevent_self_review": not one.self_review,
+                "reviewers": reviewers,
+            }
+        )
+    if one.refs is not None:
+        rules.append({"id": one.id * 10 + 1, "type": "branch_policy"})
+    return {
+        "id": one.id,
+        "name": one.name,
+        "created_at": "2026-01-05T09:00:00Z",
+        "updated_at": "2026-01-05T09:00:00Z",
+        "can_admins_bypass": one.administrators_bypass,
+        "protection_rules": rules,
+        "deployment_branch_policy": None
+        if one.refs is None
+        else {"protected_branches": not one.refs, "custom_branch_policies": bool(one.refs)},
+    }
+
+
+@route(f"GET {REPO}/environments/{{environment_name}}/deployment-branch-policies")
+def _refs(call: Call) -> Any:
+    made = call.repository()
+    need(call, made, "actions")
+    found = next((one for one in made.environments if one.name.lower() == call.names["environment_name"].lower()), None)
+    if found is None:
+        raise Refused(404, "Not Found")
+    policies = [{"id": number, "name": name, "type": "branch"} for number, name in enumerate(found.refs or [], 81)]
+    return {"total_count": len(policies), "branch_policies": call.page(policies)}
