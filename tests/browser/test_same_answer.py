@@ -38,10 +38,10 @@ from auditor.runs.store import Store, record_path
 from auditor.runs.store.timestamps import timestamp_path
 from tests import answering, auditing
 from tests.browser import driving, stamps
-from tests.readers.oci import keys as test_keys
 from tests.readers.oci import writing
+from tests.readers.oci.keys import by_ed25519, by_rsa, on_curve
 from tests.runs.bundle import making, manipulations
-from tests.runs.bundle import responses as test_rereading
+from tests.runs.bundle.responses import change_response, collect_base, save_run
 from tests.runs.bundle.making import read_zip, write_zip
 from tests.runs.bundle.manipulations import MANIPULATIONS
 
@@ -267,9 +267,9 @@ def test_timestamps_of_runs(worker, signer, state, tmp_path):
     assert compare(worker, export(tmp_path / "runs"), authorities=authority.pem())["origin"] == state
 
 
-@pytest.mark.parametrize(("change", "state"), [(lambda _: None, "proven"), (test_rereading.change_response, "wrong")])
+@pytest.mark.parametrize(("change", "state"), [(lambda _: None, "proven"), (change_response, "wrong")])
 def test_recorded_responses(worker, change, state, tmp_path):
-    test_rereading.save_run(tmp_path, change)
+    save_run(tmp_path, change)
     assert compare(worker, export(tmp_path / "runs"))["answers"] == state
 
 
@@ -318,21 +318,21 @@ def save_registry_run(folder, shelf, keys, **options):
     (base / "auditor.yaml").write_bytes(msgspec.yaml.encode(configuration))
     (base / answering.NAME).write_text(json.dumps(shelf.answers()))
     shutil.copy(auditing.FIXTURES / "registry/sigstore/trusted_root.json", base)
-    test_rereading.save_run(folder, base=base)
-    return test_rereading.collect_base(base)[0]
+    save_run(folder, base=base)
+    return collect_base(base)[0]
 
 
 def test_image_signatures_with_each_type_of_key(worker, tmp_path):
     """Each key has a valid signature and one of other data. The short RSA key has no valid one."""
     signers = [
-        test_keys.on_curve(ec.SECP256R1(), hashes.SHA256()),
-        test_keys.on_curve(ec.SECP384R1(), hashes.SHA256()),
-        test_keys.on_curve(ec.SECP384R1(), hashes.SHA384()),
-        test_keys.on_curve(ec.SECP521R1(), hashes.SHA512()),
-        test_keys.by_ed25519(hashed=False),
-        test_keys.by_ed25519(hashed=True),
-        test_keys.by_rsa(2048),
-        test_keys.by_rsa(1024),
+        on_curve(ec.SECP256R1(), hashes.SHA256()),
+        on_curve(ec.SECP384R1(), hashes.SHA256()),
+        on_curve(ec.SECP384R1(), hashes.SHA384()),
+        on_curve(ec.SECP521R1(), hashes.SHA512()),
+        by_ed25519(hashed=False),
+        by_ed25519(hashed=True),
+        by_rsa(2048),
+        by_rsa(1024),
     ]
     shelf = writing.Shelf()
     digest = shelf.image("v1")

@@ -10,8 +10,7 @@ from auditor.model.facts.charts import Chart
 from auditor.model.facts.federation import FederationTrust, Pin
 from auditor.model.facts.pipelines import Pipeline, Start
 from auditor.model.gap import Gap
-from tests import auditing
-from tests import workflows as workflows
+from tests import auditing, workflows
 from tests.collect.resolve.deployments import AT, deploying
 
 SCOPE = Scope(organization="o", production=Production(namespaces=["prod"], images=["harbor.example.com/team/*"]))

@@ -7,7 +7,7 @@ import pytest
 from auditor.collectors.github_actions.calls import expand
 from auditor.model.facts.services import UNREAD_FILES
 from auditor.reports.common.change_answer import _may_hide_paths
-from tests.compare.check import shared_work as test_shared_work
+from tests.compare.check import shared_work
 from tests.compare.check.clones import check, edit
 from tests.compare.check.shared_work import FOLDER, JOB, create_clone
 
@@ -16,7 +16,7 @@ WORKFLOW = f"{FOLDER}a.yml"
 
 @pytest.fixture
 def app(tmp_path, monkeypatch):
-    monkeypatch.setattr(test_shared_work, "FILES", {})
+    monkeypatch.setattr(shared_work, "FILES", {})
     texts = {
         WORKFLOW: "on: {push: {branches: [main]}}\n" + JOB.format("fly deploy"),
         ".gitlab-ci.yml": "a: {script: x}",

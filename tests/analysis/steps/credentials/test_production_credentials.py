@@ -8,8 +8,7 @@ from msgspec.structs import replace
 from auditor.collectors.github_actions.credentials.authentication import Runner, add_access
 from auditor.collectors.github_actions.credentials.step_credentials import StepCredentials
 from auditor.reports.common.stages import stages
-from tests import auditing
-from tests import workflows as test_production_jobs
+from tests import auditing, workflows
 from tests.analysis.steps.credentials.jobs import (
     FLY,
     HELM,
@@ -338,7 +337,7 @@ def test_the_name_of_a_resource_may_be_an_argument(tmp_path):
     ("secret", "is_reported"), [("SITE_URL", False), ("LOG_DATASET", False), ("DATABASE_URL", True)]
 )
 def test_an_address_in_an_argument_is_no_leak(tmp_path, secret, is_reported):
-    test_production_jobs.write(tmp_path, {"go": test_production_jobs.job({"run": f"zork ${{{{ secrets.{secret} }}}}"})})
+    workflows.write(tmp_path, {"go": workflows.job({"run": f"zork ${{{{ secrets.{secret} }}}}"})})
     (fact,) = auditing.collect(tmp_path).job.values()
     assert bool(fact.disclosures) == is_reported
 
