@@ -41,9 +41,9 @@ from tests.browser import driving, stamps
 from tests.readers.oci import writing
 from tests.readers.oci.keys import by_ed25519, by_rsa, on_curve
 from tests.runs.bundle import making, manipulations
-from tests.runs.bundle.responses import change_response, collect_base, save_run
 from tests.runs.bundle.making import read_zip, write_zip
 from tests.runs.bundle.manipulations import MANIPULATIONS
+from tests.runs.bundle.responses import change_response, collect_base, save_run
 
 pytestmark = pytest.mark.browser
 SELECTED = (
