@@ -11,7 +11,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.steps.context import Actions, Login
-from auditor.analysis.steps.credentials import login_names
 from auditor.analysis.steps.credentials.leaked_secrets import list_login_names
 from auditor.analysis.vocabulary import secrets as secret_names
 from auditor.analysis.vocabulary.purposes import names_secret_reading, stages_of_name
@@ -125,7 +124,7 @@ def _names_deployment_key(name: str) -> bool:
     """Return whether a name shows production or a platform. SSH does not count, because it also downloads code."""
     name = re.sub(r"(?i)ssh", "", name)
     platform = secret_names.platform_of_variable(name) or secret_names.platform_of_name(name)
-    is_login = login_names.names_database_login(name) or login_names.names_secret_manager(name)
+    is_login = secret_names.names_database_login(name) or secret_names.names_secret_manager(name)
     return bool(platform) or is_login or names_production(name) or _PLATFORM.search(name) is not None
 
 
@@ -196,7 +195,7 @@ def _opens_secrets(secret: Received) -> bool:
     name = secret.variable or secret.name
     if secret.origin == "workflow" or secret.is_forwarded or "=" in secret.usage or not secret_names.names_key(name):
         return False
-    return login_names.names_secret_manager(name) or _DECRYPTING_TOOL.search(name) is not None
+    return secret_names.names_secret_manager(name) or _DECRYPTING_TOOL.search(name) is not None
 
 
 def _list_push_keys(touch: Touch, steps: StepCredentials) -> list[Credential]:
@@ -325,7 +324,7 @@ def _list_application_secrets(secrets: list[Received]) -> set[str]:
     names = {item.name for item in secrets if item.is_forwarded}
     names -= {item.name for item in secrets if not item.is_forwarded and item.origin in {"step", "earlier"}}
     names = {name for name in names if not _SERVER_LOGIN.search(name)}
-    return {name for name in names if not (is_for_infrastructure(name) or login_names.names_database_login(name))}
+    return {name for name in names if not (is_for_infrastructure(name) or secret_names.names_database_login(name))}
 
 
 def _is_git_input(secret: Received) -> bool:
@@ -382,8 +381,8 @@ def _find_manager(secret: Received) -> str:
     """Return `SECRET_MANAGER` if a secret is a key that reads or decrypts other secrets, otherwise ""."""
     names = (secret.name, secret.variable)
     action = secret.usage if _ACTION_NAME.fullmatch(secret.usage) else ""
-    is_manager = any(map(login_names.names_secret_manager, (*names, action))) or names_secret_reading(action)
-    is_manager = is_manager or any(map(login_names.names_decryption_key, names))
+    is_manager = any(map(secret_names.names_secret_manager, (*names, action))) or names_secret_reading(action)
+    is_manager = is_manager or any(map(secret_names.names_decryption_key, names))
     return secret_names.SECRET_MANAGER if is_manager and any(map(secret_names.names_key, names)) else ""
 
 
@@ -403,7 +402,7 @@ def _is_stored_key(secret: Received) -> bool:
 
 def _list_database_keys(secrets: list[Received], touch: Touch) -> list[Credential]:
     """Return the passwords with which a migration logs in, the URLs that contain them, or the token of a host."""
-    named = [item for item in secrets if any(map(login_names.names_database_login, (item.variable, item.name)))]
+    named = [item for item in secrets if any(map(secret_names.names_database_login, (item.variable, item.name)))]
     named = named or [item for item in secrets if item.name == touch.credential and item.origin == "step"]
     return [
         _as_key(secret)
