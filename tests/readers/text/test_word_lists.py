@@ -25,7 +25,7 @@ def test_each_data_file_belongs_to_a_module():
     tables = {
         PACKAGE / "collectors/github_actions" / name for name in ("known_actions/inputs.yaml", "parsing/schema.yaml")
     }
-    tables |= {PACKAGE / "analysis" / name for name in ("steps/commands/platforms.yaml", "vocabulary/secrets.yaml")}
+    tables |= {PACKAGE / "analysis" / name for name in ("tools/catalog/clouds/aws.yaml", "vocabulary/secrets.yaml")}
     tables.add(PACKAGE / "readers/shell/runners/script_tables.yaml")
     tables.add(PACKAGE / "analysis/migrations/builders/frameworks.yaml")
     assert set(MODULES) == files - tables

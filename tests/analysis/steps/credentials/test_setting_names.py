@@ -6,15 +6,9 @@ import pytest
 
 from auditor.analysis.steps.scripts.printed_values import trace_output
 from auditor.analysis.steps.scripts.traced_values import EMPTY
-<<<<<<< HEAD:tests/test_setting_names.py
 from auditor.analysis.vocabulary.secrets import gives_no_access, is_confidential
-from tests.test_ordinary_deployments import messages
-from tests.test_production_jobs import job, step, write
-=======
-from auditor.analysis.vocabulary.secrets import gives_no_access
 from tests.analysis.steps.effects.servers import messages
 from tests.workflows import job, step, write
->>>>>>> main:tests/analysis/steps/credentials/test_setting_names.py
 
 
 @pytest.mark.parametrize(

@@ -4,16 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-<<<<<<< HEAD:tests/test_indirect_targets.py
 from auditor.analysis.vocabulary.secrets import gives_no_access, is_confidential
-from tests.test_production_jobs import job, read_job, statuses, step, write
-from tests.test_steps_around_deployments import results
-=======
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
-from auditor.analysis.vocabulary.secrets import gives_no_access
 from tests.analysis.steps.effects.surrounding_steps import results
 from tests.workflows import job, read_job, statuses, step, write
->>>>>>> main:tests/analysis/steps/scripts/test_indirect_targets.py
 
 
 @pytest.mark.parametrize(
