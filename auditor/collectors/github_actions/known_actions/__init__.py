@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from auditor.analysis.tools.loading import Tool, find_action
 from auditor.collectors.github_actions.known_actions import (
     artifacts,
     attesting,
@@ -25,6 +26,7 @@ from auditor.collectors.github_actions.known_actions import (
     scanning,
     websites,
 )
+from auditor.collectors.github_actions.known_actions.described import match_step, record_call
 from auditor.collectors.github_actions.known_actions.inputs import run_with_inputs
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.regex import compile_lazily
@@ -65,11 +67,20 @@ def has_handler(name: str) -> bool:
 
 
 def _find_handler(name: str) -> Callable[[ActionStep], None] | None:
+    if (found := _find_description(name)) is not None:
+        return lambda step: record_call(match_step(*found, step), step)
     return _ACTIONS.get(find_key(name))
+
+
+def _find_description(name: str) -> tuple[Tool, str] | None:
+    found = find_action(name)
+    return found if found and any(rule.hook or rule.is_described for rule in found[0].actions[found[1]]) else None
 
 
 def find_key(name: str) -> str:
     """Return the most specific key of the tables that matches an action, "" if there is none."""
+    if (found := _find_description(name)) is not None:
+        return found[1]
     parts = name.split("/")
     return next(filter(_ACTIONS.__contains__, (name, "/".join([*parts[:2], "*"]), f"{parts[0]}/*")), "")
 

@@ -12,12 +12,12 @@ from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.scripts.scripts import run_script
+from auditor.analysis.tools import templates
 from auditor.analysis.tools.loading import has_trait, is_evaluated
 from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Wrapper
 from auditor.model.place import At
-from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
 _COMMAND_INPUTS = ("run", "command", "commands", "exec")
@@ -38,40 +38,31 @@ _PLACES = frozenset({"aks", "docker", "eks", "gke", "wrapper"})
 """Words in the name of an action that only show where its tool runs."""
 _ARGUMENT_INPUT = compile_lazily(r"args|arguments|cmd|exec|run|(?:\w+_)?subcommand|(?:tg_)?commands?")
 _ACCESS_INPUT = compile_lazily(r"cluster|comment|config|credential|key|password|region|role|token|version|zone")
-_PLACEHOLDER = compile_lazily(r"([^{]*)\{([\w-]+)(?::([^}]*))?\}")
 
 
 def build_arguments(step: ActionStep, template: str) -> list[str]:
-    """Return the words of a template with the values of inputs. `{NAME}` and `{NAME:DEFAULT}` stand for all words of an
-    input. `--option={NAME}` is omitted if the input is empty."""
-    words = []
-    for word in template.split():
-        if (match := _PLACEHOLDER.fullmatch(word)) is None:
-            words.append(word)
-        elif value := step.value(match[2], match[3] or ""):
-            words += [match[1] + value] if match[1] else split_words(value)
-    return words
+    """Return the words of a template with the values of inputs."""
+    return templates.fill_words(template, step.read)
+
+
+def record_command(step: ActionStep, template: str, /, **variables: str) -> None:
+    """Record a command, given as a template. `variables`: variable of the command -> the input with its value."""
+    at = step.input_location(*templates.list_names(template.lower()))
+    if entrypoint := step.value("entrypoint"):  # GitHub replaces the program of a container action
+        record_script(step, f"{entrypoint} {step.value('args')}", at)
+        return
+    program, *arguments = build_arguments(step, template) or [":"]
+    words = [program, *(arguments[1:] if arguments[:1] == [program] else arguments)]
+    prefix = {variable: value for variable, name in variables.items() if (value := step.read(name))}
+    record_arguments(words, at, step.context)
+    count = len(step.context.actions.touches)
+    interpret(step.command(words, at=at, prefix=prefix), step.context)
+    if template == f"{program} {{args}}":
+        _mark_wrapper(step, count, "args", has_program=False)
 
 
 def run_program(template: str, **variables: str) -> Callable[[ActionStep], None]:
-    """Return a function that records a command, given as a template of `build_arguments`. `variables`: environment
-    variable of the command -> the input with its value."""
-
-    def record(step: ActionStep) -> None:
-        program, *arguments = build_arguments(step, template)
-        at = step.input_location(*(match[2] for match in _PLACEHOLDER.finditer(template)))
-        if entrypoint := step.value("entrypoint"):  # GitHub replaces the program of a container action
-            record_script(step, f"{entrypoint} {step.value('args')}", at)
-            return
-        words = [program, *(arguments[1:] if arguments[:1] == [program] else arguments)]
-        prefix = {variable: value for variable, name in variables.items() if (value := step.value(name))}
-        record_arguments(words, at, step.context)
-        count = len(step.context.actions.touches)
-        interpret(step.command(words, at=at, prefix=prefix), step.context)
-        if template == f"{program} {{args}}":
-            _mark_wrapper(step, count, "args", has_program=False)
-
-    return record
+    return lambda step: record_command(step, template, **variables)
 
 
 def _mark_wrapper(step: ActionStep, first: int, name: str, *, has_program: bool) -> None:
@@ -92,18 +83,18 @@ def record_script(step: ActionStep, script: str, at: At, *, errexit: bool = True
         actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
 
 
+def record_scripts(step: ActionStep, *names: str, errexit: bool = True, pipefail: bool = False) -> None:
+    """Record the shell scripts in inputs. `errexit`, `pipefail`: the options of the shell."""
+    for name in filter(step.value, names):
+        script, at, shell = step.value(name), step.input_location(name), step.value("shell", "bash").split()[0]
+        if shell in {"bash", "sh"}:
+            record_script(step, script, at, errexit=errexit, pipefail=pipefail and shell == "bash")
+        else:
+            step.context.add_unknown_command(script.splitlines()[0][:60], at, f"{shell[:40]} script")
+
+
 def run_commands(*names: str, errexit: bool = True, pipefail: bool = False) -> Callable[[ActionStep], None]:
-    """Return a function that records the shell scripts in inputs. `errexit`, `pipefail`: the options of the shell."""
-
-    def record(step: ActionStep) -> None:
-        for name in filter(step.value, names):
-            script, at, shell = step.value(name), step.input_location(name), step.value("shell", "bash").split()[0]
-            if shell in {"bash", "sh"}:
-                record_script(step, script, at, errexit=errexit, pipefail=pipefail and shell == "bash")
-            else:
-                step.context.add_unknown_command(script.splitlines()[0][:60], at, f"{shell[:40]} script")
-
-    return record
+    return lambda step: record_scripts(step, *names, errexit=errexit, pipefail=pipefail)
 
 
 def run_named_client(step: ActionStep) -> bool:

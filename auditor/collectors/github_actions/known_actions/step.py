@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 
 from msgspec import Struct
 
@@ -48,6 +48,8 @@ class ActionStep(Struct):
     """Why a failure of the step does not fail the job, "" if it does."""
     starts: tuple[Start, ...] = ()
     """The events that start the run. Empty if they are unknown."""
+    env: Collection[str] = ()
+    """The names of the variables that the step itself sets."""
     outputs: dict[str, Trace] = {}
     """Output of the step -> origin of its value. Functions for known actions add the outputs that contain digests, image
     references and tags."""
@@ -63,6 +65,10 @@ class ActionStep(Struct):
     def value(self, name: str, default: str = "") -> str:
         """Return an input, or its default if it is absent or empty."""
         return (self.inputs[name].text.strip() if name in self.inputs else "") or default
+
+    def read(self, name: str) -> str:
+        """Return the value for a name in a template: an input, or a variable for `$NAME`."""
+        return self.command([]).variable(name[1:]) if name.startswith("$") else self.value(name.lower())
 
     def is_enabled(self, name: str, *, default: bool = False) -> bool:
         """Return whether a boolean input is `true`."""

@@ -496,6 +496,7 @@ class StepReader(Struct, kw_only=True):
         action = ActionStep(
             name.lower(), reference, _major_version(reference), inputs, self.context, step.at, why, _list_starts(lookup)
         )
+        action.env = step.env
         record_fetched_files(action, lookup)
         loaded_secrets.note_action(action.name, self.context)
         if action.name == "actions/checkout":
