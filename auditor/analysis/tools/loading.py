@@ -74,7 +74,7 @@ class _Catalog:
     """The built-in tools. A description is decoded when it is first used."""
 
     def __init__(self, documents: Mapping[str, dict[str, Any]]) -> None:
-        self._documents = documents
+        self.documents = documents
         self.programs = {program: name for name, each in documents.items() for program in each.get("programs", ())}
         self.actions = {
             action: name
@@ -85,7 +85,7 @@ class _Catalog:
         self.load = functools.cache(self._load)
 
     def _load(self, name: str) -> Tool:
-        return Tool(name, msgspec.convert(self._documents[name], Description))
+        return Tool(name, msgspec.convert(self.documents[name], Description))
 
 
 def list_files() -> list[str]:
@@ -135,6 +135,12 @@ def is_evaluated(program: str) -> bool:
 def has_trait(program: str, trait: Trait) -> bool:
     """Return whether the built-in tool of a program has a trait."""
     return (tool := find_program(program)) is not None and tool.has(trait)
+
+
+def list_programs(trait: Trait) -> frozenset[str]:
+    """Return the programs whose files list a trait."""
+    documents = _load_catalog().documents.values()
+    return frozenset(name for each in documents if trait in each.get("traits", ()) for name in each["programs"])
 
 
 def is_deployment_tool(program: str) -> bool:

@@ -75,6 +75,13 @@ def find_tool(words: Sequence[str]) -> Tool | None:
     return tool
 
 
+def require_tool(command: Command) -> Tool:
+    """Return the built-in tool of a command that a hook has received."""
+    tool = find_tool(command.words)
+    assert tool is not None, command.name
+    return tool
+
+
 def match_command(tool: Tool, command: Command, context: JobContext, valued: frozenset[str] = frozenset()) -> Call:
     """Return the row for a command. `valued`: options with a value besides those of the description."""
     has_subcommand = " ".join([command.name, *command.words[1:2]]) in tool.description.programs and command.words[1:]

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.steps.context import Actions, JobContext, find_variables
 from auditor.analysis.steps.files.workspace import Workspace
+from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.scripts.scripts import run_script
 from auditor.analysis.tools.unread import find_target
 from auditor.analysis.vocabulary.secrets import is_confidential
@@ -72,7 +73,8 @@ def _list_fields(actions: Actions) -> Iterator[dict[str, object]]:
     yield from ({"effect": "attest", "tool": each.tool, "images": each.image} for each in actions.attests)
     yield from ({"effect": each.what, "tool": each.tool} for each in actions.tag_creations)
     yield from ({"effect": "dispatch", "name": each.name} for each in actions.dispatches)
-    yield from ({"effect": "request", "tool": each.tool, "blocks": each.fails} for each in actions.probes)
+    requests = (each for each in actions.probes if each.tool in HTTP_CLIENTS)
+    yield from ({"effect": "request", "tool": each.tool, "blocks": each.fails} for each in requests)
     for unknown in actions.unknown_effects:
         program, *arguments = unknown.command.split() or [""]
         target = find_target(program, arguments)

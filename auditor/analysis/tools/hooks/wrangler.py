@@ -9,7 +9,7 @@ from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools import unread
 from auditor.analysis.tools.effects import find_credentials
 from auditor.analysis.tools.hooks.clouds import verbs
-from auditor.analysis.tools.matching import find_tool, match_words
+from auditor.analysis.tools.matching import match_words, require_tool
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -23,8 +23,7 @@ _PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request|event\.number|PR_N
 
 def record_command(command: Command, context: JobContext) -> None:
     """Record the effect of a Wrangler command, with the environment that `--env` or `--branch` selects."""
-    tool = find_tool(command.words)
-    assert tool is not None
+    tool = require_tool(command)
     arguments = options.parse(command.words[1:], tool.options, aliases={"-e": "--env"})
     words = [part for word in arguments.positional for part in word.split(":")]  # `kv:key put` is `kv key put`
     if arguments.is_on("--dry-run", "--local", "--help", "-h"):

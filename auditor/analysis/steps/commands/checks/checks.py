@@ -12,6 +12,7 @@ from auditor.analysis.steps.commands.checks import exit_codes, ineffective_check
 from auditor.analysis.steps.commands.checks.named_checks import Kind, find_named_checks
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.hooks.docker import compose
+from auditor.analysis.tools.loading import list_programs
 from auditor.analysis.vocabulary.purposes import find_action_tool, mentions, names_deployment, names_documentation
 from auditor.analysis.vocabulary.secrets import is_for_infrastructure
 from auditor.analysis.vocabulary.stages import mentions_production
@@ -27,8 +28,8 @@ from auditor.words import clip
 _LISTS = WordLists(__file__, "checks.yaml")
 _HARMLESS_BUILDS = _LISTS.words("harmless_build_tools")
 
-LINTERS = _LISTS.words("linters")
-TESTERS = _LISTS.words("test_runners")
+LINTERS = list_programs("linter")
+TESTERS = list_programs("test_runner")
 _RUNNERS = _LISTS.words("build_tools")
 PROGRAMS = LINTERS | TESTERS | _RUNNERS
 _BUILT_IN_TASKS = _LISTS.words("built_in_tasks")

@@ -1,36 +1,33 @@
 """Determine whether a scanner, linter or test runner checks anything, and whether it exits with 0 despite findings.
-`exit_codes.yaml` lists the options of each program."""
+The `lists` in the catalog contain the options of each program. Long options match with one dash or two."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from itertools import takewhile
 
 from auditor.analysis.steps.context import JobContext, UnknownValue
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import settings_file
+from auditor.analysis.tools.loading import find_program
 from auditor.readers.shell.state import Command
-from auditor.readers.text.word_lists import WordLists
 
-_LISTS = WordLists(__file__, "exit_codes.yaml")
-_IGNORING_OPTIONS = _LISTS.mapping("ignoring_options")
-_OVERRIDING_OPTIONS = _LISTS.mapping("overriding_options")
-_IGNORING_VARIABLES = _LISTS.mapping("ignoring_variables")
-_IGNORING_SETTINGS = _LISTS.mapping("ignoring_settings")
-_REQUIRED_OPTIONS = _LISTS.mapping("required_options")
-_FORMATTERS = _LISTS.mapping("formatters")
-_REWRITING_OPTIONS = _LISTS.mapping("rewriting_options")
-_IDLE_ARGUMENTS = _LISTS.mapping("idle_arguments")
-_IDLE_SINGLE_ARGUMENTS = _LISTS.mapping("idle_single_arguments")
+_FOR_ALL = {
+    "ignoring_options": (
+        "--exit-zero", "--issues-exit-code=0", "--no-fail", "--pass-on-failing-test-suite", "--soft-fail",
+        "--testFailureExitCode=0",
+    ),
+    "idle_arguments": ("--help", "--version", "-h", "-help", "help", "version"),
+    "idle_single_arguments": ("-version",),
+}  # fmt: skip
 _TRUE = frozenset({"1", "on", "true", "y", "yes"})
 
 
 def idle_argument(command: Command) -> str:
     """Return the option or command with which a program checks nothing, such as `--help`, otherwise ""."""
     words = list(takewhile("--".__ne__, command.words[1:]))
-    if len(words) == 1 and words[0] in _entries(_IDLE_SINGLE_ARGUMENTS, command):
+    if len(words) == 1 and words[0] in _entries("idle_single_arguments", command):
         return words[0]
     names = {word.partition("=")[0] for word in words if not word.endswith("=false")}
-    for entry in _entries(_IDLE_ARGUMENTS, command):
+    for entry in _entries("idle_arguments", command):
         if entry in (names if entry.startswith("-") else words[:1]):
             return entry
     return ""
@@ -39,21 +36,21 @@ def idle_argument(command: Command) -> str:
 def ignoring_reason(command: Command, context: JobContext) -> str:
     """Return why a program exits with 0 despite findings, "" if it does not. Raises Unreadable."""
     words = command.words[1:]
-    required = _own_entries(_REQUIRED_OPTIONS, command)
+    required = _own_entries("required_options", command)
     if required and not any(_is_set(option, words) for option in required):
         is_only_in_fork = command.name == "detect-secrets"  # only the version of IBM has these options
         return "only `detect-secrets-hook` fails for new secrets" if is_only_in_fork else f"`{required[0]}` is missing"
-    if any(_is_set(option, words) for option in _entries(_OVERRIDING_OPTIONS, command)):
+    if any(_is_set(option, words) for option in _entries("overriding_options", command)):
         return "`--exit-zero` ignores findings" if _is_set("--exit-zero", words) else ""
     return _reason_in_options(command) or _reason_in_variables(command) or _reason_in_settings(command, context)
 
 
 def formatter_reason(command: Command) -> str:
     """Return why a formatter succeeds for unformatted files, "" if it fails or the program is no formatter."""
-    for option in _entries(_REWRITING_OPTIONS, command):
+    for option in _entries("rewriting_options", command):
         if _is_set(option, command.words[1:]):
             return f"with `{option}`, the formatter also succeeds for unformatted files"
-    required = _own_entries(_FORMATTERS, command)
+    required = _own_entries("checking_options", command)
     if required is None or any(_is_set(option, command.words[1:]) for option in required):
         return ""
     return (f"without `{required[0]}`, " if required else "") + "the formatter also succeeds for unformatted files"
@@ -61,7 +58,7 @@ def formatter_reason(command: Command) -> str:
 
 def _reason_in_options(command: Command) -> str:
     words = command.words[1:]
-    for entry in _entries(_IGNORING_OPTIONS, command):
+    for entry in _entries("ignoring_options", command):
         option, _, ignoring = entry.partition("=")
         if not ignoring and _is_set(option, words):
             return f"`{option}` ignores findings"
@@ -74,7 +71,7 @@ def _reason_in_options(command: Command) -> str:
 
 
 def _reason_in_variables(command: Command) -> str:
-    for entry in _entries(_IGNORING_VARIABLES, command):
+    for entry in _entries("ignoring_variables", command):
         name, _, ignoring = entry.partition("=")
         value = command.variable(name).lower()
         if "$" in value:
@@ -85,26 +82,27 @@ def _reason_in_variables(command: Command) -> str:
 
 
 def _reason_in_settings(command: Command, context: JobContext) -> str:
-    for entry in _entries(_IGNORING_SETTINGS, command):
+    for entry in _entries("ignoring_settings", command):
         name, _, key = entry.partition(":")
         settings = settings_file(context, [name], command.files)
         value = settings.get(key) if settings is not None else None
         if settings is not None and value is not None and value.text.lower() in _TRUE:
-            is_overridden = any(settings.get(option.lstrip("-")) for option in _entries(_OVERRIDING_OPTIONS, command))
+            is_overridden = any(settings.get(option.lstrip("-")) for option in _entries("overriding_options", command))
             return "" if is_overridden else f"`{key}` in {name} ignores findings"
     return ""
 
 
-def _own_entries(table: Mapping[str, str], command: Command) -> list[str] | None:
+def _own_entries(name: str, command: Command) -> list[str] | None:
     """Return the entries for a program with its command, otherwise for the program. Return None if it is not listed."""
     verb = next((word for word in command.words[1:] if not word.startswith(("-", "+"))), "")
-    text = table.get(f"{command.name} {verb}", table.get(command.name))
+    lists = tool.description.lists if (tool := find_program(command.name)) is not None else {}
+    text = lists.get(f"{name} of {verb}", lists.get(name))
     return None if text is None else text.split()
 
 
-def _entries(table: Mapping[str, str], command: Command) -> list[str]:
+def _entries(name: str, command: Command) -> list[str]:
     """Return the entries for all programs and for this program."""
-    return table.get("*", "").split() + (_own_entries(table, command) or [])
+    return [*_FOR_ALL.get(name, ()), *(_own_entries(name, command) or ())]
 
 
 def _is_option(word: str, option: str) -> bool:

@@ -1,5 +1,7 @@
 # Deno Deploy
 programs: [deno, deployctl]
+lists:
+  checking_options of fmt: --check
 commands:
   deploy: {platform: source, waits: unless --no-wait}
 actions:

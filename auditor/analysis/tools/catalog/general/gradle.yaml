@@ -1,6 +1,8 @@
 # Gradle
 programs: [./gradle, ./gradlew, gradle, gradlew]
 traits: [goals]
+lists:
+  idle_arguments: -m
 commands:
   appengineDeploy: {platform: source, waits: always}
 examples:

@@ -19,7 +19,7 @@ from auditor.analysis.tools.effects import Deployment, find_credentials
 from auditor.analysis.tools.hooks.clouds import verbs
 from auditor.analysis.tools.hooks.docker import cloud_registries
 from auditor.analysis.tools.loading import Tool, load_hook
-from auditor.analysis.tools.matching import RELEASE_TRACKS, Call, find_tool, match_command
+from auditor.analysis.tools.matching import RELEASE_TRACKS, Call, match_command, require_tool
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -36,8 +36,7 @@ _OPTION_VALUE = compile_lazily(r"(?:--(?:alias|auth|dir|message|scope|site|token
 
 def record_command(command: Command, context: JobContext) -> None:
     """Record the effect of the row for a command. With the trait `verbs`, the verb decides if the row states none."""
-    tool = find_tool(command.words)
-    assert tool is not None
+    tool = require_tool(command)
     command = _normalize(command, tool)
     call, arguments = (
         match_command(tool, command, context, _OPTIONS),

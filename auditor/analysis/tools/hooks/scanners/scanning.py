@@ -14,6 +14,7 @@ from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin, l
 from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.scanners import scan_exclusions
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
+from auditor.analysis.tools.matching import match_words, require_tool
 from auditor.model.facts.actions import Check, ScanCause
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -23,27 +24,19 @@ from auditor.words import clip
 _LISTS = WordLists(__file__, "scanning.yaml")
 _OTHERS = _LISTS.words("other_scanner_options")
 _SECRETS = _LISTS.words("secret_scanner_options")
-_GRYPE = _LISTS.words("grype_options")
 
-_TRIVY = _LISTS.words("trivy_options")
 _TRIVY_SUBJECTS = {
     **dict.fromkeys(("image", "i"), "image"),
     **dict.fromkeys(("fs", "filesystem", "rootfs"), "filesystem"),
     **dict.fromkeys(("repo", "repository"), "repository"),
     **dict.fromkeys(("config", "conf"), "configuration"),
 }
-_OSV = _LISTS.words("osv_options")
-_SCANNING_VERBS = {
-    "gitleaks": {"detect", "dir", "git", "protect", "stdin", "directory"},
-    "trufflehog": {"git", "github", "gitlab", "filesystem", "docker"},
-}
 _ORDER = ("negligible", "low", "medium", "high", "critical")
-_CONFIGURATION_SCANNERS = _LISTS.words("configuration_scanners")
 _SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
 
 
 def trivy(command: Command, context: JobContext) -> None:
-    arguments = options.parse(command.words[1:], _TRIVY)
+    arguments = _parse(command)
     verb, targets = arguments.verb, arguments.positional[1:]
     subject = _TRIVY_SUBJECTS.get(verb, "")
     listing = parse_format(arguments.last("--format", "-f")) != "other" and not arguments.has(
@@ -119,16 +112,17 @@ def trivy(command: Command, context: JobContext) -> None:
         context.actions.checks.append(Check(of="secrets", blocks=not why, why=why, at=command.at))
 
 
+def _parse(command: Command) -> Options:
+    return options.parse(command.words[1:], require_tool(command).options)
+
+
 def _option_value(arguments: Options, *names: str) -> str:
     """Return the values of an option, separated by commas. A flag without a value is `true`."""
     return ",".join(value or "true" for value in arguments.all(*names))
 
 
 def grype(command: Command, context: JobContext) -> None:
-    arguments = options.parse(
-        command.words[1:],
-        _GRYPE,
-    )
+    arguments = _parse(command)
     subject = arguments.verb
     if subject in {"db", "completion", "config", "explain", ""} or exit_codes.idle_argument(command):
         return
@@ -201,7 +195,8 @@ def secrets(command: Command, context: JobContext) -> None:
     """Record a scan for secrets with gitleaks, trufflehog, detect-secrets or ggshield."""
     arguments = options.parse(command.words[1:], _SECRETS)
     name, verb = command.name, arguments.verb
-    is_scan = verb in _SCANNING_VERBS[name] if name in _SCANNING_VERBS else bool(verb) or name == "detect-secrets-hook"
+    tool = require_tool(command)
+    is_scan = bool(match_words(tool, [verb], ()).key) if tool.commands else bool(verb) or name.endswith("-hook")
     if not is_scan or exit_codes.idle_argument(command):
         return
     try:
@@ -235,6 +230,7 @@ def _gitleaks_exclusion(arguments: Options, command: Command, context: JobContex
 def record_other_scan(command: Command, context: JobContext, name: str = "") -> None:
     """Record a scan with another tool, such as semgrep or npm audit. `name`: the tool, if it is not the program."""
     arguments = options.parse(command.words[1:], _OTHERS)
+    command = replace(command, words=[command.name.removesuffix(".sh"), *command.words[1:]])
     name = name or command.name
     if exit_codes.idle_argument(command):
         return
@@ -246,7 +242,7 @@ def record_other_scan(command: Command, context: JobContext, name: str = "") -> 
     except Unreadable as trouble:
         context.mark_unknown(("scans", "checks"), trouble.reason, command.at, hint_for(trouble))
         return
-    if name in _CONFIGURATION_SCANNERS:
+    if require_tool(command).unlisted.finds == "misconfigurations":
         record_command_scan(command, context, name, "configuration", "misconfigurations", [], NOTHING, why, cause=cause)
         return
     if any(scan_exclusions.matches_all_files(pattern, context) for pattern in arguments.all("--exclude")):
@@ -263,7 +259,7 @@ def record_other_scan(command: Command, context: JobContext, name: str = "") -> 
 def _osv_exclusion(command: Command, context: JobContext) -> str:
     """Return why osv-scanner cannot find vulnerabilities, "" if it can. Without `--allow-no-lockfiles`, it fails if it
     finds no packages. Raises Unreadable."""
-    arguments = options.parse(command.words[1:], _OSV)
+    arguments = _parse(command)
     folders = [word for word in arguments.positional if word not in {"scan", "source"}]
     if arguments.is_on("--allow-no-lockfiles") and not arguments.has("--lockfile", "-L", "--sbom", "-S"):
         reasons = [scan_exclusions.missed_dependencies(folder, context) for folder in folders]
@@ -275,7 +271,3 @@ def _osv_exclusion(command: Command, context: JobContext) -> str:
 def _severities_from(level: str) -> list[str]:
     """Return the severities from a level on, none for an unknown level."""
     return [name.upper() for name in _ORDER[_ORDER.index(level) :]] if level in _ORDER else []
-
-
-def dependency_check(command: Command, context: JobContext) -> None:
-    record_other_scan(replace(command, words=["dependency-check", *command.words[1:]]), context)

@@ -12,14 +12,13 @@ from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.tools.hooks.clouds.verbs import record_variable_command
 from auditor.analysis.tools.hooks.terraform import terraform_images, terraform_variables
 from auditor.analysis.tools.hooks.terraform.terraform_modules import Module, note_package, read_module
-from auditor.analysis.tools.matching import find_tool, match_words
+from auditor.analysis.tools.matching import match_words, require_tool
 from auditor.analysis.vocabulary.secrets import is_for_cloud
 from auditor.readers.shell.state import Command
 
 
 def record_command(command: Command, context: JobContext) -> None:
-    tool = find_tool(command.words)
-    assert tool is not None
+    tool = require_tool(command)
     command = terraform_variables.with_default_arguments(command)
     arguments = options.parse(
         command.words[1:], frozenset({"-chdir", "-var-file", "-var", "--stack", "-s"}), single_dash=True

@@ -1,0 +1,4 @@
+# Mix
+programs: [mix]
+lists:
+  checking_options of format: --check-formatted

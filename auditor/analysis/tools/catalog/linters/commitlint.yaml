@@ -1,0 +1,4 @@
+# commitlint
+programs: [commitlint]
+lists:
+  idle_arguments: --print-config -v

@@ -1,0 +1,7 @@
+# ESLint
+programs: [eslint]
+traits: [linter]
+lists:
+  idle_arguments: --env-info --init --inspect-config --print-config -v
+examples:
+  eslint: {effect: check, check: lint, blocks: true}

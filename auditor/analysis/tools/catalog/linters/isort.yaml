@@ -1,0 +1,7 @@
+# isort
+programs: [isort]
+traits: [linter]
+lists:
+  checking_options: --check --check-only -c
+examples:
+  isort --check .: {effect: check, check: lint, blocks: true}

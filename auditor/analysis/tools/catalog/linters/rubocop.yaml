@@ -1,0 +1,9 @@
+# RuboCop
+programs: [rubocop]
+traits: [linter]
+lists:
+  ignoring_options: --auto-gen-config --fail-level=f --fail-level=fatal
+  idle_arguments: --init --list-target-files --show-cops -L -V -v
+examples:
+  rubocop: {effect: check, check: lint, blocks: true}
+  rubocop --auto-gen-config: {effect: check, check: lint, blocks: false}

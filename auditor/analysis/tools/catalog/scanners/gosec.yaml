@@ -1,0 +1,5 @@
+# gosec
+programs: [gosec]
+hook: scanners.scanning.record_other_scan
+examples:
+  gosec ./...: [{effect: scan, finds: vulnerabilities, blocks: true}, {effect: check}]
