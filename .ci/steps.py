@@ -21,11 +21,13 @@ import selection
 
 ROOT = Path(__file__).resolve().parent.parent
 SMALL_PROGRAMS = ("opa", "jq", "helm", "kustomize", "actionlint", "cosign", "minio", "docker-registry", "postgres")
+PYTHON = "optimized-python"
+"""The version of `python3` in a build that is faster than those of pyenv. The tests can run without it."""
 PROGRAMS = {
     "lint": ("opa",),
-    "misconfigurations": ("opa", "helm"),
-    "cheap": SMALL_PROGRAMS,
-    "expensive": SMALL_PROGRAMS,
+    "misconfigurations": ("opa", "helm", PYTHON),
+    "cheap": (*SMALL_PROGRAMS, PYTHON),
+    "expensive": (*SMALL_PROGRAMS, PYTHON),
     "lowest": SMALL_PROGRAMS,
     "cluster": ("helm", "kube-apiserver", "etcd", "crds"),
     "browser": ("helm", "chromium", "firefox", "geckodriver", "verify-page"),
@@ -109,7 +111,7 @@ class Run:
     def wait_for_programs(self, groups: Iterable[str]) -> None:
         """Wait for the programs of the groups. If one could not be installed, the run fails, but the tests start."""
         for name in dict.fromkeys(name for group in groups for name in PROGRAMS.get(group, ())):
-            if error := self.installations[name].exception():
+            if (error := self.installations[name].exception()) and name != PYTHON:
                 self.problems.append(f"{name} could not be installed: {error}")
 
     def lint(self) -> None:
@@ -157,11 +159,12 @@ class Run:
 
     def newest(self, name: str, groups: Sequence[str]) -> None:
         """Run the groups with all extras, in the versions that users install today."""
-        self.pytest_groups(f"newest-{name}", self.install_clone("newest", groups), groups)
+        python = sys.executable if self.installations[PYTHON].exception() else Path(os.environ["TOOLS"], PYTHON)
+        self.pytest_groups(f"newest-{name}", self.install_clone("newest", groups, Path(python).resolve()), groups)
 
     def lowest(self) -> None:
         """Run the demo, the quick tests and the tests of formats with the lowest versions in pyproject.toml."""
-        clone = self.install_clone("lowest", ["lowest"], "--resolution", "lowest-direct")
+        clone = self.install_clone("lowest", ["lowest"], Path(sys.executable), "--resolution", "lowest-direct")
         self.pytest_groups("lowest", clone, ["quick", "formats"])
         run_demo(".venv/bin/auditor", "audit", "--demo", cwd=clone, env=self.bare_environment())
 
@@ -177,11 +180,10 @@ class Run:
             run("git", "clone", "--quiet", "--no-hardlinks", ROOT, self.work / name)
         return self.work / name
 
-    def install_clone(self, name: str, groups: Iterable[str], *options: str) -> Path:
-        """Return a clone with all extras in its `.venv`, after the programs of the groups are installed."""
+    def install_clone(self, name: str, groups: Iterable[str], python: Path, *options: str) -> Path:
+        """Return a clone with all extras in a new `.venv`, after the programs of the groups are installed."""
         clone = self.clone(name)
-        if not (clone / ".venv").exists():
-            run("uv", "venv", clone / ".venv")
+        run("uv", "venv", "--clear", "--python", python, clone / ".venv")
         run("uv", "pip", "install", "--python", clone / ".venv", *options, "--editable", f"{clone}[dev,all]")
         print(*run("uv", "pip", "freeze", "--quiet", "--exclude-editable", "--python", clone / ".venv").split())
         self.wait_for_programs(groups)
