@@ -68,20 +68,19 @@ class Run:
         self.passed_groups: list[str] = []
         self.skipped: dict[str, str] = {}
         self.installations: dict[str, Future[None]] = {}
-        self.linting: Future[None] | None = None
 
     def run_groups(self) -> None:
-        """Run the steps. Programs are installed and the linters run beside the steps that do not need them."""
+        """Run the steps. The installation of programs, the wheel and the linters run beside the other steps."""
         if not shutil.which("uv"):
             install("uv")
         run("make", "setup")
-        with ThreadPoolExecutor(1) as installer, ThreadPoolExecutor(1) as linter:
+        with ThreadPoolExecutor(1) as installer, ThreadPoolExecutor(1) as checker:
             for name in dict.fromkeys(name for group in PROGRAMS if group in self.groups for name in PROGRAMS[group]):
                 self.installations[name] = installer.submit(install, name)
-            if "lint" in self.groups:
-                self.linting = linter.submit(self.step, "lint", self.lint)
             if "wheel" in self.groups:
-                self.step("wheel", self.wheel)
+                checker.submit(self.step, "wheel", self.wheel)
+            if "lint" in self.groups:
+                checker.submit(self.step, "lint", self.lint)
             if "readme" in self.groups:
                 self.step("readme", self.readme)
             if broad := [name for name in self.groups if name.startswith(("misconfigurations", "cheap", "expensive:"))]:
@@ -116,7 +115,7 @@ class Run:
 
     def lint(self) -> None:
         self.wait_for_programs(["lint"])
-        print(run("make", "check", "site"), end="")
+        print(run("nice", "make", "check", "site"), end="")  # so that the linters hardly delay the README's tests
 
     def wheel(self) -> None:
         """Run the demo and the Python example from the wheel. The extra `helm` must not change the demo's report."""
@@ -152,8 +151,6 @@ class Run:
         installation, _, pytest = tests.rpartition(" && ")
         self.step(f"readme: {demo}", lambda: run_demo("bash", "-c", demo, cwd=clone, env=env))
         self.step(f"readme: {installation}", lambda: run("bash", "-c", installation, cwd=clone, env=env))
-        if self.linting:
-            self.linting.result()  # so that the linters do not distort the time of the tests
         command = ["bash", "-c", pytest]
         self.step(f"readme: {pytest}", lambda: self.pytest("readme", command, clone, ["quick"], env=env, is_bare=True))
 

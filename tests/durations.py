@@ -27,6 +27,7 @@ LONGEST_QUICK_SETUP = 2.0
 NEW_TESTS_BUDGET = 0.5
 """Seconds in each file for quick tests without a recorded duration."""
 NEW_FILE_ESTIMATE = 0.25
+LONG_TEST = 20.0
 
 
 @dataclass
@@ -82,6 +83,12 @@ def select_quick(files: Mapping[str, File], budget: float = QUICK_BUDGET) -> set
             break
         selected.add((path, name))
     return selected
+
+
+def find_long_files(files: Mapping[str, File]) -> dict[str, float]:
+    """Return path -> the duration of the longest test, for the files that have a long test."""
+    longest = {path: max(file.tests.values()) for path, file in files.items()}
+    return {path: seconds for path, seconds in longest.items() if seconds >= LONG_TEST}
 
 
 def count_new_quick_tests(file: File) -> int:

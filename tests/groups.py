@@ -69,3 +69,6 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         wanted = set(config.option.groups.split(","))
         config.hook.pytest_deselected(items=[item for item in items if wanted.isdisjoint(item.stash[LABELS])])
         items[:] = [item for item in items if not wanted.isdisjoint(item.stash[LABELS])]
+    if hasattr(config, "workerinput"):  # at the end, a long test would leave the other workers idle
+        longest = durations.find_long_files(durations.parse(durations.RECORDED.read_text()))
+        items.sort(key=lambda item: -longest.get(item.nodeid.partition("::")[0], 0))

@@ -6,11 +6,12 @@ import importlib.util
 import os
 import subprocess
 import sys
+from types import SimpleNamespace
 
 import pytest
 import yaml
 
-from tests import durations
+from tests import durations, groups
 from tests.durations import ROOT, File
 
 
@@ -158,6 +159,17 @@ def test_each_selected_test_that_did_not_pass_is_a_problem(tmp_path):
 
 def test_a_run_without_a_record_is_a_problem(tmp_path):
     assert outcomes.check(tmp_path, ["cheap"], [], []).problems == ["pytest did not collect any tests."]
+
+
+def test_workers_start_with_the_files_that_have_long_tests(monkeypatch):
+    """The tests of a file stay together, because they share fixtures."""
+    seconds = {"short": 1, "long": 30, "medium": 5, "longest": 90}
+    monkeypatch.setattr(durations, "parse", lambda _: {name: File({"0": seconds[name]}) for name in seconds})
+    monkeypatch.setattr(groups, "label", lambda items, _: [["quick"] for _ in items])
+    items = [SimpleNamespace(nodeid=f"{file}::{test}", stash={}) for file in [*seconds, "new"] for test in "ab"]
+    groups.pytest_collection_modifyitems(SimpleNamespace(workerinput={}, option=SimpleNamespace(groups=None)), items)
+    expected = [f"{file}::{test}" for file in ("longest", "long", "short", "medium", "new") for test in "ab"]
+    assert [item.nodeid for item in items] == expected
 
 
 def test_quick_tests_fill_the_budget():
