@@ -25,11 +25,11 @@ check:     ## check style, types, imports and policies
 test:      ## run all tests
 	$(BIN)/pytest -n auto
 
-test-groups: ## run groups of CI, such as GROUPS='cheap browser' (default: selected by the change)
+test-groups: ## run groups of CI, such as GROUPS='core browser' (default: lint wheel readme core)
 	.ci/run $(GROUPS)
 
-durations: ## record the durations by which tests are selected; TESTS=PATH limits this to some files
-	record=$$(mktemp -d) && $(BIN)/pytest -n auto --record=$$record --groups=cheap,expensive,misconfigurations $(TESTS) \
+durations: ## record the durations by which the quick tests are selected; TESTS=PATH limits this to some files
+	record=$$(mktemp -d) && $(BIN)/pytest -n auto --record=$$record --groups=core $(TESTS) \
 	  && $(BIN)/python -m tests.durations tests/durations.txt $$record && rm -r $$record
 
 coverage:  ## show which lines the quick tests reach (takes four times as long)

@@ -49,9 +49,7 @@ def check(record: Path, groups: Collection[str], files: Collection[str], allowed
             case _:
                 outcomes.problems.append(f"{name} did not run.")
     labels = {label for labels in tests.values() for label in labels}
-    outcomes.problems += [
-        f"The group {name} has no tests." for name in groups if ":" not in name and name not in labels
-    ]
+    outcomes.problems += [f"The group {name} has no tests." for name in groups if name not in labels]
     missing = set(files) - {name.partition("::")[0] for name in [*tests, *collected["skipped"]]}
     outcomes.problems += [f"No test was collected from {path}." for path in sorted(missing)]
     if not outcomes.passed:

@@ -17,17 +17,24 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
 import outcomes
-import selection
 
 ROOT = Path(__file__).resolve().parent.parent
+DEFAULT_GROUPS = ("lint", "wheel", "readme", "core")
+OTHER_GROUPS = {
+    "lowest": "a second run of the quick tests, with the lowest versions of the dependencies",
+    "cluster": "tests that need a Kubernetes API server",
+    "kyverno": "tests that need Kyverno",
+    "rollouts": "tests that need Argo Rollouts",
+    "browser": "tests that need a browser",
+}
+"""Group -> its content. These groups run only on request."""
+GROUPS = (*DEFAULT_GROUPS, *OTHER_GROUPS)
 SMALL_PROGRAMS = ("opa", "jq", "helm", "kustomize", "actionlint", "cosign", "minio", "docker-registry", "postgres")
 PYTHON = "optimized-python"
 """The version of `python3` in a build that is faster than those of pyenv. The tests can run without it."""
 PROGRAMS = {
     "lint": ("opa",),
-    "misconfigurations": ("opa", "helm", PYTHON),
-    "cheap": (*SMALL_PROGRAMS, PYTHON),
-    "expensive": (*SMALL_PROGRAMS, PYTHON),
+    "core": (*SMALL_PROGRAMS, PYTHON),
     "lowest": SMALL_PROGRAMS,
     "cluster": ("helm", "kube-apiserver", "etcd", "crds"),
     "browser": ("helm", "chromium", "firefox", "geckodriver", "verify-page"),
@@ -65,7 +72,6 @@ class Run:
         self.times: list[str] = []
         self.problems: list[str] = []
         self.passed: set[str] = set()
-        self.passed_groups: list[str] = []
         self.skipped: dict[str, str] = {}
         self.installations: dict[str, Future[None]] = {}
 
@@ -83,28 +89,24 @@ class Run:
                 checker.submit(self.step, "lint", self.lint)
             if "readme" in self.groups:
                 self.step("readme", self.readme)
-            if broad := [name for name in self.groups if name.startswith(("misconfigurations", "cheap", "expensive:"))]:
-                self.step(" ".join(name for name in broad if ":" not in name), lambda: self.newest("cheap", broad))
-            if "expensive" in self.groups:
-                self.step("expensive", lambda: self.newest("expensive", ["expensive"]), ["expensive"])
+            if "core" in self.groups:
+                self.step("core", self.core)
             if "lowest" in self.groups:
-                self.step("lowest", self.lowest, ["lowest"])
+                self.step("lowest", self.lowest)
             if with_programs := [name for name in PROGRAM_GROUPS if name in self.groups]:
-                self.step(" ".join(with_programs), lambda: self.with_programs(with_programs), with_programs)
-        if output := os.environ.get("CI_DURATIONS"):
-            records = [path.parent for path in self.work.glob("records/newest-*/collected.json")]
-            run(sys.executable, "-m", "tests.durations", output, *records)
+                self.step(" ".join(with_programs), lambda: self.with_programs(with_programs))
+        if (output := os.environ.get("CI_DURATIONS")) and "core" in self.groups:
+            run(sys.executable, "-m", "tests.durations", output, self.work / "records/core")
 
-    def step(self, name: str, action: Callable[[], object], groups: Iterable[str] = ()) -> None:
-        """Run a step, and record its time and its failure. `groups`: those that pass if no problem occurs."""
-        start, problems = time.monotonic(), len(self.problems)
+    def step(self, name: str, action: Callable[[], object]) -> None:
+        """Run a step, and record its time and its failure."""
+        start = time.monotonic()
         print(f"== {start - self.start:.0f} s: {name}")
         try:
             action()
         except Exception as error:
             self.problems.append(f"{name}: {error if isinstance(error, StepError) else repr(error)}")
             print(self.problems[-1])
-        self.passed_groups += groups if len(self.problems) == problems else ()
         self.times.append(f"{time.monotonic() - start:5.0f} s  {name}")
 
     def wait_for_programs(self, groups: Iterable[str]) -> None:
@@ -154,10 +156,10 @@ class Run:
         command = ["bash", "-c", pytest]
         self.step(f"readme: {pytest}", lambda: self.pytest("readme", command, clone, ["quick"], env=env, is_bare=True))
 
-    def newest(self, name: str, groups: Sequence[str]) -> None:
-        """Run the groups with all extras, in the versions that users install today."""
+    def core(self) -> None:
+        """Run the tests that are in no other group with all extras, in the versions that users install today."""
         python = sys.executable if self.installations[PYTHON].exception() else Path(os.environ["TOOLS"], PYTHON)
-        self.pytest_groups(f"newest-{name}", self.install_clone("newest", groups, Path(python).resolve()), groups)
+        self.pytest_groups("core", self.install_clone("newest", ["core"], Path(python).resolve()), ["core"])
 
     def lowest(self) -> None:
         """Run the demo, the quick tests and the tests of formats with the lowest versions in pyproject.toml."""
@@ -258,19 +260,20 @@ def prepare_environment() -> None:
         os.environ.setdefault("AUDITOR_CORPUS", str(corpus))
 
 
+def select_groups(arguments: Sequence[str]) -> tuple[Sequence[str], list[str]]:
+    """Return the groups for the arguments of `.ci/run`, and the lines that name what is left out."""
+    if arguments:
+        return GROUPS if arguments == ["all"] else arguments, []
+    lines = [f"Left out: {group} ({content})" for group, content in OTHER_GROUPS.items()]
+    return DEFAULT_GROUPS, [*lines, "To include these groups, run `.ci/run all`."]
+
+
 def main(arguments: list[str]) -> int:
-    if not arguments:
-        groups, explanation = selection.select(selection.find_changes(ROOT))
-    elif arguments == ["all"] or set(arguments) <= set(selection.GROUPS):
-        groups, explanation = list(selection.GROUPS) if arguments == ["all"] else arguments, []
-    else:
-        print(f"Usage: .ci/run [all | GROUP...]. The groups are: {' '.join(selection.GROUPS)}", file=sys.stderr)
+    groups, explanation = select_groups(arguments)
+    if not set(groups) <= set(GROUPS):
+        print(f"Usage: .ci/run [all | GROUP...]. The groups are: {' '.join(GROUPS)}", file=sys.stderr)
         return 2
-    commit = selection.git(ROOT, "rev-parse", "HEAD")
-    if selection.git(ROOT, "status", "--porcelain"):
-        if os.environ.get("CI_RECORD"):
-            print("CI_RECORD records a commit. Commit your changes first.", file=sys.stderr)
-            return 2
+    if run("git", "status", "--porcelain"):
         explanation.append("Most tests run in a clone, without your uncommitted changes.")
     print(*explanation, sep="\n")
     prepare_environment()
@@ -280,8 +283,6 @@ def main(arguments: list[str]) -> int:
             this.run_groups()
         except StepError as error:
             this.problems.append(str(error))
-    if os.environ.get("CI_RECORD"):
-        selection.record_passed(ROOT, this.passed_groups, commit)
     this.print_summary(explanation)
     return 1 if this.problems else 0
 

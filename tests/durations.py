@@ -1,4 +1,4 @@
-"""Select the quick and the expensive tests by their durations in `durations.txt`.
+"""Select the quick tests by their durations in `durations.txt`.
 
 `python -m tests.durations OUTPUT RECORD...` writes that file with the durations from runs of `pytest --record=RECORD`.
 """
@@ -20,9 +20,6 @@ HEADER = "# Written by `make durations`: FILE SETUP_MS, then HASH:MS for each te
 
 QUICK_BUDGET = 110.0
 """Seconds for all quick tests. Two workers need half of that time, after they have collected the tests."""
-CHEAP_BUDGET = 1000.0
-"""Seconds for the tests that each run of CI includes, besides the misconfigurations."""
-LONGEST_CHEAP_TEST = 10.0
 LONGEST_QUICK_SETUP = 2.0
 NEW_TESTS_BUDGET = 0.5
 """Seconds in each file for quick tests without a recorded duration."""
@@ -95,17 +92,6 @@ def count_new_quick_tests(file: File) -> int:
     """Return how many tests of a file are quick although they have no recorded duration."""
     known = [seconds for name, seconds in file.tests.items() if name not in file.never_quick]
     return int(NEW_TESTS_BUDGET / (max(statistics.fmean(known), 0.01) if known else NEW_FILE_ESTIMATE))
-
-
-def select_expensive(files: Mapping[str, File], budget: float = CHEAP_BUDGET) -> set[tuple[str, str]]:
-    """Return the file and the hash of the tests that remain after the cheapest ones have filled the budget."""
-    selected = set()
-    tests = [(seconds, path, name) for path, file in files.items() for name, seconds in file.tests.items()]
-    for seconds, path, name in sorted(tests):
-        budget -= seconds
-        if budget < 0 or seconds > LONGEST_CHEAP_TEST:
-            selected.add((path, name))
-    return selected
 
 
 def update(files: Mapping[str, File], records: Iterable[Path]) -> dict[str, File]:

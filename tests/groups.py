@@ -12,7 +12,6 @@ from tests import durations
 LABELS = pytest.StashKey[list[str]]()
 """The group of a test, and the other names by which `--groups` selects it."""
 NEVER_QUICK = pytest.StashKey[bool]()
-MISCONFIGURATIONS = ("tests/policies/test_traps.py", "tests/policies/test_trap_table.py", "tests/policies/test_laws.py")
 FORMATS = ("tests/model/test_formats.py", "tests/project/test_generated.py", "tests/schemas/test_schemas.py")
 
 
@@ -27,16 +26,9 @@ def find_program_group(item: pytest.Item) -> str | None:
     return "cluster" if item.nodeid.startswith("tests/cluster/") else None
 
 
-def area(path: str) -> str:
-    """Return `bundle` for tests/runs/bundle/test_keyless.py, `helm` for tests/collectors/helm, `laws` for test_laws.py."""
-    name = path.removeprefix("tests/").removeprefix("collectors/").partition("/")[0]
-    return name.removeprefix("test_").removesuffix(".py")
-
-
 def label(items: Iterable[pytest.Item], files: Mapping[str, durations.File]) -> Iterator[list[str]]:
     """Yield the labels of each test. They depend only on the recorded durations and on the file of the test."""
     quick = durations.select_quick(files)
-    expensive = durations.select_expensive({path: files[path] for path in files.keys() - MISCONFIGURATIONS})
     new_tests: Counter[str] = Counter()
     for item in items:
         path, name = item.nodeid.partition("::")[0], durations.hash_name(item.nodeid)
@@ -49,14 +41,7 @@ def label(items: Iterable[pytest.Item], files: Mapping[str, durations.File]) -> 
             new_tests[path] += is_new
             if (path, name) in quick or (is_new and new_tests[path] <= durations.count_new_quick_tests(file)):
                 labels.append("quick")
-        if group:
-            yield [group, *labels]
-        elif path in MISCONFIGURATIONS:
-            yield ["misconfigurations", *labels]
-        elif (path, name) in expensive:
-            yield ["expensive", f"expensive:{area(path)}", *labels]
-        else:
-            yield ["cheap", *labels]
+        yield [group or "core", *labels]
 
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects

@@ -1,9 +1,10 @@
-"""`.ci/run` selects its groups by the change, and fails if a selected test did not run."""
+"""`.ci/run` runs the same groups for every commit, and fails if a selected test did not run."""
 
 from __future__ import annotations
 
-import importlib.util
+import importlib
 import os
+import re
 import subprocess
 import sys
 from types import SimpleNamespace
@@ -16,95 +17,64 @@ from tests.durations import ROOT, File
 
 
 def load(name):
-    spec = importlib.util.spec_from_file_location(f"ci_{name}", ROOT / f".ci/{name}.py")
-    module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
+    """Import a script of `.ci`, which can import the other scripts."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.syspath_prepend(ROOT / ".ci")
+        return importlib.import_module(name)
 
 
-selection, outcomes = load("selection"), load("outcomes")
-
-
-def select(*paths):
-    return selection.select({group: list(paths) for group in selection.PATHS})
-
-
-@pytest.mark.parametrize(
-    ("path", "selected"),
-    [
-        ("README.md", set()),
-        ("auditor/analysis/rollouts/argo.py", {"rollouts"}),
-        ("auditor/collectors/kubernetes/kyverno/policies.py", {"kyverno", "cluster"}),
-        ("auditor/reports/html/page.html.j2", {"browser"}),
-        ("pyproject.toml", {"lowest", "expensive"}),
-        (".ci/tools", set(selection.PATHS)),
-    ],
-)
-def test_a_changed_path_selects_its_groups(path, selected):
-    """The other groups are named as left out."""
-    groups, lines = select(path)
-    assert {group for group in groups if ":" not in group} == {*selection.ALWAYS, *selected}
-    left_out = {line.split()[2].rstrip(",") for line in lines if line.startswith("Left out")}
-    assert left_out == selection.PATHS.keys() - selected
-
-
-def test_expensive_tests_of_a_changed_area_are_selected():
-    groups, _ = select("auditor/runs/history/news.py", "tests/policies/test_sample.py")
-    assert {"expensive:history", "expensive:sample"} <= set(groups)
-    assert "expensive:github" not in groups
-    assert "expensive:comparison" in select("auditor/compare/facts.py")[0]
+steps, outcomes = load("steps"), load("outcomes")
 
 
 @pytest.fixture
-def git(tmp_path, monkeypatch):
-    """Run Git in a repository whose three commits add the files a, b and c."""
-
-    def git(*arguments):
-        user = ["-c", "user.name=a", "-c", "user.email=a@example.com", "-c", "commit.gpgsign=false"]
-        done = subprocess.run(["git", *user, *arguments], cwd=tmp_path, check=True, capture_output=True, text=True)
-        return done.stdout.strip()
-
-    monkeypatch.delenv("CI_BASE", raising=False)
-    git("init", "-b", "main")
-    for name in "abc":
-        (tmp_path / name).write_text(name)
-        git("add", name)
-        git("commit", "-m", name)
-    return git
+def ci(monkeypatch, tmp_path):
+    """Return a function that runs `.ci/run` without its programs, and returns the exit code and the started steps."""
+    started = []
+    monkeypatch.delenv("CI_DURATIONS", raising=False)
+    monkeypatch.setenv("TOOLS", str(tmp_path))
+    monkeypatch.setattr(steps, "prepare_environment", lambda: None)
+    monkeypatch.setattr(steps, "run", lambda *_, **__: "")
+    for name in ("lint", "wheel", "readme", "lowest"):
+        monkeypatch.setattr(steps.Run, name, lambda _, name=name: started.append(name))
+    monkeypatch.setattr(steps.Run, "pytest_groups", lambda _, name, folder, groups, *options: started.extend(groups))
+    return lambda *arguments: (steps.main(list(arguments)), sorted(started))
 
 
-def test_the_change_consists_of_all_commits_since_the_base(git, tmp_path, monkeypatch):
-    """Without a base before HEAD, the change is unknown and all groups run."""
-    assert selection.find_changes(tmp_path) == {}
-    git("update-ref", "refs/remotes/origin/main", "HEAD")
-    assert selection.find_changes(tmp_path) == {}
-    assert selection.select({})[0] == list(selection.GROUPS)
-    git("update-ref", "refs/remotes/origin/main", "HEAD~2")
-    git("mv", "a", "d")
-    git("commit", "-m", "rename")
-    assert selection.find_changes(tmp_path) == {group: ["a", "b", "c", "d"] for group in selection.PATHS}
-    monkeypatch.setenv("CI_BASE", "HEAD~1")
-    assert selection.find_changes(tmp_path)["browser"] == ["a", "d"]
-    monkeypatch.setenv("CI_BASE", "no-such-commit")
-    assert selection.find_changes(tmp_path) == {}
+def test_the_default_run_names_the_groups_that_it_leaves_out(ci, capsys):
+    assert ci() == (0, ["core", "lint", "readme", "wheel"])
+    summary = capsys.readouterr().out.partition("== summary")[2]
+    assert re.findall(r"Left out: (\w+)", summary) == ["lowest", "cluster", "kyverno", "rollouts", "browser"]
 
 
-def test_a_new_clone_compares_each_group_with_its_last_pass(git, tmp_path):
-    """A group runs if it has no recorded commit, or if this commit is not in the history."""
-    (tmp_path / "tests").mkdir()
-    unrelated = git("commit-tree", "HEAD^{tree}", "-m", "unrelated")
-    commits = {"browser": git("rev-parse", "HEAD~2"), "lowest": git("rev-parse", "HEAD"), "cluster": unrelated}
-    for group, commit in (commits | {"kyverno": "0" * 40}).items():
-        selection.record_passed(tmp_path, [group], commit)
-    changes = selection.find_changes(tmp_path)
-    assert changes == {"browser": ["b", "c"], "lowest": []}
-    assert set(selection.GROUPS) - set(selection.select(changes)[0]) == {"browser", "lowest"}
+@pytest.mark.parametrize(
+    ("arguments", "code", "started"),
+    [("all", 0, steps.GROUPS), ("core browser", 0, ["browser", "core"]), ("lint unknown", 2, [])],
+)
+def test_arguments_select_groups(ci, arguments, code, started):
+    assert ci(*arguments.split()) == (code, sorted(started))
+
+
+@pytest.mark.parametrize(("missing", "code"), [("optimized-python", 0), ("helm", 1)])
+def test_only_the_optimized_python_is_optional(ci, monkeypatch, missing, code):
+    """The tests start in both cases."""
+
+    def install(name):
+        if name == missing:
+            raise steps.StepError
+
+    monkeypatch.setattr(steps, "install", install)
+    assert ci("core") == (code, ["core"])
+
+
+def test_a_failed_step_in_the_background_fails_the_run(ci, monkeypatch):
+    monkeypatch.setattr(steps.Run, "lint", lambda _: 1 / 0)
+    assert ci() == (1, ["core", "readme", "wheel"])
 
 
 def test_the_workflow_runs_every_group():
     jobs = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())["jobs"]
-    groups = " ".join(jobs["group"]["strategy"]["matrix"]["groups"]).split()
-    assert sorted(["lint", *groups]) == sorted(selection.GROUPS)
+    names = " ".join(jobs["group"]["strategy"]["matrix"]["groups"]).split()
+    assert sorted(["lint", *names]) == sorted(steps.GROUPS)
     assert jobs["test"]["needs"] == ["lint", "group"]
 
 
@@ -135,11 +105,11 @@ def test_each_selected_test_that_did_not_pass_is_a_problem(tmp_path):
     (tmp_path / "test_a.py").write_text(EXAMPLE)
     (tmp_path / "test_b.py").write_text("import pytest\npytest.skip('no module', allow_module_level=True)")
     record = tmp_path / "record"
-    options = ["-p", "tests.conftest", f"--record={record}", "--groups=cheap,kyverno", "-k", "not deselected"]
+    options = ["-p", "tests.conftest", f"--record={record}", "--groups=core,kyverno", "-k", "not deselected"]
     environment = os.environ | {"PYTHONPATH": str(ROOT), "PYTEST_ADDOPTS": "", "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
     command = [sys.executable, "-m", "pytest", "-o", "markers=slow\nbrowser", f"--basetemp={tmp_path}/base", *options]
     subprocess.run(command, cwd=tmp_path, env=environment, check=True)
-    found = outcomes.check(record, ["cheap", "kyverno"], ["test_a.py", "test_b.py", "test_c.py"], ["root reads"])
+    found = outcomes.check(record, ["core", "kyverno"], ["test_a.py", "test_b.py", "test_c.py"], ["root reads"])
     assert found.passed == {"test_a.py::test_passes"}
     assert list(found.skipped) == ["test_a.py::test_allowed"]
     assert found.problems == [
@@ -158,7 +128,7 @@ def test_each_selected_test_that_did_not_pass_is_a_problem(tmp_path):
 
 
 def test_a_run_without_a_record_is_a_problem(tmp_path):
-    assert outcomes.check(tmp_path, ["cheap"], [], []).problems == ["pytest did not collect any tests."]
+    assert outcomes.check(tmp_path, ["core"], [], []).problems == ["pytest did not collect any tests."]
 
 
 def test_workers_start_with_the_files_that_have_long_tests(monkeypatch):
@@ -180,12 +150,6 @@ def test_quick_tests_fill_the_budget():
         "fixture": File({"short": 0.001}, setup=2),
     }
     assert durations.select_quick(files, 1.5) == {("few", "short"), *(("many", f"{n:06}") for n in range(10))}
-
-
-def test_the_slowest_tests_are_expensive():
-    files = {"a": File({"short": 1, "medium": 2, "long": 3, "longest": 60})}
-    assert durations.select_expensive(files, 4) == {("a", "long"), ("a", "longest")}
-    assert durations.select_expensive(files, 100) == {("a", "longest")}
 
 
 def test_durations_are_read_as_they_were_written():
