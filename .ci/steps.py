@@ -17,15 +17,24 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
 import outcomes
-import selection
 
 ROOT = Path(__file__).resolve().parent.parent
+DEFAULT_GROUPS = ("lint", "wheel", "readme", "core")
+OTHER_GROUPS = {
+    "lowest": "a second run of the quick tests, with the lowest versions of the dependencies",
+    "cluster": "tests that need a Kubernetes API server",
+    "kyverno": "tests that need Kyverno",
+    "rollouts": "tests that need Argo Rollouts",
+    "browser": "tests that need a browser",
+}
+"""Group -> its content. These groups run only on request."""
+GROUPS = (*DEFAULT_GROUPS, *OTHER_GROUPS)
 SMALL_PROGRAMS = ("opa", "jq", "helm", "kustomize", "actionlint", "cosign", "minio", "docker-registry", "postgres")
+PYTHON = "optimized-python"
+"""The version of `python3` in a build that is faster than those of pyenv. The tests can run without it."""
 PROGRAMS = {
     "lint": ("opa",),
-    "misconfigurations": ("opa", "helm"),
-    "cheap": SMALL_PROGRAMS,
-    "expensive": SMALL_PROGRAMS,
+    "core": (*SMALL_PROGRAMS, PYTHON),
     "lowest": SMALL_PROGRAMS,
     "cluster": ("helm", "kube-apiserver", "etcd", "crds"),
     "browser": ("helm", "chromium", "firefox", "geckodriver", "verify-page"),
@@ -63,58 +72,52 @@ class Run:
         self.times: list[str] = []
         self.problems: list[str] = []
         self.passed: set[str] = set()
-        self.passed_groups: list[str] = []
         self.skipped: dict[str, str] = {}
         self.installations: dict[str, Future[None]] = {}
-        self.linting: Future[None] | None = None
 
     def run_groups(self) -> None:
-        """Run the steps. Programs are installed and the linters run beside the steps that do not need them."""
+        """Run the steps. The installation of programs, the wheel and the linters run beside the other steps."""
         if not shutil.which("uv"):
             install("uv")
         run("make", "setup")
-        with ThreadPoolExecutor(1) as installer, ThreadPoolExecutor(1) as linter:
+        with ThreadPoolExecutor(1) as installer, ThreadPoolExecutor(1) as checker:
             for name in dict.fromkeys(name for group in PROGRAMS if group in self.groups for name in PROGRAMS[group]):
                 self.installations[name] = installer.submit(install, name)
-            if "lint" in self.groups:
-                self.linting = linter.submit(self.step, "lint", self.lint)
             if "wheel" in self.groups:
-                self.step("wheel", self.wheel)
+                checker.submit(self.step, "wheel", self.wheel)
+            if "lint" in self.groups:
+                checker.submit(self.step, "lint", self.lint)
             if "readme" in self.groups:
                 self.step("readme", self.readme)
-            if broad := [name for name in self.groups if name.startswith(("misconfigurations", "cheap", "expensive:"))]:
-                self.step(" ".join(name for name in broad if ":" not in name), lambda: self.newest("cheap", broad))
-            if "expensive" in self.groups:
-                self.step("expensive", lambda: self.newest("expensive", ["expensive"]), ["expensive"])
+            if "core" in self.groups:
+                self.step("core", self.core)
             if "lowest" in self.groups:
-                self.step("lowest", self.lowest, ["lowest"])
+                self.step("lowest", self.lowest)
             if with_programs := [name for name in PROGRAM_GROUPS if name in self.groups]:
-                self.step(" ".join(with_programs), lambda: self.with_programs(with_programs), with_programs)
-        if output := os.environ.get("CI_DURATIONS"):
-            records = [path.parent for path in self.work.glob("records/newest-*/collected.json")]
-            run(sys.executable, "-m", "tests.durations", output, *records)
+                self.step(" ".join(with_programs), lambda: self.with_programs(with_programs))
+        if (output := os.environ.get("CI_DURATIONS")) and "core" in self.groups:
+            run(sys.executable, "-m", "tests.durations", output, self.work / "records/core")
 
-    def step(self, name: str, action: Callable[[], object], groups: Iterable[str] = ()) -> None:
-        """Run a step, and record its time and its failure. `groups`: those that pass if no problem occurs."""
-        start, problems = time.monotonic(), len(self.problems)
+    def step(self, name: str, action: Callable[[], object]) -> None:
+        """Run a step, and record its time and its failure."""
+        start = time.monotonic()
         print(f"== {start - self.start:.0f} s: {name}")
         try:
             action()
         except Exception as error:
             self.problems.append(f"{name}: {error if isinstance(error, StepError) else repr(error)}")
             print(self.problems[-1])
-        self.passed_groups += groups if len(self.problems) == problems else ()
         self.times.append(f"{time.monotonic() - start:5.0f} s  {name}")
 
     def wait_for_programs(self, groups: Iterable[str]) -> None:
         """Wait for the programs of the groups. If one could not be installed, the run fails, but the tests start."""
         for name in dict.fromkeys(name for group in groups for name in PROGRAMS.get(group, ())):
-            if error := self.installations[name].exception():
+            if (error := self.installations[name].exception()) and name != PYTHON:
                 self.problems.append(f"{name} could not be installed: {error}")
 
     def lint(self) -> None:
         self.wait_for_programs(["lint"])
-        print(run("make", "check", "site"), end="")
+        print(run("nice", "make", "check", "site"), end="")  # so that the linters hardly delay the README's tests
 
     def wheel(self) -> None:
         """Run the demo and the Python example from the wheel. The extra `helm` must not change the demo's report."""
@@ -150,18 +153,17 @@ class Run:
         installation, _, pytest = tests.rpartition(" && ")
         self.step(f"readme: {demo}", lambda: run_demo("bash", "-c", demo, cwd=clone, env=env))
         self.step(f"readme: {installation}", lambda: run("bash", "-c", installation, cwd=clone, env=env))
-        if self.linting:
-            self.linting.result()  # so that the linters do not distort the time of the tests
         command = ["bash", "-c", pytest]
         self.step(f"readme: {pytest}", lambda: self.pytest("readme", command, clone, ["quick"], env=env, is_bare=True))
 
-    def newest(self, name: str, groups: Sequence[str]) -> None:
-        """Run the groups with all extras, in the versions that users install today."""
-        self.pytest_groups(f"newest-{name}", self.install_clone("newest", groups), groups)
+    def core(self) -> None:
+        """Run the tests that are in no other group with all extras, in the versions that users install today."""
+        python = sys.executable if self.installations[PYTHON].exception() else Path(os.environ["TOOLS"], PYTHON)
+        self.pytest_groups("core", self.install_clone("newest", ["core"], Path(python).resolve()), ["core"])
 
     def lowest(self) -> None:
         """Run the demo, the quick tests and the tests of formats with the lowest versions in pyproject.toml."""
-        clone = self.install_clone("lowest", ["lowest"], "--resolution", "lowest-direct")
+        clone = self.install_clone("lowest", ["lowest"], Path(sys.executable), "--resolution", "lowest-direct")
         self.pytest_groups("lowest", clone, ["quick", "formats"])
         run_demo(".venv/bin/auditor", "audit", "--demo", cwd=clone, env=self.bare_environment())
 
@@ -177,11 +179,10 @@ class Run:
             run("git", "clone", "--quiet", "--no-hardlinks", ROOT, self.work / name)
         return self.work / name
 
-    def install_clone(self, name: str, groups: Iterable[str], *options: str) -> Path:
-        """Return a clone with all extras in its `.venv`, after the programs of the groups are installed."""
+    def install_clone(self, name: str, groups: Iterable[str], python: Path, *options: str) -> Path:
+        """Return a clone with all extras in a new `.venv`, after the programs of the groups are installed."""
         clone = self.clone(name)
-        if not (clone / ".venv").exists():
-            run("uv", "venv", clone / ".venv")
+        run("uv", "venv", "--clear", "--python", python, clone / ".venv")
         run("uv", "pip", "install", "--python", clone / ".venv", *options, "--editable", f"{clone}[dev,all]")
         print(*run("uv", "pip", "freeze", "--quiet", "--exclude-editable", "--python", clone / ".venv").split())
         self.wait_for_programs(groups)
@@ -259,19 +260,20 @@ def prepare_environment() -> None:
         os.environ.setdefault("AUDITOR_CORPUS", str(corpus))
 
 
+def select_groups(arguments: Sequence[str]) -> tuple[Sequence[str], list[str]]:
+    """Return the groups for the arguments of `.ci/run`, and the lines that name what is left out."""
+    if arguments:
+        return GROUPS if arguments == ["all"] else arguments, []
+    lines = [f"Left out: {group} ({content})" for group, content in OTHER_GROUPS.items()]
+    return DEFAULT_GROUPS, [*lines, "To include these groups, run `.ci/run all`."]
+
+
 def main(arguments: list[str]) -> int:
-    if not arguments:
-        groups, explanation = selection.select(selection.find_changes(ROOT))
-    elif arguments == ["all"] or set(arguments) <= set(selection.GROUPS):
-        groups, explanation = list(selection.GROUPS) if arguments == ["all"] else arguments, []
-    else:
-        print(f"Usage: .ci/run [all | GROUP...]. The groups are: {' '.join(selection.GROUPS)}", file=sys.stderr)
+    groups, explanation = select_groups(arguments)
+    if not set(groups) <= set(GROUPS):
+        print(f"Usage: .ci/run [all | GROUP...]. The groups are: {' '.join(GROUPS)}", file=sys.stderr)
         return 2
-    commit = selection.git(ROOT, "rev-parse", "HEAD")
-    if selection.git(ROOT, "status", "--porcelain"):
-        if os.environ.get("CI_RECORD"):
-            print("CI_RECORD records a commit. Commit your changes first.", file=sys.stderr)
-            return 2
+    if run("git", "status", "--porcelain"):
         explanation.append("Most tests run in a clone, without your uncommitted changes.")
     print(*explanation, sep="\n")
     prepare_environment()
@@ -281,8 +283,6 @@ def main(arguments: list[str]) -> int:
             this.run_groups()
         except StepError as error:
             this.problems.append(str(error))
-    if os.environ.get("CI_RECORD"):
-        selection.record_passed(ROOT, this.passed_groups, commit)
     this.print_summary(explanation)
     return 1 if this.problems else 0
 
