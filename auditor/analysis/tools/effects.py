@@ -75,7 +75,8 @@ def _record_check(call: Call, tool: str, command: Command, context: JobContext) 
 def _record_change(call: Call, tool: str, command: Command, context: JobContext, action: str) -> None:
     rule, verb = call.rule, adjust_verb(call.rule.effect, call, command, context)
     deploys = verb == "deploy"
-    credentials = context.secrets_in(call.fill(rule.credentials))
+    keys = [call.read(f"${variable}") for variable in call.tool.description.keys if not action]
+    credentials = context.secrets_in(" ".join([call.fill(rule.credentials), *keys]))
     waits = call.waiting() if deploys or rule.effect == "observe" else ""
     record_touch(
         context,

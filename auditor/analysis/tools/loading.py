@@ -82,6 +82,7 @@ class _Catalog:
             for key in each.get("actions", ())
             for action in split_key(key)
         }
+        self.keys = {variable: name for name, each in documents.items() for variable in each.get("keys", ())}
         self.load = functools.cache(self._load)
 
     def _load(self, name: str) -> Tool:
@@ -112,6 +113,12 @@ def find_program(program: str) -> Tool | None:
     """Return the built-in tool that lists a program."""
     catalog = _load_catalog()
     return catalog.load(catalog.programs[program]) if program in catalog.programs else None
+
+
+def find_key(variable: str) -> Tool | None:
+    """Return the built-in tool that reads its key from a variable."""
+    catalog = _load_catalog()
+    return catalog.load(catalog.keys[variable]) if variable in catalog.keys else None
 
 
 def find_action(name: str) -> tuple[Tool, str] | None:

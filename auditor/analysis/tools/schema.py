@@ -101,6 +101,12 @@ class Description(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True,
 
     programs: list[str] = []
     """Names of its programs, or paths of its scripts in the repository. A name can include a first subcommand."""
+    keys: list[str] = []
+    """Variables from which its programs read a token or password."""
+    key_platform: Literal[
+        "", "aws", "azure", "cloudflare", "fly", "gcp", "heroku", "kubernetes", "netlify", "ssh", "vercel"
+    ] = ""
+    """Built-in tools only: the only platform that its programs change, which selects the fix for a stored key."""
     values: dict[str, str] = {}
     """Name for templates -> its options and variables, such as `-a --app $APP`. List all options that take a value."""
     defaults: Rule = Rule()

@@ -12,6 +12,7 @@ from pathlib import Path
 import msgspec
 from msgspec import Struct
 
+from auditor.analysis.tools.loading import find_key, find_program
 from auditor.analysis.vocabulary.stages import STAGE_WORDS, mentions_production
 from auditor.analysis.vocabulary.words import Condition, WordGroups, normalize
 from auditor.readers.text.regex import compile_lazily
@@ -142,6 +143,8 @@ _ADDRESS = compile_lazily(
 @cache_by_text
 def platform_of_tool(tool: str) -> str:
     """Return the only platform that a tool changes, "" for tools such as Terraform."""
+    if (described := find_program(tool)) is not None and described.description.key_platform:
+        return described.description.key_platform
     return next((name for name, pattern in _TOOLS.items() if pattern.fullmatch(tool)), "")
 
 
@@ -149,6 +152,8 @@ def platform_of_tool(tool: str) -> str:
 def platform_of_variable(variable: str) -> str:
     """Return the platform whose tools read their key from a variable or input, "" if there is none."""
     variable = normalize(variable).removeprefix("TF_VAR_")
+    if (tool := find_key(variable)) is not None:
+        return tool.description.key_platform or OTHER
     return next((name for name, pattern in _VARIABLES.items() if pattern.fullmatch(variable)), "")
 
 

@@ -1,5 +1,7 @@
 # Azure CLI, and actions for the services of Azure
 programs: [az]
+keys: [AZURE_CLIENT_SECRET, PUBLISH_PROFILE]
+key_platform: azure
 hook: clouds.client.record_command
 traits: [deploying_options, general_client, named_actions, remote_commands, verbs]
 values: {image: -i}

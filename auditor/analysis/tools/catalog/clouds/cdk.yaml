@@ -1,5 +1,6 @@
 # AWS Cloud Development Kit
 programs: [cdk]
+key_platform: aws
 hook: clouds.client.record_command
 traits: [deploying_options, hosting, named_actions, package_program, verbs]
 defaults: {platform: other, waits: always, builds_hook: clouds.cdk_images.builds_image}

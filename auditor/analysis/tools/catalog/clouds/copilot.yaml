@@ -1,5 +1,6 @@
 # AWS Copilot
 programs: [copilot]
+key_platform: aws
 hook: clouds.client.record_command
 traits: [named_actions, verbs]
 defaults: {platform: source, waits: unless --detach}

@@ -1,5 +1,6 @@
 # DigitalOcean
 programs: [doctl]
+keys: [DIGITALOCEAN_ACCESS_TOKEN, DIGITALOCEAN_TOKEN, DO_TOKEN]
 hook: clouds.client.record_command
 traits: [deploying_options, named_actions, verbs]
 commands:

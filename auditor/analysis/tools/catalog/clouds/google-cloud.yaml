@@ -1,5 +1,7 @@
 # Google Cloud CLI, and actions for the services of Google Cloud
 programs: [gcloud]
+keys: [GOOGLE_CREDENTIALS]
+key_platform: gcp
 hook: clouds.client.record_command
 traits: [deploying_options, general_client, named_actions, verbs]
 lists:

@@ -1,5 +1,6 @@
 # Azure Functions Core Tools
 programs: [func]
+key_platform: azure
 commands:
   azure functionapp publish: {effect: likely_deploy, platform: source, waits: always}
 examples:

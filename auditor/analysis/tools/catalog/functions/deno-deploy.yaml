@@ -1,5 +1,6 @@
 # Deno Deploy
 programs: [deno, deployctl]
+keys: [DENO_DEPLOY_TOKEN]
 lists:
   checking_options of fmt: --check
 commands:

@@ -1,5 +1,6 @@
 # AWS Serverless Application Model
 programs: [sam]
+key_platform: aws
 hook: clouds.client.record_command
 traits: [deploying_options, hosting, named_actions, verbs]
 lists: {applying: deploy, templates: template.yaml template.yml}

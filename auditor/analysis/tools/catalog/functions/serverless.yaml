@@ -1,5 +1,6 @@
 # Serverless Framework
 programs: [serverless, sls]
+keys: [SERVERLESS_ACCESS_KEY]
 hook: clouds.client.record_command
 traits: [deploying_options, hosting, named_actions, package_program, rolls_back, verbs]
 defaults:

@@ -1,5 +1,6 @@
 # Supabase
 programs: [supabase]
+keys: [SUPABASE_ACCESS_TOKEN, SUPABASE_TOKEN]
 commands:
   "*": {platform: source, waits: always}
 examples:

@@ -1,5 +1,7 @@
 # Wrangler, the client for Cloudflare Workers and Pages. For other subcommands, the verb decides.
 programs: [wrangler]
+keys: [CF_API_KEY, CF_API_TOKEN, CLOUDFLARE_API_KEY, CLOUDFLARE_API_TOKEN]
+key_platform: cloudflare
 hook: wrangler.record_command
 traits: [deploying_options, named_actions, package_program, rolls_back]
 values:

@@ -1,5 +1,6 @@
 # Cloud Foundry
 programs: [cf]
+keys: [CF_PASSWORD]
 hook: clouds.client.record_command
 traits: [changes_services, named_actions, verbs, writes_deploy]
 values: {request: -X -d}

@@ -1,5 +1,6 @@
 # Dokku
 programs: [dokku]
+key_platform: ssh
 traits: [deploying_action]
 commands:
   "*": {platform: source, waits: always}

@@ -1,5 +1,7 @@
 # Fly.io
 programs: [fly, flyctl]
+keys: [FLY_ACCESS_TOKEN, FLY_API_TOKEN]
+key_platform: fly
 hook: clouds.client.record_command
 traits: [deploying_options, hosting, named_actions, remote_commands, remote_requests, verbs]
 values: {image: -i}

@@ -1,5 +1,6 @@
 # Railway
 programs: [railway]
+keys: [RAILWAY_API_TOKEN, RAILWAY_TOKEN]
 traits: [deploying_action]
 defaults: {builds_hook: configured_builds.railway}
 commands:

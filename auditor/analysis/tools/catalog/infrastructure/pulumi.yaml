@@ -1,5 +1,6 @@
 # Pulumi
 programs: [pulumi]
+keys: [PULUMI_ACCESS_TOKEN, PULUMI_TOKEN]
 hook: terraform.terraform.record_command
 traits: [changes_services, deploying_options]
 lists:

@@ -1,5 +1,6 @@
 # Terraform
 programs: [terraform, terragrunt, tofu]
+keys: [CLI_CONFIG_CREDENTIALS_TOKEN, TFE_TOKEN]
 hook: terraform.terraform.record_command
 traits: [changes_services, deploying_options, named_actions]
 lists:

@@ -1,5 +1,7 @@
 # Argo CD
 programs: [argocd]
+keys: [ARGOCD_AUTH_TOKEN]
+key_platform: kubernetes
 hook: kubectl.cluster.argocd
 traits: [changes_services, deploying_options, named_actions, rolls_back]
 lists: {subcommands: account app cert completion context gpg login logout relogin repo}

@@ -1,5 +1,6 @@
 # Argo Rollouts
 programs: [argo-rollouts, kubectl-argo-rollouts]
+key_platform: kubernetes
 hook: kubectl.cluster.argo_rollouts
 traits: [changes_services]
 examples:

@@ -1,5 +1,6 @@
 # Flux
 programs: [flux]
+key_platform: kubernetes
 hook: kubectl.cluster.flux
 traits: [changes_services, deploying_options]
 lists:

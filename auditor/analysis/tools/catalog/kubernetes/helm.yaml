@@ -1,5 +1,6 @@
 # Helm
 programs: [helm, helm3]
+key_platform: kubernetes
 hook: helm.helm.record_command
 traits: [changes_services, deploying_options, named_actions]
 lists:

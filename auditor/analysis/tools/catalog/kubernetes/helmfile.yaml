@@ -1,5 +1,6 @@
 # Helmfile
 programs: [helmfile]
+key_platform: kubernetes
 hook: kubectl.cluster.helmfile
 traits: [changes_services, deploying_options, named_actions]
 lists:

@@ -1,5 +1,6 @@
 # kubectl
 programs: [kubectl, k3s, kubecolor]
+key_platform: kubernetes
 hook: kubectl.cluster.kubectl
 traits: [changes_services, deploying_options, named_actions]
 lists: {applying: apply create env patch replace}

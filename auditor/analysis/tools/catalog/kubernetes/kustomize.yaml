@@ -1,5 +1,6 @@
 # Kustomize
 programs: [kustomize]
+key_platform: kubernetes
 hook: kubectl.cluster.kustomize
 traits: [deploying_options]
 examples:

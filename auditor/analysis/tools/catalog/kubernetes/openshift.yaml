@@ -1,5 +1,6 @@
 # OpenShift
 programs: [oc]
+key_platform: kubernetes
 hook: kubectl.cluster.kubectl
 traits: [deploying_options, named_actions]
 lists: {applying: apply create env patch replace}

@@ -1,5 +1,6 @@
 # Skaffold
 programs: [skaffold]
+key_platform: kubernetes
 hook: clouds.client.record_command
 traits: [deploying_options, named_actions, verbs, writes_deploy]
 defaults: {platform: source, waits: unless --status-check=false}

@@ -1,5 +1,6 @@
 # Ansible
 programs: [ansible]
+key_platform: ssh
 hook: ansible.ansible.record_command
 traits: [changes_services, deploying_options]
 examples:

@@ -1,3 +1,4 @@
 # Capistrano
 programs: [cap]
+key_platform: ssh
 defaults: {hook: capistrano.record_migrations}

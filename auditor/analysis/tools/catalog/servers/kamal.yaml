@@ -1,5 +1,6 @@
 # Kamal
 programs: [kamal]
+key_platform: ssh
 hook: kamal.client.record_command
 traits:
   [changes_services, deploying_options, named_actions, remote_commands, remote_requests, rolls_back, tags_only]

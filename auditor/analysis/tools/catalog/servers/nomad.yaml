@@ -1,5 +1,6 @@
 # HashiCorp Nomad
 programs: [nomad]
+keys: [NOMAD_TOKEN]
 hook: clouds.client.record_command
 traits: [deploying_options, named_actions, verbs, writes_deploy]
 lists: {applying: run}

@@ -1,5 +1,7 @@
 # OpenSSH and rsync
 programs: [rsync, scp, ssh]
+keys: [SSHPASS]
+key_platform: ssh
 hook: ssh.remote.ssh
 traits: [changes_services, deploying_options]
 examples:

@@ -1,5 +1,7 @@
 # Netlify
 programs: [netlify]
+keys: [NETLIFY_AUTH_TOKEN]
+key_platform: netlify
 hook: clouds.client.record_command
 traits: [deploying_options, hosting, named_actions, package_program, previews, verbs]
 defaults: {platform: source, waits: always}

@@ -1,5 +1,7 @@
 # Vercel
 programs: [vercel]
+keys: [VERCEL_TOKEN]
+key_platform: vercel
 hook: clouds.client.record_command
 traits: [deploying_options, deploys_by_default, hosting, named_actions, package_program, previews, rolls_back, verbs]
 values:

@@ -1,5 +1,6 @@
 # gsutil for Google Cloud Storage
 programs: [gsutil]
+key_platform: gcp
 hook: clouds.client.record_command
 traits: [general_client, named_actions, verbs]
 examples:
