@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from auditor.analysis.steps.context import Actions, JobContext, find_variables
 from auditor.analysis.steps.files.workspace import Workspace
@@ -36,7 +36,7 @@ def _format(value: object) -> str:
     return str(value).lower() if isinstance(value, bool) else "unknown" if value is None else str(value)
 
 
-def _list_fields(actions: Actions) -> Iterator[dict[str, object]]:
+def _list_fields(actions: Actions) -> Iterator[Mapping[str, object]]:
     for touch in actions.touches:
         yield {
             "effect": touch.verb,
