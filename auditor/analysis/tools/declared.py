@@ -1,0 +1,102 @@
+"""Find the descriptions that users list under `tools` in `auditor.yaml`, and record how a job uses them."""
+
+from __future__ import annotations
+
+import functools
+import posixpath
+from collections.abc import Iterable, Iterator, Sequence
+from fnmatch import fnmatchcase
+from typing import Literal
+
+import msgspec
+from msgspec import Struct
+
+from auditor.analysis.tools.loading import Tool
+from auditor.analysis.tools.schema import Description, Rule
+from auditor.model.configuration import DeclaredTool
+from auditor.model.evidence import Assumed
+from auditor.readers.shell.simple import SHELLS
+
+CHANGES = frozenset({"change", "deploy", "migrate", "rollback"})
+"""The effects that change an external system."""
+_INTERPRETERS = SHELLS | {"bun", "deno", "node", "perl", "php", "powershell", "pwsh", "python", "ruby", "ts-node", "tsx"}
+_INTERPRETER_WORDS = frozenset({"--", "-B", "-File", "-NoProfile", "-e", "-eu", "-eux", "-ex", "-u", "-x", "run"})
+"""Arguments before a script that do not change which code runs."""
+
+
+class UserTool(Tool):
+    """A description of a user. `name`: its file."""
+
+    def __init__(self, declared: DeclaredTool) -> None:
+        super().__init__(declared.file, msgspec.json.decode(declared.description, type=Description))
+        self._lines, self._line = dict(declared.lines), declared.line
+
+    def locate(self, key: str) -> str:
+        """Return `FILE:LINE` of a subcommand or action. A description without a line has only its file."""
+        line = self._lines.get(key, self._line)
+        return f"{self.name}:{line}" if line else self.name
+
+
+class Use(Struct, frozen=True):
+    """A row of a user's description that matches a step."""
+
+    name: str
+    """The program with the listed subcommand, or the action."""
+    location: str
+    rule: Rule
+    outcome: Literal["recorded", "assumed", "ignored"]
+    """`recorded`: the row adds a change; `assumed`: it only replaces unknown effects; `ignored`: a built-in description
+    applies, or the files show all effects."""
+
+
+class DeclaredTools:
+    """The descriptions of an audit."""
+
+    def __init__(self, declared: Iterable[DeclaredTool] = ()) -> None:
+        self.tools = list(map(_load, declared))
+        programs = [(program.split(), tool) for tool in self.tools for program in tool.description.programs]
+        self._programs = sorted(programs, key=lambda each: (-len(each[0]), "/" not in each[0][0]))
+        self.names = frozenset(posixpath.basename(words[0]) for words, _ in programs)
+        """The programs and scripts without their folders."""
+
+    def list_programs(self, name: str) -> Iterator[tuple[list[str], UserTool]]:
+        """Yield the words of each program with this name or file name, the most specific first."""
+        return (each for each in self._programs if posixpath.basename(each[0][0]) == name)
+
+    def find_action(self, name: str) -> tuple[UserTool, str] | None:
+        """Return the description of `OWNER/NAME[/PATH]` or `./PATH`, and its key. An exact name precedes globs."""
+        name = name.lower().rstrip("/")
+        matching = [
+            (tool, key)
+            for tool in self.tools
+            for key in tool.actions
+            if fnmatchcase(name, key.rstrip("/")) and name.startswith(".") == key.startswith(".")
+        ]
+        return min(matching, key=lambda each: "*" in each[1], default=None)
+
+
+_load = functools.lru_cache(maxsize=1024)(UserTool)
+
+
+def skip_interpreter(words: Sequence[str]) -> list[str]:
+    """Return the script that an interpreter starts with its arguments, [] for other commands."""
+    if words[0].rpartition("/")[2].rstrip("0123456789.") not in _INTERPRETERS:
+        return []
+    rest = words[1:]
+    while rest and (rest[0] in _INTERPRETER_WORDS or rest[0].startswith("--allow-")):
+        rest = rest[1:]
+    return list(rest) if rest and not rest[0].startswith("-") and {".", "/"} & set(rest[0]) else []
+
+
+def list_assumptions(uses: Iterable[Use]) -> list[Assumed]:
+    """Return an assumption for each row that removes a doubt without adding a change, and for each ignored row."""
+    return [_to_assumption(use) for use in uses if use.outcome != "recorded"]
+
+
+def _to_assumption(use: Use) -> Assumed:
+    if use.outcome == "ignored":
+        value = f"{use.location} is ignored, because `auditor` determines the effects itself"
+        return Assumed(what=f"description of `{use.name}`", value=value, line=f"remove the row in {use.location}")
+    effect = f"`effect: {use.rule.effect}`" if use.rule.effect else "`runs`"
+    value = f"no other than those that `auditor` reads, according to {effect} in {use.location}"
+    return Assumed(what=f"changes by `{use.name}`", value=value, line=f"edit the row in {use.location}")
