@@ -70,7 +70,7 @@ _selected_by[selector] contains object.union(image, {"absent": absent}) if {
 	some image in ((_pushed_in[selector.repository] - selector.staged) - _of_requests)
 	not image.pipeline in _deploying_pipelines
 	not _has_production_sibling(image)
-	not regex.match(`[/_-](qa|staging|uat)([_-][^/]*)?$`, image.image)
+	not data.lib.stages.is_clearly_mentioned(regex.replace(image.image, `^.*/`, ""))
 	absent := ["unread origins" | count(_release_events(image.pipeline) & selector.events) == 0]
 }
 
@@ -291,7 +291,7 @@ _deployed contains image if {
 # A job in the production environment publishes the image, even if no job deploys it.
 _deployed contains image if {
 	some image in _pushed
-	_environment(image) in {"prod", "production"}
+	data.lib.stages.is_production_name(_environment(image))
 	some name in {input.job[image.job].environment, _environment(image)}
 	data.lib.scope.production_environment(name)
 	data.lib.scope.production_repository(image.job)

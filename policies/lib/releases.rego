@@ -29,8 +29,12 @@ final_tags contains {"id": id, "pipeline": job.pipeline, "job": job, "publish": 
 
 _publishing contains publication.pipeline if some publication in publications
 
+_is_production_tag(tag) if {
+	tag == "latest"
+} else if data.lib.stages.is_production_name(regex.split(`[_.-]`, tag)[0])
+
 _is_final(job, publish, builder) if {
-	regex.match(`^(latest|prod(uction)?([_.-].+)?)$`, publish.tag)
+	_is_production_tag(publish.tag)
 	not data.lib.deployed_images.is_pinned(builder, publish.image)
 	not data.lib.deployed_images.uses_only(builder, publish.image, _commit_references(job, publish))
 	count([name | name := job.environment; is_string(name); data.lib.stages.is_name(lower(name))]) == 0

@@ -360,8 +360,7 @@ _is_only_for_production(credential) if {
 # A live chat is a product, and every stage can read a public blockchain.
 _names_production(name) if {
 	rest := regex.replace(upper(name), `LIVE_(CHAT|STREAM)|MAINNET_RPC|RPC_(URL_)?MAINNET`, "")
-	regex.match(`(^|_)(LIVE|MAINNET|PRD|PROD|PRODUCTION)(_|$)`, rest)
-	not data.lib.stages.is_other(name)
+	data.lib.stages.mentions_production(rest)
 }
 
 _serves_other_stage(_, branch) if not branch in {"*", "**"}

@@ -211,7 +211,7 @@ _admit(trust, id) := concat(" ", [
 ]) if {
 	input.job[id].environment == ""
 	names := _trusted_environments(trust, id)
-	production := {each | some each in names; contains(lower(each), "prod")}
+	production := {each | some each in names; data.lib.stages.mentions_production(each)}
 	name := array.concat(sort(production), sort(names))[0]
 } else := sprintf("Accept the subject of the job in the trust policy of `%v`. %v", [
 	trust.resource, _needed(trust),

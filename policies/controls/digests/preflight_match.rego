@@ -128,8 +128,12 @@ _possible_staging contains job.pipeline if {
 	job.touches in {null, []}
 	some called in job.inputs
 	called.type == "workflow"
-	regex.match(`(?i)deploy|staging`, concat(" ", [job.name, regex.replace(called.name, `^[^@]*/|@.*`, "")]))
+	_suggests_staging(lower(concat(" ", [job.name, regex.replace(called.name, `^[^@]*/|@.*`, "")])))
 }
+
+_suggests_staging(text) if {
+	contains(text, "deploy")
+} else if data.lib.stages.is_clearly_mentioned(text)
 
 _possible_releases := {pipeline | some pipeline in _possible_staging; _may_release(pipeline)}
 

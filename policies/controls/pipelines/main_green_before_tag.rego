@@ -196,8 +196,7 @@ _copies_release(publication) if {
 # The words of an image that name a stage before production.  `pkg.dev` is the domain of a registry.
 _stage_words(image) := {word |
 	is_string(image)
-	some word in regex.split(`[^a-z]+`, replace(lower(image), ".dev/", "/"))
-	regex.match(`^(dev|development|qa|stage|stg|test|uat)$|nonprod|preprod|staging`, word)
+	some word in data.lib.stages.other_words(replace(lower(image), ".dev/", "/"))
 }
 
 _has_released_source(publish) if {

@@ -322,7 +322,8 @@ _has_stage_repository(publish) if {
 _product(path) := [word |
 	some word in regex.split(`[^a-z0-9]+`, path)
 	not data.lib.stages.is_name(word)
-	not word in {"", "prd", "prod", "production"}
+	not data.lib.stages.is_production_name(word)
+	word != ""
 ]
 
 _paths_without_stage contains _path(publish.image) if {
