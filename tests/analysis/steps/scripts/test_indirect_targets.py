@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.steps.credentials.leaked_secrets import is_confidential
-from auditor.analysis.vocabulary.secrets import gives_no_access
+from auditor.analysis.vocabulary.secrets import gives_no_access, is_confidential
 from tests.analysis.steps.effects.surrounding_steps import results
 from tests.workflows import job, read_job, statuses, step, write
 

@@ -12,6 +12,9 @@ from auditor.analysis.steps.commands.checks import smoke_targets
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.tools.hooks.ssh import server_effects
+from auditor.analysis.tools.loading import has_trait
+from auditor.analysis.vocabulary.stages import STAGE_WORDS
+from auditor.analysis.vocabulary.words import normalize
 from auditor.model.facts.actions import Smoke, UnknownCommand
 from auditor.model.place import At
 from auditor.readers.shell.state import SOMETIMES, Command
@@ -24,7 +27,6 @@ _HIDES_EXIT_CODE = compile_lazily(r"[|;\n]|(?<!&)&(?:\s|$)")
 NO_FAIL = "without `--fail`, error responses count as success"
 _SENDS = compile_lazily(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
 _POSTS = compile_lazily(r"--(?:post|body)-.*")  # options of wget
-_WORD_BREAK = compile_lazily(r"[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])")
 _SERVICE_TEST = compile_lazily(
     r"\b(?:smoke\w*|e2e|end to end|acceptance|health(?:check|y|z)?|synthetics?|cypress|playwright|newman|k6|hurl"
     r"|(?:ping|check|test|wait for|wait on) (?:url|endpoint|site|website|http|response)|(?:url|http|site) (?:check|status))\b"
@@ -38,7 +40,7 @@ _AROUND_TESTS = compile_lazily(
     r"\b(?:install|setup|set up|cache|upload|download|report|results?|notify|notification|slack|comment|summary|seed"
     r"|check out|checkout|login|credentials|create|delete|clean ?up|disable|enable|update|npm ci)\b"
 )
-_TEST_WORDS = frozenset({"api", "check", "checks", "prod", "production", "run", "staging", "test", "tests", "the"})
+_TEST_WORDS = STAGE_WORDS | {"api", "check", "checks", "run", "tests", "the"}
 _OTHER_REQUEST = compile_lazily(r"\b(?:ping url|purge|(?:in|re)validate|notify|sitemap|(?:clear|flush) cache)\b")
 _SUBSTITUTION = compile_lazily(r"\$\((?!git rev-parse).*\)")
 _VERSION = compile_lazily(
@@ -58,7 +60,6 @@ STEP_NAME = "step name"
 _WITHOUT_TRAFFIC = frozenset({"--no-promote", "--no-traffic", "--skip-domain"})
 _MOVES_TRAFFIC = frozenset({"alias", "migrate", "promote", "set-traffic", "update-traffic"})
 _STAGED_ADDRESS = compile_lazily(r"[\w}](?:---|-dot-)[\w$]|status\.traffic|\$\(.*--skip-domain")
-_WITH_ROLLBACK = frozenset({"argocd", "heroku", "kamal", "serverless", "sls", "vercel", "wrangler"})
 
 
 def record_probe(
@@ -255,7 +256,7 @@ def _split_names(names: Iterable[str]) -> str:
 
 @cache_by_text
 def _split_text(text: str) -> str:
-    return _WORD_BREAK.sub(" ", text).lower()
+    return normalize(text).replace("_", " ").lower()
 
 
 def mark_later_probes(deployment: At, actions: Actions) -> None:
@@ -287,7 +288,7 @@ def is_rollback(command: Command) -> bool:
         return "deploy" in words and any(word.partition("=")[0] in {"--image", "-i"} for word in command.words)
     if name == "aws":
         return words[:2] == ["ecs", "update-service"]
-    return name in _WITH_ROLLBACK and bool({"rollback", "releases:rollback"} & set(words))
+    return not {"rollback", "releases:rollback"}.isdisjoint(words) and has_trait(name, "rolls_back")
 
 
 def record_remote_request(request: Command, client: Command, context: JobContext) -> None:
