@@ -65,7 +65,7 @@ def list_strings(nodes):
 
 def list_yaml_words(text):
     """Yield the words of each list and pattern, except in the examples of a tool."""
-    values = [yaml.load(text, yaml.CBaseLoader)]  # noqa: S506
+    values = [yaml.load(text, yaml.CBaseLoader)]
     for value in values:
         if isinstance(value, dict):
             values += [item for key, item in value.items() if key != "examples"]

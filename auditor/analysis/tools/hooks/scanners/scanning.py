@@ -9,47 +9,34 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks import exit_codes
 from auditor.analysis.steps.context import JobContext, UnknownValue, hint_for
 from auditor.analysis.steps.effects.sboms import parse_format
-from auditor.analysis.steps.effects.scanning import parse_severities, record_scan
+from auditor.analysis.steps.effects.scanning import NO_EXIT, parse_severities, record_command_scan
 from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin, locate_file
 from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.scanners import scan_exclusions
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
-from auditor.model.facts.actions import Check, ScanCause, Trace
+from auditor.analysis.tools.matching import match_words, require_tool
+from auditor.model.facts.actions import Check, ScanCause
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _LISTS = WordLists(__file__, "scanning.yaml")
 _OTHERS = _LISTS.words("other_scanner_options")
 _SECRETS = _LISTS.words("secret_scanner_options")
-_GRYPE = _LISTS.words("grype_options")
-_REPORT_OPTION = compile_lazily(
-    r" (?:--json|--sarif|(?:--audit-level|--exit-code|--format|--output|-o)[ =]\S+|-f (?:json|sarif|table))(?!\S)"
-)
-"""An option that does not change what a scanner reads."""
 
-_TRIVY = _LISTS.words("trivy_options")
 _TRIVY_SUBJECTS = {
     **dict.fromkeys(("image", "i"), "image"),
     **dict.fromkeys(("fs", "filesystem", "rootfs"), "filesystem"),
     **dict.fromkeys(("repo", "repository"), "repository"),
     **dict.fromkeys(("config", "conf"), "configuration"),
 }
-_OSV = _LISTS.words("osv_options")
-_SCANNING_VERBS = {
-    "gitleaks": {"detect", "dir", "git", "protect", "stdin", "directory"},
-    "trufflehog": {"git", "github", "gitlab", "filesystem", "docker"},
-}
 _ORDER = ("negligible", "low", "medium", "high", "critical")
-_CONFIGURATION_SCANNERS = _LISTS.words("configuration_scanners")
 _SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
-_NO_EXIT = "no exit code is set for findings"
 
 
 def trivy(command: Command, context: JobContext) -> None:
-    arguments = options.parse(command.words[1:], _TRIVY)
+    arguments = _parse(command)
     verb, targets = arguments.verb, arguments.positional[1:]
     subject = _TRIVY_SUBJECTS.get(verb, "")
     listing = parse_format(arguments.last("--format", "-f")) != "other" and not arguments.has(
@@ -89,7 +76,7 @@ def trivy(command: Command, context: JobContext) -> None:
         )
         return
     exit_code_reason = (
-        _NO_EXIT if not exit_code else "the exit code for findings is 0" if exit_code.strip("0") == "" else ""
+        NO_EXIT if not exit_code else "the exit code for findings is 0" if exit_code.strip("0") == "" else ""
     )
     report = locate_file(output, context) if (output := arguments.last("--output", "-o")) else ""
     context.actions.storage.scan_reports.pop(report, None)
@@ -104,7 +91,7 @@ def trivy(command: Command, context: JobContext) -> None:
             unfixed = settings.value("ignore-unfixed").lower() in {"true", "1"} and finds == "vulnerabilities"
             reason = exit_code_reason or (exclusion if finds == "vulnerabilities" else "")
             cause = "exit_code" if exit_code_reason else scan_exclusions.trivy_cause(settings) if reason else UNSET
-            _record_scan(
+            record_command_scan(
                 command,
                 context,
                 "trivy",
@@ -125,47 +112,17 @@ def trivy(command: Command, context: JobContext) -> None:
         context.actions.checks.append(Check(of="secrets", blocks=not why, why=why, at=command.at))
 
 
+def _parse(command: Command) -> Options:
+    return options.parse(command.words[1:], require_tool(command).options)
+
+
 def _option_value(arguments: Options, *names: str) -> str:
     """Return the values of an option, separated by commas. A flag without a value is `true`."""
     return ",".join(value or "true" for value in arguments.all(*names))
 
 
-def _record_scan(
-    command: Command,
-    context: JobContext,
-    tool: str,
-    subject: str,
-    finds: str,
-    severities: list[str],
-    trace: Trace,
-    why: str,
-    *,
-    ignores_unfixed: bool = False,
-    cause: ScanCause = UNSET,
-) -> None:
-    why = why or command.weakness
-    record_scan(
-        context, tool, subject, finds, severities, trace, why, command.at, ignores_unfixed=ignores_unfixed, cause=cause
-    )
-    _mark_reports(command, context)
-
-
-def _mark_reports(command: Command, context: JobContext) -> None:
-    """Mark the earlier runs of the last scan as reports, if only this one can fail the job."""
-    scans, arguments = context.actions.scans, _REPORT_OPTION.sub("", " ".join(command.words))
-    scope = (scans[-1].tool, locate_file(".", context), *context.actions.launchers, arguments, *command.prefix.values())
-    runs = context.actions.scan_scopes.setdefault(scope, [])
-    for index in runs if scans[-1].fails else ():
-        if not scans[index].fails:
-            scans[index] = replace(scans[index], cause="report_only")
-    runs[:] = [len(scans) - 1] if scans[-1].fails else [*runs, len(scans) - 1]
-
-
 def grype(command: Command, context: JobContext) -> None:
-    arguments = options.parse(
-        command.words[1:],
-        _GRYPE,
-    )
+    arguments = _parse(command)
     subject = arguments.verb
     if subject in {"db", "completion", "config", "explain", ""} or exit_codes.idle_argument(command):
         return
@@ -197,7 +154,7 @@ def grype(command: Command, context: JobContext) -> None:
         trace = context.actions.sboms[subject_name].source
     else:
         trace = NOTHING if files else image_origin(image, context, command.files)
-    _record_scan(
+    record_command_scan(
         command,
         context,
         "grype",
@@ -205,7 +162,7 @@ def grype(command: Command, context: JobContext) -> None:
         "vulnerabilities",
         severities,
         trace,
-        (scan_exclusions.grype(settings, context) or missed) if level else _NO_EXIT,
+        (scan_exclusions.grype(settings, context) or missed) if level else NO_EXIT,
         ignores_unfixed=settings.value("only-fixed") == "true",
         cause=UNSET if level else "exit_code",
     )
@@ -227,28 +184,19 @@ def snyk(command: Command, context: JobContext) -> None:
         return
     if words[:1] == ["container"]:
         trace = image_origin(words[-1], context, command.files)
-        _record_scan(command, context, "snyk", "image", "vulnerabilities", severities, trace, why)
+        record_command_scan(command, context, "snyk", "image", "vulnerabilities", severities, trace, why)
     elif words[:1] == ["iac"]:
-        _record_scan(command, context, "snyk", "configuration", "misconfigurations", severities, NOTHING, why)
+        record_command_scan(command, context, "snyk", "configuration", "misconfigurations", severities, NOTHING, why)
     elif words[:1] in (["test"], ["code"], ["monitor"]):
-        _record_scan(command, context, "snyk", "filesystem", "vulnerabilities", severities, NOTHING, why)
-
-
-def docker_scout(command: Command, context: JobContext) -> None:
-    arguments = options.parse(command.words[2:], frozenset({"--only-severity", "--format", "--output", "--platform"}))
-    if arguments.positional[:1] == ["cves"] and not exit_codes.idle_argument(command):
-        trace = image_origin(arguments.positional[-1], context, command.files)
-        severities = parse_severities(arguments.last("--only-severity"))
-        why = "" if arguments.is_on("--exit-code", "-e") else _NO_EXIT
-        cause: ScanCause = "exit_code" if why else UNSET
-        _record_scan(command, context, "docker scout", "image", "vulnerabilities", severities, trace, why, cause=cause)
+        record_command_scan(command, context, "snyk", "filesystem", "vulnerabilities", severities, NOTHING, why)
 
 
 def secrets(command: Command, context: JobContext) -> None:
     """Record a scan for secrets with gitleaks, trufflehog, detect-secrets or ggshield."""
     arguments = options.parse(command.words[1:], _SECRETS)
     name, verb = command.name, arguments.verb
-    is_scan = verb in _SCANNING_VERBS[name] if name in _SCANNING_VERBS else bool(verb) or name == "detect-secrets-hook"
+    tool = require_tool(command)
+    is_scan = bool(match_words(tool, [verb], ()).key) if tool.commands else bool(verb) or name.endswith("-hook")
     if not is_scan or exit_codes.idle_argument(command):
         return
     try:
@@ -261,7 +209,9 @@ def secrets(command: Command, context: JobContext) -> None:
     except Unreadable as trouble:
         context.mark_unknown(("scans", "checks"), trouble.reason, command.at, hint_for(trouble))
         return
-    _record_scan(command, context, name.removesuffix("-hook"), "repository", "secrets", [], NOTHING, why, cause=cause)
+    record_command_scan(
+        command, context, name.removesuffix("-hook"), "repository", "secrets", [], NOTHING, why, cause=cause
+    )
 
 
 def _gitleaks_exclusion(arguments: Options, command: Command, context: JobContext) -> str:
@@ -280,6 +230,7 @@ def _gitleaks_exclusion(arguments: Options, command: Command, context: JobContex
 def record_other_scan(command: Command, context: JobContext, name: str = "") -> None:
     """Record a scan with another tool, such as semgrep or npm audit. `name`: the tool, if it is not the program."""
     arguments = options.parse(command.words[1:], _OTHERS)
+    command = replace(command, words=[command.name.removesuffix(".sh"), *command.words[1:]])
     name = name or command.name
     if exit_codes.idle_argument(command):
         return
@@ -291,24 +242,24 @@ def record_other_scan(command: Command, context: JobContext, name: str = "") -> 
     except Unreadable as trouble:
         context.mark_unknown(("scans", "checks"), trouble.reason, command.at, hint_for(trouble))
         return
-    if name in _CONFIGURATION_SCANNERS:
-        _record_scan(command, context, name, "configuration", "misconfigurations", [], NOTHING, why, cause=cause)
+    if require_tool(command).unlisted.finds == "misconfigurations":
+        record_command_scan(command, context, name, "configuration", "misconfigurations", [], NOTHING, why, cause=cause)
         return
     if any(scan_exclusions.matches_all_files(pattern, context) for pattern in arguments.all("--exclude")):
         why = why or "`--exclude` excludes all files"
     rules = arguments.all("--config", "-c") or command.variable("SEMGREP_RULES").split()
     if name == "semgrep" and not _SECRET_RULES.isdisjoint(rules):
-        _record_scan(command, context, name, "filesystem", "secrets", [], NOTHING, why, cause=cause)
+        record_command_scan(command, context, name, "filesystem", "secrets", [], NOTHING, why, cause=cause)
         if _SECRET_RULES.issuperset(rules):
             return
     severities = _severities_from(arguments.last("--audit-level").lower().replace("moderate", "medium"))
-    _record_scan(command, context, name, "filesystem", "vulnerabilities", severities, NOTHING, why, cause=cause)
+    record_command_scan(command, context, name, "filesystem", "vulnerabilities", severities, NOTHING, why, cause=cause)
 
 
 def _osv_exclusion(command: Command, context: JobContext) -> str:
     """Return why osv-scanner cannot find vulnerabilities, "" if it can. Without `--allow-no-lockfiles`, it fails if it
     finds no packages. Raises Unreadable."""
-    arguments = options.parse(command.words[1:], _OSV)
+    arguments = _parse(command)
     folders = [word for word in arguments.positional if word not in {"scan", "source"}]
     if arguments.is_on("--allow-no-lockfiles") and not arguments.has("--lockfile", "-L", "--sbom", "-S"):
         reasons = [scan_exclusions.missed_dependencies(folder, context) for folder in folders]

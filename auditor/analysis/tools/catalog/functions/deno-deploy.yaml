@@ -1,0 +1,12 @@
+# Deno Deploy
+programs: [deno, deployctl]
+keys: [DENO_DEPLOY_TOKEN]
+lists:
+  checking_options of fmt: --check
+commands:
+  deploy: {platform: source, waits: unless --no-wait}
+actions:
+  denoland/deployctl: {platform: source, waits: always}
+examples:
+  deno deploy: {effect: unknown, platform: source, waits: true}
+  deno deploy --no-wait: {effect: unknown, waits: false}

@@ -1,0 +1,10 @@
+# Flux
+programs: [flux]
+key_platform: kubernetes
+hook: kubectl.cluster.flux
+traits: [changes_services, deploying_options]
+lists:
+  subcommands: build check completion create debug delete diff envsubst events export get list logs pull push reconcile
+    resume stats suspend tag trace tree
+examples:
+  flux bootstrap github: {effect: unknown}
