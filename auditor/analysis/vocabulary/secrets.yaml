@@ -8,7 +8,7 @@ groups:
     AWS, AZURE, DEPLOY, GCLOUD, GCP, _SA_KEY_, SERVICE_ACCOUNT,
     {words: [_ARM_], ignored: [_ARM_$]}, {words: [GOOGLE], unless: [API_KEY, CLIENT]},
   ]
-  cluster: [_AKS_, CLUSTER, _EKS_, GKE, K8S, KUBE, OPENSHIFT, RANCHER]
+  cluster: [_AKS_, CLUSTER, _EKS_, GKE, KUBE, OPENSHIFT, RANCHER, {words: [K8S], unless: [CONTEXT]}]
   provisioning: [PULUMI, TERRAFORM, _TF_, _TFE_]
   hosting:
     - words: [

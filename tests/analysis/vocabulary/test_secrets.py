@@ -13,6 +13,7 @@ from auditor.analysis.vocabulary import secrets
         ("SERVICE_ACCOUNT_JSON", True, True, True),
         ("GOOGLE_CREDENTIALS", True, True, True),
         ("K8S_TOKEN", False, True, True),
+        ("K8S_STAGING_CONTEXT", False, False, False),
         ("EKS_TOKEN", False, True, True),
         ("TF_API_TOKEN", True, False, True),
         ("FLY_API_TOKEN", False, False, True),
