@@ -5,9 +5,8 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from auditor.analysis.production.declared import on_production
-
 from auditor import config
+from auditor.analysis.scope.declared import on_production
 from auditor.collect import defaults
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.pipelines import Job
