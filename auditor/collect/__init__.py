@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from auditor.analysis.tools.validation import check_tools
 from auditor.collect import document, settings, steps
 from auditor.collect.moved_sources import explain_missing_paths
 from auditor.collect.plan import Plan
@@ -82,6 +83,7 @@ def _context(
             "policies": configuration.policies,
             "configuration": [] if configuration.path is None else _configuration_files(configuration),
         },
+        tools=check_tools(configuration.tools),
         period=_audit_period(tasks, as_of),
         products=frozenset(task.collector.PRODUCT for task in tasks),
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),
@@ -100,7 +102,8 @@ def _audit_period(tasks: list[Task], as_of: str) -> Period | None:
 
 
 def _configuration_files(configuration: Configuration) -> list[Path]:
-    """Return the configuration file and the baseline, if they exist."""
+    """Return the configuration file, the files with tools and the baseline, if they exist."""
     baseline = configuration.baseline.absolute()
     files = [configuration.root / configuration.path.name] if configuration.path else []
+    files += [configuration.root / file.name for file in configuration.tools if file.source is not None]
     return [*files, *([baseline] if baseline.is_file() else [])]

@@ -337,6 +337,7 @@ class UnpackedRepositories:
             context.scope,
             places,
             risk_paths=context.risk_paths,
+            tools=context.tools,
             pages=pages,
             answers=context.answers,
             file_server=context.file_server,

@@ -29,6 +29,7 @@ _INPUT = (
     "own",
     "risk_paths",
     "rule_paths",
+    "tools",
     "period",
     "products",
     "older",

@@ -14,6 +14,8 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import collectors, config
+from auditor.analysis.tools.validation import check_tools
+from auditor.config.tools import ToolFile
 from auditor.analysis.production.mentions import UNDECLARED, Mentions
 from auditor.analysis.scope.declared import find_job_declaration
 from auditor.collect.discover import DiscoveryResult, notes, sources
@@ -77,7 +79,7 @@ def with_detected_sources(configuration: Configuration) -> tuple[Configuration, 
     if not configuration.infers_scope:
         detected = config.from_sources(configuration.root, sources(discovered), configuration.scope)
         return replace(configuration, sources=detected.sources), notes(discovered)
-    detected = _configuration(configuration.root, _summarize(discovered, {}), declared=configuration.scope)
+    detected = _configuration(configuration.root, _summarize(discovered, {}), declared=configuration.scope, tools=configuration.tools)
     scope = config.complete_scope(configuration.scope, detected.scope)
     return replace(configuration, sources=detected.sources, scope=scope), [
         *_scope_assumptions(scope),
@@ -161,9 +163,10 @@ def _configuration(
     answers: ResponseStore | None = None,
     cache: CollectorCache | None = None,
     declared: Scope = UNDECLARED,
+    tools: Sequence[ToolFile] = (),
 ) -> Configuration:
     configuration = config.from_sources(root, found.sources, UNDECLARED)
-    read = _pipeline_facts(configuration, answers, cache)
+    read = _pipeline_facts(replace(configuration, tools=list(tools)), answers, cache)
     jobs = [
         _apply_exclusion(item[0], item[1], declared)
         for item in read
@@ -221,7 +224,7 @@ def _pipeline_facts(
     tasks = create_tasks(configuration)
     run = [task for task in tasks if "job" in task.kinds]
     places = find_repositories(configuration.root, ORGANIZATION, [(task.collector, task.options) for task in run])
-    context = CollectContext(configuration.root, "", configuration.scope, places)
+    context = CollectContext(configuration.root, "", configuration.scope, places, tools=check_tools(configuration.tools))
     if answers is not None:
         context = replace(context, answers=answers, file_server=find_file_server(tasks, answers))
     if cache is not None:

@@ -22,6 +22,7 @@ from auditor.model.evidence import Assumed, Evidence, Facts
 from auditor.model.facts.reviews import REVIEW_KINDS
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
+from auditor.model.place import source_id
 from auditor.model.record import ORGANIZATION, container_finder, is_within, prefixes
 from auditor.readers.git.checkout import find_checkout
 from auditor.words import sentence
@@ -73,10 +74,11 @@ def _document(
         )
     if configuration.document is not None and configuration.document.get("scope") is not None:
         gaps = [answers.adapt_gap(gap, configuration.scope.places) for gap in gaps]
-    own = configuration.source
-    if own is not None:
-        sources.discard(own[0])
-        sources.add(own[0], msgspec.structs.replace(own[1], read_at=context.as_of))
+    tools = ((source_id(file.name), file.source) for file in configuration.tools if file.source is not None)
+    for identity, source in filter(None, (configuration.source, *tools)):
+        lines = sources[identity].lines if identity in sources and source.kind == "file" else source.lines
+        sources.discard(identity)
+        sources.add(identity, msgspec.structs.replace(source, read_at=context.as_of, lines=lines))
     unread_files.add_checkouts(gathered.unread, context, repository_folders(context), workers)
     has_reviews = any(facts[kind] for kind in REVIEW_KINDS)
     derived = [*(DERIVED_KINDS if facts["service"] else ()), *(REVIEW_KINDS if has_reviews else ())]

@@ -18,6 +18,7 @@ from msgspec import Struct
 from auditor.config import baseline
 from auditor.config.leavers import Leavers, check_leavers, reject_path_as_leavers
 from auditor.config.responses import check_responses
+from auditor.config.tools import ToolFile, read_tools
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import (
     DEPLOY_KEY,
@@ -105,6 +106,8 @@ class Configuration(Struct, frozen=True):
     leavers: Leavers | None = None
     document: Node | None = None
     """Content of `auditor.yaml` with the position of each setting."""
+    tools: list[ToolFile] = []
+    """The descriptions of the user's own tools."""
 
     @property
     def infers_scope(self) -> bool:
@@ -170,6 +173,9 @@ class _Root(Record, frozen=True, kw_only=True):
     searches the folder of `auditor.yaml` for supported files. Servers are read only if they are listed here."""
     policies: list[str] = []
     """Folders with your own controls."""
+    tools: list[Any] = []
+    """Descriptions of your own commands, scripts, actions and called workflows. Each entry is a description, or the path
+    or glob of files with descriptions, relative to `auditor.yaml`. `auditor schema tool` prints their format."""
     controls: Selection = msgspec.field(default_factory=Selection)
     """Which controls are evaluated. All entries except `parameters` are control IDs or globs."""
     waivers: list[DeclaredWaiver] = []
@@ -222,8 +228,8 @@ def find(directory: Path, explicit_path: Path | None) -> Path | None:
 def load(path: Path, *, alone: bool = False) -> Configuration:
     """Read and check a configuration. Raises ConfigurationError whose message starts with `FILE:LINE`.
 
-    With `alone`, read no other file, because the configuration may be untrusted. The result then has no policies and no
-    baseline.
+    With `alone`, read no other file, because the configuration may be untrusted. The result then has no policies, no
+    baseline and no files with tools.
     """
     with baseline.located_errors(path, "Check the path."):
         data = files.read(path, limit=1024 * 1024)
@@ -286,6 +292,8 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
     if _EMPTY_IMAGES.search(decode(data)) and "production.images" in places and not root.scope.production.images:
         places[UNEDITED_IMAGES] = places["production.images"]
     standard = (root.changes and root.changes.standard) or msgspec.UNSET
+    tools = read_tools(node, path, folder, alone=alone)
+    declared["tools"] = {file.name: file.hash_content() for file in tools} or msgspec.UNSET
     scope = Scope(**declared, organization=root.organization, places=places, standard_authors=standard)
     resolved = Resolved(
         controls=root.controls,
@@ -316,6 +324,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         responses=check_responses(root.responses, node),
         leavers=leavers,
         document=node,
+        tools=tools,
     )
 
 

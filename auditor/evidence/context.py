@@ -16,7 +16,7 @@ import msgspec
 from msgspec import Struct, field
 
 from auditor.evidence.ledger import SourceLedger
-from auditor.model.configuration import Scope
+from auditor.model.configuration import DeclaredTool, Scope
 from auditor.model.evidence import Period
 from auditor.model.facts.hosting import Change
 from auditor.model.place import At, Source, source_id
@@ -179,6 +179,8 @@ class CollectContext(Struct, frozen=True):
     """Paths that need code owners."""
     rule_paths: dict[str, list[Path]] = {}
     """Role -> files of the audit itself."""
+    tools: Sequence[DeclaredTool] = ()
+    """The descriptions under `tools` in auditor.yaml."""
     period: Period | None = None
     """The audit period, None if no source covers activity."""
     products: frozenset[str] = frozenset()

@@ -163,6 +163,19 @@ class Scope(CommonScope, frozen=True, kw_only=True):
     """Images that a folder without `auditor.yaml` builds. `*/NAME` if a variable sets the account."""
     has_leavers: bool | msgspec.UnsetType = msgspec.UNSET
     """`true` if `leavers` or `leavers_file` is set. Missing otherwise."""
+    tools: dict[str, str] | msgspec.UnsetType = msgspec.UNSET
+    """Each file with descriptions of `tools`, with a hash of these descriptions. Missing if there are none."""
+
+
+class DeclaredTool(Record, frozen=True, kw_only=True):
+    """A description under `tools`, as collectors receive it."""
+
+    file: str
+    line: int = 0
+    lines: tuple[tuple[str, int], ...] = ()
+    """Each subcommand and action with its line."""
+    description: str
+    """The checked description as JSON."""
 
 
 class Selection(Record, frozen=True, kw_only=True):

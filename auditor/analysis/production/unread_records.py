@@ -22,6 +22,7 @@ from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.hooks.ssh import dokku
 from auditor.analysis.tools.hooks.ssh.servers import find_waiting
+from auditor.analysis.tools.suggestions import note_command_hint
 from auditor.analysis.tools.unread import builds_image, find_action_target, find_target
 from auditor.analysis.vocabulary.purposes import (
     find_program,
@@ -40,6 +41,8 @@ _IDENTITY = "an OIDC token"
 def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | None:
     """Record the deployments of unknown commands. Return the question about a command that may deploy."""
     context = job.context
+    for step in steps:
+        note_command_hint(step.effect, context)
     if not any(step.deploys for step in steps):
         mark_named_deployment(job)
     for effect, credentials, deploys in steps:

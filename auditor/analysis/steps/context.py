@@ -15,6 +15,7 @@ from msgspec import Struct, field
 from auditor.analysis.steps.files.storage import Sbom, Storage
 from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.analysis.steps.inputs.fetched import Fetched
+from auditor.analysis.tools.declared import Use
 from auditor.analysis.vocabulary.secrets import (
     is_for_cluster,
     is_for_image_registry,
@@ -433,6 +434,14 @@ class Actions(Struct):
 
     unknown_effects: list[UnknownCommand] = []
     """Commands whose effect is unknown."""
+    declared_effects: list[UnknownCommand] = []
+    """The commands whose effect was unknown, and that a user describes. They can still write any file and output."""
+    declared_uses: list[Use] = []
+    """The rows of users that match a step."""
+    open_rows: list[str] = []
+    """The names of such rows whose steps are being evaluated."""
+    moved_touches: list[tuple[int, int, int]] = []
+    """The position in a script at which such a row belongs in `touches`, and the start and end of its changes."""
     effects_before_build: int = 0
     """The number of these commands that ran before the first build of an image."""
     possible_changes: list[PossibleChange] = []
@@ -445,6 +454,11 @@ class Actions(Struct):
     unreadable_hint: str = ""
     unreadable_script: str = ""
     """The path of the called script that could not be read, "" if there is another reason."""
+
+    @property
+    def unread_code(self) -> list[UnknownCommand]:
+        """The commands whose code was not read, including those that a user describes."""
+        return self.unknown_effects + self.declared_effects
 
 
 class JobContext(Struct, kw_only=True):

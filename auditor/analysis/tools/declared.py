@@ -29,11 +29,11 @@ class UserTool(Tool):
 
     def __init__(self, declared: DeclaredTool) -> None:
         super().__init__(declared.file, msgspec.json.decode(declared.description, type=Description))
-        self._lines, self._line = dict(declared.lines), declared.line
+        self._lines, self.line = dict(declared.lines), declared.line
 
     def locate(self, key: str) -> str:
         """Return `FILE:LINE` of a subcommand or action. A description without a line has only its file."""
-        line = self._lines.get(key, self._line)
+        line = self._lines.get(key, self.line)
         return f"{self.name}:{line}" if line else self.name
 
 
@@ -58,6 +58,8 @@ class DeclaredTools:
         self._programs = sorted(programs, key=lambda each: (-len(each[0]), "/" not in each[0][0]))
         self.names = frozenset(posixpath.basename(words[0]) for words, _ in programs)
         """The programs and scripts without their folders."""
+        self.deploying = frozenset(posixpath.basename(words[0]) for words, tool in programs if tool.may_deploy)
+        """Those of them that can deploy."""
 
     def list_programs(self, name: str) -> Iterator[tuple[list[str], UserTool]]:
         """Yield the words of each program with this name or file name, the most specific first."""
@@ -90,13 +92,14 @@ def skip_interpreter(words: Sequence[str]) -> list[str]:
 
 def list_assumptions(uses: Iterable[Use]) -> list[Assumed]:
     """Return an assumption for each row that removes a doubt without adding a change, and for each ignored row."""
-    return [_to_assumption(use) for use in uses if use.outcome != "recorded"]
+    return list(dict.fromkeys(_to_assumption(use) for use in uses if use.outcome != "recorded"))
 
 
 def _to_assumption(use: Use) -> Assumed:
     if use.outcome == "ignored":
         value = f"{use.location} is ignored, because `auditor` determines the effects itself"
         return Assumed(what=f"description of `{use.name}`", value=value, line=f"remove the row in {use.location}")
-    effect = f"`effect: {use.rule.effect}`" if use.rule.effect else "`runs`"
-    value = f"no other than those that `auditor` reads, according to {effect} in {use.location}"
-    return Assumed(what=f"changes by `{use.name}`", value=value, line=f"edit the row in {use.location}")
+    effect = f"`{use.rule.effect}`" if use.rule.effect else "only the command that it runs"
+    value = f"{effect}, as declared in {use.location}"
+    value += ". Only the change that its files show is evaluated" if use.rule.effect in CHANGES else ""
+    return Assumed(what=f"effect of `{use.name}`", value=value, line=f"edit the row in {use.location}")

@@ -20,7 +20,7 @@ from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.yaml import Node
 
 BUILT_IN_KEYS = frozenset(
-    {"lists", "traits", *(name for name in Rule.__struct_fields__ if name.endswith("hook"))},
+    {"action_examples", "key_platform", "lists", "renamed", "traits", *(name for name in Rule.__struct_fields__ if name.endswith("hook"))},
 )
 """The keys that only built-in descriptions can have."""
 EFFECTS = tuple(effect for effect in get_args(Effect) if effect not in {"group", "likely_deploy"})
@@ -33,13 +33,14 @@ _EFFECTS_OF_FIELD = {
     **dict.fromkeys(("builds", "platform"), ("deploy",)),
     **dict.fromkeys(("finds", "severities"), ("scan",)),
     **dict.fromkeys(("blocks", "why"), ("scan", "check")),
+    "name": ("deploy", "rollback", "migrate", "change", "observe", "upload", "upload_chart"),
     "images": ("deploy", "build", "scan"),
     "waits": ("deploy", "observe"),
     "pushes": ("build",),
     "check": ("check",),
 }
 _SWITCHES = {**dict.fromkeys(("true", "yes", "on"), "always"), **dict.fromkeys(("false", "no", "off"), "never")}
-_ACTION_FIELDS = ("script", "env")
+_ACTION_FIELDS = ("disabled_by", "env", "folder", "ignores_failures", "script", "script_after", "shell_options")
 
 
 def check_tools(files: Iterable[ToolFile]) -> list[DeclaredTool]:
@@ -61,8 +62,7 @@ def decode_tools(files: Iterable[ToolFile]) -> Iterator[tuple[DeclaredTool, Desc
                         raise Mismatch(message, node, "Combine both entries in one.", place=(line, 1))
                     locations[name] = f"{file.name}:{line}"
             lines = [(name, line) for key in ("commands", "actions") for name, line, _ in _list_entries(node, key)]
-            examples = {name: {} for name in description.__struct_fields__ if name.endswith("examples")}
-            text = msgspec.json.encode(replace(description, **examples)).decode()
+            text = msgspec.json.encode(replace(description, examples={})).decode()
             yield DeclaredTool(file=file.name, line=node.line, lines=tuple(lines), description=text), description, node
 
 
@@ -158,7 +158,7 @@ def _normalize_program(entry: Node) -> str:
     if not words or any(character in entry.text for character in "$*,"):
         hint = "Write each name or path as an entry of its own, without variables or wildcards: `[ship, ./bin/ship]`."
         raise Mismatch(f"programs: `{entry.text[:80]}` is not a program", entry, hint)
-    program, *subcommand = script if (script := skip_interpreter(words)) and "." in script[0] + "/" * 0 else words
+    program, *subcommand = skip_interpreter(words) or words
     if any(word.startswith("-") for word in (program, *subcommand)):
         hint = "Remove the option. To test for it, add a condition to a row, as in `when: with --force`."
         raise Mismatch(f"programs: `{entry.text[:80]}` contains an option", entry, hint)
@@ -182,8 +182,8 @@ def _check_sections(description: Description, node: Node) -> None:
     if not (description.programs or description.actions):
         hint = "Add `programs: [NAME]` for a command or script, or `actions` for an action or called workflow."
         raise Mismatch("the description has no `programs` and no `actions`", node, hint)
-    for key in ("commands", "defaults", "values"):
-        if not description.programs and any(node.pairs(key)):
+    for key in ("commands", "defaults", "keys", "values"):
+        if not description.programs and (any(node.pairs(key)) or any(node.children(key))):
             hint = "Add `programs: [NAME]`. For an action, write all fields in its row, and name its inputs there."
             raise Mismatch(f"`{key}` applies only to `programs`", node, hint, place=node.keys[key])
     if description.programs and not (description.commands or description.defaults.is_described):

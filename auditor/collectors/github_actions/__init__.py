@@ -9,7 +9,7 @@
 3. `lookup` determines the values of contexts such as `inputs` at a position in a job. `legs` divides a job by its
    possible environments. `outcomes` determines which jobs start after others fail or are skipped.
 4. `steps` determines the effects of steps: `known_actions` covers actions, `auditor/analysis/steps` scripts. It uses:
-   - `other_actions` for composite actions of other repositories, and `declared_actions` for `actions` in auditor.yaml
+   - `other_actions` for composite actions of other repositories, and `declared_actions` for descriptions in auditor.yaml
    - `job_files` to find actions and scripts by their path
    - `step_values` for the variables and outputs that scripts write, `output_expressions` for expressions that select them
    - `step_credentials` for the secrets and logins that reach each step
@@ -78,7 +78,7 @@ class Config(Record, frozen=True, kw_only=True):
     actions: dict[str, DeclaredAction] = {}
     """What each action or called workflow does. The key is its name in `uses`, without `@REF`. A name can be a glob. A
     declaration applies only if `auditor` cannot determine the effect itself. You cannot declare the approval gates of a
-    called workflow, so they remain unknown."""
+    called workflow, so they remain unknown. The top-level key `tools` has more fields, and takes precedence."""
 
 
 def check(config: Config, node: Node) -> None:

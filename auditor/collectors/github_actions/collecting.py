@@ -37,6 +37,8 @@ from auditor.collectors.github_actions.parsing.workflow import (
 from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles, read_workflows
 from auditor.collectors.github_actions.steps.job_files import JobFiles
 from auditor.evidence import other_side
+from auditor.analysis.tools.declared import DeclaredTools, list_assumptions
+from auditor.collectors.github_actions.calls.declared_actions import translate_actions
 from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.evidence import Assumed
@@ -79,6 +81,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         pushed = find_pushed_images((name, [job.actions for job in jobs]) for name, _, jobs in analysis.pipelines)
         for identity, pipeline, jobs in analysis.pipelines:
             yield from job_facts(jobs, pipeline, identity, analysis.repository, pushed)
+        yield from list_assumptions(use for job in analysis.jobs for use in job.actions.declared_uses)
     yield from others.assumed
 
 
@@ -263,6 +266,8 @@ def _repository(files: WorkflowFiles, config: Config, others: OtherRepositories,
     """Return what all workflows of the repository share."""
     roots = tuple(dict.fromkeys((files.root, files.repository.root, files.repository.codeowners_root)))
     workspace = Workspace(roots, context)
+    if config.actions:
+        workspace.tools = DeclaredTools([*context.tools, translate_actions(config.actions)])
     found: dict[str, Action | None] = {}
 
     def find_action(folder: str) -> Action | None:
@@ -281,7 +286,6 @@ def _repository(files: WorkflowFiles, config: Config, others: OtherRepositories,
         read_values=values_reader(workspace),
         locked=files.locked_actions,
         others=others,
-        declared_actions=config.actions,
     )
 
 

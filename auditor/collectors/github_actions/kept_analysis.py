@@ -105,7 +105,7 @@ def _key(options: object, context: CollectContext) -> tuple[Hashable, ...]:
     """Return everything that an analysis depends on, except the files and the names of production."""
     scope = context.scope
     values = (options, context.root, context.places, context.pages, scope.organization, scope.production.branches)
-    return "workflows", context.file_server is None, msgspec.json.encode(values, enc_hook=str)
+    return "workflows", context.file_server is None, tuple(context.tools), msgspec.json.encode(values, enc_hook=str)
 
 
 def _copy_lists(analysis: Analysis) -> Iterator[tuple[Struct, str, list[Any], list[Any]]]:

@@ -20,6 +20,7 @@ from auditor.collectors.gocdnext.jobs import analyze_jobs, job_facts
 from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile, Start
 from auditor.collectors.gocdnext.pipeline_files import MAX_FILES
 from auditor.collectors.gocdnext.plugins import parse_identity
+from auditor.analysis.tools.declared import list_assumptions
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.evidence import Assumed
@@ -110,6 +111,8 @@ def _collect_folder(
         analyzed.append((pipeline_context, analyze_jobs(pipeline_context)))
     workspace.memo.clear()  # its results refer to the workspace, so only the garbage collector would free them
     yield from decide([job for _, jobs in analyzed for job in jobs.values()], context.scope)
+    contexts = (job.context for _, jobs in analyzed for job in jobs.values())
+    yield from list_assumptions(use for each in contexts for use in each.actions.declared_uses)
     # A list is faster, because the processor then runs the same code for all facts in a row.
     yield from [item for pipeline_context, jobs in analyzed for item in _pipeline_facts(pipeline_context, jobs)]
 

@@ -57,6 +57,8 @@ def scope_settings(scope: dict[str, Any], path: str = "") -> Iterator[tuple[str,
             yield key, [f"{name}: {account}" for name, accounts in value.items() for account in accounts]
         elif key == "credentials":  # each change can weaken the rules: a wrong account replaces an unknown result
             yield key, [f"{secret}: {account}" for secret, account in value.items()]
+        elif key == "tools":
+            yield key, [f"{file} ({digest[:12]})" for file, digest in value.items()]
         elif not isinstance(value, dict):
             yield path + key, value
         elif key != "places":
@@ -77,7 +79,7 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         setting = ["scope", *("builders" if name == "builder_rules" else name).split(".")]
         if before[name] == defaults.get(name) and all(_is_assumed(side, setting) for side in (audits.old, audits.new)):
             continue  # the files now show the names, and no rule changed
-        setting = ["changes", "standard"] if name == "standard_authors" else setting
+        setting = {"standard_authors": ["changes", "standard"], "tools": ["tools"]}.get(name, setting)
         names = ([_entry_name(entry) for entry in entries] for entries in (added, removed))
         text = describe_entries(".".join(setting), *names)
         renamed = [rename_id(entry, audits.renamed) if isinstance(entry, str) else entry for entry in before[name]]

@@ -206,7 +206,7 @@ def _select_shared(new: trees.Tree, target: Files | None, subfolder: Path, old: 
     paths = [path.as_posix() for path in own.paths]
     changed = trees.list_differences(old, new.files)
     if "." in paths or any(
-        path.rpartition("/")[2] in NAMES or any(is_within(path, rule) or is_within(rule, path) for rule in paths)
+        path.rpartition("/")[2] in NAMES or own.may_name_tool(path) or any(is_within(path, rule) or is_within(rule, path) for rule in paths)
         for path in (*changed, *(() if target is None else trees.list_differences(old, target)))
     ):
         return set()
@@ -217,11 +217,12 @@ def _select_shared(new: trees.Tree, target: Files | None, subfolder: Path, old: 
 
 def _has_new_rules(target_files: Files, sides: _CheckedSides, base_files: Files) -> bool:
     """Return whether the target branch has other rules than the base of the change."""
-    paths = [path.as_posix() for path in rules.read_rules(sides.old).paths]
+    own = rules.read_rules(sides.old)
+    paths = [path.as_posix() for path in own.paths]
     return any(
         base_files.get(path) != target_files.get(path)
         for path in base_files.keys() | target_files.keys()
-        if path.rpartition("/")[2] in NAMES or any(is_within(path, rule_path) for rule_path in paths)
+        if path.rpartition("/")[2] in NAMES or own.may_name_tool(path) or any(is_within(path, rule_path) for rule_path in paths)
     )
 
 
@@ -231,7 +232,8 @@ def _compare_by_target_rules(change: Change, sides: _CheckedSides, target: Side,
     target_rules = rules.read_rules(target)
     if target_rules.error is not None:
         return None
-    paths = list(dict.fromkeys([*target_rules.paths, *rules.read_rules(sides.old).paths]))
+    tools = target_rules.find_tools(sides.old, sides.new)
+    paths = list(dict.fromkeys([*target_rules.paths, *rules.read_rules(sides.old).paths, *tools]))
     edited = set(rules.changed_files(paths, sides.old.top, sides.new.top))
     edited_copy = target.top.parent / "edited"
     rules.copy_paths(edited, sides.new.top, edited_copy)
@@ -257,7 +259,8 @@ def _compare_sides(change: Change, sides: _CheckedSides, evaluator: Evaluator) -
     """Evaluate both sides with the rules of the older one, and list what edited rules would change."""
     old, new = sides.old, sides.new
     before, after = rules.read_rules(old), rules.read_rules(new)
-    paths = list(dict.fromkeys([*before.paths, *rules.find_leavers_file(before.configuration, old.top), *after.paths]))
+    leavers = rules.find_leavers_file(before.configuration, old.top)
+    paths = list(dict.fromkeys([*before.paths, *leavers, *before.find_tools(new), *after.paths]))
     edited = rules.changed_files(paths, old.top, new.top)
     note, library = _load_deciding_policies(before, after, evaluator)
     rules_copy = old.top.parent / "rules"

@@ -1,4 +1,4 @@
-"""The files that decide what is evaluated: `auditor.yaml`, the baseline, policies, leavers and public keys of signers.
+"""The files that decide what is evaluated: `auditor.yaml`, the baseline, policies, tools, leavers and public keys.
 
 If a change edits them, their previous versions apply. The report lists the edits with their owners and with the
 controls that they would disable.
@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 import shutil
 from collections.abc import Iterable, Iterator
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 import msgspec
@@ -18,6 +19,8 @@ from auditor import collectors, config
 from auditor.collect.repositories import find_repositories
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration, baseline
+from auditor.analysis.tools.validation import check_tools
+from auditor.config.tools import find_files, list_patterns
 from auditor.errors import ConfigurationError
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.repository import RuleFile
@@ -43,6 +46,17 @@ class Rules(Struct, frozen=True):
     """Why `auditor.yaml` is invalid."""
     baselines: list[Path] = []
     """The entry of `paths` that is the baseline, if it is in the repository."""
+    tools: list[str] = []
+    """The paths and globs under `tools`, relative to the repository."""
+
+    def find_tools(self, *sides: Side) -> list[Path]:
+        """Return the files that `tools` would name on these sides, so that a change cannot add one to a glob."""
+        found = ((side, path) for side in sides for pattern in self.tools for path in find_files(pattern, side.top))
+        return [path.relative_to(side.top) for side, path in found]
+
+    def may_name_tool(self, path: str) -> bool:
+        """Return whether `tools` may name a file, which does not have to exist."""
+        return any(fnmatchcase(path, pattern.replace("**/", "*")) for pattern in self.tools)
 
 
 def read_rules(side: Side) -> Rules:
@@ -54,6 +68,7 @@ def read_rules(side: Side) -> Rules:
             baseline.load(path)
             return Rules(None, [path.relative_to(side.top)], baselines=[path.relative_to(side.top)])
         configuration = config.load(path)
+        check_tools(configuration.tools)
         if not configuration.sources and not configuration.omits_sources:
             # a comparison without any result would look as if the change was harmless
             raise config.missing_sources(path)
@@ -63,7 +78,9 @@ def read_rules(side: Side) -> Rules:
         return Rules(None, [path.relative_to(side.top)], ConfigurationError(text, error.hint))
     inside = [file.relative_to(side.top) for file in _rule_files(configuration) if file.is_relative_to(side.top)]
     known = Path(os.path.normpath(configuration.baseline.absolute()))
-    return Rules(configuration, inside, baselines=[file for file in inside if side.top / file == known])
+    patterns = (configuration.root / entry.text for entry in list_patterns(configuration.document))
+    tools = [os.path.relpath(pattern, side.top) for pattern in patterns]
+    return Rules(configuration, inside, baselines=[file for file in inside if side.top / file == known], tools=tools)
 
 
 def _rule_files(configuration: Configuration) -> Iterator[Path]:
@@ -73,6 +90,7 @@ def _rule_files(configuration: Configuration) -> Iterator[Path]:
         yield root / configuration.path.name
     yield Path(os.path.normpath(configuration.baseline.absolute()))
     yield from (Path(os.path.normpath(folder)) for folder in configuration.policies)
+    yield from (root / file.name for file in configuration.tools if file.source is not None)
     keys = (signer.public_key for signer in configuration.scope.signers)
     yield from (Path(os.path.normpath(root / key)) for key in keys if key)
 

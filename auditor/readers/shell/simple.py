@@ -38,6 +38,7 @@ from auditor.readers.shell.state import (
     TaskShell,
 )
 from auditor.readers.shell.tree import ShellError
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
@@ -131,15 +132,19 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     elif is_function:
         return _call_function(words, context, state)
     elif name in SHELLS:
-        return _run_shell(words, stdin, at, context, state)
+        return _run_shell(words, call, at, context, state)
     elif words[0] in {".", "source"} and len(words) > 1:
-        with local_arguments(words[2:], state) if words[2:] else nullcontext():
+        with (
+            _record_script_call(words[1:], call, context, state),
+            local_arguments(words[2:], state) if words[2:] else nullcontext(),
+        ):
             _run_source(words[1], at, context, state)
     elif name == "eval":
         with _inserted(words[1:], state):
             return _run_eval(" ".join(words[1:]), at, context, state)
     elif "/" in words[0] and "$" not in words[0] and (script := _find_script(state, words[0])) is not None:
-        return _run_script_file(script, words, at, context, state)
+        with _record_script_call(words, call, context, state):
+            return _run_script_file(script, words, at, context, state)
     else:
         return _record_command(words, call, at, context, state)
     return ""
@@ -272,6 +277,7 @@ def _run_tasks(tasks: list[Task], words: list[str], call: Invocation, context: C
     printed = _record_command(words, call, state.locate(call.line), context, state)
     runner, first, outer = state.commands[-1], len(state.commands), (state.shell, state.folder)
     state.in_files.append(_describe_call(words, state))
+    unread = len(state.unread)
     for task in tasks:
         state.shell, state.folder = TaskShell(task.folder, task.inserted), task.folder
         inner = context.ignore_failures("the task ignores its failure") if task.ignores_failure else context
@@ -287,8 +293,35 @@ def _run_tasks(tasks: list[Task], words: list[str], call: Invocation, context: C
                 state.add_unread(*state.unparsed_task, clip(" ".join(words)), is_hidden=False)
     state.in_files.pop()
     state.shell, state.folder = outer
-    runner.is_expanded, runner.started_count = True, len(state.commands) - first
+    _close_call(runner, first, unread, state)
     return printed
+
+
+def _close_call(call: Command, first: int, unread: int, state: State) -> None:
+    """Assign the commands from the position `first`, and those in `State.unread` from `unread`, to a task or script."""
+    call.is_expanded, call.started_count = True, len(state.commands) - first
+    if call.name in state.repository.described:
+        inner = {index for each in state.commands[first:] for index in each.unread}
+        call.unread = tuple(index for index in range(unread, len(state.unread)) if index not in inner)
+
+
+@contextmanager
+def _record_script_call(words: list[str], call: Invocation, context: Context, state: State) -> Iterator[None]:
+    """Record the call of a script that a user describes. Its description also applies if it cannot be parsed."""
+    if not words or words[0].rpartition("/")[2] not in state.repository.described:
+        yield
+        return
+    _record_command(words, replace(call, files=()), state.locate(call.line), context, state)
+    script, first, unread, files = state.commands[-1], len(state.commands), len(state.unread), len(state.in_files)
+    script.is_script, outer = True, (state.guesses, state.started_script, state.current_script)
+    try:
+        yield
+    except ShellError as error:
+        del state.in_files[files:]
+        state.guesses, state.started_script, state.current_script = outer
+        state.unparsed_task = f"the script {words[0]} cannot be parsed: {error.reason}", script.at
+        state.add_unread(*state.unparsed_task, words[0], is_hidden=False)
+    _close_call(script, first, unread, state)
 
 
 @contextmanager
@@ -502,9 +535,9 @@ def _call_function(words: list[str], context: Context, state: State) -> str:
     return printed
 
 
-def _run_shell(words: list[str], stdin: str, at: At, context: Context, state: State) -> str:
+def _run_shell(words: list[str], call: Invocation, at: At, context: Context, state: State) -> str:
     """Evaluate `sh -c TEXT`, `bash FILE`, or a shell that reads a here-document."""
-    flags, index, text = "", 1, ""
+    flags, index, text, stdin = "", 1, "", call.stdin
     while index < len(words) and words[index][:1] in {"-", "+"} and words[index] not in {"-", "--"}:
         flags += "" if words[index].startswith("--") else words[index][1:]
         index += 2 if words[index][-1:] == "o" and not words[index].startswith("--") else 1
@@ -514,7 +547,9 @@ def _run_shell(words: list[str], stdin: str, at: At, context: Context, state: St
     if "c" in flags:
         text = arguments[0] if arguments else ""
     elif arguments and "s" not in flags and (script := _find_script(state, arguments[0])) is not None:
-        return _run_script_file(script, arguments, at, context, state)
+        with _record_script_call(arguments, call, context, state):
+            return _run_script_file(script, arguments, at, context, state)
+        return ""
     elif (
         not (arguments or flags) and (file := _PIPED_FILE.fullmatch(stdin)) and (script := _find_script(state, file[1]))
     ):
@@ -523,7 +558,8 @@ def _run_shell(words: list[str], stdin: str, at: At, context: Context, state: St
         text = stdin
     if not text or text.startswith("$"):
         state.unread_code.append((len(state.commands), [*arguments[:1], stdin]))
-        state.add_unread(f"the commands that `{clip(' '.join(words))}` runs are unknown", at, clip(" ".join(words)))
+        with _record_script_call([] if {"c", "s"} & set(flags) else arguments, call, context, state):
+            state.add_unread(f"the commands that `{clip(' '.join(words))}` runs are unknown", at, clip(" ".join(words)))
         return ""
     with _inserted([text], state):
         given = (arguments[2:] if "c" in flags else arguments) if all(map(has_certain_count, words)) else None
@@ -545,8 +581,13 @@ def _change_folder(words: list[str], state: State) -> None:
 
 def _find_script(state: State, path: str) -> Script | None:
     """Return a script in the current folder, otherwise in the repository, because the folder can be wrong."""
-    script = state.find_script(posixpath.join(state.folder, path)) if state.folder else None
-    script = script or state.find_script(path)
+    try:
+        script = state.find_script(posixpath.join(state.folder, path)) if state.folder else None
+        script = script or state.find_script(path)
+    except Unreadable:
+        if path.rpartition("/")[2] not in state.repository.described:
+            raise
+        return None
     is_generated = script and path.rsplit("/", 1)[-1] in _BUILD_WRAPPERS and _WRAPPER.search(script.text)
     return None if is_generated else script
 

@@ -99,6 +99,10 @@ class Command(Struct, eq=False):
     """Whether the commands that it runs are also recorded, as for `make`."""
     started_count: int = 0
     """The number of these commands. They follow this one."""
+    is_script: bool = False
+    """Whether it is the call of a script. Such a call is recorded only if a user describes a script with its name."""
+    unread: tuple[int, ...] = ()
+    """For a script or task that a user describes, the positions of its commands in `State.unread`."""
     shell: TaskShell | None = None
     """The innermost shell of a task runner that contains the command."""
     launcher_arguments: tuple[str, ...] = ()
@@ -216,6 +220,8 @@ class Repository(Struct, frozen=True):
     find_launched: Callable[[list[str]], list[str]] = lambda _: []
     """Returns the command that a launcher such as `uv run` starts, [] for other commands."""
     memo: Memo = field(default_factory=Memo)
+    described: frozenset[str] = frozenset()
+    """The file names of the scripts and task runners that a user describes."""
 
 
 class Constants(Struct, frozen=True):

@@ -50,6 +50,8 @@ def _decode(kind: Any, node: Node, where: str) -> Any:
     if kind is Any or kind is object:
         return node.plain()
     origin = typing.get_origin(kind)
+    if origin is typing.Annotated:
+        return _decode(typing.get_args(kind)[0], node, where)
     if origin in {typing.Union, types.UnionType}:
         return _decode_union(typing.get_args(kind), node, where)
     if origin is typing.Literal:

@@ -16,7 +16,8 @@ MAX_FILE_SIZE = 1024 * 1024
 def configuration_files(configuration: Configuration) -> dict[str, str]:
     """Return the files to save: path -> text. Empty if there is no `auditor.yaml`, or if it changed since it was read.
 
-    `auditor.yaml` is saved under this name, without secrets. Public keys and trusted roots are saved unchanged.
+    `auditor.yaml` is saved under this name. Secrets are removed from it and from the descriptions of tools. Public keys
+    and trusted roots are saved unchanged.
     """
     if configuration.path is None:
         return {}
@@ -27,12 +28,15 @@ def configuration_files(configuration: Configuration) -> dict[str, str]:
         saved = {NAME: redact_configuration(data.decode(), configuration.scope)}
     except (Unreadable, UnicodeDecodeError):
         return {}
-    for name in dict.fromkeys(referenced_files(configuration)):
+    hashes = {file.name: file.source.sha256 for file in configuration.tools if file.source is not None}
+    for name in dict.fromkeys((*referenced_files(configuration), *hashes)):
         try:
             text = files.read(configuration.root / name, root=configuration.root, limit=MAX_FILE_SIZE).decode()
         except (Unreadable, UnicodeDecodeError):
             continue
-        if name != NAME and redact.remove_secrets(text) == text:
+        if name in hashes and hashlib.sha256(text.encode()).hexdigest() == hashes[name]:
+            saved[name] = redact.remove_secrets(text)
+        elif name not in {NAME, *hashes} and redact.remove_secrets(text) == text:
             saved[name] = text
     return saved
 

@@ -14,6 +14,8 @@ from auditor.analysis.steps.commands import authorized_requests, described, laun
 from auditor.analysis.steps.commands.checks import checks, polls, smoke_targets, smoke_tests
 from auditor.analysis.steps.commands.checks.run_checks import record_run_check
 from auditor.analysis.steps.commands.migrations import indirect_migrations, local_databases, migrations
+from auditor.analysis.steps.commands.declared_commands import DeclaredStep, record_row
+from auditor.analysis.steps.commands.declared_matches import find_match
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects import messages, sboms, uploading
 from auditor.analysis.steps.effects.deployments import record_touch
@@ -76,6 +78,15 @@ _TEST_SCRIPT = compile_lazily(
 
 def interpret(command: Command, context: JobContext) -> None:
     """Record the effects of one command in `context.actions`."""
+    if (match := find_match(command, context)) is None:
+        _interpret_built_in(command, context)
+        return
+    with DeclaredStep(match.name, match.location, context) as step:
+        _interpret_built_in(command, context)
+    record_row(match, step, interpret)
+
+
+def _interpret_built_in(command: Command, context: JobContext) -> None:
     name = command.name
     if powershell.is_internal(name):
         from auditor.analysis.steps.commands.cmdlets import record_cmdlet

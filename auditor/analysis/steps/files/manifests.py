@@ -131,7 +131,7 @@ def find_images(name: str, command: Command, context: JobContext) -> list[ImageS
     """Return the images in the manifest of another platform, such as Cloud Run. They are unknown if it cannot be read."""
     applied = AppliedManifests()
     with suppress(Unreadable):
-        is_edited = bool(context.actions.unknown_effects) and name not in command.files
+        is_edited = bool(context.actions.unread_code) and name not in command.files
         if not is_edited and _read_images(_manifest_text(name, command, context) or "", applied) and applied.images:
             return [_create_setting(image, "image", command, context) for image in applied.images]
     return [unknown_setting(name, command)]

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from msgspec import Struct, field
 
+from auditor.analysis.tools.declared import DeclaredTools
 from auditor.evidence.context import CollectContext
 from auditor.model.place import At
 from auditor.readers.folders import walk_names
@@ -68,6 +69,8 @@ class Workspace(Struct):
     mount: str = "/workspace"
     """The path of the repository in jobs."""
     memo: Memo = field(default_factory=Memo)
+    tools: DeclaredTools = field(default_factory=DeclaredTools)
+    """The descriptions of the user."""
     template_words: dict[str, frozenset[str] | None] = {}
     """Chart -> the words in its templates, None if they are unknown."""
     has_rollouts: bool | None = None
@@ -80,6 +83,10 @@ class Workspace(Struct):
     _scripts: dict[str, Script | None] = {}
     _task_files: dict[str, Script] = {}
     _subfolders: dict[str, list[str] | None] = {}
+
+    def __post_init__(self) -> None:
+        if declared := self.context.tools:
+            self.tools = DeclaredTools(declared)
 
     def path(self, name: str) -> Path | None:
         """Return the local path of a file, None if it does not exist or is outside of the repository."""

@@ -207,7 +207,7 @@ def _is_unknown_pipe(inner: str, context: JobContext) -> bool:
     """Return whether a pipe runs an unknown program, or reads a file that is unknown."""
     actions = context.actions
     words = split_words(_PIPE.split(inner)[0])
-    if words and any(effect.command.startswith(" ".join(words)[:60]) for effect in actions.unknown_effects):
+    if words and any(effect.command.startswith(" ".join(words)[:60]) for effect in actions.unread_code):
         return True
     if program_name(words) == "jq" and ".outputs." in inner:
         return True
@@ -220,7 +220,7 @@ def _is_unknown_pipe(inner: str, context: JobContext) -> bool:
 
 def writes_unknown_files(actions: Actions) -> bool:
     """Return whether a job ran programs that can write any file: unknown ones, or build tools such as Gradle."""
-    return bool(actions.unknown_effects) or UNNAMED_PUSH in actions.current or len(actions.checks) > len(actions.builds)
+    return bool(actions.unread_code) or UNNAMED_PUSH in actions.current or len(actions.checks) > len(actions.builds)
 
 
 def _registry_origin(words: list[str], context: JobContext, files: Files, depth: int) -> Trace:

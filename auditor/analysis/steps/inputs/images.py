@@ -239,7 +239,7 @@ def _list_builders(name: str, run: Run) -> Iterator[tuple[str, Publish | None]]:
             yield job, publish
     for job, context in () if known else run.contexts.items():
         actions = context.actions
-        has_program = actions.unknown_effects or (actions.checks and any(each.of == "build" for each in actions.checks))
+        has_program = actions.unread_code or (actions.checks and any(each.of == "build" for each in actions.checks))
         if has_program and not actions.publishes:
             yield job, None
 

@@ -396,6 +396,7 @@ class ScriptInputs(Struct, kw_only=True):
             word.text.rpartition("/")[2] for word in words[: 3 if words and words[0].text in self._functions else 1]
         ]
         is_deploying = any(has_trait(each, "deploying_options") for each in (texts if names == ["npx"] else names))
+        is_deploying = is_deploying or not self.code.context.workspace.tools.deploying.isdisjoint(names)
         return bool(is_deploying) and " ".join(word.text for word in words[:3]) not in _IDENTIFYING
 
     def _run_command(self, words: Sequence[Traced], stdin: Traced, at: At) -> Output:

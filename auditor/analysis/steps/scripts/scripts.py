@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import itertools
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import chain
 from operator import attrgetter
 
 import msgspec
 
 from auditor.analysis.steps.commands.checks import waiting
+from auditor.analysis.steps.commands.interpreting import interpret as interpret_command
 from auditor.analysis.steps.commands.interpreting import list_launched_words
+from auditor.analysis.steps.commands import declared_commands
+from auditor.analysis.steps.commands.declared_matches import Match
 from auditor.analysis.steps.context import UNRESOLVED, JobContext
 from auditor.analysis.steps.credentials.leaked_secrets import mentions_secret, record_disclosures
 from auditor.analysis.steps.effects import sboms
@@ -111,7 +114,7 @@ def describe_repository(workspace: Workspace, find_own_path: Callable[[str], str
         path = find_own_path(name)
         return None if path is None else workspace.list_folders(path)
 
-    return Repository(read_file, list_folders, list_launched_words, workspace.memo)
+    return Repository(read_file, list_folders, list_launched_words, workspace.memo, workspace.tools.names)
 
 
 def _interpret_commands(state: State, context: JobContext) -> None:
@@ -126,7 +129,9 @@ def _interpret_commands(state: State, context: JobContext) -> None:
     shared = set[object]() if has_deployed else None  # the guards of all deployments that still need a wait
     is_awaited = False
 
-    def interpret(command: Command) -> None:
+    def interpret(
+        command: Command, record: Callable[[Command, JobContext], None] = written_files.interpret_with_files
+    ) -> None:
         nonlocal shared, is_awaited
         if not command.writes and command.name in {"echo", "printf"}:  # most commands of long scripts
             added[command] = possible_effects.NO_EFFECTS
@@ -135,9 +140,7 @@ def _interpret_commands(state: State, context: JobContext) -> None:
         if shared and not is_awaited and command.name in {"break", "continue"}:
             shared = set()
         first, is_certain = len(actions.touches), shared and waiting.shares_condition(command, shared)
-        written_files.interpret_with_files(
-            msgspec.structs.replace(command, conditional=False) if is_certain else command, context
-        )
+        record(msgspec.structs.replace(command, conditional=False) if is_certain else command, context)
         if command.follows_error and first < len(actions.touches):
             from auditor.analysis.tools.hooks.ssh.server_rollbacks import convert_trap_rollback
 
@@ -148,9 +151,19 @@ def _interpret_commands(state: State, context: JobContext) -> None:
             is_awaited = touch.verb != "deploy" and bool(is_awaited or (is_certain and touch.waits and touch.fails))
         added[command] = possible_effects.list_added(command, counts, actions)
 
-    tasks.interpret_commands(state.commands, context, interpret)
+    def record_row(call: Command, match: Match, step: declared_commands.DeclaredStep) -> None:
+        interpret(call, lambda *_: declared_commands.record_row(match, step, interpret_command))
+
+    interpreter = tasks.Interpreter(interpret, record_row, lambda call: _add_unread(call.unread, state, context))
+    tasks.interpret_commands(state.commands, context, interpreter)
     possible_effects.mark_possible_effects(state.choices, added, context)
     possible_effects.mark_certain_checks(state.alternatives, actions)
+    declared_commands.restore_order(context)
+
+
+def _add_unread(indexes: Iterable[int], state: State, context: JobContext) -> None:
+    for message, at, text, is_hidden in map(state.unread.__getitem__, indexes):
+        context.add_unknown_effect(message, at, text, "hidden" if is_hidden else "")
 
 
 def _mark_unreadable(context: JobContext, reason: str, at: At) -> None:
@@ -174,8 +187,9 @@ def _doubt_arguments(text: str, state: State, context: JobContext) -> None:
 
 def _record_script(state: State, context: JobContext) -> None:
     """Record the effects of all commands, then the outputs of the job."""
-    for message, at, text, is_hidden in state.unread:
-        context.add_unknown_effect(message, at, text, "hidden" if is_hidden else "")
+    if state.unread:  # the others are recorded with the script or task that a user describes
+        described = {index for command in state.commands for index in command.unread}
+        _add_unread((index for index in range(len(state.unread)) if index not in described), state, context)
     if state.sourced_files:
         origin = next(
             (trace for path in state.sourced_files if (trace := file_origin(path, context, state.files)) is not None),
@@ -196,7 +210,7 @@ def _record_script(state: State, context: JobContext) -> None:
     record_downloads(state, context)
     note_arguments(state.commands, context)
     record_disclosures(state, context)
-    unknown = {remark.at for remark in context.actions.unknown_effects}
+    unknown = {remark.at for remark in context.actions.unread_code}
     context.actions.storage.ran_unknown_program = bool(state.unread or context.actions.unreadable_reason) or any(
         command.at in unknown for command in state.commands
     )
@@ -207,14 +221,14 @@ def _record_script(state: State, context: JobContext) -> None:
         if variable in values:
             trace = context.actions.outputs[alias] = values[variable][1]
             name_output(alias, trace, context)
-        elif context.actions.unknown_effects and _DIGEST.search(f"{alias} {variable}"):
+        elif context.actions.unread_code and _DIGEST.search(f"{alias} {variable}"):
             # The unknown command may build the image and set this output.
             context.actions.outputs[alias] = Trace(kind="artifact", job=context.identity, text=variable)
             if not context.actions.builds:
                 context.mark_unknown(
                     ("builds",),
-                    f"{context.actions.unknown_effects[0].message}, and the job outputs {clip(variable)}",
-                    context.actions.unknown_effects[0].at,
+                    f"{context.actions.unread_code[0].message}, and the job outputs {clip(variable)}",
+                    context.actions.unread_code[0].at,
                     "Run the build tool directly in the pipeline.",
                 )
 

@@ -7,8 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.steps.commands.declared_commands import DeclaredStep
+from auditor.analysis.steps.commands.declared_matches import Match, find_match
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
 from auditor.analysis.steps.effects.unknown_effects import may_deploy
 from auditor.analysis.vocabulary.purposes import mentions
@@ -46,11 +49,22 @@ def resolve_entry_point(command: Command, context: JobContext) -> Command:
     return replace(command, words=[path if word == match[1] else word for word in command.words])
 
 
-def interpret_commands(commands: Sequence[Command], context: JobContext, interpret: Callable[[Command], None]) -> None:
-    """Call `interpret` for each command of one shell or task runner, in the folder in which it runs. A task runner comes
-    after its commands."""
+class Interpreter(Struct, frozen=True):
+    """The functions that record the commands of a script."""
+
+    interpret: Callable[[Command], None]
+    record_row: Callable[[Command, Match, DeclaredStep], None]
+    """Records the row that a user wrote for a script or task."""
+    add_unread: Callable[[Command], None]
+    """Records the commands in `Command.unread` as unknown."""
+
+
+def interpret_commands(
+    commands: Sequence[Command], context: JobContext, interpreter: Interpreter, shell: TaskShell | None = None
+) -> None:
+    """Record each command of one shell or task runner, in the folder in which it runs. A task runner comes after its
+    commands. `shell`: the shell that has started them."""
     current, index = context.actions.current, 0
-    shell: TaskShell | None = None
     while index < len(commands):
         command = commands[index]
         if command.shell is not shell and command.shell is not None:
@@ -59,9 +73,9 @@ def interpret_commands(commands: Sequence[Command], context: JobContext, interpr
         previous = commands[max(index - 2, 0) : index]
         index += 1 + command.started_count
         if command.is_expanded:
-            _interpret_runner(command, commands[index - command.started_count : index], context, interpret)
+            _interpret_call(command, commands[index - command.started_count : index], context, interpreter)
         else:
-            interpret(command)
+            interpreter.interpret(command)
         if checks[count:] and previous and _only_requires_input(previous, command, context):
             checks[count:] = [
                 replace(each, blocks=True, why="") if each.why == SOMETIMES else each for each in checks[count:]
@@ -71,6 +85,29 @@ def interpret_commands(commands: Sequence[Command], context: JobContext, interpr
         if clues and clues.waits is not None and (clues.waits or find_script_path(command)):
             is_alone = sum(effect.at == command.at for effect in context.actions.unknown_effects) <= 1
             clues.waits = clues.waits if is_alone else None
+
+
+def _interpret_call(call: Command, started: Sequence[Command], context: JobContext, interpreter: Interpreter) -> None:
+    """Record the commands of a script or task runner, and then the row that a user wrote for it."""
+
+    def read(inner: Interpreter) -> None:
+        inner.add_unread(call)
+        if call.is_script:
+            interpret_commands(started, context, inner, call.shell)
+        else:
+            _interpret_runner(call, started, context, inner)
+
+    def interpret(command: Command) -> None:
+        interpreter.interpret(command)
+        if command.at != call.at:
+            step.note_position()
+
+    if (match := find_match(call, context)) is None:
+        read(interpreter)
+        return
+    with DeclaredStep(match.name, match.location, context) as step:
+        read(replace(interpreter, interpret=interpret))
+    interpreter.record_row(call, match, step)
 
 
 def _only_requires_input(previous: Sequence[Command], command: Command, context: JobContext) -> bool:
@@ -102,12 +139,12 @@ def _may_deliver(command: str) -> bool:
 
 
 def _interpret_runner(
-    runner: Command, started: Sequence[Command], context: JobContext, interpret: Callable[[Command], None]
+    runner: Command, started: Sequence[Command], context: JobContext, interpreter: Interpreter
 ) -> None:
     actions, folder = context.actions, context.actions.current.get("folder", "")
     earlier, actions.unknown_effects = actions.unknown_effects, []
     first = len(actions.checks)
-    interpret_commands(started, context, interpret)
+    interpret_commands(started, context, interpreter)
     actions.current["folder"] = folder
     unknown, actions.unknown_effects = actions.unknown_effects, []
     if _INSTALLS.fullmatch(" ".join(runner.words[:2])):  # its hooks set up tools, like those of the dependencies
@@ -118,7 +155,7 @@ def _interpret_runner(
         ]
     places, count = {command.at for command in started}, len(actions.checks)
     own_checks = [check for check in actions.checks if check.at in places]
-    working = [command for command in started if command.name not in _IDLE]
+    working = [command for command in started if command.name not in _IDLE and not command.is_script]
     if not working:
         runner = replace(runner, fails=False, why=f"`{clip(' '.join(runner.words))}` checks nothing")
     elif runner.fails and not any(command.fails or command.stops for command in working):
@@ -126,7 +163,7 @@ def _interpret_runner(
     elif own_checks and not unknown and not any(check.blocks or check.why == SOMETIMES for check in own_checks):
         runner = replace(runner, fails=False, why=own_checks[0].why)
     actions.is_migration_task = any(touch.verb == "migrate" and touch.at in places for touch in actions.touches)
-    interpret(replace(runner, is_expanded=not unknown))
+    interpreter.interpret(replace(runner, is_expanded=not unknown))
     actions.is_migration_task = False
     named = actions.checks[count:]
     programs = sum(not command.is_expanded for command in working)

@@ -1,95 +1,118 @@
-"""Record the effects that `sources.github_actions.actions` declares for actions and workflows that cannot be evaluated."""
+"""Record an action or called workflow with the description of a user."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from fnmatch import fnmatchcase
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import islice, product
 
-from auditor.analysis.steps.effects.deployments import pulled_setting, record_touch
-from auditor.analysis.vocabulary.stages import names_production
-from auditor.collectors.github_actions import DECLARED_VALUE, DeclaredAction
-from auditor.collectors.github_actions.jobs.targets import TARGET_INPUTS
+import msgspec
+from msgspec import UNSET, Struct
+from msgspec.structs import replace
+
+from auditor.analysis.steps.commands.declared_commands import DeclaredStep
+from auditor.analysis.tools import templates
+from auditor.analysis.tools.declared import UserTool
+from auditor.analysis.tools.matching import Call, select_row
+from auditor.analysis.tools.schema import Description, Rule
+from auditor.collectors.github_actions import DECLARED_VALUE, DeclaredAction, known_actions
+from auditor.collectors.github_actions.known_actions.described import record_call
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.values.lookup import Lookup
-from auditor.model.facts.actions import ImageSetting, Touch, Trace
+from auditor.model.configuration import DeclaredTool
+from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.text.located import Text
 
-_TARGET_NAMES = (*TARGET_INPUTS, "cluster", "cluster_name", "cluster-name", "namespace")
-_IMAGE_NAMES = ("digest", "image_digest", "image_ref", "image")
-_UNKNOWN_TARGET = "$"
-"""A namespace that `record_touch` records as unknown."""
+SETTING = "`sources.github_actions.actions`"
+"""Stands for the file of the description that this setting is translated to."""
+_MAX_TARGETS = 100
+_EVERYTHING = "*"
+"""The name in a template for all inputs and variables of a step."""
 
 
-def find_declaration(name: str, declarations: Mapping[str, DeclaredAction]) -> DeclaredAction | None:
-    """Return the declaration for `OWNER/NAME[/PATH]`. An exact name precedes globs."""
-    matching = [key for key in declarations if fnmatchcase(name.lower(), key.lower())]
-    return declarations[min(matching, key=lambda key: "*" in key)] if matching else None
+def translate_actions(actions: Mapping[str, DeclaredAction]) -> DeclaredTool:
+    """Return `sources.github_actions.actions` as a description."""
+    rows = {
+        name: Rule(effect="deploy", cluster=_to_template(each.deploys), images=_to_template(each.image))
+        if each.deploys
+        else Rule(effect="none")
+        for name, each in actions.items()
+    }
+    return DeclaredTool(file=SETTING, description=msgspec.json.encode(Description(actions={**rows})).decode())
 
 
-def record_declaration(
-    declared: DeclaredAction, step: ActionStep, inputs: Mapping[str, Text], lookup: Lookup, shown: Sequence[Touch] = ()
-) -> None:
-    """Record a deployment for each target that the step can have. `inputs`: its `with`, as written. `shown`: the changes
-    that the files of the action show. Their targets get no second deployment."""
-    if declared.deploys is False:
-        return
-    command = step.command([])
-    images = [
-        setting
-        for image in (_list_values(declared.image, step, inputs, lookup) if declared.image else ())
-        if (setting := pulled_setting(command, "", "image", image, step.context)) is not None
-    ]
-    if not declared.image:
-        trace = Trace(kind="unknown", text=step.tool)
-        images = [ImageSetting(key="image", form="reference", trace=trace, at=step.at)]
-    variables = [text.text for text in lookup.env[0].values()] if lookup.env else []
-    secrets = step.context.secrets_in(" ".join([*map(step.value, step.inputs), *map(lookup.fill, variables)]))
-    targets = [""] if declared.deploys is True else _list_values(declared.deploys, step, inputs, lookup)
-    for target in [target for target in targets if not _deploys_to(shown, target or step.context.environment)]:
-        is_known = "$" not in target and bool(target or declared.deploys is True)
-        record_touch(
-            step.context,
-            step.at,
-            "deploy",
-            step.tool,
-            namespace="" if is_known else _UNKNOWN_TARGET,
-            cluster=target if is_known else "",
-            credentials=secrets or step.context.login_credentials(),
-            images=images,
-            why=step.why,
-        )
-
-
-def _deploys_to(touches: Sequence[Touch], target: str) -> bool:
-    """Return whether one of the changes is a deployment to a target. All names of production are the same target."""
-    return any(
-        name == target or (names_production(name) and names_production(target))
-        for touch in touches
-        for name in (touch.namespace, touch.environment, touch.cluster)
-        if name and touch.verb == "deploy"
-    )
-
-
-def _list_values(setting: str, step: ActionStep, inputs: Mapping[str, Text], lookup: Lookup) -> list[str]:
-    """Return the values of `env.NAME`, `with.NAME` or a literal name. A value is "" if the step does not set it."""
+def _to_template(setting: str | bool) -> str:
+    if isinstance(setting, bool):
+        return ""
     match = DECLARED_VALUE.fullmatch(setting)
-    if match is None:
-        return [setting]
-    kind, name = match.groups()
-    if kind == "env":
-        return list(step.context.variables.get(name, ("",)))
-    written = next((text for key, text in inputs.items() if key.lower() == name.lower()), None)
-    values = lookup.value_of(written).texts if written is not None else None
-    return list(values or [step.value(name.lower())])
+    return setting if match is None else f"{{{'$' if match[1] == 'env' else ''}{match[2]}}}"
 
 
-def suggest_declaration(name: str, inputs: Mapping[str, Text], variables: Mapping[str, Text]) -> str:
-    """Return how to declare an action in auditor.yaml, with the input or variable that seems to contain its target."""
-    settings = [(key.lower(), f"with.{key}") for key in inputs] + [(key.lower(), f"env.{key}") for key in variables]
-    target = next((setting for known in _TARGET_NAMES for key, setting in settings if key == known), "production")
-    image = next((setting for known in _IMAGE_NAMES for key, setting in settings if key.replace("-", "_") == known), "")
-    values = f'deploys: "{target}"' + (f', image: "{image}"' if image else "")
-    return (
-        f'If it deploys, add `actions: {{"{name[:200]}": {{{values}}}}}` below `sources.github_actions` in '
-        "auditor.yaml. If it does not, set `deploys: false`."
-    )
+class Declaration(Struct, frozen=True):
+    """The rows of a user for a step or call: one for each target that it can have."""
+
+    tool: UserTool
+    step: ActionStep
+    calls: list[Call]
+
+    def begin(self, *, is_whole_job: bool = False) -> DeclaredStep:
+        """Return the step, to evaluate it without the description."""
+        location = self.tool.locate(self.calls[0].key)
+        return DeclaredStep(self.step.name, location, self.step.context, is_whole_job=is_whole_job)
+
+    def record(self, evaluated: DeclaredStep) -> None:
+        """Replace the unknown effects of the step."""
+        step, actions = self.step, self.step.context.actions
+        if self.tool.name != SETTING:
+            may_add = not known_actions.has_handler(step.name)
+            evaluated.apply(self.calls, lambda call: record_call(call, step), may_add=may_add)
+        elif evaluated.list_unknown():
+            first, earlier = len(actions.touches), list(actions.declared_effects)
+            evaluated.apply(self.calls, lambda call: record_call(call, step), may_add=False, keeps_findings=False)
+            # This setting cannot describe the platform, and its deployments always have an image.
+            unknown = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=step.tool), at=step.at)
+            images = [] if self.calls[0].rule.images else [unknown]
+            actions.declared_effects = earlier
+            actions.touches[first:] = [
+                replace(each, images=each.images or images, platform=UNSET, waits="", program=UNSET)
+                for each in actions.touches[first:]
+            ]
+
+
+def find_declaration(step: ActionStep, inputs: Mapping[str, Text], lookup: Lookup) -> Declaration | None:
+    """Return the rows for a step or call, None unless one applies to each of its targets. `inputs`: its `with`, as
+    written."""
+    if (found := step.context.workspace.tools.find_action(step.name)) is None:
+        return None
+    tool, key = found
+    if tool.name == SETTING and step.name.startswith(("docker://", ".")) and not lookup.node.problem:
+        return None
+    rows = [replace(row, credentials=row.credentials or f"{{{_EVERYTHING}}}") for row in tool.actions[key]]
+    rows = [replace(row, tool=row.tool or _name_tool(step)) for row in rows]
+    calls = [select_row(tool, key, rows, [], read) for read in _list_readers(rows, step, inputs, lookup)]
+    described = [call for call in calls if call is not None and call.rule.is_described]
+    return Declaration(tool, step, described) if len(described) == len(calls) else None
+
+
+def _name_tool(step: ActionStep) -> str:
+    return step.name if step.name.startswith((".", "docker://")) else step.tool
+
+
+def _list_readers(
+    rows: Sequence[Rule], step: ActionStep, inputs: Mapping[str, Text], lookup: Lookup
+) -> Iterator[templates.ReadValue]:
+    """Yield a function that reads inputs and variables, for each combination of the values that name the target."""
+
+    def list_values(name: str) -> Sequence[str]:
+        if name.startswith("$"):
+            return step.context.variables.get(name[1:]) or ("",)
+        written = next((text for key, text in inputs.items() if key.lower() == name.lower()), None)
+        return (lookup.value_of(written).texts if written is not None else None) or (step.read(name),)
+
+    variables = (lookup.fill(text.text) for text in (lookup.env[0].values() if lookup.env else ()))
+    shared = {name: " ".join(list_values(name)) for row in rows for name in templates.list_names(row.images)}
+    shared[_EVERYTHING] = " ".join([*map(step.value, step.inputs), *variables])
+    names = list(dict.fromkeys(templates.list_names("".join(r.environment + r.namespace + r.cluster for r in rows))))
+    combinations = list(islice(product(*map(list_values, names)), _MAX_TARGETS + 1))
+    for values in combinations if len(combinations) <= _MAX_TARGETS else [("$",) * len(names)]:
+        known = shared | dict(zip(names, values, strict=True))
+        yield lambda name, known=known: known[name] if name in known else step.read(name)  # type: ignore[misc]

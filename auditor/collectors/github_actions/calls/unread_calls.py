@@ -37,11 +37,8 @@ from auditor.analysis.vocabulary.secrets import (
 )
 from auditor.analysis.vocabulary.stages import resembles_production
 from auditor.collectors.github_actions import DeclaredAction, known_actions
-from auditor.collectors.github_actions.calls.declared_actions import (
-    find_declaration,
-    record_declaration,
-    suggest_declaration,
-)
+from auditor.collectors.github_actions.calls.declared_actions import SETTING, Declaration, find_declaration
+from auditor.analysis.tools.suggestions import suggest_action
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.calls.other_actions import suggests_scan
 from auditor.collectors.github_actions.credentials.permissions import permissions_of
@@ -52,7 +49,7 @@ from auditor.collectors.github_actions.values.conditions import skips_target_req
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
-from auditor.model.facts.actions import ImageSetting, Trace
+from auditor.model.facts.actions import ImageSetting, Trace, UnknownCommand
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.located import Text
@@ -92,14 +89,14 @@ _WHOLE_PIPELINE = compile_lazily(r"(?i)audit|build|check|cicd|lint|pipeline|rele
 _BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
 
 
-def record_unread_call(lookup: Lookup, job: JobSigns, declarations: Mapping[str, DeclaredAction], scope: Scope) -> None:
+def record_unread_call(lookup: Lookup, job: JobSigns, scope: Scope) -> None:
     """Record the known or declared effects of a call. Otherwise, it can deploy if it receives secrets or an identity."""
     node, context = lookup.node, job.context
     assert node.job.uses is not None
     name, at = node.job.uses.text.partition("@")[0], node.job.uses.at
-    declared = find_declaration(name, declarations)
-    if declared is not None and not known_actions.has_handler(name.lower()):
-        _record_declaration(declared, lookup, context, node.job.at)
+    declarations = _find_declarations(lookup, context, node.job.at)
+    if declarations and not known_actions.has_handler(name.lower()):
+        _record_declarations(declarations, [UnknownCommand(message=node.problem, at=at, command=name)])
         return
     call = _describe_call(lookup, context, node.job.at)
     if known_actions.run_action(call):
@@ -247,7 +244,7 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     stages = {stage for name in job.names for stage in stages_of_title(name)} or stages_of_title(file_name)
     is_shown = bool(job.choices) or is_named or stages == {"other"} or job.removes_previews
     is_for_other_stage = job.find_stage(at) == "other" and is_shown
-    hint = f"{node.hint} {suggest_declaration(workflow, node.job.inputs, {})}".strip()
+    hint = f"{node.hint} {suggest_action(workflow, node.job.inputs, (), context.workspace.tools)}".strip()
     texts = [file_name, *job.names, *node.job.inputs, *secrets]
     stages = stages or {stage for name in job.choices for stage in stages_of_name(name)}
     stages = stages or stages_of_arguments(
@@ -316,33 +313,41 @@ def _record_task(workflow: str, job: JobSigns, at: At) -> None:
     record_touch(context, at, verb, workflow, credentials=credentials[:1], command=command, unread=True)
 
 
-def apply_call_declaration(
-    steps: list[UnreadStep], context: JobContext, lookup: Lookup, declarations: Mapping[str, DeclaredAction]
-) -> list[UnreadStep]:
-    """Replace the unknown commands in the workflow of another repository by the declared effect of this workflow, and
-    return the commands that remain. Without a declaration, suggest one."""
-    call, caller = None, lookup.node.caller
-    while caller is not None:
-        call = caller if caller.job.uses is not None and not local_path(caller.job.uses.text) else call
-        caller = caller.caller
-    if not steps or call is None or call.job.uses is None:
-        return steps
-    name, at = call.job.uses.text.partition("@")[0], steps[0].effect.at
-    declared = find_declaration(name, declarations)
-    if declared is None:
-        clues = context.actions.clues.setdefault(at, Clues())
-        clues.hint = clues.hint or suggest_declaration(name, call.job.inputs, {})
-        return steps
-    _record_declaration(declared, replace(lookup, node=call, env=()), context, at)
-    return []
+def apply_call_declaration(steps: list[UnreadStep], context: JobContext, lookup: Lookup) -> list[UnreadStep]:
+    """Replace the unknown commands in a called workflow by the effect that a user describes for this workflow, and return
+    the commands that remain. For a workflow of another repository, suggest a description."""
+    calls, caller = list[JobNode](), lookup.node.caller
+    while caller is not None and steps:
+        calls, caller = [caller, *calls], caller.caller
+    actions = context.actions
+    for call in calls:
+        at, unknown = steps[0].effect.at, list(actions.unknown_effects)
+        if declarations := _find_declarations(replace(lookup, node=call, env=()), context, at):
+            _record_declarations(declarations, unknown)
+            remaining = [step for step in steps if step.effect in actions.unknown_effects]
+            if declarations[0].tool.name == SETTING:  # the facts keep the commands
+                actions.unknown_effects = unknown
+            return remaining
+        if call.job.uses is not None and not local_path(call.job.uses.text):
+            clues, name = actions.clues.setdefault(at, Clues()), call.job.uses.text.partition("@")[0]
+            clues.hint = clues.hint or suggest_action(name, call.job.inputs, (), context.workspace.tools)
+    return steps
 
 
-def _record_declaration(declared: DeclaredAction, lookup: Lookup, context: JobContext, at: At) -> None:
-    """Record the declared effect of a call, for each value of its matrix."""
-    job, shown = lookup.node.job, list(context.actions.touches)
-    for leg in (job.matrix.legs if job.matrix is not None else ()) or [{}]:
-        variant = replace(lookup, leg=leg, env=(job.secrets,))
-        record_declaration(declared, _describe_call(variant, context, at), job.inputs, variant, shown)
+def _find_declarations(lookup: Lookup, context: JobContext, at: At) -> list[Declaration]:
+    """Return the rows of a user for each value of the matrix of a call, [] unless all of them have one."""
+    job = lookup.node.job
+    legs = ((job.matrix.legs if job.matrix is not None else ()) or [{}]) if context.workspace.tools.tools else []
+    variants = (replace(lookup, leg=leg, env=(job.secrets,)) for leg in legs)
+    found = [find_declaration(_describe_call(each, context, at), job.inputs, each) for each in variants]
+    return [each for each in found if each is not None] if all(found) else []
+
+
+def _record_declarations(declarations: list[Declaration], unknown: list[UnknownCommand]) -> None:
+    """Replace the unknown commands of a job by each declaration."""
+    for declaration in declarations:
+        declaration.step.context.actions.unknown_effects = list(unknown)
+        declaration.record(declaration.begin(is_whole_job=True))
 
 
 def _describe_call(lookup: Lookup, context: JobContext, at: At) -> ActionStep:

@@ -35,7 +35,6 @@ class Repository(Struct, frozen=True, kw_only=True):
     locked: Callable[[str], Mapping[str, str]]
     """Returns, for the path of a workflow, the commits of its actions in the lockfile."""
     others: OtherRepositories
-    declared_actions: Mapping[str, DeclaredAction]
     finished: dict[str, list[Actions]] = {}
     """Path of an evaluated workflow -> the outputs and artifacts of its jobs, for workflows that run after it."""
     analyzed: dict[str, list[AnalyzedJob]] = {}

@@ -214,7 +214,6 @@ def _analyze(
         value_inputs=ValueInputs(CheckedOutCode(context)),
         outsiders=OutsiderInputs(Guards(visits, legs.environment)),
         files=files,
-        declared=repository.declared_actions,
         locked=repository.locked_actions(node.workflow),
         images=list_job_images(lookup),
         windows=runs_on_windows(lookup),
@@ -225,7 +224,7 @@ def _analyze(
     signs.names += [legs.stage] if legs.stage else []
     if node.problem:
         reader.accounts.add_call(lookup, context)
-        record_unread_call(lookup, signs, repository.declared_actions, scope)
+        record_unread_call(lookup, signs, scope)
     variants, own_clusters = list[Variant](), list[bool]()
     effects: list[LegEffects] = []
     call_effects = context.actions.unknown_effects
@@ -263,7 +262,7 @@ def _complete_changes(job: AnalyzedJob, repository: Repository) -> None:
     job.known_touches, job.unread_steps = list(actions.touches), list(steps)
     if job.node.problem and not job.signs.is_unread_deployment:
         steps = []  # `record_unread_call` has evaluated the call
-    steps = apply_call_declaration(steps, context, job.lookup, repository.declared_actions)
+    steps = apply_call_declaration(steps, context, job.lookup)
     if (question := record_unread_steps(steps, job.signs)) is not None:
         context.mark_unknown(("touches",), question.reason, question.at, question.hint)
     note_possible_tags(job.signs, job.node)

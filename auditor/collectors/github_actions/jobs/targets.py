@@ -4,15 +4,13 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from auditor.analysis.tools.suggestions import TARGET_INPUTS
 from auditor.analysis.vocabulary.purposes import stages_of_name
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
 
-TARGET_INPUTS = ("environment", "environment_name", "environment-name", "env", "deploy_env", "target", "stage")
-"""Inputs of called workflows that usually contain the target, the most specific first. They do not make a job wait for
-an approval, as `environment` of the job does."""
 _ENVIRONMENT_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:env|environ|environment|stage|space|sandbox)(?:[_-]?name)?$")
 _OTHER_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:source|src|from|origin|build|node|rails|rack|mix|test)[_-]")
 _NAME = compile_lazily(r"[\w-]+")

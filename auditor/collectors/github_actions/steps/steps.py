@@ -34,11 +34,8 @@ from auditor.analysis.tools.unread import note_waiting_inputs
 from auditor.collectors.github_actions import DeclaredAction, known_actions
 from auditor.collectors.github_actions.budget import CHANGING_JOB, EFFECTS, STEP, Budget
 from auditor.collectors.github_actions.calls import other_actions
-from auditor.collectors.github_actions.calls.declared_actions import (
-    find_declaration,
-    record_declaration,
-    suggest_declaration,
-)
+from auditor.collectors.github_actions.calls.declared_actions import find_declaration
+from auditor.analysis.tools.suggestions import suggest_action
 from auditor.collectors.github_actions.credentials.account_uses import AccountUses
 from auditor.collectors.github_actions.credentials.step_credentials import StepCredentials, count_effects
 from auditor.collectors.github_actions.inputs import request_code
@@ -95,6 +92,7 @@ from auditor.readers.github_expressions import Prefix, known
 from auditor.readers.shell.simple import SHELLS
 from auditor.readers.shell.state import State
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip, sentence
@@ -115,8 +113,6 @@ class StepReader(Struct, kw_only=True):
 
     context: JobContext
     files: JobFiles
-    declared: Mapping[str, DeclaredAction] = {}
-    """Name or glob of an action -> its effect, from auditor.yaml."""
     locked: Mapping[str, str] = {}
     """Reference of an action -> commit, from the lockfile."""
     images: list[JobImage] = []
@@ -399,7 +395,8 @@ class StepReader(Struct, kw_only=True):
             len(actions.touches),
         )
         self.values.allow_defaults(script.text, lookup)
-        may_be_replaced = self.values.may_be_replaced or bool(actions.unknown_effects)
+        declared_count = len(actions.declared_effects)
+        may_be_replaced = self.values.may_be_replaced or bool(actions.unread_code)
         state = run_script(
             text,
             script.locate,
@@ -432,7 +429,7 @@ class StepReader(Struct, kw_only=True):
             self._note_unreadable_script(script.at)
         if step.id:
             origins = self._set_script_outputs(step, state, lookup)
-            if len(actions.unknown_effects) == unknown_count:
+            if (len(actions.unknown_effects), len(actions.declared_effects)) == (unknown_count, declared_count):
                 self.values.record_outputs(step.id, script.text, state, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
         self.values.record_variables(script.text, state, is_optional=is_optional)
@@ -462,6 +459,20 @@ class StepReader(Struct, kw_only=True):
         return earlier
 
     def _run_action(self, step: Step, uses: Text, lookup: Lookup, level: int, why: str) -> None:
+        """Evaluate an action, and replace its unknown effects if a user describes it."""
+        tools, declared = self.context.workspace.tools, None
+        if tools.tools and tools.find_action(name := _name_action(uses)) is not None:
+            action = self._describe_action(step, name, uses.text.partition("@")[2], lookup, why)
+            declared = find_declaration(action, step.inputs, lookup)
+        if declared is None:
+            self._read_action(step, uses, lookup, level, why, is_declared=False)
+            return
+        with declared.begin() as evaluated:
+            self._read_action(step, uses, lookup, level, why, is_declared=True)
+        self.values.set_variables(lookup)
+        declared.record(evaluated)
+
+    def _read_action(self, step: Step, uses: Text, lookup: Lookup, level: int, why: str, *, is_declared: bool) -> None:
         folder = local_path(uses.text)
         if folder or uses.text in {"./", "."}:
             self._run_local_action(step, uses, folder or ".", lookup, level)
@@ -472,15 +483,38 @@ class StepReader(Struct, kw_only=True):
             if not (name.endswith("-action") and "args" in step.inputs and known_actions.find_key(name) == name):
                 self.value_inputs.run_action(step, uses, lookup)
                 self.context.add_unknown_command(uses.text[:120], uses.at, "container")
+                self._suggest_description(step, uses, -1)
                 self._note_scan(uses)
                 return
         else:
             name, _, reference = uses.text.partition("@")
             self._add_image(referenced_code(uses, "action", self.locked.get(uses.text, "")))
-        if (inline := _find_inline_powershell(step, uses)) and find_declaration(name, self.declared) is None:
+        if (inline := _find_inline_powershell(step, uses)) and not is_declared:
             self.value_inputs.run_action(step, uses, lookup)
             self._run_script(replace(step, shell=Text("pwsh {0}", step.at)), inline, lookup)
             return
+        action = self._describe_action(step, name, reference, lookup, why)
+        record_fetched_files(action, lookup)
+        loaded_secrets.note_action(action.name, self.context)
+        if action.name == "actions/checkout":
+            self._check_out(step, action, lookup)
+        self.has_upstream_files |= request_code.downloads_into_workspace(step)
+        if action.name == "actions/github-script" and (code := step.inputs.get("script")) is not None:
+            self.values.may_be_replaced |= "exportVariable" in code.text
+        unknown_count = len(self.context.actions.unknown_effects)
+        hint = self._run_other_action(step, uses, action, lookup, level, is_declared=is_declared)
+        self._suggest_description(step, uses, unknown_count, hint)
+
+    def _suggest_description(self, step: Step, uses: Text, first: int, hint: str = "") -> None:
+        """Add a description of an action to the hints of its unknown effects, which start at the position `first`."""
+        actions = self.context.actions
+        if effects := actions.unknown_effects[first:]:
+            suggestion = suggest_action(_name_action(uses), step.inputs, step.env, self.context.workspace.tools)
+            for effect in effects:
+                actions.clues.setdefault(effect.at, Clues()).hint = f"{hint} {suggestion}".strip()
+
+    def _describe_action(self, step: Step, name: str, reference: str, lookup: Lookup, why: str) -> ActionStep:
+        """Return a step with the values of its inputs."""
         inputs = {
             key.lower(): Text(self._fill_input(key, value, lookup), value.at, value.literal)
             for key, value in step.inputs.items()
@@ -497,29 +531,11 @@ class StepReader(Struct, kw_only=True):
             name.lower(), reference, _major_version(reference), inputs, self.context, step.at, why, _list_starts(lookup)
         )
         action.env = step.env
-        record_fetched_files(action, lookup)
-        loaded_secrets.note_action(action.name, self.context)
-        if action.name == "actions/checkout":
-            self._check_out(step, action, lookup)
-        self.has_upstream_files |= request_code.downloads_into_workspace(step)
-        if action.name == "actions/github-script" and (code := step.inputs.get("script")) is not None:
-            self.values.may_be_replaced |= "exportVariable" in code.text
-        actions = self.context.actions
-        unknown_count, touch_count = len(actions.unknown_effects), len(actions.touches)
-        hint = self._run_other_action(step, uses, action, lookup, level)
-        if len(actions.unknown_effects) == unknown_count:
-            return
-        declared = find_declaration(name, self.declared)
-        if declared is None:
-            hint = f"{hint} {suggest_declaration(name, step.inputs, step.env)}".strip()
-            for effect in actions.unknown_effects[unknown_count:]:
-                actions.clues.setdefault(effect.at, Clues()).hint = hint
-            return
-        del actions.unknown_effects[unknown_count:]
-        self.values.set_variables(lookup)
-        record_declaration(declared, action, step.inputs, lookup, actions.touches[touch_count:])
+        return action
 
-    def _run_other_action(self, step: Step, uses: Text, action: ActionStep, lookup: Lookup, level: int) -> str:
+    def _run_other_action(
+        self, step: Step, uses: Text, action: ActionStep, lookup: Lookup, level: int, *, is_declared: bool
+    ) -> str:
         """Evaluate an action of another repository: its steps if it is a composite action that can be read, otherwise
         its known effects. Return how to make it readable, "" if this does not help."""
         hint, definition = "", None
@@ -533,7 +549,6 @@ class StepReader(Struct, kw_only=True):
             self._run_composite_action(step, definition, lookup, level)
             return ""
         self.value_inputs.run_action(step, uses, lookup)
-        is_declared = find_declaration(action.name, self.declared) is not None
         locked = replace(action, reference=reference.partition("@")[2])
         self.outsiders.add_action(step, locked, lookup, self.value_inputs.code, is_declared=is_declared)
         builds = self.context.actions.builds
@@ -617,6 +632,7 @@ class StepReader(Struct, kw_only=True):
             self.value_inputs.run_action(step, uses, lookup)
             self._set_outputs(step, lookup, {}, has_unknown_outputs=True)
             self.context.add_unknown_command(uses.text[:120], uses.at, "action")
+            self._suggest_description(step, uses, -1)
             return
         self._run_composite_action(step, action, lookup, level)
 
@@ -646,6 +662,14 @@ class StepReader(Struct, kw_only=True):
             texts = inner.list_output_texts(text) or (() if "${{ steps." in text else (text,))
             if step.id and texts and outputs[name].kind not in DIGEST_ORIGINS:
                 lookup.script_outputs[f"{lookup.step_prefix}{step.id}.{name}"] = texts
+
+
+def _name_action(uses: Text) -> str:
+    """Return an action without its version, as descriptions name it."""
+    name = uses.text.partition("@")[0]
+    if name.startswith("docker://"):
+        return f"docker://{split(name.removeprefix('docker://'))[0]}"
+    return f"./{name[2:]}" if name.startswith("$/") else "./" if name == "." else name
 
 
 def _fill_script(step: Step, script: Script, lookup: Lookup) -> str:

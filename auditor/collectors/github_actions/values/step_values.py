@@ -184,7 +184,7 @@ class StepValues(Struct):
         if file is None:
             self._commands += state.commands
             return
-        if actions.unknown_effects or actions.storage.may_be_downloaded(file[1]):
+        if actions.unread_code or actions.storage.may_be_downloaded(file[1]):
             return
         if any(each.name in _FILE_WRITERS or file[2] in " ".join(each.words) for each in self._commands):
             return

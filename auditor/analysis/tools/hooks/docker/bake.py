@@ -49,7 +49,7 @@ def list_images(files: Sequence[str], targets: Sequence[str], command: Command, 
             targets = [name for kind, name in blocks if kind == "target"] or list(services)
         if not targets and not any(name == "default" for _, name in blocks):
             targets = list(services)
-        definition = _Definition(blocks, services, command, has_defaults=not context.actions.unknown_effects)
+        definition = _Definition(blocks, services, command, has_defaults=not context.actions.unread_code)
         return list(dict.fromkeys(tag for name in targets or ["default"] for tag in definition.list_tags(name)))
     except (HclError, RecursionError, Unreadable, _UnknownError, yaml.TextError):
         return []
