@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from msgspec import UNSET, Struct, UnsetType
+from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks import exit_codes
 from auditor.analysis.steps.context import JobContext, UnknownValue, remove_marks
 from auditor.analysis.steps.effects.deployments import record_touch, referenced_images
 from auditor.analysis.steps.effects.scanning import NO_EXIT, parse_severities, record_command_scan
+from auditor.analysis.steps.effects.uploading import record_upload
 from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin
 from auditor.analysis.steps.images.images import record_builds
 from auditor.analysis.tools.matching import Call
 from auditor.analysis.vocabulary.secrets import is_for_cloud
 from auditor.analysis.vocabulary.stages import names_other_environment, resembles_production
 from auditor.model.facts.actions import Check, ImageSetting, Platform
+from auditor.model.place import At
 from auditor.readers.shell.state import Command
 
 _DRY_RUN = "with --dry-run --dryrun --what-if --no-execute-changeset"
@@ -27,8 +30,11 @@ class Deployment(Struct):
     platform: Platform | UnsetType
 
 
-def record_effect(call: Call, command: Command, context: JobContext, action: str = "") -> None:
-    """Record the effect of a row. For an action, `action` is its name, and `command` has no words."""
+def record_effect(
+    call: Call, command: Command, context: JobContext, action: str = "", images_at: At | None = None
+) -> None:
+    """Record the effect of a row. For an action, `action` is its name, `command` has no words, and `images_at` is the
+    location of the input with the images that it deploys."""
     rule = call.rule
     tool = rule.tool or (action.split("/")[1] if "/" in action else action) or call.name_program(command)
     if rule.effect in {"check", "scan"} and not (command.words and exit_codes.idle_argument(command)):
@@ -36,7 +42,11 @@ def record_effect(call: Call, command: Command, context: JobContext, action: str
     elif rule.effect == "build":
         record_builds(command, _list_images(call), context, pushes=call.holds(rule.pushes) is not False)
     elif rule.effect in {"change", "deploy", "migrate", "observe", "rollback"}:
-        _record_change(call, tool, command, context, action)
+        _record_change(call, tool, command, context, action, images_at or command.at)
+    elif rule.effect in {"upload", "upload_chart"} and not call.holds(_DRY_RUN):
+        record_upload(
+            context, "package" if rule.effect == "upload" else "chart", tool, call.fill(rule.name), command.at
+        )
 
 
 def _list_images(call: Call) -> list[str]:
@@ -72,7 +82,7 @@ def _record_check(call: Call, tool: str, command: Command, context: JobContext) 
         )
 
 
-def _record_change(call: Call, tool: str, command: Command, context: JobContext, action: str) -> None:
+def _record_change(call: Call, tool: str, command: Command, context: JobContext, action: str, images_at: At) -> None:
     rule, verb = call.rule, adjust_verb(call.rule.effect, call, command, context)
     deploys = verb == "deploy"
     keys = [call.read(f"${variable}") for variable in call.tool.description.keys if not action]
@@ -88,7 +98,7 @@ def _record_change(call: Call, tool: str, command: Command, context: JobContext,
         environment=known_environment(call.fill(rule.environment)),
         name=call.fill(rule.name),
         credentials=credentials or (context.login_credentials() if action else find_credentials(command, context)),
-        images=referenced_images(command, _list_images(call), context) if deploys else [],
+        images=referenced_images(replace(command, at=images_at), _list_images(call), context) if deploys else [],
         platform=rule.platform if deploys and rule.platform else UNSET,
         builds_image=deploys and call.holds(rule.builds) is not False,
         waits=waits,

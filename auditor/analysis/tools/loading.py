@@ -21,6 +21,7 @@ _EXAMPLES = (b"\nexamples:", b"\naction_examples:")
 """The last keys of a file. Only tests read them."""
 _TRAITS_OF_DEPLOYERS: tuple[Trait, ...] = ("changes_services", "deploying_options", "package_program", "rolls_back")
 """The traits that a description without a hook has if one of its commands deploys."""
+_EMPTY = Rule()
 
 
 class Tool:
@@ -34,7 +35,7 @@ class Tool:
         commands = [(key.split(), rules) for key, rules in _list_rules(description.commands, description.defaults)]
         self.commands = sorted(commands, key=lambda each: (each[0] == ["*"], -len(each[0]), each[0].count("*")))
         """The words and rows of each subcommand, in the order of precedence."""
-        self.actions = {key.lower(): rules for key, rules in _list_rules(description.actions, Rule())}
+        self.actions = {key.lower(): rules for key, rules in _list_rules(description.actions, _EMPTY)}
         self.unlisted = replace(description.defaults, effect="unknown", runs="")
         """The row for other subcommands."""
         self.is_evaluated = bool(description.hook) or any(rule.is_described for _, rules in commands for rule in rules)
@@ -59,7 +60,7 @@ def split_key(key: str) -> list[str]:
 def _list_rules(entries: Mapping[str, Rows], defaults: Rule) -> Iterator[tuple[str, list[Rule]]]:
     for key, entry in entries.items():
         rows = [Rule(effect=entry)] if isinstance(entry, str) else [entry] if isinstance(entry, Rule) else entry
-        rules = [_complete(row, defaults) for row in rows]
+        rules = rows if defaults is _EMPTY else [_complete(row, defaults) for row in rows]
         for name in split_key(key):
             yield name, rules
 
@@ -131,7 +132,12 @@ def find_action(name: str) -> tuple[Tool, str] | None:
 def list_action_keys(name: str) -> list[str]:
     """Return the keys that can describe an action, the most specific first."""
     parts = name.split("/")
-    return [name, "/".join([*parts[:2], "*"]), f"{parts[0]}/*"]
+    return [name, *("/".join([*parts[:length], "*"]) for length in range(len(parts), 0, -1))]
+
+
+def find_action_row(name: str) -> Rule:
+    """Return the last row of a built-in action, which has its properties. For other actions, the row is empty."""
+    return found[0].actions[found[1]][-1] if (found := find_action(name)) is not None else _EMPTY
 
 
 def is_evaluated(program: str) -> bool:

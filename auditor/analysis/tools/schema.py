@@ -8,7 +8,7 @@ A condition is `always`, `never`, `unknown`, `with TEST...` (one test holds) or 
 `NAME` (it is set, and not to `false`) or `NAME=VALUE`, with the names of a placeholder.
 """
 
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal
 
 from msgspec import Meta, Struct
 
@@ -16,7 +16,7 @@ from auditor.model.facts.actions import Platform
 
 Effect = Literal[
     "deploy", "rollback", "migrate", "change", "observe", "build", "scan", "check", "none", "unknown", "likely_deploy",
-    "group",
+    "group", "upload", "upload_chart",
 ]  # fmt: skip
 Condition = Annotated[str, Meta(pattern=r"^(always|never|unknown|(with|unless)( \S+)+)?$")]
 Trait = Literal[
@@ -25,6 +25,15 @@ Trait = Literal[
     "tags_only", "test_runner", "verbs", "writes_deploy",
 ]  # fmt: skip
 """A property of the programs of a tool. docs/contributing/tools.md describes each one."""
+Switches = Annotated[str, Meta(pattern=r"^([^\s=]+=\S+( |$))*$")]
+"""Tests such as `dry-run=true $MODE=plan` for inputs and variables, of which one must hold. A value matches one word of
+the input, and `*` matches any text."""
+ActionTrait = Literal[
+    "applies_template", "approves", "caches_unless_disabled", "coding_agent", "commits", "enables_auto_merge", "merges",
+    "notifies", "opens_pull_request", "previews", "pushes_image", "pushes_only", "pushes_release", "repository_is_folder",
+    "rsync", "updates_dependencies",
+]  # fmt: skip
+"""A property of an action. The table in CONTRIBUTING.md describes each one."""
 
 
 class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -32,8 +41,9 @@ class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_d
 
     effect: Effect | Literal[""] = ""
     """`deploy`, `rollback`, `migrate` or `change` for a change of an external system; `observe` if it only reads one;
-    `build` for an image; `scan` or `check` for a check of the code; `none`; or `unknown`. `likely_deploy` is unknown,
-    but counts as a deployment if it receives credentials. With `group`, the verb after the subcommand decides."""
+    `build` for an image; `upload` for a package; `upload_chart` for a Helm chart; `scan` or `check` for a check of the
+    code; `none`; or `unknown`. `likely_deploy` is unknown, but counts as a deployment if it receives credentials. With
+    `group`, the verb after the subcommand decides."""
     when: Condition = ""
     """Condition under which this row applies. If it reads an unknown value, only a row that changes something applies."""
     tool: str = ""
@@ -45,11 +55,12 @@ class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_d
     cluster: str = ""
     """Template for the cluster, project or account."""
     name: str = ""
-    """Template for the name of the application or release."""
+    """Template for the name of the application or release, or for the registry of an upload."""
     images: str = ""
     """Template for the images that it deploys, builds or scans."""
     credentials: str = ""
-    """Template for the values that contain its secret. The default is the last login of the job."""
+    """Template for the values that contain its secret. The default for an action is all its inputs and variables.
+    If the values contain no secret, the last login of the job counts. To use only this login, write `login`."""
     platform: Platform | Literal[""] = ""
     """What a deployment runs: `containers`, `source` (code or files), a `task`, or `other` (a template or stack)."""
     waits: Condition = ""
@@ -71,7 +82,18 @@ class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_d
     runs: str = ""
     """Template for a command that it runs in the job. If a program also has an effect, the command runs at its target."""
     script: str = ""
-    """Inputs of an action that contain shell scripts."""
+    """Inputs of an action that contain shell scripts. They run before its command and its effect."""
+    script_after: str = ""
+    """Inputs of an action with shell scripts that run after its command and its effect."""
+    shell_options: Literal["", "+e", "-eo pipefail"] = ""
+    """Options of the shell for these scripts. By default (`-e`), the first command that fails ends a script."""
+    folder: str = ""
+    """Input of an action that contains its working directory."""
+    disabled_by: Switches = ""
+    """Values of inputs with which an action only runs its scripts, such as `dry-run=true`. If such an input is unknown,
+    the changes of the action count, but its checks do not."""
+    ignores_failures: Switches = ""
+    """Values of inputs with which an action succeeds after findings or errors, such as `soft-fail=true`."""
     env: dict[str, str] = {}
     """Variable of the command in `runs` -> the input of the action with its value."""
     installs: str = ""
@@ -84,11 +106,18 @@ class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_d
     """Built-in tools only: function that adds the images in other files to a deployment."""
     builds_hook: str = ""
     """Built-in tools only: function that returns whether the configuration of a deployment builds an image."""
+    renamed: dict[str, str] = {}
+    """Built-in tools only: other name of an input -> the name that the hook of the action reads."""
+    traits: list[ActionTrait] = []
+    """Built-in tools only: properties of an action."""
+    lists: dict[str, str] = {}
+    """Built-in tools only: further values of an action, such as the name of its GitHub App."""
 
     @property
     def is_described(self) -> bool:
         """Whether the row states the effect, and not only properties of an unknown one."""
-        return self.effect not in {"", "unknown", "likely_deploy", "group"} or bool(self.runs or self.script)
+        runs_code = bool(self.runs or self.script or self.script_after)
+        return runs_code or self.effect not in {"", "unknown", "likely_deploy", "group"}
 
 
 Rows = Effect | Rule | list[Rule]
@@ -125,3 +154,6 @@ class Description(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True,
     """Built-in tools only: lists of words for hooks."""
     examples: dict[str, Example | list[Example]] = {}
     """Command -> fields of its effects, as `auditor explain --command` prints them."""
+    action_examples: list[dict[str, Any]] = []
+    """Built-in tools only: steps with all their effects. tests/collectors/github_actions/test_action_examples.py describes
+    their format."""

@@ -12,7 +12,7 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.tools import templates
 from auditor.analysis.tools.hooks.kubectl.progressive_delivery import may_have_rollouts
-from auditor.analysis.tools.loading import find_action, find_program, load_hook
+from auditor.analysis.tools.loading import find_action_row, find_program, load_hook
 from auditor.analysis.tools.matching import match_words
 from auditor.analysis.tools.schema import Rule
 from auditor.analysis.vocabulary.purposes import find_action_tool
@@ -80,9 +80,8 @@ def _to_target(rule: Rule, *, action: bool = False) -> Target:
 
 def _find_action_rule(name: str) -> Rule | None:
     """Return the row of an action that has no described effect."""
-    found = find_action(name)
-    rule = found[0].actions[found[1]][-1] if found is not None else None
-    return rule if rule is not None and not rule.is_described and (rule.platform or rule.waits) else None
+    rule = find_action_row(name)
+    return rule if not rule.is_described and (rule.platform or rule.waits) else None
 
 
 def find_action_target(action: str) -> Target:

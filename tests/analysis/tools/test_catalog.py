@@ -47,9 +47,10 @@ def test_the_examples_are_the_last_keys_so_that_an_audit_reads_everything_else()
             *(loading.find_action(name)[0] for name in tool.actions),
         ]
         assert found, tool.name
-        assert {each.description == msgspec.structs.replace(tool.description, examples={}) for each in found} == {
-            True
-        }, tool.name
+        assert {
+            each.description == msgspec.structs.replace(tool.description, examples={}, action_examples=[])
+            for each in found
+        } == {True}, tool.name
 
 
 def test_each_hook_exists():

@@ -12,7 +12,7 @@ import yaml
 from auditor.analysis.steps.context import Actions, JobContext, Reference, find_variables
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.scripts.scripts import run_script
-from auditor.collectors.github_actions.known_actions import _ACTIONS, run_action
+from auditor.collectors.github_actions.known_actions import run_action
 from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.evidence.context import CollectContext
@@ -20,6 +20,7 @@ from auditor.model.configuration import Scope
 from auditor.model.place import At
 from auditor.readers.text.located import Text
 from tests import auditing
+from tests.collectors.github_actions.described_actions import ACTIONS, RULES
 
 CASES = yaml.safe_load(Path(__file__).with_name("known_actions.yaml").read_text())
 _EXPRESSION = re.compile(r"\$\{\{ ?(?:(secrets|steps|env)\.)?([\w.-]+?) ?\}\}")
@@ -157,12 +158,13 @@ VALUES = (
     "=",
     "é\0",
 )
+HOOK_SOURCE = "".join(path.read_text() for path in Path(run_action.__code__.co_filename).parent.glob("*.py"))
+HOOK_INPUTS = set(re.findall(r'"([a-z][a-z0-9_-]{2,40})"', HOOK_SOURCE))
 
 
-@pytest.mark.parametrize("name", sorted(_ACTIONS))
+@pytest.mark.parametrize("name", ACTIONS)
 def test_any_input_is_accepted(name, create_context):
-    source = "".join(path.read_text() for path in Path(run_action.__code__.co_filename).parent.glob("*.py"))
-    inputs = sorted(set(re.findall(r'"([a-z][a-z0-9_-]{2,40})"', source)))
+    inputs = sorted(HOOK_INPUTS | set(re.findall(r"[a-z][\w-]+", msgspec.json.encode(RULES[name]).decode())))
     generator, context = random.Random(name), create_context()
     at = At(source="w", line=1)
     for version, _ in itertools.product((None, 1, 4), range(6)):

@@ -16,6 +16,7 @@ from auditor.analysis.steps.images.images import UNNAMED_IMAGE, record_builds
 from auditor.analysis.steps.images.passed_tags import find_option_images, find_passed_tag, list_options
 from auditor.analysis.steps.images.tag_values import list_tag_values
 from auditor.analysis.steps.scripts.origins import SOUND
+from auditor.analysis.tools.loading import find_action_row
 from auditor.analysis.vocabulary.secrets import is_for_image_registry
 from auditor.analysis.vocabulary.stages import DEVELOPMENT_WORDS, names_other_environment
 from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
@@ -458,7 +459,7 @@ def applies_template(touch: Touch, clues: Clues) -> bool:
     """Return whether a tool for infrastructure creates or updates resources."""
     if touch.verb == "deploy":
         return touch.platform == "other" and touch.tool in {"aws", "az", "cdk", "sam"}
-    is_tool = touch.tool in {"pulumi", "terraform"} or touch.program in {"azure/arm-deploy", "azure/bicep-deploy"}
+    is_tool = touch.tool in {"pulumi", "terraform"} or "applies_template" in find_action_row(touch.program or "").traits
     is_removal = _REMOVALS.intersection(clues.arguments) or str(touch.program).endswith("destroy")
     return touch.verb == "change" and is_tool and not is_removal
 

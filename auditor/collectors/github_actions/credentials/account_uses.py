@@ -11,6 +11,8 @@ from msgspec.structs import replace
 from auditor.analysis.steps.context import GithubWrite, JobContext
 from auditor.analysis.steps.effects import deployment_repository as repositories
 from auditor.analysis.steps.effects.github_writes import AGENT, OTHER_REF, list_requests
+from auditor.analysis.tools.loading import find_action_row
+from auditor.analysis.tools.schema import ActionTrait
 from auditor.collectors.github_actions.credentials.key_uses import WRITTEN_FILE
 from auditor.collectors.github_actions.credentials.secrets import find_secrets
 from auditor.collectors.github_actions.events.request_steps import list_bots, pushes_to_request
@@ -19,7 +21,6 @@ from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.machines import AccountAction, AccountUse, CredentialType
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.word_lists import WordLists
 
 _APP_ID = compile_lazily(r"(?:github|gh)?(?:app|application|appclient|client)id")
 _APP_KEY = compile_lazily(r"(?:github|gh)?(?:app|application)?(?:privatekey|pem)|appkey")
@@ -34,24 +35,13 @@ _API_LOGIN = compile_lazily(r"(?i)authorization:|\b(?:GH|GITHUB)_TOKEN=|gh auth 
 _MAY_LOG_IN = compile_lazily(r"git|ssh|gh auth|GITHUB_ENV|x-access-token|extraheader|\.netrc")
 """Matches at least the scripts that store a credential for later steps."""
 _READ = compile_lazily(r"\bGET /\S*")
-_HOSTED_APPS = {
-    "anomalyco/opencode/github": "opencode-agent",
-    "anthropics/claude-code-action": "claude",
-    "autofix-ci/action": "autofix-ci",
-    "pre-commit-ci/lite-action": "pre-commit-ci-lite",
-    "sst/opencode/github": "opencode-agent",
+_BY_API: dict[ActionTrait, AccountAction] = {
+    "approves": "approve",
+    "enables_auto_merge": "auto-merge",
+    "merges": "merge",
+    "opens_pull_request": "open",
 }
-"""Action -> the App that pushes to pull requests for it, unless the step has a token."""
-_LISTS = WordLists(__file__, "account_actions.yaml")
-_BY_API: list[tuple[frozenset[str], AccountAction]] = [
-    (_LISTS.words("approving") | _LISTS.words("updating"), "approve"),
-    (_LISTS.words("queuing") | _LISTS.words("updating"), "auto-merge"),
-    (_LISTS.words("merging"), "merge"),
-    (_LISTS.words("opening"), "open"),
-]
-_UPDATING, _PUSHING = _LISTS.words("updating"), _LISTS.words("pushing")
-_RELEASING, AGENTS = _LISTS.words("releasing"), _LISTS.words("agents")
-_KNOWN = _PUSHING.union(_RELEASING, AGENTS, *(names for names, _ in _BY_API))
+_WRITING = frozenset({*_BY_API, "coding_agent", "commits", "pushes_release"})
 
 
 class AccountUses(Struct):
@@ -76,17 +66,18 @@ class AccountUses(Struct):
         self._note_app(step, name, inputs, script, lookup, context)
         self._note_logins(step, name, inputs, script, lookup, context)
         writes += _list_action_writes(step, name, inputs, lookup, context)
-        if not writes and name not in _HOSTED_APPS:
+        rule = find_action_row(name)
+        if not writes and "app" not in rule.lists:
             return
         texts = [text for key, text in inputs.items() if _TOKEN_INPUT.fullmatch(key)]
         own = self._find(texts or filter(_API_LOGIN.search, script.splitlines()), lookup, step.at)
-        if name in _HOSTED_APPS and not texts:
-            app = AccountUse(type="hosted app", app=_HOSTED_APPS[name], action="push to pull request", at=step.at)
+        if "app" in rule.lists and not texts:
+            app = AccountUse(type="hosted app", app=rule.lists["app"], action="push to pull request", at=step.at)
             self._record([app])
         for write in writes:
             is_request = write.action == "push" and pushes_to_request(write, step, lookup, context)
             action = "push to pull request" if is_request else write.action
-            bots = list_bots(step, lookup, is_update=name in _UPDATING)
+            bots = list_bots(step, lookup, is_update="updates_dependencies" in rule.traits)
             bots = bots if action in {"approve", "merge", "auto-merge"} else []
             keys = self._find_credentials(write, own, bool(texts), lookup, context)
             branch = "" if write.by == "any" and write.branch == OTHER_REF else write.branch
@@ -194,17 +185,20 @@ def _list_action_writes(
         yield from (
             GithubWrite(each, "api", "", "", step.at) for each in list_requests(_READ.sub("", inputs.get("script", "")))
         )
-    if name not in _KNOWN:
+    traits = find_action_row(name).traits
+    if _WRITING.isdisjoint(traits):
         return
     named = lookup.fill(inputs.get("repository", ""))
-    is_name = bool(re.fullmatch(r"[\w-]+/[\w.-]+", named)) and not name.startswith("stefanzweifel/")
+    is_name = bool(re.fullmatch(r"[\w-]+/[\w.-]+", named)) and "repository_is_folder" not in traits
     checkout = repositories.find_checkout(context, inputs.get("path") or inputs.get("cwd") or named or ".")
     target = repositories.repository_name(named, context) if is_name else checkout.repository
-    yield from (GithubWrite(action, "api", target, "", step.at) for names, action in _BY_API if name in names)
-    if name in AGENTS or name in _RELEASING:
-        yield GithubWrite("push", "any", target, AGENT if name in AGENTS else OTHER_REF, step.at)
+    yield from (GithubWrite(action, "api", target, "", step.at) for trait, action in _BY_API.items() if trait in traits)
+    if "coding_agent" in traits or "pushes_release" in traits:
+        yield GithubWrite("push", "any", target, AGENT if "coding_agent" in traits else OTHER_REF, step.at)
     elif (
-        name in _PUSHING and inputs.get("push", "").lower() != "false" and inputs.get("skippush", "").lower() != "true"
+        "commits" in traits
+        and inputs.get("push", "").lower() != "false"
+        and inputs.get("skippush", "").lower() != "true"
     ):
         branch = repositories.branch_name(lookup.fill(inputs.get("branch") or inputs.get("newbranch", "")))
         yield GithubWrite("push", "any", target, branch or checkout.branch, step.at)

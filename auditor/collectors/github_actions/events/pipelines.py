@@ -14,6 +14,7 @@ from functools import partial
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.tools.loading import find_action_row
 from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS, names_other_environment, names_production
 from auditor.collectors.github_actions.budget import MAX_PAIRS, MAX_RUN_STEPS, Budget, TooLargeError
 from auditor.collectors.github_actions.calls.expand import FindWorkflow, JobNode, expand_jobs
@@ -32,7 +33,6 @@ from auditor.readers.github_expressions import known
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
-_WITH_PREVIEWS = frozenset({"azure/static-web-apps-deploy", "cloudflare/pages-action", "nwtgck/actions-netlify"})
 _SWITCHES = CLEAR_PRODUCTION_WORDS | {"push", "load", "publish", "dry-run", "dry_run", "skip", "deploy"}
 """Inputs of actions whose value changes what a step does."""
 _REF_AS_TAG = compile_lazily(r"[\w}](?<!HEAD):\$(?:\{\{ *github\.ref_name|\{?GITHUB_REF_NAME)")
@@ -262,9 +262,8 @@ def _switches(step: Step, lookup: Lookup) -> tuple[str, ...]:
     deploys a preview for pull requests."""
     action = step.uses.text.partition("@")[0].lower() if step.uses is not None else ""
     command = step.run or step.inputs.get("command")
-    if (action in _WITH_PREVIEWS or (command is not None and "pages deploy" in command.text)) and all(
-        event.name == "pull_request" for event in lookup.run.events
-    ):
+    has_previews = "previews" in find_action_row(action).traits or (command and "pages deploy" in command.text)
+    if has_previews and all(event.name == "pull_request" for event in lookup.run.events):
         return ("preview",)
     if skips_release(step, lookup):
         return ("no release",)

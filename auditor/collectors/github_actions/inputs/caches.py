@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from auditor.analysis.steps.inputs.sources import list_layer_caches
+from auditor.analysis.tools.loading import find_action_row
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.events.events import Event
 from auditor.collectors.github_actions.known_actions.step import ActionStep
@@ -21,12 +22,9 @@ _WRITING_EVENTS = frozenset(
 )
 """On github.com, other events only read the caches of the default branch, unless `cache-mode` allows more."""
 _SWITCHES = ("cache", "bundler-cache", "enable-cache", "use-cache")
-_BY_DEFAULT = {"actions/setup-go": 4, "astral-sh/setup-uv": 5, "jdx/mise-action": 1, "oven-sh/setup-bun": 2}
-"""Action -> the first major version that uses a cache by default."""
 _MANAGER = compile_lazily("packageManager")
 _NPM = compile_lazily(r'"packageManager"\s*:\s*(?:[\[{][^\]]{0,400}?)?"\^?npm\b')
 """Since version 6, `actions/setup-node` uses a cache by default only for npm."""
-_GRADLE = frozenset({"gradle/actions/setup-gradle", "gradle/gradle-build-action"})
 
 
 def list_caches(step: ActionStep, lookup: Lookup) -> Iterator[Input]:
@@ -48,9 +46,10 @@ def _restores_cache(step: ActionStep) -> bool:
             if not field.search(step.context.workspace.text("package.json", {}) or ""):
                 return False
         return step.may_be_enabled("package-manager-cache", default=True)
-    if step.name in _BY_DEFAULT:
-        return step.version is None or step.version >= _BY_DEFAULT[step.name]
-    if step.name in _GRADLE:
+    rule = find_action_row(step.name)
+    if first_version := rule.lists.get("caches_since"):
+        return step.version is None or step.version >= int(first_version)
+    if "caches_unless_disabled" in rule.traits:
         return not step.is_enabled("cache-disabled")
     is_named = "cache" in step.name.partition("/")[2] and not step.name.endswith("/save")
     return (is_named and not step.is_enabled("lookup-only")) or "type=gha" in step.value("set")

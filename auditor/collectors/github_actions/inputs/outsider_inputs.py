@@ -10,9 +10,9 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.inputs.checked_out_code import ANY_RUN, Audience, CheckedOutCode
 from auditor.analysis.steps.scripts.traced_values import FORK_ONLY, ValueOrigin, chosen
+from auditor.analysis.tools.loading import find_action_row
 from auditor.analysis.vocabulary.secrets import only_reports
 from auditor.collectors.github_actions import known_actions
-from auditor.collectors.github_actions.credentials.account_uses import AGENTS
 from auditor.collectors.github_actions.credentials.permissions import list_token_writes
 from auditor.collectors.github_actions.credentials.secrets import AUTOMATIC, list_git_tokens
 from auditor.collectors.github_actions.inputs.event_origins import lacks_request_runs, list_source_branches
@@ -105,8 +105,8 @@ class OutsiderInputs(Struct):
             self._limit_checkout(step, action, lookup, code)
         elif action.name == "actions/github-script" and "downloadArtifact" in action.value("script"):
             code.archive = step.at
-        elif action.name in AGENTS:
-            key = _LISTS.mapping("admitting_inputs").get(action.name)
+        elif "coding_agent" in (rule := find_action_row(action.name)).traits:
+            key = rule.lists.get("admitting_input")
             if key is None or any(word in action.value(key) for word in ("*", ".login", "actor")):
                 at = action.input_location(key or "prompt")
                 events = {self.guards.visits[index].event.name for index in audience}

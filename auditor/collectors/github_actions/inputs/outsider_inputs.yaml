@@ -11,9 +11,3 @@ accepting_commits: [
 ]
 # Major version -> its first minor version that refuses the code of forks. All later major versions do so.
 refusing_versions: {"1": "99", "2": "8", "3": "7", "4": "4", "5": "1", "6": "1"}
-# Coding agent that requires write access -> the input that admits other people.
-admitting_inputs:
-  anomalyco/opencode/github: ""
-  anthropics/claude-code-action: allowed_non_write_users
-  openai/codex-action: allow-users
-  sst/opencode/github: ""

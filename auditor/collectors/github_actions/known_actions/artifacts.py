@@ -207,11 +207,3 @@ def merge(step: ActionStep) -> None:
         merged = replace(artifact, name=name, files=files, is_complete=artifact.is_complete and not has_others)
         step.context.actions.storage.artifacts.append(replace(merged, leg=artifact.name))
     step.context.actions.storage.has_unknown_artifacts |= has_others
-
-
-ACTIONS = {
-    "actions/upload-artifact": upload,
-    "actions/upload-artifact/merge": merge,
-    "actions/download-artifact": download,
-    "dawidd6/action-download-artifact": download_from_run,
-}

@@ -99,10 +99,3 @@ def generate_provenance(step: ActionStep) -> None:
     content = Predicate(body="provenance v0.2", source=NOTHING, builder=builder, made_by=step.context.identity)
     signing = SigningMethod(step.tool, "keyless", "", step.input_location("digest"), step.why)
     record_attestation(step.context, signing, image, trace, "", "https://slsa.dev/provenance/v0.2", content)
-
-
-ACTIONS = {
-    "anchore/sbom-action": create_sbom,
-    **dict.fromkeys(("actions/attest", "actions/attest-sbom", "actions/attest-build-provenance"), attest),
-    "slsa-framework/slsa-github-generator/.github/workflows/generator_container_slsa3.yml": generate_provenance,
-}

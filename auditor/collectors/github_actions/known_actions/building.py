@@ -1,9 +1,6 @@
-"""Actions that build, push and copy images, and actions that publish packages and charts."""
+"""Actions that build, push and copy images and packages."""
 
 from __future__ import annotations
-
-from collections.abc import Callable
-from typing import Literal
 
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.credentials.leaked_secrets import is_for_browser, record_disclosure, secrets_in_word
@@ -190,41 +187,6 @@ def create_manifest(step: ActionStep) -> None:
     step.outputs["digest"] = Trace(kind="promotion", job=step.context.identity, text="digest")
 
 
-def _publish(kind: Literal["package", "chart"], target: str = "") -> Callable[[ActionStep], None]:
-    """Return a function that records an upload. `target`: the input with the destination."""
-    return lambda step: uploading.record_upload(step.context, kind, step.tool, target and step.value(target), step.at)
-
-
-def _run_maturin(step: ActionStep) -> None:
-    if step.value("command") in {"publish", "upload"}:
-        _publish("package")(step)
-
-
-ACTIONS = {
-    **dict.fromkeys(
-        ("docker/build-push-action", "depot/build-push-action", "useblacksmith/build-push-action"), build_and_push
-    ),
-    **dict.fromkeys(("docker/bake-action", "depot/bake-action"), bake),
-    "redhat-actions/buildah-build": build_with_buildah,
-    "redhat-actions/push-to-registry": push_to_registry,
-    "nais/docker-build-push": build_for_nais,
-    "bcgov/action-builder-ghcr": build_for_openshift,
-    "devcontainers/ci": build_dev_container,
-    "kphrx/docker-buildx-imagetools-action": create_manifest,
-    "pypa/gh-action-pypi-publish": _publish("package", "repository-url"),
-    "js-devtools/npm-publish": _publish("package", "registry"),
-    **dict.fromkeys(
-        (
-            "apple-actions/upload-testflight-build",
-            "r0adkll/upload-google-play",
-            "wzieba/firebase-distribution-github-action",
-        ),
-        _publish("package"),
-    ),
-    **dict.fromkeys(
-        ("determinatesystems/flakehub-push", "katyo/publish-crates", "rubygems/release-gem"), _publish("package")
-    ),
-    "pyo3/maturin-action": _run_maturin,
-    "stefanprodan/helm-gh-pages": _publish("chart"),
-    "appany/helm-oci-chart-releaser": _publish("chart", "registry"),
-}
+def skips_upload(step: ActionStep) -> bool:
+    """Return False if the action for Maturin uploads its packages, so that the effect of its row applies."""
+    return step.value("command") not in {"publish", "upload"}

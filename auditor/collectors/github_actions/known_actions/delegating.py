@@ -34,8 +34,6 @@ _RUNS = compile_lazily(
 # Groups of GitHub's API that concern conversations and reports, not code and releases.
 _HARMLESS_GROUPS = frozenset({"issues", "pulls", "reactions", "checks", "search", "users"})
 _HARMLESS_CALLS = frozenset({"createCommitStatus", "createCommitComment", "createDeploymentStatus", "deleteDeployment"})
-_PUSHING = ("actions-js/push", "ad-m/github-push-action")
-"""Their input `repository` is a name, not a folder."""
 
 
 def _record_delegation(step: ActionStep, destination: str, *details: str) -> None:
@@ -112,7 +110,7 @@ def propose_change(step: ActionStep) -> None:
 
 def commit_and_push(step: ActionStep) -> None:
     """Record a push, and the tags that the action creates."""
-    pushes_only = step.name in _PUSHING
+    pushes_only = "pushes_only" in step.rule.traits
     checkout = _find_checkout(step, "directory") if pushes_only else _find_checkout(step, "repository", "cwd")
     if pushes_only and step.value("repository"):
         checkout = checkout._replace(repository=repositories.repository_name(step.value("repository"), step.context))
@@ -223,26 +221,3 @@ def run_github_script(step: ActionStep) -> None:
         step.context.add_unknown_effect("the script runs programs or sends requests", at, step.tool)
     elif unknown:
         step.context.add_unknown_command(unknown, at)
-
-
-ACTIONS = {
-    "actions/checkout": check_out,
-    **dict.fromkeys(
-        (
-            "peter-evans/repository-dispatch",
-            "benc-uk/workflow-dispatch",
-            "convictional/trigger-workflow-and-wait",
-            "aurelien-baudet/workflow-dispatch",
-            "the-actions-org/workflow-dispatch",
-            "codex-/return-dispatch",
-        ),
-        dispatch,
-    ),
-    "lidofinance/dispatch-workflow": dispatch_by_variables,
-    "fjogeleit/yaml-update-action": update_yaml,
-    **dict.fromkeys(("hmarr/auto-approve-action", "juliangruber/approve-pull-request-action"), approve),
-    **dict.fromkeys(("guardian/actions-riff-raff", "govuk-one-login/devplatform-upload-action"), start_deployer),
-    "peter-evans/create-pull-request": propose_change,
-    **dict.fromkeys(("stefanzweifel/git-auto-commit-action", "endbug/add-and-commit", *_PUSHING), commit_and_push),
-    "actions/github-script": run_github_script,
-}

@@ -6,7 +6,6 @@ Each one is recorded as the program that has the same effect, such as `aws` or `
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from typing import Any
 
 from msgspec.structs import replace
@@ -26,9 +25,9 @@ from auditor.analysis.steps.effects.deployments import (
 from auditor.analysis.steps.files import manifests
 from auditor.analysis.steps.files.manifests import templates_run_no_pods
 from auditor.analysis.tools.effects import known_environment
-from auditor.collectors.github_actions.known_actions.running import build_arguments, record_script, run_commands
+from auditor.collectors.github_actions.known_actions.running import build_arguments, record_script, record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
-from auditor.model.facts.actions import Check, ImageSetting
+from auditor.model.facts.actions import ImageSetting
 from auditor.model.place import At
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
@@ -124,13 +123,6 @@ def deploy_to_cloud_run(step: ActionStep) -> None:
     record_change(step, "gcloud", cluster=project, name=service or job, images=images, **details)
 
 
-def deploy_to_app_engine(step: ActionStep) -> None:
-    """Record `deploy-appengine`, which deploys source code unless `image_url` is set."""
-    images = find_images(step, "image_url")
-    tool = "gcloud" if images else "gcloud app"
-    record_change(step, tool, cluster=step.value("project_id"), images=images, platform="source", waits="deployment")
-
-
 def deploy_to_kubernetes(step: ActionStep) -> None:
     """Record `azure/k8s-deploy`, which applies manifests with other images and waits for the rollout."""
     action = step.value("action", "deploy")
@@ -190,7 +182,7 @@ def run_oc(step: ActionStep) -> None:
     if namespace := step.value("oc_namespace"):
         step.context.actions.current["namespace"] = namespace
     count = len(step.context.actions.touches)
-    run_commands("commands")(step)
+    record_scripts(step, "commands")
     _complete_changes(step, count, "oc_token")
     if step.value("cronjob"):
         record_change(step, "oc", "oc_token", verb="change", namespace=namespace)
@@ -273,39 +265,32 @@ def _list_overrides(step: ActionStep) -> list[str]:
     return [text[each.start() : each.end()] for each in _PARAMETER.finditer(mask_expressions(text))]
 
 
-def plan_terraform(step: ActionStep) -> None:
-    """Record a plan, which is the build of infrastructure."""
-    run_terraform("observe")(step)
-    step.context.actions.checks.append(Check(of="build", blocks=not step.why, why=step.why, at=step.at))
+def run_terraform(step: ActionStep) -> None:
+    """Record Terraform with the effect of the row. The workspace is usually named after the environment. A plan is the
+    build of infrastructure."""
+    from auditor.analysis.tools.hooks.terraform import terraform_images, terraform_modules, terraform_variables
 
-
-def run_terraform(verb: str) -> Callable[[ActionStep], None]:
-    """Return a function that records Terraform. The workspace is usually named after the environment."""
-
-    def record(step: ActionStep) -> None:
-        from auditor.analysis.tools.hooks.terraform import terraform_images, terraform_modules, terraform_variables
-
-        words = ["terraform", f"-chdir={step.value('path', '.')}", "apply"]
-        words += [f"-var-file=/workspace/{path}" for path in step.items("var_file")]
-        values = terraform_variables.parse_values(step.value("variables")) or {}
-        words += [f"-var={name}={value}" for name, value in values.items()]
-        command = step.command(words, at=step.input_location("variables"))
-        images = terraform_variables.find_images(command, step.context) if step.tool.endswith("-apply") else []
-        folder = step.value("path", ".")
-        module = terraform_modules.read_module(folder, step.context.workspace)
-        if step.tool.endswith("-apply") and not (images or step.value("target") or step.is_enabled("destroy")):
-            images = terraform_images.find_module_images(module, folder, step.command(words, at=step.at), step.context)
-            terraform_modules.note_package(module, step.at, step.context)
-        record_change(
-            step,
-            "terraform",
-            verb="deploy" if images else verb,
-            environment=step.value("workspace"),
-            images=images,
-            waits=module.find_waiting() if images else "",
-        )
-
-    return record
+    words = ["terraform", f"-chdir={step.value('path', '.')}", "apply"]
+    words += [f"-var-file=/workspace/{path}" for path in step.items("var_file")]
+    values = terraform_variables.parse_values(step.value("variables")) or {}
+    words += [f"-var={name}={value}" for name, value in values.items()]
+    command = step.command(words, at=step.input_location("variables"))
+    images = terraform_variables.find_images(command, step.context) if step.tool.endswith("-apply") else []
+    folder = step.value("path", ".")
+    module = terraform_modules.read_module(folder, step.context.workspace)
+    if step.tool.endswith("-apply") and not (images or step.value("target") or step.is_enabled("destroy")):
+        images = terraform_images.find_module_images(module, folder, step.command(words, at=step.at), step.context)
+        terraform_modules.note_package(module, step.at, step.context)
+    record_change(
+        step,
+        "terraform",
+        verb="deploy" if images else step.rule.effect,
+        environment=step.value("workspace"),
+        images=images,
+        waits=module.find_waiting() if images else "",
+    )
+    if step.rule.effect == "observe":
+        step.record_check("build")
 
 
 def run_pulumi(step: ActionStep) -> None:
@@ -318,29 +303,3 @@ def run_pulumi(step: ActionStep) -> None:
 
         config = parse_config_map(step.value("config-map"))
         note_program_images(step.value("work-dir") or ".", step.items("target"), config, step.at, step.context)
-
-
-ACTIONS = {
-    "aws-actions/amazon-ecs-render-task-definition": render_task_definition,
-    "aws-actions/amazon-ecs-deploy-task-definition": deploy_to_ecs,
-    "oryanmoshe/ecs-wait-action": lambda step: record_change(
-        step, "aws", "aws-secret-access-key", verb="observe", cluster=step.value("ecs-cluster"), waits="deployment"
-    ),
-    "aws-actions/aws-cloudformation-github-deploy": deploy_stack,
-    "google-github-actions/deploy-cloudrun": deploy_to_cloud_run,
-    "google-github-actions/deploy-appengine": deploy_to_app_engine,
-    "google-github-actions/deploy-cloud-functions": lambda step: record_change(
-        step, "gcloud functions", cluster=step.value("project_id"), name=step.value("name")
-    ),
-    "azure/k8s-deploy": deploy_to_kubernetes,
-    **dict.fromkeys(("azure/bicep-deploy", "azure/arm-deploy"), deploy_azure_template),
-    "azure/container-apps-deploy-action": deploy_azure_container_app,
-    **dict.fromkeys(("nais/deploy/actions/deploy", "nais/deploy"), deploy_to_nais),
-    "bcgov/action-deployer-openshift": deploy_to_openshift,
-    "bcgov/action-oc-runner": run_oc,
-    "cloud-gov/cg-cli-tools": run_cloud_foundry,
-    "pulumi/actions": run_pulumi,
-    **dict.fromkeys(("dflook/terraform-apply", "dflook/terraform-destroy"), run_terraform("change")),
-    **dict.fromkeys(("dflook/tofu-apply", "dflook/tofu-destroy"), run_terraform("change")),
-    **dict.fromkeys(("dflook/terraform-plan", "dflook/tofu-plan"), plan_terraform),
-}

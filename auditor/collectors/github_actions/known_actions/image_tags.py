@@ -329,6 +329,3 @@ def _fill(text: str, start: Start) -> str:
     return _TEMPLATE.sub(
         lambda match: branch if match[1] == "branch" and branch else f"{{{{{match[1]}}}}}", text
     ).strip()
-
-
-ACTIONS = {"docker/metadata-action": name_images}

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
-from functools import partial
 from typing import Literal
 
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Login
+from auditor.analysis.tools import templates
 from auditor.analysis.tools.hooks.kubectl import kube_contexts
 from auditor.analysis.vocabulary.secrets import is_public_name
-from auditor.collectors.github_actions.known_actions.running import run_program
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.federation import CloudLogin
 from auditor.readers.text.redact import remove_secrets
@@ -26,12 +24,11 @@ _CLOUDS = {"aws-actions": "aws", "azure": "azure", "google-github-actions": "gcp
 Target = Literal["registry", "cloud", "cluster"]
 
 
-def _record_login(
-    step: ActionStep, target: Target, *inputs: str, cloud: CloudLogin | None = None, role: str = ""
-) -> None:
-    """Record a login with the key in one of the inputs. Without a stored secret, the credentials are from an OIDC token
-    or from an earlier login. `cloud`: the role that the step requests, if it uses an OIDC token. `role`: the role
-    that is in effect afterward."""
+def _record_login(step: ActionStep, target: Target, cloud: CloudLogin | None = None, role: str = "") -> None:
+    """Record a login with the key in the `credentials` of the row. Without a stored secret, the credentials are from an
+    OIDC token or from an earlier login. `cloud`: the role that the step requests, if it uses an OIDC token. `role`: the
+    role that is in effect afterward."""
+    inputs = templates.list_names(step.rule.credentials)
     written = " ".join(step.value(name) for name in inputs)
     secrets = [name for name in step.secrets_in(*inputs) or _SECRET.findall(written) if not is_public_name(name)]
     stored = [name for name in secrets if _JOB_TOKEN.fullmatch(name) is None]
@@ -83,11 +80,6 @@ def _read_chained_role(step: ActionStep, earlier: Login | None) -> CloudLogin | 
 
 
 def log_in_to_registry(step: ActionStep) -> None:
-    _record_login(step, "registry", "password", "registry-auth")
-
-
-def log_in_to_ecr(step: ActionStep) -> None:
-    """Record a login at Amazon ECR with the credentials of an earlier step."""
     _record_login(step, "registry")
 
 
@@ -96,33 +88,23 @@ def log_in_to_aws(step: ActionStep) -> None:
     earlier role or of the runner are used."""
     is_other = any(map(step.is_enabled, ("role-chaining", "force-skip-oidc"))) or step.value("web-identity-token-file")
     role = None if is_other else _read_role(step, "aws", "role-to-assume")
-    _record_login(
-        step, "cloud", "aws-secret-access-key", "aws-access-key-id", cloud=role, role=step.value("role-to-assume")
-    )
+    _record_login(step, "cloud", role, step.value("role-to-assume"))
 
 
 def log_in_to_google(step: ActionStep) -> None:
-    role = _read_role(step, "gcp", "service_account", "workload_identity_provider")
-    _record_login(step, "cloud", "credentials_json", "service_account_key", cloud=role)
-
-
-def set_up_gcloud(step: ActionStep) -> None:
-    """Record a login for version 0, which accepted a key. Later versions only install the program."""
-    if step.value("service_account_key"):
-        log_in_to_google(step)
+    _record_login(step, "cloud", _read_role(step, "gcp", "service_account", "workload_identity_provider"))
 
 
 def log_in_to_azure(step: ActionStep) -> None:
     is_managed = step.value("auth-type").upper() == "IDENTITY"  # the identity of a self-hosted runner
-    _record_login(step, "cloud", "creds", cloud=None if is_managed else _read_role(step, "azure", "client-id"))
+    _record_login(step, "cloud", None if is_managed else _read_role(step, "azure", "client-id"))
 
 
-def log_in_and_run(program: str, key: str, step: ActionStep) -> None:
-    """Record the login of a client with the input `key`, and its command if there is one."""
-    if step.value(key):
-        _record_login(step, "cloud", key)
-    if step.value("args"):
-        run_program(f"{program} {{args}}")(step)
+def log_in_with_key(step: ActionStep) -> bool:
+    """Record the login of a client that receives a key. Return False if the client also runs a command."""
+    if templates.fill(step.rule.credentials, step.read):
+        _record_login(step, "cloud")
+    return not step.value("args")
 
 
 def log_in_to_pulumi(step: ActionStep) -> None:
@@ -132,64 +114,14 @@ def log_in_to_pulumi(step: ActionStep) -> None:
         actions.identity_tools.add("pulumi")
 
 
-def select_gke_cluster(step: ActionStep) -> None:
-    """Record the cluster for later commands. Its name can be a path: `projects/P/locations/L/clusters/NAME`."""
-    _record_login(step, "cluster", "credentials")
-    _select(step, step.value("cluster_name").rpartition("/clusters/")[2], step.value("namespace"))
-
-
-def select_aks_cluster(step: ActionStep) -> None:
-    _record_login(step, "cluster", "creds")
-    _select(step, step.value("cluster-name"))
-
-
 def select_cluster(step: ActionStep) -> None:
-    """Record `azure/k8s-set-context`, which writes a kubeconfig."""
-    _record_login(step, "cluster", "kubeconfig", "k8s-secret", "token")
-    _select(step, step.value("context") or step.value("cluster-name"))
-
-
-def log_in_to_openshift(step: ActionStep) -> None:
-    _record_login(step, "cluster", "openshift_token", "openshift_password")
-    _select(step, "", step.value("namespace"))
-
-
-def _select(step: ActionStep, cluster: str, namespace: str = "") -> None:
-    kube_contexts.set_context([cluster], [namespace], step.context)
+    """Record a login at the `cluster` and `namespace` of the row, which later commands use. The name of a cluster can be
+    a path: `projects/P/locations/L/clusters/NAME`."""
+    _record_login(step, "cluster")
+    cluster, namespace = (templates.fill(each, step.read) for each in (step.rule.cluster, step.rule.namespace))
+    kube_contexts.set_context([cluster.rpartition("/clusters/")[2]], [namespace], step.context)
 
 
 def create_cluster(step: ActionStep) -> None:
     """Record a cluster that exists only during the job."""
     step.context.actions.has_own_cluster = True
-
-
-ACTIONS: dict[str, Callable[[ActionStep], None]] = {
-    **dict.fromkeys(("docker/login-action", "azure/docker-login", "redhat-actions/podman-login"), log_in_to_registry),
-    "aws-actions/amazon-ecr-login": log_in_to_ecr,
-    "aws-actions/configure-aws-credentials": log_in_to_aws,
-    "google-github-actions/auth": log_in_to_google,
-    "google-github-actions/setup-gcloud": set_up_gcloud,
-    "azure/login": log_in_to_azure,
-    "digitalocean/action-doctl": partial(log_in_and_run, "doctl", "token"),
-    "scaleway/action-scw": partial(log_in_and_run, "scw", "secret-key"),
-    "pulumi/auth-actions": log_in_to_pulumi,
-    "google-github-actions/get-gke-credentials": select_gke_cluster,
-    "azure/aks-set-context": select_aks_cluster,
-    "azure/k8s-set-context": select_cluster,
-    "redhat-actions/oc-login": log_in_to_openshift,
-    **dict.fromkeys(
-        (
-            "helm/kind-action",
-            "engineerd/setup-kind",
-            "container-tools/kind-action",
-            "absaoss/k3d-action",
-            "jupyterhub/action-k3s-helm",
-            "medyagh/setup-minikube",
-            "manusa/actions-setup-minikube",
-            "nolar/setup-k3d-k3s",
-            "chainguard-dev/actions/setup-kind",
-            "chainguard-dev/actions/setup-k3d",
-        ),
-        create_cluster,
-    ),
-}

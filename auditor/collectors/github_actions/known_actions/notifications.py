@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from auditor.analysis.steps.effects.messages import is_message
+from auditor.analysis.tools.loading import find_action_row
 from auditor.model.place import At
 from auditor.readers.shell.run import run
 from auditor.readers.shell.state import State
@@ -12,15 +13,8 @@ from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.word_lists import WordLists
 
-_ACTIONS = WordLists(__file__, "quiet.yaml").words("notifying_actions")
 _CALL = compile_lazily(r"\.(?:createComment|createCommitComment|createReview|issues\.create)\s*\(|hooks\.slack\.com")
-
-
-def is_notifying_action(name: str) -> bool:
-    """Return whether an action only sends messages. `name`: in lower case, without the reference."""
-    return name in _ACTIONS
 
 
 def is_notification(action: str, inputs: Mapping[str, Text], script: str, env: Mapping[str, Text]) -> bool:
@@ -33,7 +27,7 @@ def is_notification(action: str, inputs: Mapping[str, Text], script: str, env: M
     """
     if action:
         javascript = inputs["script"].text if action == "actions/github-script" and "script" in inputs else ""
-        return is_notifying_action(action) or _CALL.search(javascript) is not None
+        return "notifies" in find_action_row(action).traits or _CALL.search(javascript) is not None
     at = At(source="")
     variables: dict[str, tuple[str, ...]] = {name: (text.text,) for name, text in env.items()}
     state = State(

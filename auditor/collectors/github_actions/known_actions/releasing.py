@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Literal
 
 from auditor.analysis.steps.effects import uploading
 from auditor.analysis.tools.hooks import git
 from auditor.analysis.vocabulary.purposes import find_action_tool
-from auditor.collectors.github_actions.known_actions import goreleaser
-from auditor.collectors.github_actions.known_actions.running import run_commands
+from auditor.collectors.github_actions.known_actions.running import record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import TagCreation, Trace
 from auditor.readers.text.regex import compile_lazily
@@ -38,27 +36,26 @@ def _record(step: ActionStep, kind: Literal["tag", "release"], revision: str | N
 
 def create_release(step: ActionStep) -> None:
     """Record a release on GitHub. If its tag does not exist, GitHub creates it at the target, by default the latest
-    commit of the default branch. Drafts create no tag."""
-    if step.is_enabled("draft"):
-        return
+    commit of the default branch."""
     target = step.value("target_commitish") or step.value("commit") or step.value("commitish")
     _record(step, "release", git.normalize_revision(target) if target else None)
 
 
-def release_from_commits(kind: Literal["tag", "release"]) -> Callable[[ActionStep], None]:
-    """Return a function that records a tag or release whose version the action determines from the commits."""
+def release_from_commits(step: ActionStep, kind: Literal["tag", "release"] = "release") -> None:
+    """Record a release whose version the action determines from the commits."""
+    _record(step, kind, git.normalize_revision(step.value("commit_sha")))
+    for output in _VERSION_OUTPUTS:
+        step.outputs[output] = Trace(kind="tag", text=f"${{{output}}}")
 
-    def record(step: ActionStep) -> None:
-        _record(step, kind, git.normalize_revision(step.value("commit_sha")))
-        for output in _VERSION_OUTPUTS:
-            step.outputs[output] = Trace(kind="tag", text=f"${{{output}}}")
 
-    return record
+def tag_from_commits(step: ActionStep) -> None:
+    """Record a tag whose version the action determines from the commits."""
+    release_from_commits(step, "tag")
 
 
 def run_semantic_release(step: ActionStep) -> None:
     """Record the release of semantic-release, and its package."""
-    release_from_commits("release")(step)
+    release_from_commits(step)
     uploading.record_release_upload(step.tool, step.at, step.context)
 
 
@@ -72,7 +69,7 @@ def publish_packages(step: ActionStep) -> None:
     """Record the packages and releases of Changesets. An unknown command such as `npm run release` publishes them."""
     actions, script = step.context.actions, step.value("publish-script")
     upload_count, unknown_count = len(actions.uploads), len(actions.unknown_effects)
-    run_commands("publish-script")(step)
+    record_scripts(step, "publish-script")
     added = actions.unknown_effects[unknown_count:]
     actions.unknown_effects[unknown_count:] = [effect for effect in added if not _PUBLISHES.search(effect.command)]
     if len(actions.uploads) == upload_count and not _ONLY_TAGS.fullmatch(script):
@@ -101,25 +98,3 @@ def publish_to_named_store(step: ActionStep) -> bool:
 def draft_release(step: ActionStep) -> None:
     if step.may_be_enabled("publish"):
         _record(step, "release", git.normalize_revision(step.value("commitish")) if step.value("commitish") else None)
-
-
-ACTIONS = {
-    **dict.fromkeys(
-        ("softprops/action-gh-release", "ncipollo/release-action", "actions/create-release"), create_release
-    ),
-    **dict.fromkeys(
-        (f"{owner}/release-please-action" for owner in ("googleapis", "google-github-actions", "googlecloudplatform")),
-        release_from_commits("release"),
-    ),
-    "cycjimmy/semantic-release-action": run_semantic_release,
-    "python-semantic-release/python-semantic-release": release_from_commits("release"),
-    **dict.fromkeys(
-        ("mathieudutour/github-tag-action", "anothrnick/github-tag-action", "chainguard-dev/actions/git-tag"),
-        release_from_commits("tag"),
-    ),
-    "goreleaser/goreleaser-action": goreleaser.run_goreleaser,
-    "changesets/action": run_changesets,
-    "changesets/action/publish": publish_packages,
-    "helm/chart-releaser-action": release_charts,
-    "release-drafter/release-drafter": draft_release,
-}

@@ -21,7 +21,6 @@ _COPYING_TOOLS = {
     "scp": "scp",
 }
 """Word in the name of an action -> the program with the same effect."""
-_RSYNC_ACTIONS = frozenset({"easingthemes/ssh-deploy", "samkirkland/web-deploy"})
 _GENERAL_WORD = compile_lazily(
     r"and|commands?|compute|copy|deployer|deployments|easy|exec(?:ute)?|fast|files?|mirror|pipelines?|remote|scripts?"
     r"|server|simple|ssh|uploader|using|via|with"
@@ -50,7 +49,7 @@ def run_named_access(step: ActionStep) -> bool:
 
 def _find_copying_tool(step: ActionStep) -> str:
     """Return the program with which an action copies files, "" if it copies none."""
-    words = ["rsync"] if step.name in _RSYNC_ACTIONS else find_action_tool(step.name).split("-")
+    words = ["rsync"] if "rsync" in step.rule.traits else find_action_tool(step.name).split("-")
     return next(filter(None, map(_COPYING_TOOLS.get, words)), "")
 
 
@@ -113,15 +112,3 @@ def _record_copied_files(step: ActionStep, host: str) -> None:
         words = [*build_arguments(step, "{switches} {args}"), *(f"--exclude={name}" for name in step.items("exclude"))]
         words += [*(split_words(step.value("source") or step.value("path")) or ["./"]), f"{host}:{target}"]
         server_files.record_copy_command(step.command(["rsync", *words]), step.context)
-
-
-ACTIONS = dict.fromkeys(
-    (
-        "appleboy/scp-action",
-        "appleboy/ssh-action",
-        "burnett01/rsync-deployments",
-        "samkirkland/ftp-deploy-action",
-        *sorted(_RSYNC_ACTIONS),
-    ),
-    run_over_ssh,
-)

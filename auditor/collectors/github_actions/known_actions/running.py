@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
 
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import triggers
+from auditor.analysis.steps.commands.checks.checks import find_action_checks
 from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
 from auditor.analysis.steps.effects.deployments import record_touch
@@ -61,10 +61,6 @@ def record_command(step: ActionStep, template: str, /, **variables: str) -> None
         _mark_wrapper(step, count, "args", has_program=False)
 
 
-def run_program(template: str, **variables: str) -> Callable[[ActionStep], None]:
-    return lambda step: record_command(step, template, **variables)
-
-
 def _mark_wrapper(step: ActionStep, first: int, name: str, *, has_program: bool) -> None:
     """Add the action and the name of its input to the changes of a cluster from the position `first`."""
     touches = step.context.actions.touches
@@ -83,18 +79,15 @@ def record_script(step: ActionStep, script: str, at: At, *, errexit: bool = True
         actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
 
 
-def record_scripts(step: ActionStep, *names: str, errexit: bool = True, pipefail: bool = False) -> None:
-    """Record the shell scripts in inputs. `errexit`, `pipefail`: the options of the shell."""
+def record_scripts(step: ActionStep, *names: str) -> None:
+    """Record the shell scripts in inputs, with the `shell_options` of the row."""
+    errexit, pipefail = step.rule.shell_options != "+e", "pipefail" in step.rule.shell_options
     for name in filter(step.value, names):
         script, at, shell = step.value(name), step.input_location(name), step.value("shell", "bash").split()[0]
         if shell in {"bash", "sh"}:
             record_script(step, script, at, errexit=errexit, pipefail=pipefail and shell == "bash")
         else:
             step.context.add_unknown_command(script.splitlines()[0][:60], at, f"{shell[:40]} script")
-
-
-def run_commands(*names: str, errexit: bool = True, pipefail: bool = False) -> Callable[[ActionStep], None]:
-    return lambda step: record_scripts(step, *names, errexit=errexit, pipefail=pipefail)
 
 
 def run_named_client(step: ActionStep) -> bool:
@@ -155,51 +148,14 @@ def run_possible_commands(step: ActionStep) -> None:
     step.context.actions.unreadable_reason, step.context.actions.unreadable_at = "", None  # the input is no script
 
 
-def run_gradle(step: ActionStep) -> None:
-    """Record the actions of Gradle. Without `arguments`, they only install the program."""
-    if step.value("arguments"):
-        run_program("gradle {arguments}")(step)
+def record_named_check(step: ActionStep) -> None:
+    """Record the checks that an unknown action is named after."""
+    for kind in find_action_checks(step.name):
+        step.record_check(kind)
 
 
 def run_playbook(step: ActionStep) -> None:
     """Record the action for Ansible, which runs in its own folder."""
     step.context.actions.current["folder"] = step.value("directory")
     check = "--check" if step.is_enabled("check_mode") else ""
-    run_program(f"ansible-playbook {{playbook}} {{options}} {check}")(step)
-
-
-ACTIONS = {
-    "actions-rs/cargo": run_program("cargo {command} {args}"),
-    "borales/actions-yarn": run_program("yarn {cmd}"),
-    "jtalk/url-health-check-action": run_program("curl --fail {url}"),
-    "actions-hub/kubectl": run_program("kubectl {args}"),
-    "igor-alexandrov/kamal-deploy": run_program("kamal deploy --destination={environment}"),
-    "azure/cli": run_commands("inlinescript"),
-    "azure/k8s-create-secret": run_program(
-        "kubectl create secret generic {secret-name} --namespace={namespace:default}"
-    ),
-    "bcgov/action-test-and-analyse": run_commands("commands", errexit=False),
-    "bcgov/action-test-and-analyse-java": run_commands("commands"),
-    "clowdhaus/argo-cd-action": run_program("argocd {command} {options}"),
-    "dawidd6/action-ansible-playbook": run_playbook,
-    "google-github-actions/upload-cloud-storage": run_program("gsutil cp {path:.} gs://{destination}"),
-    **dict.fromkeys(
-        (
-            "burrunan/gradle-cache-action",
-            "eskatos/gradle-command-action",
-            "gradle/actions/setup-gradle",
-            "gradle/gradle-build-action",
-        ),
-        run_gradle,
-    ),
-    "helmfile/helmfile-action": run_program("helmfile {helmfile-args}", KUBECONFIG="helmfile-kubeconfig-context"),
-    "mathiasvr/command-output": run_commands("run", pipefail=True),
-    "mikefarah/yq": run_commands("cmd"),
-    **dict.fromkeys(
-        ("nick-fields/retry", "nick-invision/retry"),
-        run_commands("command", "on_retry_command", "new_command_on_retry", errexit=False),
-    ),
-    "serverless/github-action": run_program("serverless {args}"),
-    "superfly/flyctl-actions": run_program("flyctl {args}"),
-    "w9jds/firebase-action": run_program("firebase {args}"),
-}
+    record_command(step, f"ansible-playbook {{playbook}} {{options}} {check}")

@@ -2,27 +2,21 @@
 
 from __future__ import annotations
 
-from typing import Literal
-
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands.checks.checks import find_action_checks
 from auditor.analysis.steps.commands.checks.ineffective_checks import parse_settings
 from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.effects.scanning import record_scan
 from auditor.analysis.steps.images.digest_origin import NOTHING
 from auditor.analysis.tools.loading import load_hook
-from auditor.collectors.github_actions.known_actions.running import build_arguments, run_commands, run_program
+from auditor.collectors.github_actions.known_actions.running import build_arguments, record_command, record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep
-from auditor.model.facts.actions import Check
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 from auditor.readers.text.references import split_words
 from auditor.words import clip
 
 _SEVERITIES = ("low", "moderate", "high", "critical")
-_REVIEWDOG_FOR_SECRETS = frozenset({"action-detect-secrets", "action-gitleaks"})
-_REVIEWDOG_WITHOUT_LINTER = frozenset({"action-depup", "action-setup"})
 
 
 def _options(step: ActionStep, **names: str) -> list[str]:
@@ -74,8 +68,6 @@ def grype(step: ActionStep) -> None:
 
 def snyk(step: ActionStep) -> None:
     """Record `snyk/actions/LANGUAGE`, `snyk/actions/docker` and `snyk/actions/iac`."""
-    if step.name.endswith("/setup"):
-        return
     words, image = build_arguments(step, "snyk {command:test} {args}"), step.value("image")
     if (product := "container" if image else "iac" if step.name.endswith("/iac") else "") and product not in words:
         words.insert(1, product)
@@ -123,25 +115,17 @@ def run_cypress(step: ActionStep) -> None:
     """Record `cypress-io/github-action`. A script of a package manager in `command` is taken to start Cypress."""
     words = split_words(step.value("command"))
     if words and (words[0] not in {"npm", "pnpm", "yarn", "bun"} or "cypress" in words):
-        run_commands("command")(step)
+        record_scripts(step, "command")
     else:
-        run_program("cypress run")(step)
+        record_command(step, "cypress run")
 
 
-def run_reviewdog(step: ActionStep) -> None:
-    """Record `reviewdog/action-LINTER`. Reviewdog reads the output of the linter and determines the exit code."""
-    if step.tool not in _REVIEWDOG_WITHOUT_LINTER:
-        template = "reviewdog -fail-on-error={fail_on_error} -fail-level={fail_level} {reviewdog_flags}"
-        checks = step.context.actions.checks
-        count = len(checks)
-        run_program(template)(step)
-        if step.tool in _REVIEWDOG_FOR_SECRETS:
-            checks[count:] = [replace(check, of="secrets") for check in checks[count:]]
-
-
-def lint(step: ActionStep) -> None:
-    """Record an action that runs the linters in a configuration file."""
-    _record_check(step, "lint")
+def find_secrets(step: ActionStep) -> None:
+    """Record the command of a row as a check for secrets."""
+    checks = step.context.actions.checks
+    count = len(checks)
+    record_command(step, step.rule.runs)
+    checks[count:] = [replace(check, of="secrets") for check in checks[count:]]
 
 
 def run_hooks(step: ActionStep) -> None:
@@ -152,80 +136,16 @@ def run_hooks(step: ActionStep) -> None:
 
 def run_super_linter(step: ActionStep) -> None:
     """Record Super-Linter. It also runs Gitleaks, unless a variable disables it or selects only other linters."""
-    lint(step)
+    step.record_check("lint")
     variables = step.context.variables
     chosen = {name for name, values in variables.items() if name.startswith("VALIDATE_") and values != ("false",)}
     chosen -= {"VALIDATE_ALL_CODEBASE"}
     is_default = not chosen and "VALIDATE_GITLEAKS" not in variables and (step.version or 9) >= 4
     if is_default or variables.get("VALIDATE_GITLEAKS") == ("true",):
-        _record_check(step, "secrets")
-
-
-def analyze_with_codeql(step: ActionStep) -> None:
-    """Record `github/codeql-action/analyze`, which uploads its alerts."""
-    _record_check(step, "vulnerabilities", "CodeQL does not fail the job if it finds a vulnerability")
+        step.record_check("secrets")
 
 
 def run_semgrep(step: ActionStep) -> None:
     """Record the action of Semgrep. Findings do not fail the job for the events in `auditOn`."""
     only_reports = "pull_request" in step.value("auditon") or "$" in step.value("auditon")
-    run_program("semgrep ci --no-error" if only_reports else "semgrep ci", SEMGREP_RULES="config")(step)
-
-
-def record_named_check(step: ActionStep) -> None:
-    """Record the checks that an unknown action is named after."""
-    for kind in find_action_checks(step.name):
-        _record_check(step, kind)
-
-
-def _record_check(
-    step: ActionStep, kind: Literal["build", "lint", "secrets", "tests", "vulnerabilities"], why: str = ""
-) -> None:
-    why = why or step.why
-    step.context.actions.checks.append(Check(of=kind, blocks=not why, why=why, at=step.at))
-
-
-ACTIONS = {
-    "aquasecurity/trivy-action": trivy,
-    "anchore/scan-action": grype,
-    "snyk/actions/*": snyk,
-    "docker/scout-action": docker_scout,
-    "bridgecrewio/checkov-action": run_program("checkov --soft-fail={soft_fail} --hard-fail-on={hard_fail_on}"),
-    "trufflesecurity/trufflehog": run_program("trufflehog git file://. --fail {extra_args}"),
-    **dict.fromkeys(
-        ("gitleaks/gitleaks-action", "zricethezav/gitleaks-action"),
-        run_program("gitleaks detect --config={config-path}"),
-    ),
-    "actions/dependency-review-action": review_dependencies,
-    "hadolint/hadolint-action": run_program("hadolint --no-fail={no-fail} --format={format}"),
-    "aquasecurity/tfsec-action": run_program("tfsec {additional_args}"),
-    "golangci/golangci-lint-action": run_program("golangci-lint run {args}"),
-    "golang/govulncheck-action": run_program("govulncheck -format={output-format} {go-package:./...}"),
-    "pypa/gh-action-pip-audit": run_program("pip-audit {internal-be-careful-extra-flags}"),
-    "pyupio/safety-action": run_program("safety scan {args}"),
-    "aufdenpunkt/python-safety-check": run_program("safety check {safety_args}"),
-    "ludeeus/action-shellcheck": run_program("shellcheck"),
-    "ibiqlik/action-yamllint": run_program("yamllint"),
-    "cypress-io/github-action": run_cypress,
-    "stackrox/kube-linter-action": run_program("kube-linter lint"),
-    **dict.fromkeys(("astral-sh/ruff-action", "chartboost/ruff-action"), run_program("ruff {args:check}")),
-    "davidanson/markdownlint-cli2-action": run_program("markdownlint-cli2"),
-    "py-actions/flake8": run_program("flake8 {args}"),
-    **dict.fromkeys(("returntocorp/semgrep-action", "semgrep/semgrep-action"), run_semgrep),
-    "reviewdog/*": run_reviewdog,
-    "github/codeql-action/analyze": analyze_with_codeql,
-    "embarkstudios/cargo-deny-action": run_program("cargo deny check"),
-    **dict.fromkeys(
-        ("artiomtr/jest-coverage-report-action", "r-lib/actions/check-r-package"),
-        lambda step: _record_check(step, "tests"),
-    ),
-    **dict.fromkeys(
-        (f"{owner}/super-linter{image}" for owner in ("github", "super-linter") for image in ("", "/slim")),
-        run_super_linter,
-    ),
-    "psf/black": run_program("black {options:--check}"),
-    **dict.fromkeys(("pre-commit/action", "j178/prek-action", "tox-dev/action-pre-commit-uv"), run_hooks),
-    **dict.fromkeys(
-        ("clowdhaus/terraform-composite-actions/pre-commit", "erzz/dockle-action", "oxsecurity/megalinter"), lint
-    ),
-}
+    record_command(step, "semgrep ci --no-error" if only_reports else "semgrep ci", SEMGREP_RULES="config")

@@ -10,6 +10,7 @@ from auditor.analysis.steps.images.images import (
     record_push,
     record_unnamed_push,
 )
+from auditor.analysis.tools.loading import find_action_row
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
 from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference, mask_references
@@ -26,8 +27,6 @@ _PLATFORM = compile_lazily(
     r"cluster|k8s|kube|(?<![a-z])(?:aks|ecs|eks|gke|lambda)(?![a-z])|^(?:deployment|service)(?:.?name)?$"
 )
 _LOGIN_INPUT = compile_lazily(r"password|secret.?access")
-_PUSHING_ACTIONS = frozenset({"azure/acr-build", "kciter/aws-ecr-action", "whoan/docker-build-with-cache-action"})
-"""Actions that push by default, although their names do not show this."""
 _IMAGE_INPUTS = ("image", "imagename", "repository", "repo", "name")
 _BUILD_INPUTS = ("buildargs", "buildfile", "context", "dockerfile", "file", "platforms")
 _SOURCE_INPUTS = ("source", "src", "from", "sourceimage", "sourcetag", "oldtag")
@@ -56,7 +55,8 @@ def record_similar_build(step: ActionStep) -> bool:
     """Record an unknown action that pushes an image, and usually builds it. Return whether it does. Its outputs remain
     unknown."""
     words = set(_SEPARATOR.split(step.name.partition("/")[2]))
-    is_named = bool(words & _SUBJECTS and words & {"publish", "push"}) or step.name in _PUSHING_ACTIONS
+    pushes_by_default = "pushes_image" in find_action_row(step.name).traits
+    is_named = bool(words & _SUBJECTS and words & {"publish", "push"}) or pushes_by_default
     is_named = is_named or ("kaniko" in words and words.isdisjoint({"install", "setup"}))  # it pushes by default
     is_named = is_named or ({"build", "push"} <= words and bool(_find_input(step, "image", "imagename", "dockerfile")))
     has_login = any(map(_LOGIN_INPUT.search, step.inputs))

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from typing import Literal
 
-from msgspec import Struct
+from msgspec import Struct, field
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files.storage import JobFile
 from auditor.analysis.steps.images.digest_origin import locate_file
-from auditor.model.facts.actions import Trace
+from auditor.analysis.tools.schema import Rule
+from auditor.model.facts.actions import Check, Trace
 from auditor.model.place import At
 from auditor.readers.github_expressions import find_expressions
 from auditor.readers.shell.state import Command
@@ -50,6 +52,8 @@ class ActionStep(Struct):
     """The events that start the run. Empty if they are unknown."""
     env: Collection[str] = ()
     """The names of the variables that the step itself sets."""
+    rule: Rule = field(default_factory=Rule)
+    """The row that describes the action."""
     outputs: dict[str, Trace] = {}
     """Output of the step -> origin of its value. Functions for known actions add the outputs that contain digests, image
     references and tags."""
@@ -96,6 +100,10 @@ class ActionStep(Struct):
         """Record a file with the digests of the images that the action pushes."""
         origin = Trace(kind="build", job=self.context.identity, text=path)
         self.context.actions.storage.by_path[locate_file(path, self.context)] = JobFile(origin=origin)
+
+    def record_check(self, kind: Literal["build", "lint", "secrets", "tests", "vulnerabilities"]) -> None:
+        """Record a check that fails the step."""
+        self.context.actions.checks.append(Check(of=kind, blocks=not self.why, why=self.why, at=self.at))
 
     def command(self, words: list[str], *, at: At | None = None, prefix: Mapping[str, str] | None = None) -> Command:
         """Build a command that the action runs."""

@@ -14,7 +14,6 @@ from auditor.analysis.vocabulary.stages import ends_with_other_environment, name
 from auditor.collectors.github_actions.known_actions.deploying import find_images, record_change
 from auditor.collectors.github_actions.known_actions.running import build_arguments
 from auditor.collectors.github_actions.known_actions.step import ActionStep
-from auditor.model.facts.actions import Check
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
@@ -101,7 +100,7 @@ def deploy_static_web_app(step: ActionStep) -> None:
         from auditor.analysis.steps.commands.checks.configured_checks import note_settings
 
         note_settings("swa", (), {}, step.context, step.value("app_location").strip("/"))
-        step.context.actions.checks.append(Check(of="build", blocks=not step.why, why=step.why, at=step.at))
+        step.record_check("build")
     is_production = _may_run_for(step, *step.items("production_branch"))
     environment = step.value("deployment_environment", _production_of(step) if is_production else "preview")
     record_change(
@@ -165,20 +164,3 @@ def publish_named_pages(step: ActionStep) -> bool:
     if is_named:
         publish_pages(step)
     return is_named
-
-
-ACTIONS = {
-    "amondnet/vercel-action": deploy_to_vercel,
-    "nwtgck/actions-netlify": deploy_to_netlify,
-    "firebaseextended/action-hosting-deploy": deploy_to_firebase,
-    "akhileshns/heroku-deploy": deploy_to_heroku,
-    "azure/static-web-apps-deploy": deploy_static_web_app,
-    **dict.fromkeys(
-        ("azure/webapps-deploy", "azure/functions-action", "azure/functions-container-action"), deploy_azure_app
-    ),
-    "cloudflare/pages-action": deploy_to_cloudflare_pages,
-    "cloudflare/wrangler-action": run_wrangler,
-    **dict.fromkeys(
-        ("actions/deploy-pages", "peaceiris/actions-gh-pages", "jamesives/github-pages-deploy-action"), publish_pages
-    ),
-}

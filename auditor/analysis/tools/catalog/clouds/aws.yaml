@@ -50,6 +50,14 @@ commands:
   lambda wait function-active, lambda wait function-active-v2, lambda wait published-version-active: *waits
   lambda wait function-updated, lambda wait function-updated-v2: *waits
 actions:
+  aws-actions/configure-aws-credentials:
+    {hook: logging_in.log_in_to_aws, credentials: "{aws-secret-access-key} {aws-access-key-id}"}
+  aws-actions/amazon-ecr-login: {hook: logging_in.log_in_to_registry}
+  aws-actions/amazon-ecs-render-task-definition: {hook: deploying.render_task_definition}
+  aws-actions/amazon-ecs-deploy-task-definition: {hook: deploying.deploy_to_ecs}
+  aws-actions/aws-cloudformation-github-deploy: {hook: deploying.deploy_stack}
+  oryanmoshe/ecs-wait-action:
+    {effect: observe, tool: aws, cluster: "{ecs-cluster}", credentials: "{aws-secret-access-key}", waits: always}
   sourcetoad/aws-codedeploy-action: {platform: other, waits: unless codedeploy_register_only max_polling_iterations=0}
   webfactory/create-aws-codedeploy-deployment: {platform: other, waits: always}
 examples:
@@ -63,3 +71,45 @@ examples:
   aws cloudformation deploy --stack-name shop: {effect: deploy, platform: other, waits: true}
   aws s3 sync dist s3://shop: {effect: change}
   aws sts get-caller-identity: {effect: none}
+action_examples:
+  - uses: aws-actions/amazon-ecr-login@v2
+    before:
+      - uses: aws-actions/configure-aws-credentials@v6
+        with: {role-to-assume: "arn:aws:iam::1:role/ci", aws-region: eu-west-1}
+    effects: {logins: [registry identity], cloud_logins: [{cloud: aws, role: "arn:aws:iam::1:role/ci"}]}
+  - uses: aws-actions/configure-aws-credentials@v6
+    with: {role-to-assume: "arn:aws:iam::1:role/ci", aws-region: eu-west-1}
+    effects: {logins: [cloud identity], cloud_logins: [{cloud: aws, role: "arn:aws:iam::1:role/ci"}]}
+  - uses: aws-actions/configure-aws-credentials@v6
+    with:
+      aws-access-key-id: ci
+      aws-secret-access-key: "${{ secrets.SHOP_KEY }}"
+      role-to-assume: "arn:aws:iam::1:role/ci"
+      aws-region: eu-west-1
+    after: [{run: "kubectl set image deploy/shop shop=ghcr.io/my-org/shop:v1.4.0 -n prod"}]
+    effects: {logins: [cloud secret], touches: [{verb: deploy, namespace: prod, images: [tag], credential: SHOP_KEY}]}
+  - uses: aws-actions/configure-aws-credentials@v6
+    with: {role-to-assume: "arn:aws:iam::1:role/ci", force-skip-oidc: true}
+    effects: {logins: [cloud identity]}
+  - uses: aws-actions/amazon-ecs-render-task-definition@v1
+    with: {task-definition: task.json, container-name: shop, image: "ghcr.io/my-org/shop:v1.4.0"}
+    after:
+      - uses: aws-actions/amazon-ecs-deploy-task-definition@v2
+        with: {task-definition: "${{ steps.action.outputs.task-definition }}", cluster: prod, service: shop}
+    effects: {touches: [{verb: deploy, cluster: prod, images: [tag]}]}
+  - uses: aws-actions/amazon-ecs-deploy-task-definition@v2
+    with: {task-definition: task.json, cluster: prod, service: shop, wait-for-service-stability: true}
+    files: {task.json: '{"containerDefinitions": [{"name": "shop", "image": "ghcr.io/my-org/shop:v1.4.0"}]}'}
+    effects: {touches: [{verb: deploy, cluster: prod, images: [tag], waits: deployment}]}
+  - uses: oryanmoshe/ecs-wait-action@v1.3
+    with: {ecs-cluster: prod}
+    effects: {touches: [{verb: observe, cluster: prod, waits: deployment}]}
+  - uses: aws-actions/aws-cloudformation-github-deploy@v2
+    with: {name: shop, template: stack.yaml}
+    effects: {touches: [{verb: deploy, cluster: shop, waits: deployment}]}
+  - uses: aws-actions/aws-cloudformation-github-deploy@v2
+    with: {name: shop, mode: create-only}
+    effects: {touches: [{verb: observe, cluster: shop}]}
+  - uses: aws-actions/aws-cloudformation-github-deploy@v2
+    with: {name: shop, no-execute-changeset: "${{ vars.CHOICE }}", parameter-overrides: "Size=2,ImageTag=v1.4.0"}
+    effects: {touches: [{verb: deploy, cluster: shop, images: [tag], waits: deployment}]}

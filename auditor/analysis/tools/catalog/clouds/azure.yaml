@@ -27,6 +27,12 @@ commands:
   webapp: {platform: source, waits: unless --async}
   webapp up: {effect: deploy, platform: source, waits: always}
 actions:
+  azure/login: {hook: logging_in.log_in_to_azure, credentials: "{creds}"}
+  azure/aks-set-context: {hook: logging_in.select_cluster, credentials: "{creds}", cluster: "{cluster-name}"}
+  azure/cli: {script: inlinescript}
+  azure/arm-deploy, azure/bicep-deploy: {hook: deploying.deploy_azure_template, traits: [applies_template]}
+  azure/container-apps-deploy-action: {hook: deploying.deploy_azure_container_app}
+  azure/webapps-deploy: {hook: websites.deploy_azure_app}
   azure/aci-deploy: {platform: containers, waits: always}
   azure/spring-apps-deploy, azure/spring-cloud-deploy: {platform: source, waits: always}
 examples:
@@ -35,3 +41,50 @@ examples:
   az webapp config appsettings set -n shop --settings A=1: {effect: change}
   az deployment group wait -g live -n shop --created: {effect: observe, waits: true}
   az acr build -r acme -t shop:1 .: [{effect: build, images: "acme.azurecr.io/shop:1", pushes: true}, {effect: check}]
+action_examples:
+  - uses: azure/login@v3
+    with: {client-id: ci, tenant-id: t, subscription-id: s}
+    effects: {logins: [cloud identity], cloud_logins: [{cloud: azure, role: ci}]}
+  - uses: azure/login@v3
+    with: {creds: "${{ secrets.SHOP_KEY }}"}
+    after: &deploy [{run: "kubectl set image deploy/shop shop=ghcr.io/my-org/shop:v1.4.0 -n prod"}]
+    effects: {logins: [cloud secret], touches: [{verb: deploy, namespace: prod, images: [tag], credential: SHOP_KEY}]}
+  - uses: azure/aks-set-context@v4
+    with: {resource-group: shop, cluster-name: eu-1}
+    before: [{uses: azure/login@v3, with: {client-id: ci, tenant-id: t, subscription-id: s}}]
+    after: *deploy
+    effects:
+      logins: [cluster identity]
+      touches: [{verb: deploy, namespace: prod, images: [tag], cluster: eu-1}]
+      cloud_logins: [{cloud: azure, role: ci}]
+  - uses: azure/bicep-deploy@v2
+    with:
+      type: deployment
+      operation: create
+      scope: resourceGroup
+      resource-group-name: shop-prod
+      template-file: main.bicep
+    effects: {touches: [{verb: change, cluster: shop-prod}]}
+  - uses: azure/bicep-deploy@v2
+    with:
+      type: deployment
+      operation: whatIf
+      scope: resourceGroup
+      resource-group-name: shop-prod
+      template-file: main.bicep
+    effects: {touches: [{verb: observe, cluster: shop-prod}]}
+  - uses: azure/arm-deploy@v2
+    with: {resourceGroupName: shop-prod, template: main.json}
+    effects: {touches: [{verb: change, cluster: shop-prod}]}
+  - uses: azure/webapps-deploy@v3
+    with: {app-name: shop, images: "ghcr.io/my-org/shop:v1.4.0"}
+    effects: {touches: [{verb: deploy, environment: production, images: [tag]}]}
+  - uses: azure/container-apps-deploy-action@v2
+    with: {containerAppName: shop, resourceGroup: shop-prod, imageToDeploy: "ghcr.io/my-org/shop:v1.4.0"}
+    effects: {touches: [{verb: deploy, cluster: shop-prod, images: [tag], waits: deployment}]}
+  - uses: azure/cli@v2
+    with: {inlineScript: az containerapp update --name shop --resource-group shop-prod --min-replicas 2}
+    effects: {touches: [{verb: change, cluster: shop-prod}]}
+  - uses: azure/webapps-deploy@v3
+    with: {app-name: shop-staging, publish-profile: "${{ secrets.SHOP_KEY }}"}
+    effects: {touches: [{verb: deploy, environment: shop-staging, credential: SHOP_KEY, waits: deployment}]}

@@ -22,6 +22,13 @@ commands:
   check, d1 export, d1 insights, d1 migrations create, dev, types, versions view: none
   pages dev, pages download, pages functions, pages project validate: none
 actions:
+  cloudflare/pages-action: {hook: websites.deploy_to_cloudflare_pages, traits: [previews]}
+  cloudflare/wrangler-action:
+    hook: websites.run_wrangler
+    script: precommands
+    script_after: postcommands
+    folder: workingdirectory
+    disabled_by: publish=false
   adriangonz97/refined-cf-pages-action: {platform: source, waits: always}
 examples:
   wrangler deploy --env production: {effect: deploy, environment: production}
@@ -29,3 +36,34 @@ examples:
   wrangler versions upload: {effect: change, environment: preview}
   wrangler d1 migrations apply shop --remote: {effect: migrate}
   wrangler d1 migrations apply shop: {effect: none}
+action_examples:
+  - uses: cloudflare/wrangler-action@v3
+    with: {apiToken: "${{ secrets.SHOP_KEY }}", environment: production}
+    effects: &site-deployed {touches: [{verb: deploy, environment: production, credential: SHOP_KEY}]}
+  - uses: cloudflare/pages-action@v1
+    with: {apiToken: "${{ secrets.SHOP_KEY }}", accountId: a, projectName: shop, directory: dist, branch: main}
+    effects: *site-deployed
+  - uses: cloudflare/wrangler-action@v4
+    with: {apiToken: "${{ secrets.SHOP_KEY }}", command: deploy --env production, environment: staging}
+    effects: *site-deployed
+  - uses: cloudflare/wrangler-action@v4
+    with: {apiToken: "${{ secrets.SHOP_KEY }}", command: pages deploy dist --branch=main}
+    effects: *site-deployed
+  - uses: cloudflare/wrangler-action@v4
+    with: {apiToken: "${{ secrets.SHOP_KEY }}", command: pages deploy dist}
+    effects: *site-deployed
+  - uses: cloudflare/wrangler-action@v4
+    when: pull_request
+    with: {apiToken: "${{ secrets.SHOP_KEY }}", command: pages deploy dist}
+    effects: &previewed {touches: [{verb: deploy, environment: preview, credential: SHOP_KEY}]}
+  - uses: cloudflare/wrangler-action@v4
+    with: {command: deploy --dry-run, preCommands: npm test}
+    effects: {checks: [{of: tests, blocks: true}, {of: build, blocks: true}]}
+  - uses: cloudflare/wrangler-action@v4
+    with: {apiToken: "${{ secrets.SHOP_KEY }}", command: deploy --dry-run, environment: production, secrets: KEY}
+    effects: {touches: [{verb: change, environment: production, credential: SHOP_KEY}], checks: [{of: build, blocks: true}]}
+  - uses: cloudflare/pages-action@v1
+    when: pull_request
+    with: {apiToken: "${{ secrets.SHOP_KEY }}", branch: main}
+    effects: *site-deployed
+  - {uses: cloudflare/pages-action@v1, with: {apiToken: "${{ secrets.SHOP_KEY }}", branch: next}, effects: *previewed}

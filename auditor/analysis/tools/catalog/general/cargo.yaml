@@ -3,3 +3,12 @@ programs: [cargo]
 lists:
   ignoring_options of clippy: --cap-lints=allow --cap-lints=warn
   checking_options of fmt: --check
+actions:
+  actions-rs/cargo: {runs: "cargo {command} {args}"}
+  embarkstudios/cargo-deny-action: {runs: cargo deny check}
+action_examples:
+  - {uses: actions-rs/cargo@v1, with: {command: test}, effects: {checks: [{of: tests, blocks: true}]}}
+  - uses: EmbarkStudios/cargo-deny-action@v2
+    effects:
+      scans: [{subject: filesystem, finds: vulnerabilities, fails: true}]
+      checks: [{of: vulnerabilities, blocks: true}]

@@ -18,9 +18,16 @@ commands:
     - {when: unless --now}
     - {when: with --no-deploy, effect: change}
     - {effect: deploy}
+actions:
+  superfly/flyctl-actions: {runs: "flyctl {args}"}
+  superfly/flyctl-actions/setup-flyctl: none
 examples:
   flyctl deploy --remote-only: {effect: deploy, platform: source, builds: true, waits: true}
   fly deploy -i acme/shop:1 --strategy immediate: {effect: deploy, images: "acme/shop:1", waits: false}
   flyctl deploy --strategy $STRATEGY: {effect: deploy, waits: unknown}
   flyctl launch --now: {effect: deploy}
   flyctl secrets set A=1: {effect: change}
+action_examples:
+  - uses: superfly/flyctl-actions@1.1
+    with: {args: deploy}
+    effects: {touches: [{verb: deploy, namespace: null, waits: deployment}]}

@@ -12,8 +12,13 @@ commands:
   "container:release": {effect: deploy, platform: containers, deployment_hook: clouds.heroku.add_latest_image}
   "releases:rollback": rollback
 actions:
+  akhileshns/heroku-deploy: {hook: websites.deploy_to_heroku}
   gonuit/heroku-docker-deploy: {waits: never}
 examples:
   "heroku container:release web -a shop": {effect: deploy, platform: containers, images: latest, waits: false}
   "heroku container:push web -a shop": {effect: build, images: "registry.heroku.com/shop/web:latest", pushes: true}
   "heroku releases:rollback -a shop": {effect: rollback}
+action_examples:
+  - uses: akhileshns/heroku-deploy@v3
+    with: {heroku_api_key: "${{ secrets.SHOP_KEY }}", heroku_app_name: shop-staging}
+    effects: {touches: [{verb: deploy, environment: shop-staging, credential: SHOP_KEY}]}

@@ -8,7 +8,70 @@ lists:
   subcommands of stack: config list ls ps services
 defaults: {platform: other, waits: with --wait}
 actions:
+  docker/build-push-action:
+    hook: building.build_and_push
+    renamed: {build_args: build-args}
+    disabled_by: call=check call=outline call=targets
+  docker/bake-action: {hook: building.bake, disabled_by: call=check call=outline call=targets}
+  docker/bake-action/*: none
+  docker/metadata-action: {hook: image_tags.name_images}
+  docker/login-action, azure/docker-login: {hook: logging_in.log_in_to_registry, credentials: "{password} {registry-auth}"}
+  kphrx/docker-buildx-imagetools-action: {hook: building.create_manifest}
+  azure/acr-build, kciter/aws-ecr-action, whoan/docker-build-with-cache-action: {traits: [pushes_image]}
   alex-ac/github-action-ssh-docker-compose: {platform: other, waits: never}
 examples:
   docker build --push -t acme/shop:1 .: [{effect: build, images: "acme/shop:1", pushes: true}, {effect: check}]
   docker service rm shop: {effect: unknown}
+action_examples:
+  - uses: docker/build-push-action@v7
+    with: {push: true, tags: "ghcr.io/my-org/shop:v1.4.0"}
+    after: [{run: "cosign sign --yes ghcr.io/my-org/shop@${{ steps.action.outputs.digest }}"}]
+    effects:
+      builds: [{image: ghcr.io/my-org/shop, tags: [v1.4.0], pushes: true}]
+      publishes: [{image: ghcr.io/my-org/shop, tag: v1.4.0, by: build}]
+      checks: [{of: build, blocks: true}]
+      signs: [{target: build, key: keyless}]
+  - uses: docker/build-push-action@v7
+    with: {tags: "ghcr.io/my-org/shop:v1.4.0"}
+    effects: &not-pushed
+      builds: [{image: ghcr.io/my-org/shop, tags: [v1.4.0], pushes: false}]
+      checks: [{of: build, blocks: true}]
+  - uses: docker/bake-action@v6
+    with: {push: true, set: "*.tags=ghcr.io/my-org/shop:v1.4.0"}
+    effects: &pushed
+      builds: [{image: ghcr.io/my-org/shop, tags: [v1.4.0], pushes: true}]
+      publishes: [{image: ghcr.io/my-org/shop, tag: v1.4.0, by: build}]
+      checks: [{of: build, blocks: true}]
+  - {uses: docker/bake-action@v6, with: {set: "*.tags=ghcr.io/my-org/shop:v1.4.0"}, effects: *not-pushed}
+  - uses: docker/bake-action@v6
+    with: {push: true}
+    effects:
+      builds: [{image: "${image}", tags: [latest], pushes: true}]
+      publishes: [{image: "${image}", by: build}]
+      checks: [{of: build, blocks: true}]
+  - uses: kphrx/docker-buildx-imagetools-action@v0.1.2
+    with: {sources: "ghcr.io/my-org/shop:candidate", tags: "ghcr.io/my-org/shop:v1.4.0"}
+    effects: {publishes: [{image: ghcr.io/my-org/shop, tag: v1.4.0, by: promotion}]}
+  - uses: kphrx/docker-buildx-imagetools-action@v0.1.2
+    with: {sources: "ghcr.io/my-org/shop:candidate", tags: "ghcr.io/my-org/shop:v1.4.0", dry-run: true}
+    effects: {}
+  - {uses: docker/build-push-action@v7, with: {call: check, push: true, tags: "ghcr.io/my-org/shop:v1.4.0"}, effects: {}}
+  - {uses: docker/bake-action@v7, with: {set: "*.tags=ghcr.io/my-org/shop:v1.4.0\n*.push=true"}, effects: *pushed}
+  - uses: docker/bake-action@v7
+    with: {set: "*.tags=ghcr.io/my-org/shop:v1.4.0\n*.cache-to=type=registry,ref=ghcr.io/my-org/cache"}
+    effects:
+      builds: [{image: ghcr.io/my-org/shop, tags: [v1.4.0], pushes: false}]
+      checks: [{of: build, blocks: true}]
+      uploads: [{what: layers}]
+  - uses: docker/metadata-action@v6
+    with: {images: ghcr.io/my-org/shop, tags: "type=raw,value=v1.4.0"}
+    after: [{uses: docker/build-push-action@v7, with: {push: true, tags: "${{ steps.action.outputs.tags }}"}}]
+    effects: *pushed
+  - uses: docker/login-action@v4
+    with: {registry: ghcr.io, username: ci, password: "${{ secrets.SHOP_KEY }}"}
+    after: &deploy [{run: "kubectl set image deploy/shop shop=ghcr.io/my-org/shop:v1.4.0 -n prod"}]
+    effects: &registry-login {logins: [registry secret], touches: [{verb: deploy, namespace: prod, images: [tag]}]}
+  - uses: azure/docker-login@v2
+    with: {login-server: ghcr.io, username: ci, password: "${{ secrets.SHOP_KEY }}"}
+    after: *deploy
+    effects: *registry-login

@@ -9,7 +9,26 @@ lists:
     init inspect install kubeconform kubeval lint list ls nexus-push package plugin pull push registry repo rollback s3
     schema search secrets show status template test uninstall unittest upgrade verify
   subcommands of secrets: clean dec decrypt dep dependency dir edit enc encrypt kubeval lint template unittest view
+actions:
+  helm/chart-releaser-action: {hook: releasing.release_charts, disabled_by: install_only=*}
+  stefanprodan/helm-gh-pages: upload_chart
+  appany/helm-oci-chart-releaser: {effect: upload_chart, name: "{registry}"}
 examples:
   helm upgrade --install shop ./chart -n prod: {effect: deploy, namespace: prod, name: shop}
   helm repo update: {effect: none}
   helm spray ./chart: {effect: unknown}
+action_examples:
+  - {uses: helm/chart-releaser-action@v1, effects: {uploads: [{what: chart}], tag_creations: [{what: release}]}}
+  - uses: stefanprodan/helm-gh-pages@v1.7.0
+    with: {token: "${{ secrets.SHOP_KEY }}", linting: "off"}
+    effects: {uploads: [{what: chart}]}
+  - uses: appany/helm-oci-chart-releaser@v0.5.0
+    with:
+      name: shop
+      repository: my-org
+      tag: 1.4.0
+      registry: ghcr.io
+      registry_username: ci
+      registry_password: "${{ secrets.SHOP_KEY }}"
+    effects: {uploads: [{what: chart}]}
+  - {uses: helm/chart-releaser-action@v1, with: {install_only: true}, effects: {}}

@@ -7,5 +7,15 @@ lists:
   applying: apply sync template
   subcommands: apply build cache deps destroy diff fetch init lint list print-env repos show-dag status sync template test
     write-values
+actions:
+  helmfile/helmfile-action:
+    {runs: "helmfile {helmfile-args}", env: {KUBECONFIG: helmfile-kubeconfig-context}, folder: helmfile-workdirectory}
 examples:
   helmfile -e production apply: {effect: deploy}
+action_examples:
+  - uses: helmfile/helmfile-action@v2
+    with: {helmfile-args: apply -e production}
+    effects: {touches: [{verb: deploy, environment: production, images: [unknown], waits: unknown}]}
+  - uses: helmfile/helmfile-action@v2
+    with: {helmfile-args: apply -e production, helmfile-kubeconfig-context: "${{ secrets.SHOP_KEY }}"}
+    effects: {touches: [{verb: deploy, environment: production, credential: SHOP_KEY, images: [unknown], waits: unknown}]}

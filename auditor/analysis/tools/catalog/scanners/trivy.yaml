@@ -5,5 +5,18 @@ values:
   other: --cache-dir --config --db-repository --exit-code --file-patterns --format --ignore-policy --ignore-status
     --ignorefile --input --output --password --pkg-types --platform --scanners --security-checks --severity --skip-dirs
     --skip-files --template --timeout --username --vuln-type -c -f -o -s -t
+actions:
+  aquasecurity/trivy-action: {hook: scanning.trivy, renamed: {security-checks: scanners}}
 examples:
   trivy image --exit-code 1 acme/shop:1: [{effect: scan, blocks: true}, {effect: check}]
+action_examples:
+  - uses: aquasecurity/trivy-action@v0.36.0
+    with: {image-ref: "ghcr.io/my-org/shop:v1.4.0", exit-code: "1", severity: "HIGH,CRITICAL"}
+    effects:
+      scans: [{subject: image, finds: vulnerabilities, severities: [HIGH, CRITICAL], fails: true, target: tag}]
+      checks: [{of: vulnerabilities, blocks: true}]
+  - uses: aquasecurity/trivy-action@v0.36.0
+    with: {image-ref: "ghcr.io/my-org/shop:v1.4.0"}
+    effects:
+      scans: [{subject: image, finds: vulnerabilities, fails: false, target: tag}]
+      checks: [{of: vulnerabilities, blocks: false}]

@@ -4,7 +4,6 @@ commands:
   "*": {platform: source, waits: "unless -source:recycleApp"}
 actions:
   rasmusbuchholdt/simply-web-deploy: {platform: source, waits: never}  # it restarts the application pool
-  samkirkland/web-deploy: {platform: source, waits: always}
 examples:
   msdeploy deploy: {effect: unknown, platform: source, waits: true}
   "msdeploy deploy -source:recycleApp": {effect: unknown, waits: false}

@@ -1,0 +1,5 @@
+# Yarn
+actions:
+  borales/actions-yarn: {runs: "yarn {cmd}"}
+action_examples:
+  - {uses: borales/actions-yarn@v4, with: {cmd: lint}, effects: {checks: [{of: lint, blocks: true}]}}

@@ -1,0 +1,16 @@
+# actions/checkout
+actions:
+  actions/checkout: {hook: delegating.check_out}
+action_examples:
+  - uses: actions/checkout@v7
+    with: {repository: my-org/gitops, path: gitops, token: "${{ secrets.SHOP_KEY }}"}
+    after:
+      - {run: "yq -i '.image.tag = \"v1.4.0\"' gitops/prod/values.yaml"}
+      - {run: "cd gitops && git commit -am release && git push"}
+    effects:
+      touches:
+        - verb: deploy
+          environment: prod
+          credential: SHOP_KEY
+          images: [tag]
+          commits: [push my-org/gitops prod/values.yaml]
