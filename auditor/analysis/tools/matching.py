@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from functools import partial
 from itertools import dropwhile
 from operator import is_not
@@ -115,15 +115,6 @@ def match_words(
             if call is not None:
                 return replace(call, operands=positional[length:])
     return Call(tool, "", tool.unlisted, words, _with_operands(read, positional))
-
-
-def match_action(tool: Tool, key: str, inputs: Mapping[str, str], variable: templates.ReadValue = lambda _: "") -> Call:
-    """Return the row for an action. `inputs`: their names are in lowercase. `variable` returns a variable of the step."""
-
-    def read(name: str) -> str:
-        return variable(name[1:]) if name.startswith("$") else inputs.get(name.lower(), "")
-
-    return select_row(tool, key, tool.actions[key], [], read) or Call(tool, "", Rule(), [], read)
 
 
 def select_row(

@@ -22,9 +22,7 @@ def test_each_data_file_belongs_to_a_module():
     """A file without a module would be read by nobody, and a module without its file cannot be imported."""
     folders = ("analysis", "collect", "collectors", "readers")
     files = {path for folder in folders for path in PACKAGE.glob(f"{folder}/**/*.yaml")}
-    tables = {
-        PACKAGE / "collectors/github_actions" / name for name in ("known_actions/inputs.yaml", "parsing/schema.yaml")
-    }
+    tables = {PACKAGE / "collectors/github_actions/parsing/schema.yaml"}
     tables |= {PACKAGE / "analysis" / name for name in ("tools/catalog/clouds/aws.yaml", "vocabulary/secrets.yaml")}
     tables.add(PACKAGE / "readers/shell/runners/script_tables.yaml")
     tables.add(PACKAGE / "analysis/migrations/builders/frameworks.yaml")

@@ -23,3 +23,7 @@ examples:
   "convox run web bin/rails db:migrate -a shop": [{effect: migrate, tool: rails}, {effect: change, tool: convox}]
   convox releases -a shop: {effect: observe}
   convox rack params set count=0: {effect: unknown}
+action_examples:
+  - uses: convox/action-deploy@v2
+    with: {rack: acme/production, app: shop, password: "${{ secrets.SHOP_KEY }}"}
+    effects: {touches: [{verb: deploy, cluster: acme/production, credential: SHOP_KEY, waits: deployment}]}
