@@ -31,7 +31,7 @@ from auditor.model.gap import contains_kind
 from auditor.policy import selection
 from auditor.policy.engine import open_engine
 from auditor.policy.library import Library
-from auditor.readers.text import globs
+from auditor.readers.text import globs, redact
 from auditor.readers.text.yaml import parse
 from auditor.reports.common.words import escape_controls
 from auditor.version import full_version
@@ -97,6 +97,20 @@ def _engines() -> Iterator[tuple[str, str]]:
         yield "·", f"Engine for --engine opa (optional): {error}"
 
 
+def _tools(configuration: config.Configuration) -> Iterator[tuple[str, str]]:
+    """Check the descriptions under `tools`, and their examples. Raises ConfigurationError."""
+    if not configuration.tools:
+        return
+    from auditor.analysis.tools.explanation import check_examples
+
+    count, messages = check_examples(configuration.tools, configuration.root)
+    for message in messages:
+        yield "✕", redact.remove_secrets(f"{message}\n  Correct the description or the example.")
+    if not messages:
+        descriptions = sum(len(file.descriptions) for file in configuration.tools)
+        yield "✓", f"tools: {plural(descriptions, 'description')} with {plural(count, 'example')}"
+
+
 def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Check auditor.yaml and the access to its sources. Yields the controls that cannot be evaluated."""
     path = runtime.find_config()
@@ -113,6 +127,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
         library = load_policies(configuration.policies)
         settings.check_controls(configuration, library)
         run = runner.create_tasks(configuration)
+        tools = list(_tools(configuration))
     except AuditorError as error:
         yield "✕", _with_hint(error)
         return
@@ -120,6 +135,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
         yield "✓", f"{path}: sources {', '.join(sorted({task.name for task in run}))}"
     else:
         yield "✕", _with_hint(config.missing_sources(path))
+    yield from tools
     yield from _missing_paths(run, configuration.root)
     if configuration.store is None:
         yield from _register_without_store(configuration)

@@ -48,7 +48,7 @@ _LOCATION = re.compile(r"(.*?\S):(\d+)(?::\d+)?")
 
 
 @click.command("explain")
-@click.argument("control", metavar="NUMBER|CONTROL|FILE:LINE")
+@click.argument("control", metavar="NUMBER|CONTROL|FILE:LINE", default="")
 @click.argument("subject", default="")
 @common.with_globals("config", "color", "no_progress", "offline", "replay", "record", "as_of", "engine")
 @common.option("--waiver", is_flag=True, help="Print a waiver for the finding, to add to auditor.yaml.")
@@ -60,6 +60,7 @@ _LOCATION = re.compile(r"(.*?\S):(\d+)(?::\d+)?")
     help="JSON report or run to read (default: a new audit).",
 )
 @options.store
+@click.option("--command", "script", metavar="COMMAND", help="Command of a step, to show its effects. It does not run.")
 @common.option("--demo", is_flag=True, help="Explain findings of the example organization.")
 @click.option("--control", "controls", multiple=True, metavar="GLOB", help="Controls of the audit; can be repeated.")
 @options.probe
@@ -69,6 +70,7 @@ def command(
     waiver: bool,
     document: Path | None,
     store: str | None,
+    script: str | None,
     demo: bool,
     controls: tuple[str, ...],
     **_: bool,
@@ -89,6 +91,14 @@ def command(
 
     With release-workflow and a section, such as sign, the output is this part of a complete release workflow.
     """
+    if script is not None and (control or document or demo or waiver):
+        raise UsageError("--command cannot be combined with other arguments.", "Write the whole command in quotes.")
+    if script is not None:
+        from auditor.cli.explain_command import print_explanation
+
+        return print_explanation(script, common.open_runtime())
+    if not control:
+        raise click.UsageError("Missing argument 'NUMBER|CONTROL|FILE:LINE'.")
     if control == "release-workflow":
         from auditor.cli.release_guide import read_guide
 

@@ -12,6 +12,6 @@ from auditor.cli import common
 @click.argument("name", type=click.Choice(schemas.NAMES))
 @common.with_globals()
 def command(name: str) -> int:
-    """Print the JSON Schema of a format, or of auditor.yaml (config)."""
+    """Print the JSON Schema of a format, of auditor.yaml (config), or of a tool's description."""
     common.print_document([schemas.text(name).encode()])
     return 0

@@ -14,14 +14,14 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import collectors, config
-from auditor.analysis.tools.validation import check_tools
-from auditor.config.tools import ToolFile
 from auditor.analysis.production.mentions import UNDECLARED, Mentions
 from auditor.analysis.scope.declared import find_job_declaration
+from auditor.analysis.tools.validation import check_tools
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task, create_tasks, find_file_server
 from auditor.config import Configuration, baseline
+from auditor.config.tools import ToolFile
 from auditor.evidence.collected import Output
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope, Stage
@@ -79,7 +79,9 @@ def with_detected_sources(configuration: Configuration) -> tuple[Configuration, 
     if not configuration.infers_scope:
         detected = config.from_sources(configuration.root, sources(discovered), configuration.scope)
         return replace(configuration, sources=detected.sources), notes(discovered)
-    detected = _configuration(configuration.root, _summarize(discovered, {}), declared=configuration.scope, tools=configuration.tools)
+    detected = _configuration(
+        configuration.root, _summarize(discovered, {}), declared=configuration.scope, tools=configuration.tools
+    )
     scope = config.complete_scope(configuration.scope, detected.scope)
     return replace(configuration, sources=detected.sources, scope=scope), [
         *_scope_assumptions(scope),
@@ -224,7 +226,9 @@ def _pipeline_facts(
     tasks = create_tasks(configuration)
     run = [task for task in tasks if "job" in task.kinds]
     places = find_repositories(configuration.root, ORGANIZATION, [(task.collector, task.options) for task in run])
-    context = CollectContext(configuration.root, "", configuration.scope, places, tools=check_tools(configuration.tools))
+    context = CollectContext(
+        configuration.root, "", configuration.scope, places, tools=check_tools(configuration.tools)
+    )
     if answers is not None:
         context = replace(context, answers=answers, file_server=find_file_server(tasks, answers))
     if cache is not None:

@@ -28,6 +28,7 @@ RECORDS = {
     "controls": "auditor.model.listed_control:ListedControls",
     "notification": "auditor.model.notification:Notification",
     "config": "auditor.config:_Root",
+    "tool": "auditor.analysis.tools.schema:Description",
 }
 """Name of each schema -> its record, which is imported only when the schema is generated."""
 TABLES = {
@@ -53,11 +54,35 @@ def generate(name: str) -> str:
     generated = msgspec.json.schema(kind)
     for record in records(kind):
         _describe(generated["$defs"][record.__name__]["properties"], descriptions(record))
+    if name == "tool":
+        generated = _limit_to_users(generated)
     if name == "config":
         generated["$defs"]["_Root"]["properties"]["sources"] |= _sources(generated["$defs"])
+        tool = json.loads(generate("tool").replace("#/$defs/", "#/$defs/tools."))
+        generated["$defs"] |= {f"tools.{key}": value for key, value in tool["$defs"].items()}
+        generated["$defs"]["_Root"]["properties"]["tools"]["items"] = {
+            "anyOf": [{"type": "string"}, {"$ref": tool["$ref"]}]
+        }
         for owner, key in (("_Root", "waivers"), ("_Scope", "production")):  # `auditor init` can leave them empty
             _allow_null(generated["$defs"][owner]["properties"][key])
     return _encode(name, _normalize(generated))
+
+
+def _limit_to_users(schema: Any) -> Any:
+    """Return the schema of a tool without what only built-in descriptions can contain. Conditions and the values of
+    examples can be Booleans."""
+    from auditor.analysis.tools.validation import BUILT_IN_KEYS, CONDITIONS, EFFECTS
+
+    if isinstance(schema, list):
+        return [_limit_to_users(item) for item in schema]
+    if not isinstance(schema, dict):
+        return schema
+    result = {name: _limit_to_users(value) for name, value in schema.items() if name not in BUILT_IN_KEYS}
+    if "likely_deploy" in result.get("enum", ()):
+        result["enum"] = sorted(EFFECTS)
+    for name in result.keys() & CONDITIONS:
+        result[name]["type"] = ["string", "boolean"]
+    return result | {name: _any_scalar(result[name]) for name in result.keys() & {"examples"}}
 
 
 def _allow_null(schema: dict[str, Any]) -> None:

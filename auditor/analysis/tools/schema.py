@@ -42,8 +42,8 @@ class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_d
     effect: Effect | Literal[""] = ""
     """`deploy`, `rollback`, `migrate` or `change` for a change of an external system; `observe` if it only reads one;
     `build` for an image; `upload` for a package; `upload_chart` for a Helm chart; `scan` or `check` for a check of the
-    code; `none`; or `unknown`. `likely_deploy` is unknown, but counts as a deployment if it receives credentials. With
-    `group`, the verb after the subcommand decides."""
+    code; `none`; or `unknown`. Built-in tools have two more: `likely_deploy` is unknown, but counts as a deployment if it
+    receives credentials. With `group`, the verb after the subcommand decides."""
     when: Condition = ""
     """Condition under which this row applies. If it reads an unknown value, only a row that changes something applies."""
     tool: str = ""

@@ -39,7 +39,9 @@ def note_command_hint(effect: UnknownCommand, context: JobContext) -> None:
     """Add a description to the hint of an unknown command, if the command has a name that can be described."""
     clues, words = context.actions.clues.get(effect.at, Clues()), effect.command.split()
     if not clues.hint and (not effect.runs or words[0] in SHELLS):
-        whole = (each for each in clues.variants if each[:1] == words[:1] and " ".join(each).startswith(effect.command[:40]))
+        whole = (
+            each for each in clues.variants if each[:1] == words[:1] and " ".join(each).startswith(effect.command[:40])
+        )
         started = (each for each in clues.variants if posixpath.basename(words[0]) in map(posixpath.basename, each))
         clues.hint = suggest_command(next(whole, next(started, words if effect.runs else [])), context.workspace.tools)
 

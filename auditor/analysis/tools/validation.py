@@ -20,7 +20,14 @@ from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.yaml import Node
 
 BUILT_IN_KEYS = frozenset(
-    {"action_examples", "key_platform", "lists", "renamed", "traits", *(name for name in Rule.__struct_fields__ if name.endswith("hook"))},
+    {
+        "action_examples",
+        "key_platform",
+        "lists",
+        "renamed",
+        "traits",
+        *(name for name in Rule.__struct_fields__ if name.endswith("hook")),
+    },
 )
 """The keys that only built-in descriptions can have."""
 EFFECTS = tuple(effect for effect in get_args(Effect) if effect not in {"group", "likely_deploy"})
@@ -222,7 +229,11 @@ def _list_placeholders(rule: Rule, row: Node) -> Iterator[tuple[str, str]]:
         text, *parts = (template := getattr(rule, field)).split("{")
         placeholders = [part.partition("}")[0] for part in parts]
         is_closed = "}" not in text and all(part.count("}") == 1 for part in parts)
-        if "$" in text + "".join(part.partition("}")[2] for part in parts) or not is_closed or " " in "".join(placeholders):
+        if (
+            "$" in text + "".join(part.partition("}")[2] for part in parts)
+            or not is_closed
+            or " " in "".join(placeholders)
+        ):
             hint = "Write each placeholder without spaces: `{NAME}` for a value or input, `{$NAME}` for a variable."
             raise Mismatch(f"`{field}` is not a valid template", row.get(field) or row, hint)
         yield from ((field, name) for name in templates.list_names(template))
@@ -232,14 +243,18 @@ def _list_placeholders(rule: Rule, row: Node) -> Iterator[tuple[str, str]]:
             hint = "Write `always`, `never`, `unknown`, `with NAME` or `unless NAME`, as in `with --wait`."
             suggestion = did_you_mean(word, ("with", "unless") if tests else ("always", "never", "unknown"))
             message = f"`{field}` is not a valid condition"
-            raise Mismatch(message, row.get(field) or row, f"{'' if f'`{word}`' in suggestion else suggestion} {hint}".strip())
+            raise Mismatch(
+                message, row.get(field) or row, f"{'' if f'`{word}`' in suggestion else suggestion} {hint}".strip()
+            )
         yield from ((field, test.partition("=")[0]) for test in tests)
 
 
 def _check_name(name: str, node: Node, values: dict[str, str] | None) -> None:
     """Raise Mismatch for a name that can never have a value. `values`: None for an action."""
     number = name.removesuffix("..")
-    is_argument = name.startswith("-") or (number.isascii() and number.isdecimal() and len(number) < 4 and int(number) > 0)
+    is_argument = name.startswith("-") or (
+        number.isascii() and number.isdecimal() and len(number) < 4 and int(number) > 0
+    )
     if name.startswith("$") and name[1:].isidentifier():
         return
     if values is None and (is_argument or not name[:1].isalpha()):

@@ -15,8 +15,10 @@ from auditor.analysis.production.decision import decide
 from auditor.analysis.steps.commands.interpreting import values_reader
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.images.repository_images import find_pushed_images
+from auditor.analysis.tools.declared import DeclaredTools, list_assumptions
 from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_actions, repository_folder
 from auditor.collectors.github_actions.budget import MAX_OPERATIONS, MAX_TEST_PAIRS, Budget, TooLargeError
+from auditor.collectors.github_actions.calls.declared_actions import translate_actions
 from auditor.collectors.github_actions.calls.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.events.events import Event
 from auditor.collectors.github_actions.events.pipelines import Pipeline, divide
@@ -37,8 +39,6 @@ from auditor.collectors.github_actions.parsing.workflow import (
 from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles, read_workflows
 from auditor.collectors.github_actions.steps.job_files import JobFiles
 from auditor.evidence import other_side
-from auditor.analysis.tools.declared import DeclaredTools, list_assumptions
-from auditor.collectors.github_actions.calls.declared_actions import translate_actions
 from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.evidence import Assumed

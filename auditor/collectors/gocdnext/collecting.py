@@ -12,6 +12,7 @@ from auditor.analysis.production.decision import decide
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.commands.interpreting import values_reader
 from auditor.analysis.steps.files.workspace import Workspace
+from auditor.analysis.tools.declared import list_assumptions
 from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.files import PipelineFiles
@@ -20,7 +21,6 @@ from auditor.collectors.gocdnext.jobs import analyze_jobs, job_facts
 from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile, Start
 from auditor.collectors.gocdnext.pipeline_files import MAX_FILES
 from auditor.collectors.gocdnext.plugins import parse_identity
-from auditor.analysis.tools.declared import list_assumptions
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.evidence import Assumed

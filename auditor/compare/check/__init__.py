@@ -206,7 +206,9 @@ def _select_shared(new: trees.Tree, target: Files | None, subfolder: Path, old: 
     paths = [path.as_posix() for path in own.paths]
     changed = trees.list_differences(old, new.files)
     if "." in paths or any(
-        path.rpartition("/")[2] in NAMES or own.may_name_tool(path) or any(is_within(path, rule) or is_within(rule, path) for rule in paths)
+        path.rpartition("/")[2] in NAMES
+        or own.may_name_tool(path)
+        or any(is_within(path, rule) or is_within(rule, path) for rule in paths)
         for path in (*changed, *(() if target is None else trees.list_differences(old, target)))
     ):
         return set()
@@ -222,7 +224,9 @@ def _has_new_rules(target_files: Files, sides: _CheckedSides, base_files: Files)
     return any(
         base_files.get(path) != target_files.get(path)
         for path in base_files.keys() | target_files.keys()
-        if path.rpartition("/")[2] in NAMES or own.may_name_tool(path) or any(is_within(path, rule_path) for rule_path in paths)
+        if path.rpartition("/")[2] in NAMES
+        or own.may_name_tool(path)
+        or any(is_within(path, rule_path) for rule_path in paths)
     )
 
 

@@ -16,10 +16,10 @@ import msgspec
 from msgspec import Struct
 
 from auditor import collectors, config
+from auditor.analysis.tools.validation import check_tools
 from auditor.collect.repositories import find_repositories
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration, baseline
-from auditor.analysis.tools.validation import check_tools
 from auditor.config.tools import find_files, list_patterns
 from auditor.errors import ConfigurationError
 from auditor.evidence.context import CollectContext

@@ -8,6 +8,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import nested
+from auditor.analysis.steps.commands.declared_matches import Match
+from auditor.analysis.steps.commands.declared_steps import DeclaredStep
 from auditor.analysis.steps.commands.migrations.indirect_migrations import record_server_migrations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.effects import record_effect
@@ -59,6 +61,21 @@ def record_call(call: Call, command: Command, context: JobContext, interpret: In
         record_server_migrations(started, context)
     record_effect(call, command, context)
     return call.rule.is_described
+
+
+def record_declared(match: Match, step: DeclaredStep, interpret: Interpret) -> None:
+    """Record the row that a user wrote for a command, after the command has been evaluated without it."""
+    context, command = step.context, match.command
+
+    def record(call: Call) -> None:
+        words = call.fill_words(call.rule.runs)
+        if len(words) > 1 and call.rule.effect in {"", "none"}:  # the path of a script selects its description
+            interpret(replace(command, words=words), context)
+        else:
+            record_call(call, command, context, interpret)
+
+    is_built_in = (tool := find_tool(command.words)) is not None and tool.is_evaluated
+    step.apply([match.call], record, may_add=not is_built_in)
 
 
 def count_effects(context: JobContext) -> int:

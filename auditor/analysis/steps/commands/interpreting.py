@@ -13,9 +13,9 @@ from msgspec.structs import replace
 from auditor.analysis.steps.commands import authorized_requests, described, launchers, local_commands, nested, triggers
 from auditor.analysis.steps.commands.checks import checks, polls, smoke_targets, smoke_tests
 from auditor.analysis.steps.commands.checks.run_checks import record_run_check
-from auditor.analysis.steps.commands.migrations import indirect_migrations, local_databases, migrations
-from auditor.analysis.steps.commands.declared_commands import DeclaredStep, record_row
 from auditor.analysis.steps.commands.declared_matches import find_match
+from auditor.analysis.steps.commands.declared_steps import DeclaredStep
+from auditor.analysis.steps.commands.migrations import indirect_migrations, local_databases, migrations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects import messages, sboms, uploading
 from auditor.analysis.steps.effects.deployments import record_touch
@@ -83,7 +83,7 @@ def interpret(command: Command, context: JobContext) -> None:
         return
     with DeclaredStep(match.name, match.location, context) as step:
         _interpret_built_in(command, context)
-    record_row(match, step, interpret)
+    described.record_declared(match, step, interpret)
 
 
 def _interpret_built_in(command: Command, context: JobContext) -> None:

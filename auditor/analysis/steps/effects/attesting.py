@@ -189,7 +189,4 @@ def _predicate_from_sbom(sbom: Sbom, maker: str) -> Predicate:
 
 def _may_be_written(path: str, actions: Actions) -> bool:
     """Return whether an unknown command, or one that contains the file name, may have written the file."""
-    return (
-        bool(actions.unread_code or actions.unreadable_reason)
-        or PurePosixPath(path).name in actions.mentioned_files
-    )
+    return bool(actions.unread_code or actions.unreadable_reason) or PurePosixPath(path).name in actions.mentioned_files

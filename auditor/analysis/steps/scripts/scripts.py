@@ -10,11 +10,12 @@ from operator import attrgetter
 
 import msgspec
 
+from auditor.analysis.steps.commands import declared_steps
 from auditor.analysis.steps.commands.checks import waiting
+from auditor.analysis.steps.commands.declared_matches import Match
+from auditor.analysis.steps.commands.described import record_declared
 from auditor.analysis.steps.commands.interpreting import interpret as interpret_command
 from auditor.analysis.steps.commands.interpreting import list_launched_words
-from auditor.analysis.steps.commands import declared_commands
-from auditor.analysis.steps.commands.declared_matches import Match
 from auditor.analysis.steps.context import UNRESOLVED, JobContext
 from auditor.analysis.steps.credentials.leaked_secrets import mentions_secret, record_disclosures
 from auditor.analysis.steps.effects import sboms
@@ -151,14 +152,14 @@ def _interpret_commands(state: State, context: JobContext) -> None:
             is_awaited = touch.verb != "deploy" and bool(is_awaited or (is_certain and touch.waits and touch.fails))
         added[command] = possible_effects.list_added(command, counts, actions)
 
-    def record_row(call: Command, match: Match, step: declared_commands.DeclaredStep) -> None:
-        interpret(call, lambda *_: declared_commands.record_row(match, step, interpret_command))
+    def record_row(call: Command, match: Match, step: declared_steps.DeclaredStep) -> None:
+        interpret(call, lambda *_: record_declared(match, step, interpret_command))
 
     interpreter = tasks.Interpreter(interpret, record_row, lambda call: _add_unread(call.unread, state, context))
     tasks.interpret_commands(state.commands, context, interpreter)
     possible_effects.mark_possible_effects(state.choices, added, context)
     possible_effects.mark_certain_checks(state.alternatives, actions)
-    declared_commands.restore_order(context)
+    declared_steps.restore_order(context)
 
 
 def _add_unread(indexes: Iterable[int], state: State, context: JobContext) -> None:

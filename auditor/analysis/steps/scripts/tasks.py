@@ -10,8 +10,8 @@ from collections.abc import Callable, Sequence
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands.declared_commands import DeclaredStep
 from auditor.analysis.steps.commands.declared_matches import Match, find_match
+from auditor.analysis.steps.commands.declared_steps import DeclaredStep
 from auditor.analysis.steps.context import Clues, JobContext, remove_marks
 from auditor.analysis.steps.effects.unknown_effects import may_deploy
 from auditor.analysis.vocabulary.purposes import mentions

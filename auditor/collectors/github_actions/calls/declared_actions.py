@@ -9,7 +9,7 @@ import msgspec
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands.declared_commands import DeclaredStep
+from auditor.analysis.steps.commands.declared_steps import DeclaredStep
 from auditor.analysis.tools import templates
 from auditor.analysis.tools.declared import UserTool
 from auditor.analysis.tools.matching import Call, select_row
@@ -51,8 +51,20 @@ class Declaration(Struct, frozen=True):
     """The rows of a user for a step or call: one for each target that it can have."""
 
     tool: UserTool
-    step: ActionStep
     calls: list[Call]
+    steps: dict[templates.ReadValue, ActionStep]
+    """The function with the values of a call -> its step. Each job of a matrix has other inputs."""
+
+    @property
+    def step(self) -> ActionStep:
+        return self.steps[self.calls[0].read]
+
+    def join(self, other: Declaration) -> Declaration:
+        """Add the rows for another job of a matrix."""
+        return Declaration(self.tool, self.calls + other.calls, self.steps | other.steps)
+
+    def _record_call(self, call: Call) -> None:
+        record_call(call, self.steps[call.read])
 
     def begin(self, *, is_whole_job: bool = False) -> DeclaredStep:
         """Return the step, to evaluate it without the description."""
@@ -64,12 +76,14 @@ class Declaration(Struct, frozen=True):
         step, actions = self.step, self.step.context.actions
         if self.tool.name != SETTING:
             may_add = not known_actions.has_handler(step.name)
-            evaluated.apply(self.calls, lambda call: record_call(call, step), may_add=may_add)
+            evaluated.apply(self.calls, self._record_call, may_add=may_add)
         elif evaluated.list_unknown():
             first, earlier = len(actions.touches), list(actions.declared_effects)
-            evaluated.apply(self.calls, lambda call: record_call(call, step), may_add=False, keeps_findings=False)
+            evaluated.apply(self.calls, self._record_call, may_add=False, keeps_findings=False)
             # This setting cannot describe the platform, and its deployments always have an image.
-            unknown = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=step.tool), at=step.at)
+            unknown = ImageSetting(
+                key="image", form="reference", trace=Trace(kind="unknown", text=step.tool), at=step.at
+            )
             images = [] if self.calls[0].rule.images else [unknown]
             actions.declared_effects = earlier
             actions.touches[first:] = [
@@ -90,7 +104,9 @@ def find_declaration(step: ActionStep, inputs: Mapping[str, Text], lookup: Looku
     rows = [replace(row, tool=row.tool or _name_tool(step)) for row in rows]
     calls = [select_row(tool, key, rows, [], read) for read in _list_readers(rows, step, inputs, lookup)]
     described = [call for call in calls if call is not None and call.rule.is_described]
-    return Declaration(tool, step, described) if len(described) == len(calls) else None
+    return (
+        Declaration(tool, described, {call.read: step for call in described}) if len(described) == len(calls) else None
+    )
 
 
 def _name_tool(step: ActionStep) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from functools import reduce
 
 from msgspec.structs import replace
 
@@ -15,6 +15,7 @@ from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.effects.unknown_effects import suggests_deployment
 from auditor.analysis.steps.images.implied_images import NAMES_IMAGE_PUSH, disables_push
+from auditor.analysis.tools.suggestions import suggest_action
 from auditor.analysis.vocabulary.purposes import (
     names_database,
     names_deployment,
@@ -36,9 +37,8 @@ from auditor.analysis.vocabulary.secrets import (
     may_deploy_with,
 )
 from auditor.analysis.vocabulary.stages import resembles_production
-from auditor.collectors.github_actions import DeclaredAction, known_actions
+from auditor.collectors.github_actions import known_actions
 from auditor.collectors.github_actions.calls.declared_actions import SETTING, Declaration, find_declaration
-from auditor.analysis.tools.suggestions import suggest_action
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.calls.other_actions import suggests_scan
 from auditor.collectors.github_actions.credentials.permissions import permissions_of
@@ -49,7 +49,7 @@ from auditor.collectors.github_actions.values.conditions import skips_target_req
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
-from auditor.model.facts.actions import ImageSetting, Trace, UnknownCommand
+from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.located import Text
@@ -94,9 +94,11 @@ def record_unread_call(lookup: Lookup, job: JobSigns, scope: Scope) -> None:
     node, context = lookup.node, job.context
     assert node.job.uses is not None
     name, at = node.job.uses.text.partition("@")[0], node.job.uses.at
-    declarations = _find_declarations(lookup, context, node.job.at)
-    if declarations and not known_actions.has_handler(name.lower()):
-        _record_declarations(declarations, [UnknownCommand(message=node.problem, at=at, command=name)])
+    declared = _find_declaration(lookup, context, node.job.at)
+    if declared is not None and not known_actions.has_handler(name.lower()):
+        with declared.begin() as evaluated:
+            context.add_unknown_effect(node.problem, at, name[:200])
+        declared.record(evaluated)
         return
     call = _describe_call(lookup, context, node.job.at)
     if known_actions.run_action(call):
@@ -322,10 +324,10 @@ def apply_call_declaration(steps: list[UnreadStep], context: JobContext, lookup:
     actions = context.actions
     for call in calls:
         at, unknown = steps[0].effect.at, list(actions.unknown_effects)
-        if declarations := _find_declarations(replace(lookup, node=call, env=()), context, at):
-            _record_declarations(declarations, unknown)
+        if (declared := _find_declaration(replace(lookup, node=call, env=()), context, at)) is not None:
+            declared.record(declared.begin(is_whole_job=True))
             remaining = [step for step in steps if step.effect in actions.unknown_effects]
-            if declarations[0].tool.name == SETTING:  # the facts keep the commands
+            if declared.tool.name == SETTING:  # the facts keep the commands
                 actions.unknown_effects = unknown
             return remaining
         if call.job.uses is not None and not local_path(call.job.uses.text):
@@ -334,20 +336,13 @@ def apply_call_declaration(steps: list[UnreadStep], context: JobContext, lookup:
     return steps
 
 
-def _find_declarations(lookup: Lookup, context: JobContext, at: At) -> list[Declaration]:
-    """Return the rows of a user for each value of the matrix of a call, [] unless all of them have one."""
+def _find_declaration(lookup: Lookup, context: JobContext, at: At) -> Declaration | None:
+    """Return the rows of a user for each value of the matrix of a call, None unless all of them have one."""
     job = lookup.node.job
     legs = ((job.matrix.legs if job.matrix is not None else ()) or [{}]) if context.workspace.tools.tools else []
     variants = (replace(lookup, leg=leg, env=(job.secrets,)) for leg in legs)
     found = [find_declaration(_describe_call(each, context, at), job.inputs, each) for each in variants]
-    return [each for each in found if each is not None] if all(found) else []
-
-
-def _record_declarations(declarations: list[Declaration], unknown: list[UnknownCommand]) -> None:
-    """Replace the unknown commands of a job by each declaration."""
-    for declaration in declarations:
-        declaration.step.context.actions.unknown_effects = list(unknown)
-        declaration.record(declaration.begin(is_whole_job=True))
+    return reduce(Declaration.join, filter(None, found)) if found and all(found) else None
 
 
 def _describe_call(lookup: Lookup, context: JobContext, at: At) -> ActionStep:

@@ -15,6 +15,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.tools.loading import find_action_row
+from auditor.analysis.tools.suggestions import TARGET_INPUTS
 from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS, names_other_environment, names_production
 from auditor.collectors.github_actions.budget import MAX_PAIRS, MAX_RUN_STEPS, Budget, TooLargeError
 from auditor.collectors.github_actions.calls.expand import FindWorkflow, JobNode, expand_jobs
@@ -23,7 +24,7 @@ from auditor.collectors.github_actions.events.events import Event, Workflows, li
 from auditor.collectors.github_actions.jobs.legs import choose_computed_legs, count_legs, find_stage_key
 from auditor.collectors.github_actions.jobs.outcomes import JobGraph
 from auditor.collectors.github_actions.jobs.selected_stages import selects_other_keys
-from auditor.collectors.github_actions.jobs.targets import TARGET_INPUTS, find_target, names_environment_input
+from auditor.collectors.github_actions.jobs.targets import find_target, names_environment_input
 from auditor.collectors.github_actions.parsing.workflow import Script, Step, Workflow
 from auditor.collectors.github_actions.steps.job_files import JobFiles
 from auditor.collectors.github_actions.steps.skipped_releases import skips_release

@@ -10,7 +10,6 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_ratings import UnreadStep
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.files.workspace import Workspace
-from auditor.collectors.github_actions import DeclaredAction
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.calls.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.jobs.job_outputs import (

@@ -30,12 +30,12 @@ from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.analysis.steps.scripts.scripts import read_outputs, run_script
 from auditor.analysis.tools.hooks.ssh.servers import note_recipe
+from auditor.analysis.tools.suggestions import suggest_action
 from auditor.analysis.tools.unread import note_waiting_inputs
-from auditor.collectors.github_actions import DeclaredAction, known_actions
+from auditor.collectors.github_actions import known_actions
 from auditor.collectors.github_actions.budget import CHANGING_JOB, EFFECTS, STEP, Budget
 from auditor.collectors.github_actions.calls import other_actions
 from auditor.collectors.github_actions.calls.declared_actions import find_declaration
-from auditor.analysis.tools.suggestions import suggest_action
 from auditor.collectors.github_actions.credentials.account_uses import AccountUses
 from auditor.collectors.github_actions.credentials.step_credentials import StepCredentials, count_effects
 from auditor.collectors.github_actions.inputs import request_code

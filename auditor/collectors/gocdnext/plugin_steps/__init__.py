@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands.declared_commands import DeclaredStep
+from auditor.analysis.steps.commands.declared_steps import DeclaredStep
 from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.tools.effects import record_effect
 from auditor.analysis.tools.matching import Call, select_row
 from auditor.analysis.tools.suggestions import suggest_action
-from auditor.readers.text.images import split
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.pipeline import Plugin
 from auditor.collectors.gocdnext.plugin_steps import checking, deploying, images, releasing, security
 from auditor.collectors.gocdnext.plugin_steps.step import Step
+from auditor.readers.text.images import split
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "plugin_steps.yaml")
@@ -78,8 +78,12 @@ def _read(step: Step, name: str) -> str:
 def _record_row(call: Call, name: str, step: Step) -> None:
     """Record the command and the effect of the row that a user wrote for a plugin."""
     if words := call.fill_words(call.rule.runs):
-        interpret(step.command(words, prefix={key: _read(step, value) for key, value in call.rule.env.items()}), step.context)
-    record_effect(replace(call, rule=replace(call.rule, tool=call.rule.tool or name)), step.command([name]), step.context)
+        interpret(
+            step.command(words, prefix={key: _read(step, value) for key, value in call.rule.env.items()}), step.context
+        )
+    record_effect(
+        replace(call, rule=replace(call.rule, tool=call.rule.tool or name)), step.command([name]), step.context
+    )
 
 
 __all__ = ["Step", "plugin"]

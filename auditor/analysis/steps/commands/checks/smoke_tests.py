@@ -94,7 +94,11 @@ def record_probe(
     why = why or command.weakness
     if command.is_output_tested and tool in _REQUESTS:  # no response and an error response both fail the test
         why = SOMETIMES if command.is_test_conditional else ""
-    rollbacks = {each for each in command.on_failure if is_rollback(each) or is_declared_rollback(each, context) or _restores_over_ssh(each, context)}
+    rollbacks = {
+        each
+        for each in command.on_failure
+        if is_rollback(each) or is_declared_rollback(each, context) or _restores_over_ssh(each, context)
+    }
     if context.actions.remote_commands and server_effects.rolls_back(command):
         rollbacks |= {each for each in command.on_failure if each.name in server_effects.CONTAINER_TOOLS}
     if context.actions.staged_deployments:

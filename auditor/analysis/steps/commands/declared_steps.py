@@ -6,42 +6,22 @@ cannot hide what the files and the built-in descriptions show.
 
 from __future__ import annotations
 
-import posixpath
-from collections.abc import Callable, Iterator, Sequence
-
+from collections.abc import Callable, Sequence
 from typing import Self
+
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands import described, launchers
-from auditor.analysis.steps.commands.declared_matches import Match
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.effects.unknown_effects import suggests_deployment
-from auditor.analysis.tools.declared import CHANGES, Use, UserTool, skip_interpreter
+from auditor.analysis.tools.declared import CHANGES, Use
 from auditor.analysis.tools.loading import find_action
-from auditor.analysis.tools.matching import Call, find_tool, match_command
+from auditor.analysis.tools.matching import Call
 from auditor.analysis.tools.unread import find_target
 from auditor.analysis.vocabulary.stages import names_production
 from auditor.model.facts.actions import Touch, UnknownCommand
-from auditor.readers.shell.runners import RUNNERS
-from auditor.readers.shell.state import Command
 
 _UNKNOWN_TARGET = "$"
 """A namespace that `record_touch` records as unknown."""
-
-
-def record_row(match: Match, step: DeclaredStep, interpret: described.Interpret) -> None:
-    """Record the row of a command that has been evaluated."""
-    context, command = step.context, match.command
-
-    def record(call: Call) -> None:
-        words = call.fill_words(call.rule.runs)
-        if len(words) > 1 and call.rule.effect in {"", "none"}:  # the path of a script selects its description
-            interpret(replace(command, words=words), context)
-        else:
-            described.record_call(call, command, context, interpret)
-
-    is_built_in = (tool := find_tool(command.words)) is not None and tool.is_evaluated
-    step.apply([match.call], record, may_add=not is_built_in)
 
 
 class DeclaredStep:
