@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterator
+from itertools import chain
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -13,9 +14,11 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.declared import CHANGES, UserTool, skip_interpreter
 from auditor.analysis.tools.matching import Call, find_tool, match_command
 from auditor.analysis.tools.unread import find_target
+from auditor.analysis.vocabulary.secrets import is_for_infrastructure, may_deploy_with
 from auditor.readers.shell.runners import RUNNERS
 from auditor.readers.shell.state import Command
 
+_MAX_CREDENTIALS = 3
 MAX_DEPTH = 5
 """Levels of described commands that run each other."""
 
@@ -77,7 +80,22 @@ def _match_program(program: list[str], tool: UserTool, command: Command, context
     if find_tool(command.words) is not None and (waits := find_target(own.name, command.words[1:]).waits):
         rule = rule if waits == "unknown" else replace(rule, waits=waits)
     name = " ".join([*program, call.key]).removesuffix(" *")
-    return Match(name, tool.locate(call.key), replace(call, rule=rule), own)
+    return Match(name, tool.locate(call.key), _add_credentials(replace(call, rule=rule), command, context), own)
+
+
+def _add_credentials(call: Call, command: Command, context: JobContext) -> Call:
+    """If a description names no credentials, select them from the secrets that the command receives."""
+    if call.rule.credentials or call.tool.description.keys:
+        return call
+    texts = [*command.words, *command.prefix.values(), *chain.from_iterable(command.variables.values())]
+    received = context.secrets if context.exports_secrets else context.secrets_in(" ".join(texts))
+    secrets = sorted(filter(may_deploy_with, received))
+    likely = [] if context.login_credentials() else list(filter(is_for_infrastructure, secrets)) or secrets
+    selected = [name for name in secrets if name in context.production_secrets] or likely
+    context.uses_production_secrets = True
+    return replace(
+        call, rule=replace(call.rule, credentials=" ".join(f"${name}" for name in selected[:_MAX_CREDENTIALS]))
+    )
 
 
 def _may_do_more(call: Call, program: list[str]) -> bool:

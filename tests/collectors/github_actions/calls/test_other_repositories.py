@@ -208,7 +208,7 @@ def test_no_files_are_requested_without_a_token(organization, github, monkeypatc
     found = gap(organization.collect(calling(f"vendor/ci/{WORKFLOW}@v1"), github.sources))
     assert not file_requests(github)
     assert "set GITHUB_TOKEN" in found.hint
-    assert f'`actions: {{"vendor/ci/{WORKFLOW}": {{deploys: "with.namespace"}}}}`' in found.hint
+    assert f'{{"vendor/ci/{WORKFLOW}": {{effect: deploy, namespace: "{{namespace}}"}}}}' in found.hint
 
 
 def test_known_actions_cost_no_request(organization, github):
@@ -252,11 +252,10 @@ def declaring(actions):
     return f'github_actions: {{path: "*/.github/workflows", actions: {actions}}}'
 
 
-def test_the_suggested_line_settles_an_unknown_action(organization):
+def test_a_declared_variable_names_the_target_of_an_unknown_action(organization):
     found = advice(organization.collect(using("{uses: org/deploy-action@v2, env: {CLUSTER: prod}}")))
-    line = 'actions: {"org/deploy-action": {deploys: "env.CLUSTER"}}'
-    assert f"`{line}` below `sources.github_actions`" in found
-    job = organization.collect(sources=declaring(line.removeprefix("actions: "))).job[JOB]
+    assert '`tools: [{actions: {"org/deploy-action": {effect: deploy, cluster: "{$CLUSTER}"}}}]`' in found
+    job = organization.collect(sources=declaring('{"org/deploy-action": {deploys: "env.CLUSTER"}}')).job[JOB]
     assert (targets(job), job.unread) == ([("deploy", "", "prod")], [])
 
 
@@ -296,7 +295,7 @@ def test_a_declaration_settles_unknown_commands_in_a_called_workflow(organizatio
     organization.commit("ci", {WORKFLOW: GATED.replace("helm upgrade", "shipit deploy")})
     found = advice(organization.collect(calling(f"my-org/ci/{WORKFLOW}@main")))
     actions = f'{{"my-org/ci/{WORKFLOW}": {{deploys: "with.namespace"}}}}'
-    assert f"`actions: {actions}`" in found
+    assert f'{{actions: {{"my-org/ci/{WORKFLOW}": {{effect: deploy, namespace: "{{namespace}}"}}}}}}' in found
     assert targets(organization.collect(sources=declaring(actions)).job[f"{JOB}/apply"]) == [("deploy", "", "prod")]
 
 
@@ -363,7 +362,7 @@ def test_a_declaration_leaves_the_gates_and_the_image_of_a_workflow_unknown(orga
 
 def test_the_suggested_line_names_the_input_with_the_image(organization):
     found = advice(organization.collect(using("{uses: org/deploy@v2, with: {cluster: prod, image-digest: x}}")))
-    assert '{deploys: "with.cluster", image: "with.image-digest"}' in found
+    assert '{effect: deploy, cluster: "{cluster}", images: "{image-digest}"}' in found
 
 
 def test_an_action_that_can_edit_a_deployment_repository_is_requested(organization, github):
