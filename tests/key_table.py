@@ -86,7 +86,7 @@ def keys() -> list[Key]:
             default = _default(fields[key]) if fields else ""
             yield Key(path, key, _type(properties[key], mappings[key]), default, " ".join(description.split()))
         for key in fields or properties:
-            if mappings[key]:
+            if mappings[key] and key != "tools":  # the guide for descriptions has their keys
                 yield from walk(*mappings[key])
 
     return list(walk("", {"$ref": "_Root"}))

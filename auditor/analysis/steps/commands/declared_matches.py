@@ -87,7 +87,7 @@ def _add_credentials(call: Call, command: Command, context: JobContext) -> Call:
     """If a description names no credentials, select them from the secrets that the command receives."""
     if call.rule.credentials or call.tool.description.keys:
         return call
-    texts = [*command.words, *command.prefix.values(), *chain.from_iterable(command.variables.values())]
+    texts = chain(command.words, command.prefix.values(), *context.variables.values(), *command.variables.values())
     received = context.secrets if context.exports_secrets else context.secrets_in(" ".join(texts))
     secrets = sorted(filter(may_deploy_with, received))
     likely = [] if context.login_credentials() else list(filter(is_for_infrastructure, secrets)) or secrets

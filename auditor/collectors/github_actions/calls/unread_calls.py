@@ -339,10 +339,12 @@ def apply_call_declaration(steps: list[UnreadStep], context: JobContext, lookup:
 def _find_declaration(lookup: Lookup, context: JobContext, at: At) -> Declaration | None:
     """Return the rows of a user for each value of the matrix of a call, None unless all of them have one."""
     job = lookup.node.job
-    legs = ((job.matrix.legs if job.matrix is not None else ()) or [{}]) if context.workspace.tools.tools else []
-    variants = (replace(lookup, leg=leg, env=(job.secrets,)) for leg in legs)
+    if not context.workspace.tools.tools:
+        return None
+    legs = job.matrix.legs if job.matrix is not None else ()
+    variants = (replace(lookup, leg=leg, env=(job.secrets,)) for leg in legs or [{}])
     found = [find_declaration(_describe_call(each, context, at), job.inputs, each) for each in variants]
-    return reduce(Declaration.join, filter(None, found)) if found and all(found) else None
+    return reduce(Declaration.join, filter(None, found)) if all(found) else None
 
 
 def _describe_call(lookup: Lookup, context: JobContext, at: At) -> ActionStep:
