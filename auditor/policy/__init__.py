@@ -1,3 +1,1 @@
-from auditor.deferred import defer
-
-defer(__name__, "change_text", "deployment_text", "drift", "image_text")
+"""Load policies, evaluate controls with them, and assemble the report."""

@@ -5,10 +5,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from auditor.deferred import defer
 from auditor.model.record import Record
-
-defer(__name__, "policy_sentences")
 
 KINDS = ("migration_folder", "migration", "schema_change", "migration_contract")
 MADE = KINDS[:3]

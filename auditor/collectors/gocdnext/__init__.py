@@ -23,7 +23,6 @@ from typing import TYPE_CHECKING, Literal
 from msgspec.structs import replace
 
 from auditor.collectors import Notice
-from auditor.deferred import defer
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import CollectContext
 from auditor.model.control import Aspect
@@ -34,8 +33,6 @@ from auditor.readers.http import address
 from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.times import format_time, parse_time
 from auditor.readers.text.yaml import Node
-
-defer(__name__, "plugin_steps")
 
 if TYPE_CHECKING:
     from auditor.model.readings import Interruption, Reading, Wanted

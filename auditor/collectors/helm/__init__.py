@@ -12,7 +12,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.kinds import ROLLOUT_KINDS
 from auditor.collectors import Program
-from auditor.deferred import defer
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import ChartInstallation, CollectContext
 from auditor.installation import extra_hint, stored_hint
@@ -20,8 +19,6 @@ from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node
-
-defer(__name__, "cluster_information", "gitops", "kustomize_charts", "recordings", "subcharts")
 
 PLACEHOLDER_DIGEST = "a0d17042" * 8
 """The hexadecimal part of a digest that no image has. It is set if the configuration contains no digest."""

@@ -35,7 +35,6 @@ from msgspec import structs
 
 from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.collectors import Access, Program
-from auditor.deferred import defer
 from auditor.discovery.base import Discovery, Tree
 from auditor.errors import ConfigurationError
 from auditor.evidence.context import CollectContext
@@ -48,8 +47,6 @@ from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.images import NotAnImage, parse
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
-
-defer(__name__, "image_updaters")
 
 POLICY_KINDS = ("namespace", "workload", "fetched", "deployed_branch", *ADMISSION_KINDS, *ROLLOUT_KINDS)
 """Kinds of fact that may be missing if an object could not be read."""

@@ -9,7 +9,6 @@ from pathlib import Path
 
 from auditor.analysis import migrations
 from auditor.analysis.migrations import Declaration
-from auditor.deferred import defer
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.collected import Search
 from auditor.evidence.context import CollectContext, RepositoryRoot
@@ -19,8 +18,6 @@ from auditor.model.record import Fact, Record
 from auditor.readers.text import globs
 from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.yaml import Node
-
-defer(__name__, "codeowners", "owner_file", "owner_lookup", "renovate")
 
 KINDS = ("repository", "code_owners", "risk_path", "rule_file", *migrations.KINDS)
 ELSEWHERE = {"implementation": "", "operation": ""}

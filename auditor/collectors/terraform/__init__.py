@@ -15,13 +15,10 @@ from collections.abc import Iterator
 
 import msgspec
 
-from auditor.deferred import defer
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import CollectContext
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
-
-defer(__name__, "aws", "azure", "gcp", "published_modules")
 
 KINDS = ("federation_trust",)
 

@@ -3,7 +3,3 @@
 A stored response saves requests for unchanged data, and lets a run be repeated without the server. Each product
 supplies its own settings, see client.py.
 """
-
-from auditor.deferred import defer
-
-defer(__name__, "address", "errors")

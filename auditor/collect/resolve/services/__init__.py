@@ -14,7 +14,3 @@
 Evidence that is configured but unread becomes `unread` in the permissions. A source that is not configured becomes a
 line in `not_evaluated`, except for GitHub, because every path through Git depends on its rules.
 """
-
-from auditor.deferred import defer
-
-defer(__name__, "bot_updates", "cluster_access", "code_owners", "environments", "gitops")
